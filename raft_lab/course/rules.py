@@ -8,7 +8,7 @@ from raft_lab.view.strips.card import RuleWithStrip
 def rule(name: str) -> RuleWithStrip:
     """Show a rule of the course. Click one of its clauses to strike it out, and a real run shows who is harmed.
 
-    The rules of lesson 04 have such clauses. `print` tells the whole argument, and `save_svg` writes a figure.
+    Lessons 01 to 04 have such clauses. `print` tells the whole argument, and `save_svg` writes a figure.
 
     Args:
         name: the rule's name, as its lesson prints it. Add a clause, as in "Joint consensus: each list", to open with

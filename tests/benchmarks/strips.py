@@ -1,6 +1,6 @@
-"""What the rules of lesson 04 cost, in a real JupyterLab: python -m benchmarks.strips.
+"""What the rules of a lesson cost, in a real JupyterLab: python -m benchmarks.strips 01.
 
-First, a new kernel makes and shows the lesson's cards, after the imports that its first lab needs anyway. That plays
+First, a new kernel makes and shows the lesson's cards, after the imports that a first lab needs anyway. That plays
 both runs of every clause. Then each clause is struck out in turn, and timed until the browser has painted its strip.
 For comparison, a click on the barest widget goes to Python and comes back as a text. Numbers are milliseconds.
 """
@@ -27,7 +27,7 @@ display(membership.jonas_switches_directly())
 began = time.perf_counter()
 from raft_lab.clauses.catalogue import course_rules
 for rule in course_rules():
-    if rule.lesson == "04":
+    if rule.lesson == "{lesson}":
         display(course.rule(rule.name))
 cards_ms = (time.perf_counter() - began) * 1000
 """
@@ -52,7 +52,7 @@ CLICKS = """async (rounds) => {
 }"""
 
 
-def main() -> None:
+def main(lesson: str = "01") -> None:
     """Measure once and print the results."""
     chromium = find_chromium()
     if chromium is None:
@@ -64,7 +64,8 @@ def main() -> None:
         playwright.chromium.launch(executable_path=chromium, args=ARGUMENTS) as browser,
     ):
         page = browser.new_page(viewport={"width": 1366, "height": 650})
-        notebook = Notebook(page, jupyter, write_notebook(jupyter.root / "strips.ipynb", CARDS + BARE))
+        cell = CARDS.format(lesson=lesson) + BARE
+        notebook = Notebook(page, jupyter, write_notebook(jupyter.root / "strips.ipynb", cell))
         notebook.run_all()
         page.locator("button.bare").wait_for()
         print(f"making the lesson's cards: {notebook.value('cards_ms'):.0f}   (goal: at most 2000)")
@@ -74,4 +75,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    main(*sys.argv[1:])

@@ -17,6 +17,7 @@
   const reached = questionEndsAt
     ? (height - questionEndsAt) * SCALE + MARGIN_BELOW
     : distance + linesOfCode * LINE_OF_CODE + height * SCALE + MARGINS_OF_A_CELL;
+  if (document.querySelector(".strip-card")) return { height, questionEndsAt, distance: 0 }; // it counts as text
   if (!isAboveText) return { height, questionEndsAt, distance: Math.floor(reached) };
 
   const missing = Math.max(0, Math.ceil((SCREEN - reached) / SCALE));

@@ -15,7 +15,7 @@ from pathlib import Path
 from browser.still_camera import Camera, look_alike
 from lessons import shipping
 from lessons.originals import STORED
-from lessons.stills import ILLUSTRATED, most_bytes, subjects_of
+from lessons.stills import ILLUSTRATED, MOST_BYTES, subjects_of
 from raft_lab.base.files import write_whole
 from raft_lab.course.copies.notebook_files import STILL, Json, stills_of, text_of
 
@@ -32,7 +32,7 @@ def main() -> None:
         for file in files:
             renewed = _store(_take_pictures(file, camera), file)
             print(f"{file.name} has {file.stat().st_size:,} bytes. Renewed: {', '.join(renewed) or 'nothing'}.")
-    if too_large := [file.name for file in files if file.stat().st_size >= most_bytes(file.stem)]:
+    if too_large := [file.name for file in files if file.stat().st_size >= MOST_BYTES]:
         sys.exit(f"These lessons are too large: {', '.join(too_large)}.")
 
 

@@ -17,6 +17,7 @@ from raft_lab.course import scenes
 LESSONS = sorted(originals.LESSONS.glob("*.ipynb"))
 TOUR = LESSONS[0]
 COURSE = LESSONS[1:8]
+CARD = re.compile(r'course\.rule\("(.+)"\)')
 TOPICS = [module.name for module in pkgutil.iter_modules(scenes.__path__)]
 
 

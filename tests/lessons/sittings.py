@@ -4,7 +4,7 @@ import re
 
 import nbformat
 
-from lessons.cells import LESSONS, with_its_scenes
+from lessons.cells import CARD, LESSONS, with_its_scenes
 from raft_lab.course.lessons.graded import GRADED, called
 from raft_lab.course.questions import question
 from raft_lab.game import LEVELS
@@ -16,6 +16,7 @@ LAB = re.compile(
 WORDS_A_MINUTE = 180
 LAB_MINUTES = 1.5  # to step through a run
 STRIP_MINUTES = 1.5  # to read a rule and one strip, and to put its clause back
+RULE_MINUTES = 0.3  # to read a rule that opens without a strip
 PUZZLE_MINUTES = 3  # to build one
 LEVEL_MINUTES = 3  # to play a level of the game
 QUESTION_MINUTES = 0.5  # to think, beyond reading the question, its answers and one explanation
@@ -27,6 +28,8 @@ MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage incl
     "tour-drive-cluster": 1,
     "tour-rule-lab": 2,
     "tour-one-list-lab": 3,
+    "l2-matching-proof": 2,
+    "l2-completeness-proof": 4,
     "l4-first-lab": 2,
     "l4-joint-lab": 3,
     "l6-drive-store": 3,
@@ -63,7 +66,7 @@ def _counted_minutes(cell):
         return total
     total += LINE_MINUTES * sum(bool(line.strip()) and "import " not in line for line in cell.source.splitlines())
     total += LAB_MINUTES * len(LAB.findall(source))
-    total += STRIP_MINUTES * cell.source.count("course.rule(")
+    total += sum(STRIP_MINUTES if ":" in name else RULE_MINUTES for name in CARD.findall(cell.source))
     total += PUZZLE_MINUTES * len(re.findall(r"(?<!raft_lab)\.play\(|review\(|quorum_grid\(", source))
     total += LEVEL_MINUTES * _levels_played(source)
     for asked in map(question, re.findall(r'(?:ask|question|review)\("(\d\d-[\w-]+)"', source)):

@@ -15,12 +15,15 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 
 from course.kernel import Kernel
+from lessons.cells import CARD
 from raft_lab.course.copies.notebook_files import Json, source_of
 from raft_lab.course.missing_cells import EarlierCellNeeded
 from raft_lab.course.progress import answers
 from raft_lab.view.widget import Widget
 
 ILLUSTRATED = ("00", "01", "02", "03", "04", "05", "06", "07")
+MOST_BYTES = 600_000
+"""How large the file of a lesson may be, so that GitHub shows it quickly."""
 QUESTION_ENDS_AT = "raft_lab_question_ends_at"
 """In the metadata of a still that has a question or a task, this is how many pixels below its top that ends."""
 _VIEW = "application/vnd.jupyter.widget-view+json"
@@ -32,7 +35,8 @@ class Subject:
 
     Attributes:
         cell: the code cell.
-        is_above_text: whether the next cell is text, which may have an answer.
+        is_above_text: whether the next cell is text, which may have an answer. A rule's card counts as a part
+            of the text around it, like a quotation, so it needs no room below it.
         cover: the words that hide the cell's result, or "".
         outputs: the data of the cell's outputs, by media type.
         widget: the first widget among them. The picture then shows nothing else.
@@ -57,11 +61,6 @@ class Subject:
         return hashlib.sha256(json.dumps(facts).encode()).hexdigest()[:12]
 
 
-def most_bytes(lesson: str) -> int:
-    """Return how large the file of a lesson, such as "03-log-compaction", may be."""
-    return 600_000 if lesson.startswith("00") else 400_000
-
-
 def subjects_of(notebook: Json) -> Iterator[Subject]:
     """Run a lesson as a new reader, and yield each subject before a later cell can change it."""
     widgets: dict[str, Widget] = {}
@@ -76,7 +75,8 @@ def subjects_of(notebook: Json) -> Iterator[Subject]:
                 with contextlib.chdir(folder), contextlib.redirect_stdout(io.StringIO()):
                     cover, outputs = _cover_or_outputs(cell, kernel)
                 shown = (widgets.get(output[_VIEW]["model_id"]) for output in outputs if _VIEW in output)
-                yield Subject(cell, below.get("cell_type") == "markdown", cover, outputs, next(shown, None))
+                is_above_text = below.get("cell_type") == "markdown" and not CARD.fullmatch(source_of(cell))
+                yield Subject(cell, is_above_text, cover, outputs, next(shown, None))
 
 
 def _cover_or_outputs(cell: Json, kernel: Kernel) -> tuple[str, list[Json]]:

@@ -5,7 +5,7 @@ import re
 import nbformat
 import pytest
 
-from lessons.cells import COURSE
+from lessons.cells import CARD, COURSE
 from lessons.rules_page import PAGE, quotation_of, rules_page
 from raft_lab.clauses.catalogue import course_rules, find
 
@@ -13,7 +13,6 @@ pytestmark = pytest.mark.slow
 
 each_lesson = pytest.mark.parametrize("lesson", COURSE, ids=lambda lesson: lesson.stem)
 QUOTATION = re.compile(r"(?m)^> (\*\*[^*]+\.\*\* .*)$")
-CARD = re.compile(r'course\.rule\("(.+)"\)')
 ROW = re.compile(r"(?m)^\| (.+?) \| (.+?) \|$")
 
 

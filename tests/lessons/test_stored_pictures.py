@@ -5,7 +5,7 @@ import json
 import pytest
 
 from lessons.cells import COURSE, TOUR, marks_of
-from lessons.stills import most_bytes, subjects_of
+from lessons.stills import MOST_BYTES, subjects_of
 from lessons.using import editing, reword
 from raft_lab.course.copies import unused
 from raft_lab.course.copies.notebook_files import STILL, code_cell, new_notebook, stills_of
@@ -38,7 +38,7 @@ def test_the_pictures_are_current_and_small_and_have_words(lesson):
     advice = "run `python -m browser.stills` in the folder tests"
     assert {cell: metadata[STILL] for cell, metadata in stored.items()} == current, advice
     assert all(metadata["image/png"]["alt"] for metadata in stored.values())
-    assert lesson.stat().st_size < most_bytes(lesson.stem)
+    assert lesson.stat().st_size < MOST_BYTES
 
 
 def test_a_result_that_would_be_an_answer_is_covered():

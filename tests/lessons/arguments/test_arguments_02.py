@@ -1,8 +1,10 @@
 """The examples with which lesson 02 argues happen as it says."""
 
+from dataclasses import replace
+
 import pytest
 
-from raft.states import answer, beat, entries, leader, receive, server, terms
+from raft.states import answer, beat, leader, receive, server, terms
 from raft_lab import AppendEntries, Cluster, Shop, examine
 from raft_lab.course.figure_8 import with_five_servers
 from raft_lab.sim import step_notes
@@ -18,22 +20,22 @@ def ticket_holders(cluster):
     return [ticket.customer for ticket in cluster.world.customers.tickets()]
 
 
-def after_entry_1(*new_terms, term, leader_commit=0):
-    return AppendEntries("S1", "S2", term, 1, 1, entries(*new_terms, first=2), leader_commit)
+class SkipsTheCheckForHeartbeats(Shop):
+    def on_append_entries(self, m):
+        if not m.entries and m.prev_log_index <= self.log.last_index:
+            m = replace(m, prev_log_term=self.log.term(m.prev_log_index))
+        super().on_append_entries(m)
 
 
-def test_a_late_message_leaves_the_confirmed_entry_3_alone():
-    confirmed = receive(server(1, id="S2"), after_entry_1(1, 1, term=1))
-    assert answer(confirmed).match_index == 3
+@pytest.mark.parametrize(("without", "is_repaired"), [([], True), (["no-op"], False)])
+def test_only_a_leader_without_a_no_op_relies_on_the_check_of_heartbeats(without, is_repaired):
+    logs = {"S1": [(2, "buy 14 Ben")], "S2": [(1, "buy 14 Cleo")], "S3": []}
+    cluster = Cluster(3, server=SkipsTheCheckForHeartbeats, logs=logs, without=without)
 
-    assert terms(receive(confirmed.state, after_entry_1(1, term=1)).state) == [1, 1, 1]
+    Director(cluster).elect("S1", "S3").heartbeat("S1")
 
-
-def test_a_follower_confirms_and_commits_only_what_was_compared():
-    outcome = receive(server(1, 2, 2, id="S2"), after_entry_1(term=4, leader_commit=3))
-
-    assert terms(outcome.state) == [1, 2, 2]
-    assert (answer(outcome).match_index, outcome.state.commit_index) == (1, 1)
+    assert cluster["S1"].role.progress["S2"].match_index >= 1
+    assert (cluster["S2"].log == cluster["S1"].log) is is_repaired
 
 
 @pytest.mark.parametrize(("next_index", "replies"), [(1, [True]), (5, [False, True])])

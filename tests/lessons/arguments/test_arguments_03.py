@@ -5,14 +5,12 @@ from dataclasses import replace
 import pytest
 
 from lessons.cells import run_alone, source_of
-from raft_lab import Cluster, Configuration, Entry, InstallSnapshot, Log, Server, Shop, Snapshot, State
-from raft_lab.raft import Noop
+from raft_lab import Cluster, Configuration, Server, Shop, without
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.scenarios.director import committed
 
 THREE = Configuration(frozenset({"S1", "S2", "S3"}))
-FOUR = Configuration(THREE.voters | {"S4"})
 
 
 def forgetting(**initial_values):
@@ -30,44 +28,6 @@ def reboot(cluster, *servers):
     for server in servers:
         cluster.crash(server)
         cluster.restart(server)
-
-
-def entries(*terms):
-    return tuple(Entry(term, Noop()) for term in terms)
-
-
-@pytest.mark.parametrize(("shop", "leaders"), [(Shop, ["S1"]), (forgetting(voted_for=None), ["S1", "S3"])])
-def test_a_forgotten_vote_gives_a_term_two_leaders(shop, leaders):
-    cluster = Cluster(3, server=shop)
-    Director(cluster).elect("S1", "S2").lose_all()
-    reboot(cluster, "S2")
-    cluster.timeout("S3")
-    Director(cluster).ask("S3", "S2")
-
-    assert [name for name in cluster if cluster[name].is_leader and cluster[name].current_term == 1] == leaders
-
-
-@pytest.mark.parametrize(("shop", "has_ticket"), [(Shop, False), (forgetting(current_term=0), True)])
-def test_a_forgotten_term_lets_a_replaced_leader_sell_what_is_then_overwritten(shop, has_ticket):
-    cluster = scenarios.led(3, shop)
-    director = Director(cluster).elect("S3", "S2").lose_all()
-    reboot(cluster, "S2")
-
-    director.order("Ben", 14, "S1").ask("S1", "S2").heartbeat("S3")
-
-    assert bool(cluster.world.customers.tickets("Ben")) == has_ticket
-    assert [cluster[name].log.entry(2) for name in cluster] == [Entry(2, Noop())] * 3
-
-
-def test_a_leaders_own_unsaved_copy_would_leave_one_copy_too_few():
-    cluster = scenarios.led(3, Shop)
-    cluster.swap(forgetting(log=cluster["S1"].log))  # the order never reaches S1's disk
-    Director(cluster).order("Ben", 14, "S1").ask("S1", "S2").lose_all()
-
-    reboot(cluster, "S1")
-
-    assert cluster.world.customers.tickets("Ben")
-    assert [name for name in cluster if cluster[name].log.last_index == 2] == ["S2"]
 
 
 def test_a_winners_own_unsaved_vote_could_go_to_a_rival():
@@ -127,36 +87,13 @@ def test_the_commit_index_returns_after_all_servers_have_restarted():
     assert [list(cluster[name].machine.data.values()) for name in cluster] == [["Ben"]] * 3
 
 
-def test_a_snapshot_describes_the_last_applied_entry():
-    log = Log(Snapshot(THREE), (*entries(1, 1, 2, 2), Entry(3, FOUR)))
-    server = Server(State("S2", current_term=3, voted_for=None, log=log, commit_index=4, last_applied=4))
+def test_entries_that_stay_behind_a_snapshot_break_an_invariant_until_the_next_entry_overwrites_them():
+    cluster = scenarios.snapshot_over_a_stray_tail(without(Server, "a tail must fit the snapshot"))
+    assert cluster.violations
 
-    server.on_compact()
+    committed(cluster, "set x 1")
 
-    assert server.configuration == FOUR
-    assert server.log.snapshot == Snapshot(THREE, 4, 2)
-
-
-@pytest.mark.parametrize(
-    ("terms", "commit_index", "kept"),
-    [((1, 2, 2, 2), 4, [1, 2, 3, 4]), ((1, 2, 2, 2), 1, [4]), ((1, 1, 1, 1, 1), 1, []), ((1,), 1, [])],
-)
-def test_a_follower_replies_to_a_snapshot_in_each_situation(terms, commit_index, kept):
-    replies = []
-
-    class Follower(Server):
-        def send(self, message):
-            replies.append(message)
-
-    log = Log(Snapshot(THREE), entries(*terms))
-    server = Follower(
-        State("S3", current_term=2, voted_for=None, log=log, commit_index=commit_index, last_applied=commit_index)
-    )
-
-    server.on_install_snapshot(InstallSnapshot("S1", "S3", 2, Snapshot(THREE, 3, 2)))
-
-    assert list(range(server.log.first_index, server.log.last_index + 1)) == kept
-    assert [reply.match_index for reply in replies] == [3]
+    assert cluster["S3"].log == cluster["S1"].log
 
 
 def test_a_voter_without_entries_compares_the_end_of_its_snapshot():
