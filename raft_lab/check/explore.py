@@ -313,7 +313,7 @@ def _symmetry_misses_nothing(world: World, bounds: Bounds, invariants: Iterable[
     """Return whether servers are known to be interchangeable. The docstring of `explore` gives the reasons."""
     if len(world.servers) > MAX_SERVERS_WITH_SYMMETRY or base(world.behaviour) not in (Server, Shop):
         return False
-    if _own_fields(world):  # a struck clause can bring one along
+    if _own_fields(world) or ServerTraits(world.behaviour).chooses_own_terms:  # a struck clause can cause either
         return False
     if bounds.reconfigurations or bounds.single_changes or _members_have_changed(world):
         return False

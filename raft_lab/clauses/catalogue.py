@@ -34,6 +34,7 @@ class CourseRule:
         clauses: the clauses that the lesson argues for. The rule's name alone strikes the first, whose harm is that of
             `without`. In rules.toml, `module` names the file that has them.
         only_with: what a class of servers must not leave out, or these clauses mean nothing; see `raft/omissions.py`.
+        is_extra: whether its lesson only offers it. `without` then refuses a class that has not turned it on.
         switch: for a rule without clauses, the switch in `RULES` that gives the harm of `without`, or ''.
         other_switches: the switches in `RULES` that turn off further parts of the rule, and have no strip.
     """
@@ -45,6 +46,7 @@ class CourseRule:
     source: str = ""
     clauses: tuple[Clause, ...] = ()
     only_with: str = RAFTS_HANDLERS
+    is_extra: bool = False
     switch: str = ""
     other_switches: tuple[str, ...] = ()
 
@@ -95,13 +97,13 @@ def find(name: str) -> Named | None:
 def _by_name() -> dict[str, Named]:
     names = {}
     for rule in course_rules():
-        for name in (rule.name, rule.switch or rule.name):
-            names[_plain(name)] = Named(rule)
         for clause in rule.clauses:
             spellings = [rule.name_of(clause), f"{rule.name}: {clause.words}"]
             if isinstance(clause.struck, str) and not _OLDER[clause.struck].optional:
                 spellings.append(clause.struck)
             names |= dict.fromkeys(map(_plain, spellings), Named(rule, clause))
+        for name in (rule.name, rule.switch or rule.name):  # last, because a clause's older name can be the same
+            names[_plain(name)] = Named(rule)
     return names
 
 
@@ -135,9 +137,10 @@ def switch_named(name: str) -> Rule:
     raise RaftLabError(f"{rule.name!r} is a rule of lesson {rule.lesson}, but it has no switch.")
 
 
-def is_in_the_course(name: str) -> bool:
-    """Return whether this is the name of a rule or a clause of the course."""
-    return find(name) is not None
+def may_be_struck(name: str, server: object) -> bool:
+    """Return whether `without` takes this name of an optional rule, or of one of its clauses, for this class."""
+    named = find(name)
+    return named is not None and (not named.rule.is_extra or switch_named(name).holds(server))
 
 
 def needed_by(name: str) -> tuple[str, ...]:
@@ -165,11 +168,12 @@ def unknown(name: str) -> RaftLabError:
     if named and named.rule.clauses:
         clauses = ", ".join(repr(named.rule.name_of(clause)) for clause in named.rule.clauses)
         return RaftLabError(f"{problem}; the clauses of that rule are: {clauses}")
-    titles = [switch.title for switch in switches()]
-    candidates = {_plain(title): title for title in (*_OLDER, *titles, *(rule.name for rule in course_rules()))}
-    nearest = difflib.get_close_matches(_plain(name[:100]), candidates, n=1, cutoff=0.8)
-    guess = f" (did you mean {candidates[nearest[0]]!r}?)" if nearest else ""
-    return RaftLabError(f"{problem}{guess}; the rules are: {', '.join(titles)}")
+    titles = [*(rule.name for rule in course_rules()), *(switch.title for switch in switches() if not switch.lesson)]
+    candidates = {_plain(clause.name): rule.name_of(clause) for rule in course_rules() for clause in rule.clauses}
+    candidates |= {_plain(title): title for title in (*(switch.title for switch in switches()), *titles, *_OLDER)}
+    if nearest := difflib.get_close_matches(_plain(name[:100]), candidates, n=1, cutoff=0.8):
+        return RaftLabError(f"{problem} (did you mean {candidates[nearest[0]]!r}?)")
+    return RaftLabError(f"{problem}; the rules are: {', '.join(titles)}")
 
 
 @functools.cache
@@ -181,7 +185,7 @@ def _switch_of(rule: CourseRule, clause: Clause) -> Rule:
         name=rule.name_of(clause),
         section=rule.source.removeprefix("The paper, "),
         protects=TWO_TICKETS if clause.harm is Harm.SOLD_TWICE else clause.protects,
-        statement=_sentence_with(clause, rule),
+        statement=f"{_sentence_with(clause, rule)} This switch is for “{clause.words}”.",
         methods={name: value for name, value in own.items() if name not in ("durable", "volatile")},
         caveat=clause.caveat,
         struck=clause.struck,

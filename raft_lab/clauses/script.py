@@ -34,7 +34,7 @@ class Column(StrEnum):
     NONE = ""
     LIST = "uses"
     VOTE = "voted for"
-    OWNER = f"its table: seat {SEAT}"
+    OWNER = f"owner of seat {SEAT}"
 
 
 class Count(NamedTuple):

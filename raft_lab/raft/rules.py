@@ -102,7 +102,7 @@ class Catalogue(Protocol):
     """What knows the course's rules and clauses. `raft_lab/clauses/catalogue.py` explains these functions."""
 
     switch_named: Callable[[str], Rule]
-    is_in_the_course: Callable[[str], bool]
+    may_be_struck: Callable[[str, object], bool]
     needed_by: Callable[[str], tuple[str, ...]]
     struck_in: Callable[[object], list[str]]
     switches: Callable[[], tuple[tuple[Rule, str, str], ...]]

@@ -78,7 +78,7 @@ def switched(server: type[Server], *, off: Collection[str] = (), on: Collection[
     for name in (*off, *on):
         _check_applies(name, server)
     for name in off:
-        if rule(name).optional and not catalogue().is_in_the_course(name):
+        if rule(name).optional and not catalogue().may_be_struck(name, server):
             raise RaftLabError(f"{name!r} is off unless you ask for it")
         if not needed_by(name) and rule(name) in map(rule, on):
             raise RaftLabError(f"{name!r} cannot be both on and off")
@@ -231,10 +231,11 @@ def _check_can_be_combined(names: Iterable[str]) -> None:
     """Refuse a clause that changes the same method as another switch. One of the two would lose its effect."""
     for one, other in itertools.combinations(map(rule, dict.fromkeys(names)), 2):
         has_clause = isinstance(one, ClauseSwitch) or isinstance(other, ClauseSwitch)
-        if has_clause and (shared := sorted(one.methods.keys() & other.methods.keys())):
+        shared = sorted((one.methods.keys() & other.methods.keys()) - {"crashed"})  # the losses in a crash add up
+        if has_clause and shared:
             first, second = (catalogue().title_of(each.name) for each in (one, other))
             raise RaftLabError(
-                f"{first!r} and {second!r} cannot be switched together, because both change {shared[0]}. "
+                f"{first!r} and {second!r} cannot be switched together, because both change `{shared[0]}`. "
                 "Put one of them back first"
             )
 

@@ -139,13 +139,45 @@ def test_two_switches_both_take_effect_or_refuse_each_other():
     for one, other in itertools.permutations(needed, 2):
         if not (isinstance(one, ClauseSwitch) or isinstance(other, ClauseSwitch)):
             continue
-        if one.methods.keys() & other.methods.keys():
+        shared = one.methods.keys() & other.methods.keys()
+        if shared == {"crashed"}:
+            continue  # the next test has these
+        if shared:
             with pytest.raises(RaftLabError, match="cannot be switched together"):
                 without(without(Server, one.name), other.name)
         else:
             server = without(Server, one.name, other.name)
             for name, method in (one.methods | other.methods).items():
                 assert next(vars(each)[name] for each in server.__mro__ if name in vars(each)) is method
+
+
+@pytest.mark.parametrize("clauses", list(itertools.permutations(["its term", "its vote", "its log"])))
+def test_a_server_can_forget_everything(clauses):
+    cluster = Cluster(3, without=[f"Save before you send: {clause}" for clause in clauses])
+    cluster.elect("S1")
+    cluster.deliver_all()
+    cluster.elect("S2", voters=["S1"])
+    cluster.crash("S1")
+
+    assert (cluster["S1"].voted_for, len(cluster["S1"].log)) == (None, 0)
+    assert cluster["S1"].current_term < 2
+
+
+def test_keeping_later_entries_does_not_undo_the_cut_of_a_late_message():
+    cluster = Cluster(2, without=["Delete only at a conflict", "Delete only at a conflict: all later entries"])
+    cluster.elect("S1")
+    [late] = cluster.messages
+    cluster.hold(late)
+    cluster.run_until(cluster.propose("x"))
+
+    cluster.deliver(late)
+
+    assert cluster["S2"].log.last_index == 1
+
+
+def test_a_wait_in_vain_names_the_rule_that_is_off():
+    with pytest.raises(RaftLabError, match="becoming a candidate"):
+        Cluster(3, without=["A timeout starts an election"]).run_until(leader=True, max_steps=50)
 
 
 def test_a_clause_keeps_the_rest_of_the_users_class():
@@ -188,7 +220,19 @@ def test_a_clause_whose_strip_only_closes_the_shop_may_still_be_needed_for_safet
 
 @pytest.mark.parametrize("name", sorted(SAVED_NAMES))
 def test_explore_takes_every_clause(name):
-    assert explore(Cluster(3, without=[name]), term=1).counterexample is None
+    needed_in_the_first_term = {
+        "A higher term wins: adopting the term",
+        "A majority elects: a majority of all",
+        "A majority elects: keeping its vote",
+        "A timeout starts an election: the next term",
+        "Apply in order: only when committed",
+        "The commit rule: a majority",
+        "The commit rule: confirmed copies",
+    }
+
+    is_broken = explore(Cluster(3, without=[name]), term=1).counterexample is not None
+
+    assert is_broken == (name in needed_in_the_first_term)
 
 
 def test_sentences_count_by_the_list_that_the_leader_really_uses():
@@ -242,7 +286,8 @@ def test_a_class_without_a_clause_can_be_pickled():
         (Paxos, "Install a snapshot", "has no snapshots"),
         (Paxos, "The strong leader", "belongs to Raft"),
         (as_server(Raft), "Apply in order", "in its own code"),
-        (Shop, "slow disk", "is off unless you ask for it"),
+        (Shop, "votes of one term", "did you mean 'A majority elects: votes of one term'"),
+        (Shop, "pre-vote", "is off unless you ask for it"),
         (Paxos, "Joint consensus", "fixed members"),
         (as_server(Raft), "Learners first", "fixed members"),
     ],

@@ -69,7 +69,7 @@ def test_what_a_program_does_not_support_is_not_offered(changed):
     server = changed(", supports=SUPPORTS", "")
     cluster = with_a_value(server)
     assert not {"read", "compact", "check_quorum"} & {action.verb for action in cluster.enabled()}
-    assert cluster.lab().options["rules"] == []
+    assert cluster.lab().options["rules"] == ""
     with pytest.raises(ActionRefused, match="does not support compact"):
         cluster.compact("S1")
     assert cluster.propose("add x 1").status == "rejected"

@@ -4,7 +4,7 @@ import pytest
 
 from raft_lab import ActionRefused, Cluster, Paxos, PrimaryAndBackup, Server, with_quorums, without
 from raft_lab.raft import RaftLabError
-from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS
+from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, RAFTS_HANDLERS, SNAPSHOTS
 from raft_lab.raft.quorums import Quorums
 from raft_lab.raft.rules import RULES, rule
 from raft_lab.relatives.fixed_members import FixedMembers
@@ -70,7 +70,7 @@ def test_which_rules_each_class_has():
 
 @pytest.mark.parametrize("server", [FixedMembers, Paxos])
 def test_everything_that_is_left_out_exists(server):
-    assert set(server.leaves_out) <= {SNAPSHOTS, CHANGES_OF_MEMBERS, *(each.name for each in RULES)}
+    assert set(server.leaves_out) <= {SNAPSHOTS, RAFTS_HANDLERS, CHANGES_OF_MEMBERS, *(each.name for each in RULES)}
 
 
 @pytest.mark.parametrize("size", [0, -1, 2.0, "2", True, None, [2]])

@@ -229,13 +229,13 @@ def test_a_rule_says_what_it_protects_and_a_click_turns_it_off(lab: LabPage) -> 
     cluster = Cluster(3)
     show(lab, cluster)
     lab.page.get_by_text("Rules", exact=True).click()
-    switch = lab.page.get_by_role("switch", name="Save before you send")
+    switch = lab.page.get_by_role("switch", name="Save before you send: its vote")
     assert switch.get_attribute("aria-checked") == "true"
     assert "protects Election Safety · Figure 2" in lab.text(".rl-rules li:has([aria-label='Save before you send'])")
     switch.click()
     assert lab.sent("act") == [{"do": "act", "at": 0, "verb": "switch", "args": ["durable vote", False]}]
     answer(lab, cluster, steps=[frames.encode_step(cluster.switch("durable vote", on=False))])
-    assert lab.text(".rl-modified") == "modified Raft: without durable vote"
+    assert lab.text(".rl-modified") == "modified Raft: without “Save before you send: its vote”"
     assert switch.get_attribute("aria-checked") == "false"
     lab.button("Back").click()
     assert not lab.page.locator(".rl-modified").is_visible()

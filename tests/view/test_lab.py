@@ -176,7 +176,7 @@ def test_a_rule_is_switched_by_a_click():
     lab = Heard(Cluster(3))
     answer = lab.ask(do="act", at=0, verb="switch", args=["durable vote", False])
     assert answer["steps"][0]["patch"]["rules"] == {"durable vote": False}
-    assert answer["steps"][0]["patch"]["modified"] == "without durable vote"
+    assert answer["steps"][0]["patch"]["modified"] == "without “Save before you send: its vote”"
     assert answer["steps"][0]["code"] == "cluster.swap(without=['durable vote'])"
 
 
@@ -237,8 +237,8 @@ def test_a_page_holds_everything_and_asks_for_nothing(tmp_path):
 def test_every_picture_of_a_modified_run_says_so(tmp_path):
     cluster = Cluster(3, without=["durable vote"])
     svg = cluster.lab().save_svg(tmp_path / "now.svg").read_text(encoding="utf-8")
-    assert "modified Raft: without durable vote" in svg
-    assert "modified Raft: without durable vote" in picture.text(cluster)
+    assert "modified Raft: without “Save before you send: its vote”" in svg
+    assert "modified Raft: without “Save before you send: its vote”" in picture.text(cluster)
     assert "modified Raft" not in picture.text(Cluster(3))
 
 

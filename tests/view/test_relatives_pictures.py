@@ -104,8 +104,8 @@ def test_a_rule_that_was_off_in_paxos_stays_on_the_badge() -> None:
     cluster.switch("disk before answer", on=True)
     assert [frame["modified"] for frame in unfolded(cluster)] == [
         "",
-        "without disk before answer",
-        "without disk before answer until step 2",
+        "without “Save before you send: saving first”",
+        "without “Save before you send: saving first” until step 2",
     ]
 
 

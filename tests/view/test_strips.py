@@ -79,6 +79,11 @@ def test_the_code_below_a_strip_strikes_out_no_other_clause(rule):
         assert struck_in(cluster.world.behaviour) == ([] if is_plain_raft else [rule.name_of(clause)])
 
 
+@each_rule
+def test_a_rules_name_alone_opens_no_strip(rule):
+    assert course.rule(rule.name).data["opens_with"] is None
+
+
 def test_the_dark_theme_exchanges_only_colours_of_the_palette():
     exchanged = re.findall(r'="(#\w+)"\]', (STATIC / "pictures/strip/strip.css").read_text(encoding="utf-8"))
 

@@ -63,7 +63,7 @@ def test_a_puzzle_opens_with_its_task_and_keeps_its_name_for_the_next_link():
 
 
 def test_a_primary_and_its_backup_get_no_switches_for_rules_that_they_do_not_have():
-    assert open_link(OLD_LINKS["a primary and its backup"]["link"]).options["rules"] == []
+    assert open_link(OLD_LINKS["a primary and its backup"]["link"]).options["rules"] == ""
 
 
 def test_a_claim_opens_with_its_verdict():

@@ -52,14 +52,14 @@ def test_the_address_is_the_run(open_page, server):
     assert sum(size for _, size in server.sent) < 200_000
     first_link = copied_link(page)
 
-    switch = page.get_by_role("switch", name="one vote per term")
+    switch = page.get_by_role("switch", name="One vote per term: one candidate")
     switch.click()  # this click waits for Python
     server.gate.set()
     page.wait_for_url(re.compile(r"without~one\+vote\+per\+term;end="))
     assert switch.get_attribute("aria-checked") == "false"
     button(page, "Back").click()
     page.wait_for_url(f"{server.address}play.html")
-    page.get_by_role("switch", name="Save before you send").click()  # a second branch
+    page.get_by_role("switch", name="Save before you send: its vote").click()  # a second branch
     page.wait_for_url(re.compile(r"without~durable\+vote;end="))
     button(page, "Step").click()
     page.wait_for_url(re.compile(r"vote;step:1;end="))
@@ -73,7 +73,7 @@ def test_the_address_is_the_run(open_page, server):
     page.wait_for_url(re.compile("crash:pod-a"))
     assert Electors.from_share(page.url)["pod-a"].state == "crashed"
     page.go_back()
-    page.get_by_role("switch", name="Save before you send", checked=False).wait_for()
+    page.get_by_role("switch", name="Save before you send: its vote", checked=False).wait_for()
     assert copied_link(page) == page.url == link
 
     button(page, "Embed").first.click()

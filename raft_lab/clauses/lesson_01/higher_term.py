@@ -27,7 +27,7 @@ def _go_on_leading(s: Script) -> None:
         s,
         "S1",
         whole="S1 is a follower, so it takes no order from Cleo.",
-        struck="S2 confirms her order, because it already has an entry of term 2 in that place.",
+        struck="S2 compares only position and term, so it mistakes its no-op for her order, and says yes.",
     )
 
 
@@ -104,6 +104,7 @@ CLAUSES = (
         harm=Harm.SOLD_TWICE,
         condition="If a server stays in its term",
         reason="Only a server that knows the newer term can recognize a replaced leader’s messages as old.",
+        caveat="With this switch off, `run_until(leader=True)` can wait in vain for followers in the leader’s term.",
     ),
     Clause(
         name="clearing its vote",

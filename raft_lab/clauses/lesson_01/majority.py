@@ -28,7 +28,7 @@ def _win_on_both_sides(s: Script) -> None:
     s.begin(column=Column.VOTE).tear("S4", "S5").elect("S1", "S2", "S3").sell("Ben", "S1")
     s.moment(
         Caption(
-            "Three servers elect S1.",
+            "S1 wins on the larger side.",
             "It sells seat 14 to Ben. S4 and S5 are cut off.",
             fact=s.has_ticket("Ben"),
             count=Count("S1"),
@@ -54,7 +54,7 @@ def _win_on_both_sides(s: Script) -> None:
         s,
         "S5",
         whole="S5 does not lead, so it takes no order from Cleo.",
-        struck="It now reaches S3, which confirms her order: it has an entry of term 1 in that place.",
+        struck="It reaches S3, which mistakes her order for Ben’s: both have the same position and term.",
     )
 
 

@@ -122,7 +122,7 @@ def _count_an_old_reply(s: Script) -> None:
         ),
         Caption(
             "S1 leads again, and counts the reply.",
-            "It takes “I have all three” for a third copy of Ben’s order, and sends his ticket.",
+            "It says “I have entry 4”. That was Eva’s order, but S1 counts it for Ben’s.",
             fact=has_two_copies and s.has_ticket("Ben"),
             notes={"S3": "old reply"},
             arrow=("S3", "S1"),

@@ -218,8 +218,9 @@ CLAUSES = (
         script=_ask_for_spent_votes,
         harm=Harm.CLOSED,
         condition="Without a new term",
-        reason="The votes of the present term are already spent.",
+        reason="The present term’s votes are spent. In other runs, a candidate’s second vote elects a second leader.",
         protects="Election Safety",
+        caveat="With this switch off, a candidate votes for itself even if it has already voted in its term.",
     ),
     Clause(
         name="waiting after a vote",

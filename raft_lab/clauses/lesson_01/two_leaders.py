@@ -28,7 +28,7 @@ def both_sell(s: Script) -> None:
         ),
         Caption(
             "Both leaders sell seat 14.",
-            "S2 confirms both orders. They have the same place and term, so it takes them for one.",
+            "Both orders have the same position and term. S2 mistakes Cleo’s for Ben’s, and confirms it.",
             fact=s.is_sold_twice and s.copies_of("Cleo") == ["S3"],
         ),
     )

@@ -8,11 +8,16 @@ from raft_lab.raft.state import Applied
 
 
 class AppliesAtOnce(Server):
-    """Treats each entry as committed as soon as it has stored it."""
+    """Applies each order as soon as it has stored it."""
 
     def apply_committed(self) -> None:
-        self.commit_index = max(self.commit_index, self.log.last_index)
+        committed, self.commit_index = self.commit_index, self.log.last_index
         super().apply_committed()
+        self.commit_index = max(committed, self.log.snapshot.last_included_index)
+
+    def on_compact(self) -> None:
+        super().on_compact()
+        self.commit_index = max(self.commit_index, self.log.snapshot.last_included_index)  # as after a restart
 
     def replicate_new_entry(self) -> None:
         super().replicate_new_entry()
@@ -104,7 +109,6 @@ CLAUSES = (
         harm=Harm.SOLD_TWICE,
         condition="If servers apply at once",
         reason="An uncommitted entry can still be erased, and a state machine cannot take a sale back.",
-        caveat="With this switch off, a server treats each order that it stores as committed.",
     ),
     Clause(
         name="log order",
@@ -112,7 +116,7 @@ CLAUSES = (
         struck=AppliesNewestFirst,
         script=_apply_cleo_first,
         harm=Harm.SOLD_TWICE,
-        condition="In another sequence",
+        condition="If a server swaps two orders",
         reason="If two orders ask for one seat, the one that is applied first gets it.",
     ),
 )

@@ -68,7 +68,7 @@ def _confirm_the_old_orders(s: Script) -> None:
         ),
         Caption(
             "S1 confirms all its four entries.",
-            "S3 has gone back, and sent only entry 1. Now it counts a second copy of Ben’s order.",
+            "S3 has sent only entry 1. But S1 replies “I have 4”, so S3 counts Eva’s order as Ben’s.",
             fact=is_alone and s.has_ticket("Ben"),
             arrow=("S1", "S3"),
         ),

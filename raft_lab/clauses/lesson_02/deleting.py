@@ -44,7 +44,9 @@ class OverwritesInPlace(Server):
     def store_entries(self, m: AppendEntries) -> None:
         before = self.log
         super().store_entries(m)
-        self.log = self.log.append(*before.after(self.log.last_index))
+        has_overwritten = not self.log.same_prefix(before, self.log.last_index)
+        if has_overwritten:
+            self.log = self.log.append(*before.after(self.log.last_index))
 
 
 def _keep_an_old_tail(s: Script) -> None:
@@ -76,7 +78,7 @@ def _keep_an_old_tail(s: Script) -> None:
         s,
         "S2",
         whole="S3 crashes. S2 lacks Ben’s order, so S1 refuses to elect it.",
-        struck="S3 crashes. S2’s log ended in term 2 and looked newer, so S1 has elected it.",
+        struck="S3 crashes. Eva’s entry makes S1’s log look older than S2’s, so S1 elects S2.",
     )
 
 

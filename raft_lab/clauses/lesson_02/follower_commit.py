@@ -25,13 +25,13 @@ def _apply_the_old_orders(s: Script) -> None:
     s.moment(
         Caption(
             "S1 commits neither old order.",
-            "S2 takes over, and sends only entry 1, with commit index 3. S1 stops at entry 1.",
+            "The new leader S2 says “commit up to 3”. But its message reaches only to entry 1.",
             fact=has_old_orders and s.cluster["S1"].last_applied == 1,
             arrow=("S2", "S1"),
         ),
         Caption(
-            "S1 applies its own entries 2 and 3.",
-            "S2 takes over, and sends only entry 1, with commit index 3. S1 adopts that number.",
+            "S1 applies Mia’s and Dan’s orders.",
+            "The new leader S2 says “commit up to 3”. It means Ben’s order, but has not sent it yet.",
             fact=has_old_orders and s.cluster["S1"].last_applied == 3,
             arrow=("S2", "S1"),
         ),
@@ -41,7 +41,7 @@ def _apply_the_old_orders(s: Script) -> None:
         s,
         "S1",
         whole="S1’s log is repaired, and it wins term 4. It has applied Ben’s order.",
-        struck="Its log is repaired, and it wins term 4. But it does not apply an entry 3 again.",
+        struck="S1 gets Ben’s order, but has applied Dan’s in its place. Later, it wins term 4.",
     )
 
 
@@ -79,7 +79,7 @@ def _ask_a_follower(s: Script) -> None:
     s.attempt("run", 1000 * s.patience_s).cluster.ask("Cleo", SEAT, "S2", how="local")
     headline = f"After {s.patience_s} s, Cleo looks at S2’s table."
     s.moment(
-        Caption(headline, "It was only one heartbeat behind the leader’s.", fact=s.answer_to("Cleo") == SOLD),
+        Caption(headline, "S2 has applied Ben’s order.", fact=s.answer_to("Cleo") == SOLD),
         Caption(
             headline,
             "It has not changed, although S2 has had Ben’s order all the time.",
@@ -108,5 +108,6 @@ CLAUSES = (
         harm=Harm.OLD_ANSWER,
         condition="If followers never commit",
         reason="No sale is lost. But a follower’s table stays behind until it becomes leader itself.",
+        caveat="With “follower reads”, even a strong read at a follower is then stale.",
     ),
 )

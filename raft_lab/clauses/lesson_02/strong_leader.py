@@ -32,10 +32,7 @@ def _delete_what_looks_uncommitted(s: Script) -> None:
         ),
     )
     moments.cleo_orders(
-        s,
-        "S2",
-        whole="S2 commits his order along with its own entries, and applies it first.",
-        struck="No running server has Ben’s order.",
+        s, "S2", whole="S2 still has his order, and applies it first.", struck="No running server has Ben’s order."
     )
 
 

@@ -12,7 +12,7 @@ from raft_lab.raft.messages import InstallSnapshot
 
 
 def _s3_misses_an_order(s: Script) -> None:
-    s.begin("S1 S3 S2").tear("S3").sell("Mia", "S1").attempt("compact", "S1").crash("S2").arrive("Ben")
+    s.begin().tear("S3").sell("Mia", "S1").attempt("compact", "S1").crash("S2").arrive("Ben")
     s.moment(
         Caption(
             "S3 needs an entry that S1 has deleted.",
@@ -153,7 +153,7 @@ def _delete_a_counted_copy(s: Script) -> None:
     s.moment(
         Caption(
             "S2 confirms Ben’s order, at last.",
-            "It was so slow that S1 has also sent it a snapshot, which ends with Mia’s order.",
+            "It replied late, so S1 has also sent it a snapshot. That ends before Ben’s order.",
             fact=s.has_ticket("Ben") and s.orders_in("S2") == ["Mia", "Ben"],
             count=Count("Ben"),
         )

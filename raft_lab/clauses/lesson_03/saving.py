@@ -78,9 +78,10 @@ def _forget_the_term(s: Script) -> None:
 class ForgetsItsLog(Server):
     """Restarts with its snapshot, but without any entries."""
 
-    def on_restart(self) -> None:
-        self.log = Log(self.log.snapshot)
-        super().on_restart()
+    @classmethod
+    def crashed(cls, state: State) -> State:
+        after_crash = super().crashed(state)
+        return replace(after_crash, log=Log(after_crash.log.snapshot))
 
 
 def _forget_the_log(s: Script) -> None:
@@ -212,7 +213,7 @@ def _lead_on_after_a_crash(s: Script) -> None:
         ),
         Caption(
             "S1 restarts, and goes on leading.",
-            "It has lost Mia’s order, and puts Ben’s in its place. S2 takes the two for one, and confirms.",
+            "It has lost Mia’s order, and writes Ben’s there. S2 mistakes it for Mia’s, and confirms.",
             fact=s.has_ticket("Ben") and s.copies_of("Ben") == ["S1"],
             arrow=("S2", "S1"),
         ),
@@ -279,7 +280,7 @@ CLAUSES = (
         harm=Harm.SOLD_TWICE,
         condition="If a leader restarts as leader",
         reason="It may have sent entries that it has lost, and would write others with the same index and term.",
-        caveat=_ONLY_WITH_A_SLOW_DISK,
+        caveat="Its strip needs “slow disk”. Without that, a restarted leader can still give a stale read.",
         setting=("slow disk",),
     ),
 )

@@ -101,7 +101,7 @@ def _look_newer(s: Script) -> None:
         ),
         Caption(
             "S3’s snapshot says “term 2”.",
-            "A timeout has taken S3 to that term. Now its log looks newer than S2’s.",
+            "That is S3’s own term, after a timeout. Now its log looks newer than S2’s.",
             fact=last_term == 2,
             notes={"S3": "wrong term"},
         ),
@@ -167,14 +167,14 @@ def _save_an_uncommitted_list(s: Script) -> None:
     s.moment(
         Caption(
             "S1’s snapshot has the old list.",
-            "The entry that removes S3 comes later. S1 is cut off, and cannot commit it.",
+            "An uncommitted entry removes S3. It comes after the snapshot, so it stays in the log.",
             fact=saved == "old",
         ),
         Caption(
             "S1’s snapshot has the new list.",
-            "But the entry that removes S3 comes later. S1 is cut off, and cannot commit it.",
+            "An uncommitted entry removes S3. S1 already saves that shorter list in its snapshot.",
             fact=saved == "new",
-            notes={"S1": "early"},
+            notes={"S1": "wrong"},
         ),
     )
     s.elect("S2", "S3").tear("S3").heartbeat("S2")
@@ -216,7 +216,7 @@ CLAUSES = (
         struck=CutsTheWholeLog,
         script=_cut_an_unapplied_order,
         harm=Harm.SOLD_TWICE,
-        condition="If the cut goes further",
+        condition="If unapplied entries are cut",
         reason="The server treats everything up to the snapshot’s index as applied, so it skips those orders.",
     ),
     Clause(
@@ -225,7 +225,7 @@ CLAUSES = (
         struck=StampsItsCurrentTerm,
         script=_look_newer,
         harm=Harm.SOLD_TWICE,
-        condition="With the server’s current term",
+        condition="If a snapshot has a later term",
         reason="A snapshot can stand for the last entry. With a later term, an outdated log wins an election.",
     ),
     Clause(
@@ -244,8 +244,8 @@ CLAUSES = (
         struck=SavesTheLatestList,
         script=_save_an_uncommitted_list,
         harm=Harm.CLOSED,
-        condition="With a later list",
-        reason="If that later entry is overwritten, the server needs the earlier list, which only the snapshot has.",
+        condition="If a snapshot has a later list",
+        reason="The server counts by a list that has vanished. In other runs, that can also lose a sale.",
         protects="Leader Completeness",
     ),
 )

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from raft_lab.base.values import Value
-from raft_lab.clauses.catalogue import CourseRule, course_rules, switch_named
+from raft_lab.clauses.catalogue import CourseRule, course_rules
 
 
 class CardRule(Value):
@@ -23,7 +23,7 @@ class CardRule(Value):
         lesson: the number of the lesson that states it, with two digits.
         tick: the name of the task in that lesson that puts it on the student's card.
         keeps: the promise that it helps to keep, or '' if the rule is only needed for progress.
-        switch: the name with which `without` strikes out the rule's main clause.
+        switch: the name in `RULES` that turns off the rule or a part of it, or '' if there is none.
     """
 
     number: int
@@ -98,5 +98,6 @@ def contents() -> CardContents:
 
 
 def _card_rule(fields: dict[str, Any], taught: CourseRule) -> CardRule:
-    switch = switch_named(taught.name).name
+    struck = taught.clauses[0].struck
+    switch = struck if isinstance(struck, str) else ""
     return CardRule(exact=taught.text, lesson=taught.lesson, switch=switch, **fields)

@@ -8,6 +8,7 @@ from typing import Self
 from raft_lab.base.defaults import Default
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.usage_warnings import warn
+from raft_lab.base.words import names
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import microseconds, plain_number, shown, step_count
 from raft_lab.sim.cluster.awaited import Awaited
@@ -20,6 +21,7 @@ from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.narration.stuck import why_stuck
 from raft_lab.sim.schedule import Due
 from raft_lab.sim.tape import Step
+from raft_lab.sim.traits import ServerTraits
 
 _USUAL_MAX_STEPS = Default(10_000)
 _NO_KNOWN_REASON = "Look for the reason in cluster.lab(). If it only needs more time, raise max_steps."
@@ -396,6 +398,8 @@ class Clock(Simulation):
             if goal.is_reached():
                 return self.now
             why = goal.why_failed() or why_stuck(self.now) or goal.why_late() or _NO_KNOWN_REASON
+        if rules_off := ServerTraits(self.world.behaviour).rules_off:
+            why += f" These servers run without {names([repr(name) for name in rules_off])}."
         raise ActionRefused(
             f"it has not happened after {max_steps} steps (the clock shows {self.time_ms:.1f} ms). {why}"
         )

@@ -77,6 +77,8 @@ class RuleWithStrip(Picture):
         """Play a run again for a lab of its own, which opens at the first moment. Return that lab's state."""
         script = play(self._rule, clause, is_struck=is_struck)
         script.cluster.goto(script.moments[0].step)
+        while script.cluster.violations:  # a lab that opens on a disaster looks as if its story were over
+            script.cluster.back()
         self._lab = LabSession(
             script.cluster,
             send=lambda message: self.send({"lab": message}),

@@ -38,6 +38,7 @@ class Strips(NamedTuple):
         layout: the places that their panels share.
         parting: the position of the first panel in which they differ, from 0.
         key: what the names and the signs in the panels mean.
+        voters: the servers with which both runs begin.
     """
 
     whole: Strip
@@ -45,6 +46,7 @@ class Strips(NamedTuple):
     layout: Layout
     parting: int
     key: str
+    voters: frozenset[str]
 
 
 @functools.cache
@@ -62,6 +64,7 @@ def strips_of(rule: CourseRule, clause: Clause) -> Strips:
         Layout([*whole, *struck]),
         parting,
         _key(twins.whole, [*whole, *struck]),
+        twins.whole.cluster.history[0].world.servers["S1"].configuration.voters,
     )
 
 
@@ -98,10 +101,13 @@ def _key(script: Script, panels: list[Panel]) -> str:
 
 def python_for(rule: CourseRule, clause: Clause) -> str:
     """Return the code for a cluster without a clause. It needs only the imports of a lesson's first cell."""
+    if rule.is_extra:  # every cluster lacks it, so show how to turn it on
+        return f"Cluster(3, server=Shop, rules={json.dumps(clause.setting)})"
     rest_of_the_rule = [name for name in clause.setting if name not in (*clause.needs, clause.struck)]
     is_plain_raft = clause.struck in clause.setting and not clause.needs
     rules = f"rules={json.dumps(rest_of_the_rule)}, " if rest_of_the_rule and not is_plain_raft else ""
-    return f'Cluster(3, server=Shop, {rules}without=["{rule.name_of(clause)}"])'
+    servers = max(len(strips_of(rule, clause).voters), 3)
+    return f'Cluster({servers}, server=Shop, {rules}without=["{rule.name_of(clause)}"])'
 
 
 def rule_in_words(rule: CourseRule) -> str:
@@ -110,7 +116,7 @@ def rule_in_words(rule: CourseRule) -> str:
     lines = [f"{rule.name}. {rule.text}{source}"]
     for clause in rule.clauses:
         strips = strips_of(rule, clause)
-        lines += ["", f"Strike out “{clause.words}”, as in {python_for(rule, clause)}:"]
+        lines += ["", f"Strike out “{clause.words}”. Try it: {python_for(rule, clause)}"]
         lines += _numbered(strips.struck, first=0)
         lines += [f"{strips.struck.headline} {clause.reason}", "With the whole rule, the same moves go on like this:"]
         lines += _numbered(strips.whole, first=strips.parting)

@@ -213,22 +213,22 @@ def test_a_rule_that_is_switched_off_names_the_guarantee_that_it_protects():
     one_off = without(Server, "one vote per term")
     off, on = swapped(Server, one_off), swapped(one_off, Server)
     assert off.text == in_words(
-        CLUSTER.rule_off(rule="One vote per term"), CLUSTER.may_break(protects="Election Safety")
+        CLUSTER.rule_off(rule="One vote per term: one candidate"), CLUSTER.may_break(protects="Election Safety")
     )
-    assert on.text == CLUSTER.rule_on(rule="One vote per term").text
+    assert on.text == CLUSTER.rule_on(rule="One vote per term: one candidate").text
     assert (
         (off.rule, off.section)
         == (on.rule, on.section)
         == ("A server votes for at most one candidate per term.", "§5.2")
     )
-    assert off.headline == CLUSTER.rule_off(rule="One vote per term").headline
+    assert off.headline == CLUSTER.rule_off(rule="One vote per term: one candidate").headline
     assert kinds(swapped(Server, without(Server, "no-op"))) == ["rule_off"]
     two = swapped(Server, with_rules(one_off, "pre-vote"))
     assert (kinds(two), two.rule) == (["rule_off", "may_break", "rule_on"], "")
     assert swapped(with_rules(Server, "pre-vote"), with_rules(Server, "batching")).rule == ""
     assert (
         swapped(one_off, with_rules(Server, "pre-vote", "batching")).headline
-        == CLUSTER.rule_on(rule="One vote per term").headline
+        == CLUSTER.rule_on(rule="One vote per term: one candidate").headline
     )
     assert swapped(one_off, without(Server, "no-op")).headline == CLUSTER.rule_off(rule="no-op").headline
 

@@ -91,6 +91,8 @@ def _still_in_flight(step: ServerStep) -> list[Fact]:
 
 def _restart_with_changes(step: ServerStep) -> list[Fact]:
     """Explain a restart. A server that forgets its term comes back in the lower one, and does not move there later."""
+    if step.new.is_leader and not step.diff.changes_term:  # it has won no election
+        return [_restart(step, step.new.current_term)]
     if step.new.current_term >= step.old.current_term:
         return [_restart(step, step.old.current_term), *changes(step)]
     return [_restart(step, step.new.current_term), *(fact for fact in changes(step) if fact.kind != "new_term")]
@@ -106,6 +108,7 @@ def _restart(step: ServerStep, term: int) -> Fact:
         kind = "restarts_with_snapshot"
     else:
         kind = "restarts"
-    role = type(saved.role).__name__.lower()
+    goes_on_leading = step.new.is_leader and not step.diff.changes_term
+    role = "leader" if goes_on_leading else type(saved.role).__name__.lower()
     entries = entries_text(len(saved.log)) if len(saved.log) else "no entries"
     return step.fact(kind, role=role, term=term, log=entries, index=snapshot_index)

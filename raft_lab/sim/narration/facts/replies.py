@@ -94,6 +94,8 @@ def _refusal(step: ServerStep, m: rpc.AppendEntriesReply) -> Fact:
         cannot_go_further_back = after.next_index == after.match_index + 1
         if refuses_confirmed_entry and cannot_go_further_back:
             return step.fact("stays_there", peer=m.src, match=after.match_index)
+        if step.traits.rules_off and m.prev_log_index == after.next_index - 1:  # it should have gone back
+            return step.fact("receives", what=message_name(m))
     return step.fact("known_refusal", what=message_name(m))
 
 

@@ -13,11 +13,16 @@ def meets_rival(step: ServerStep) -> list[Fact]:
     return []
 
 
+def _may_confuse_entries(step: ServerStep) -> bool:
+    """Return whether a follower may take its own entry for another one of the leader's. In Raft, it never does."""
+    return step.traits.is_relative or step.traits.is_page or bool(step.traits.rules_off)
+
+
 def unstored_entry(step: ServerStep, m: rpc.AppendEntries) -> Fact | None:
     """Name the first entry of an accepted or ignored message that is not in the follower's log, if there is one."""
     # The copies of a shop without Raft have term 0, and no log. A run that is read from logs may lack a reply.
     is_ignored = not step.outgoing() and m.term > 0 and not step.traits.is_read_from_logs
-    if not step.traits.is_relative and not step.traits.is_page and not is_ignored:
+    if not _may_confuse_entries(step) and not is_ignored:
         return None
     log = step.new.log
     for index, sent in enumerate(m.entries, start=m.prev_log_index + 1):
@@ -31,8 +36,7 @@ def unstored_entry(step: ServerStep, m: rpc.AppendEntries) -> Fact | None:
 def misread_commit(step: ServerStep, m: rpc.AppendEntries, entries: Entries) -> Fact | None:
     """Name the first of these committed entries that is something else in the leader's log, if there is one."""
     leader = step.before.servers.get(m.src)
-    may_differ = step.traits.is_relative or step.traits.is_page
-    if not may_differ or leader is None or not leader.is_leader or leader.current_term != m.term:
+    if not _may_confuse_entries(step) or leader is None or not leader.is_leader or leader.current_term != m.term:
         return None
     for index in range(entries.first, entries.last + 1):
         own, theirs = entry_at(step.new.log, index), entry_at(leader.log, index)

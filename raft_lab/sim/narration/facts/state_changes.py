@@ -159,6 +159,10 @@ def _deleted_and_appended(step: ServerStep) -> list[Fact]:
     message = step.message
     leader = message.src if isinstance(message, rpc.AppendEntries | rpc.InstallSnapshot) else ""
     deleted, appended = step.diff.deleted, step.diff.appended
+    if isinstance(message, rpc.AppendEntries) and message.entries and step.traits.rules_off and appended:
+        end = message.prev_log_index + len(message.entries)
+        if appended[-1] > end:  # it has overwritten entries in the middle, and kept those after them
+            deleted, appended = (range(changed.start, end + 1) for changed in (deleted, appended))
     facts = []
     if deleted:
         # A follower needs to delete entries only to replace them with the leader's.
@@ -175,6 +179,8 @@ def _installed_snapshot(step: ServerStep, leader: str) -> Iterator[Fact]:
     yield step.fact("takes_snapshot", src=leader, index=snapshot.last_included_index, term=snapshot.last_included_term)
     if len(log):
         yield step.fact("keeps_tail", entries=Entries(log.first_index, log.last_index))
+    elif step.old.log.last_index > log.last_index and step.old.log.matches(log.last_index, log.last_term):
+        yield step.fact("deletes_needlessly", entries=Entries(log.first_index, step.old.log.last_index))
 
 
 def _appended(step: ServerStep, entries: Entries, leader: str) -> Fact:

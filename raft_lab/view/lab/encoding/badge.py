@@ -36,8 +36,9 @@ def badge_of(step: Step) -> str:
 
 def _with_name_of_clause(part: str) -> str:
     """Call a switch that strikes out a clause by that clause's name, even if it has an older one."""
-    named = find(part.removeprefix(WITHOUT)) if part.startswith(WITHOUT) else None
-    return WITHOUT + named.rule.name_of(named.clause) if named and named.clause else part
+    change, until, last_step = part.partition(UNTIL_STEP)
+    named = find(change.removeprefix(WITHOUT)) if change.startswith(WITHOUT) else None
+    return f"{WITHOUT}“{named.rule.name_of(named.clause)}”{until}{last_step}" if named and named.clause else part
 
 
 def _without_name_of_relative(step: Step) -> str:

@@ -76,7 +76,7 @@ export class Invariants {
       rule.protects === name && session.frame.rules?.[rule.name] === false
     );
     const sentences = [`✗ ${name}: ${reason}`];
-    if (missingRule) sentences.push(`The rule “${missingRule.name}”, which protects it, is off.`);
+    if (missingRule) sentences.push(`The rule “${missingRule.title ?? missingRule.name}”, which protects it, is off.`);
     const goToCause = () => session.earlier.visit(() => session.tape.brokenSince(session.cursor, name));
     return markup`
       <li class="rl-chip" data-broken="true">

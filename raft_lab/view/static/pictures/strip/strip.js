@@ -81,9 +81,8 @@ class RuleWithStrip {
 
   /** @param {number} clause */
   #toggle(clause) {
-    const wasClosed = this.#chosen === null;
     this.#show(clause, clause !== this.#chosen || !this.#isStruck);
-    if (wasClosed && this.frame.root.offsetHeight <= this.frame.height) {
+    if (this.frame.root.offsetHeight <= this.frame.height) {
       this.frame.root.scrollIntoView({ block: "nearest" });
     }
   }
