@@ -62,7 +62,7 @@ def cleo_buys(s: Script, server: str, *, struck: str) -> None:
     s.moment(
         Caption(
             f"{server} sells to Cleo.",
-            "It lacks Ben’s order. But that was never committed, and he has no ticket.",
+            "Ben’s order was never committed, so only she has a ticket.",
             fact=lacks_it and s.only_buyer_is("Cleo"),
         ),
         Caption(f"{server} sells Ben’s seat to Cleo.", struck, fact=lacks_it and s.is_sold_twice),

@@ -221,6 +221,10 @@ def _subclass(server: type[Server], off: tuple[str, ...], on: tuple[str, ...]) -
     }
     again = functools.partial(switched, server, off=off, on=on)
     clauses = [switch for switch in map(rule, off) if isinstance(switch, ClauseSwitch)]
+    if len(clauses) > 1:  # the order in which they were struck must not matter
+        clauses = [
+            switch for switch, _, _ in catalogue().switches() if isinstance(switch, ClauseSwitch) and switch.name in off
+        ]
     _check_can_be_combined([*server.rules_off, *server.rules_on, *off, *on])
     # A class that already extends the struck one needs it no second time, and Python would refuse that order.
     struck = [clause.struck for clause in clauses if not issubclass(server, clause.struck)]

@@ -160,7 +160,7 @@ def test_a_server_can_forget_everything(clauses):
     cluster.crash("S1")
 
     assert (cluster["S1"].voted_for, len(cluster["S1"].log)) == (None, 0)
-    assert cluster["S1"].current_term < 2
+    assert cluster["S1"].current_term == 0
 
 
 def test_keeping_later_entries_does_not_undo_the_cut_of_a_late_message():
@@ -224,8 +224,6 @@ def test_explore_takes_every_clause(name):
         "A higher term wins: adopting the term",
         "A majority elects: a majority of all",
         "A majority elects: keeping its vote",
-        "A timeout starts an election: the next term",
-        "Apply in order: only when committed",
         "The commit rule: a majority",
         "The commit rule: confirmed copies",
     }

@@ -238,7 +238,7 @@ def test_every_picture_of_a_modified_run_says_so(tmp_path):
     cluster = Cluster(3, without=["durable vote"])
     svg = cluster.lab().save_svg(tmp_path / "now.svg").read_text(encoding="utf-8")
     assert "modified Raft: without “Save before you send: its vote”" in svg
-    assert "modified Raft: without “Save before you send: its vote”" in picture.text(cluster)
+    assert "modified Raft: without durable vote" in picture.text(cluster)
     assert "modified Raft" not in picture.text(Cluster(3))
 
 

@@ -27,7 +27,7 @@ def _go_on_leading(s: Script) -> None:
         s,
         "S1",
         whole="S1 is a follower, so it takes no order from Cleo.",
-        struck="S2 compares only position and term, so it mistakes its no-op for her order, and says yes.",
+        struck="S2 compares only position and term, so it mistakes her order for S3’s no-op, and says yes.",
     )
 
 

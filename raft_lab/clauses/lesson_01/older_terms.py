@@ -122,7 +122,7 @@ def _count_an_old_reply(s: Script) -> None:
         ),
         Caption(
             "S1 leads again, and counts the reply.",
-            "It says “I have entry 4”. That was Eva’s order, but S1 counts it for Ben’s.",
+            "The reply says “I have entry 4”. That was Eva’s order, but S1 counts it for Ben’s.",
             fact=has_two_copies and s.has_ticket("Ben"),
             notes={"S3": "old reply"},
             arrow=("S3", "S1"),

@@ -218,7 +218,7 @@ CLAUSES = (
         script=_ask_for_spent_votes,
         harm=Harm.CLOSED,
         condition="Without a new term",
-        reason="The present term’s votes are spent. In other runs, a candidate’s second vote elects a second leader.",
+        reason="The present term’s votes are spent. Worse, a voter could now vote again, for itself, so two could win.",
         protects="Election Safety",
         caveat="With this switch off, a candidate votes for itself even if it has already voted in its term.",
     ),

@@ -11,7 +11,9 @@ class AppliesAtOnce(Server):
     """Applies each order as soon as it has stored it."""
 
     def apply_committed(self) -> None:
-        committed, self.commit_index = self.commit_index, self.log.last_index
+        committed = self.commit_index
+        unapplied = enumerate(self.log.after(self.last_applied), start=self.last_applied + 1)
+        self.commit_index = max([committed, *(index for index, entry in unapplied if isinstance(entry.value, Command))])
         super().apply_committed()
         self.commit_index = max(committed, self.log.snapshot.last_included_index)
 
@@ -109,6 +111,7 @@ CLAUSES = (
         harm=Harm.SOLD_TWICE,
         condition="If servers apply at once",
         reason="An uncommitted entry can still be erased, and a state machine cannot take a sale back.",
+        caveat="With this switch off, a snapshot makes the orders in it count as committed.",
     ),
     Clause(
         name="log order",

@@ -66,7 +66,7 @@ def _forget_the_term(s: Script) -> None:
         ),
         Caption(
             "S2 restarts, and obeys S1.",
-            "It cannot see that term 1 is over, so it confirms Ben’s order. S1 sends his ticket.",
+            "Its last entry says “term 1”, so it confirms Ben’s order. S1 sends his ticket.",
             fact=s.term_of("S2") == 1 and s.has_ticket("Ben"),
             notes={"S2": "forgot term 2"},
             arrow=("S2", "S1"),
@@ -213,7 +213,7 @@ def _lead_on_after_a_crash(s: Script) -> None:
         ),
         Caption(
             "S1 restarts, and goes on leading.",
-            "It has lost Mia’s order, and writes Ben’s there. S2 mistakes it for Mia’s, and confirms.",
+            "Ben’s order gets the index of Mia’s lost one. S2 mistakes it for Mia’s, and confirms.",
             fact=s.has_ticket("Ben") and s.copies_of("Ben") == ["S1"],
             arrow=("S2", "S1"),
         ),
@@ -241,6 +241,7 @@ CLAUSES = (
         harm=Harm.SOLD_TWICE,
         condition="If a server forgets its term",
         reason="A vote is also a promise to refuse the leaders of all earlier terms.",
+        caveat="With this switch off, a server restarts in the term of its last entry.",
     ),
     Clause(
         name="its log",
@@ -258,7 +259,7 @@ CLAUSES = (
         script=_reply_before_saving,
         harm=Harm.SOLD_TWICE,
         condition="If a server replies first",
-        reason="It can crash between the two steps. The leader then counts on a promise that it has forgotten.",
+        reason="A follower can crash between the two steps, and forget a promise that the leader counts on.",
         setting=("slow disk",),
     ),
     Clause(

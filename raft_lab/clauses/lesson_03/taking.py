@@ -107,7 +107,7 @@ def _look_newer(s: Script) -> None:
         ),
     )
     s.restart("S2")
-    moments.s3_asks_s2(s, struck="S1 crashes, and S2 restarts. It elects S3, whose log replaces its own.")
+    moments.s3_asks_s2(s, struck="S1 and S2 lose power. S2 comes back, elects S3, and copies its log.")
 
 
 class KeepsTheFirstList(Server):
@@ -245,7 +245,7 @@ CLAUSES = (
         script=_save_an_uncommitted_list,
         harm=Harm.CLOSED,
         condition="If a snapshot has a later list",
-        reason="The server counts by a list that has vanished. In other runs, that can also lose a sale.",
+        reason="The server keeps a list that was never committed. In other runs, that can also lose a sale.",
         protects="Leader Completeness",
     ),
 )

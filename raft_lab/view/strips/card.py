@@ -16,7 +16,7 @@ from raft_lab.view.payload import Json
 from raft_lab.view.request_numbers import RequestNumbers
 from raft_lab.view.strips.figure import figure
 from raft_lab.view.strips.panel import description_of, drawing_of, svg_of
-from raft_lab.view.strips.strip import Strip, Strips, python_for, rule_in_words, strips_of
+from raft_lab.view.strips.strip import Strip, Strips, invitation_of, python_for, rule_in_words, strips_of
 from raft_lab.view.widget import Picture
 
 
@@ -103,6 +103,7 @@ def _encode_clause(rule: CourseRule, clause: Clause) -> Json:
     return {
         "words": clause.words,
         "switch": rule.name_of(clause),
+        "invitation": invitation_of(rule),
         "python": python_for(rule, clause),
         "key": strips.key,
         "parting": strips.parting,

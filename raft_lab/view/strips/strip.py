@@ -99,6 +99,11 @@ def _key(script: Script, panels: list[Panel]) -> str:
     return " ".join(sentences)
 
 
+def invitation_of(rule: CourseRule) -> str:
+    """Return the words in front of `python_for`."""
+    return "Turn it on" if rule.is_extra else "Try it"
+
+
 def python_for(rule: CourseRule, clause: Clause) -> str:
     """Return the code for a cluster without a clause. It needs only the imports of a lesson's first cell."""
     if rule.is_extra:  # every cluster lacks it, so show how to turn it on
@@ -116,7 +121,7 @@ def rule_in_words(rule: CourseRule) -> str:
     lines = [f"{rule.name}. {rule.text}{source}"]
     for clause in rule.clauses:
         strips = strips_of(rule, clause)
-        lines += ["", f"Strike out “{clause.words}”. Try it: {python_for(rule, clause)}"]
+        lines += ["", f"Strike out “{clause.words}”. {invitation_of(rule)}: {python_for(rule, clause)}"]
         lines += _numbered(strips.struck, first=0)
         lines += [f"{strips.struck.headline} {clause.reason}", "With the whole rule, the same moves go on like this:"]
         lines += _numbered(strips.whole, first=strips.parting)

@@ -17,7 +17,7 @@ import { innerLabModel } from "./inner_lab.js";
  * @typedef {{svg: string, description: string, headline: string, reason: string}} Panel
  * @typedef {{panels: Panel[], headline: string, reason: string}} Strip
  * @typedef {{words: string, switch: string, python: string, key: string, parting: number, panel_width: number,
- *   whole: Strip, struck: Strip}} Clause
+ *   invitation: string, whole: Strip, struck: Strip}} Clause
  * @typedef {{words: string, clause?: number}} Piece a piece of the rule's text
  * @typedef {{name: string, source: string, pieces: Piece[], clauses: Clause[], opens_with: number | null}} RuleData
  */
@@ -122,7 +122,7 @@ class RuleWithStrip {
       <ol class="strip-panels" style="--strip-panel: ${clause.panel_width}px">
         ${strip.panels.map((panel, position) => this.#panelPart(panel, position, position === clause.parting))}
       </ol>
-      <p class="strip-key">${clause.key}<span class="strip-python">Try it: <code>${clause.python}</code></span></p>`;
+      <p class="strip-key">${clause.key}<span class="strip-python">${clause.invitation}: <code>${clause.python}</code></span></p>`;
     frame.caption.show({ headline: strip.headline, reason: strip.reason });
     const toggle = () => this.#show(this.#chosen, !this.#isStruck);
     fill(frame.buttons)`
