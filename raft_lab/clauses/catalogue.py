@@ -28,14 +28,13 @@ class CourseRule:
     Attributes:
         name: its name.
         lesson: the number of that lesson, with two digits.
-        text: the rule in full, in Markdown.
+        text: the rule in full, as plain text.
         without: what goes wrong without it. The lesson's table for revision says this.
         source: where the paper or the dissertation states it, or ''.
-        clauses: the clauses that the lesson argues for. The rule's name alone strikes the first, whose harm is that of
-            `without`. In rules.toml, `module` names the file that has them.
+        module: the module of raft_lab that has its `clauses`.
+        lives_in: if it is no rule of Raft's servers, the place where it is kept, such as "a pod's elector".
         only_with: what a class of servers must not leave out, or these clauses mean nothing; see `raft/omissions.py`.
         is_extra: whether its lesson only offers it. `without` then refuses a class that has not turned it on.
-        switch: for a rule without clauses, the switch in `RULES` that gives the harm of `without`, or ''.
         other_switches: the switches in `RULES` that turn off further parts of the rule, and have no strip.
     """
 
@@ -43,16 +42,32 @@ class CourseRule:
     lesson: str
     text: str
     without: str
+    module: str
     source: str = ""
-    clauses: tuple[Clause, ...] = ()
+    lives_in: str = ""
     only_with: str = RAFTS_HANDLERS
     is_extra: bool = False
-    switch: str = ""
     other_switches: tuple[str, ...] = ()
+
+    @property
+    def clauses(self) -> tuple[Clause, ...]:
+        """The clauses that the lesson argues for. The name alone strikes the first, whose harm is that of `without`."""
+        clauses: tuple[Clause, ...] = import_module(f"raft_lab.{self.module}").CLAUSES
+        return clauses
+
+    @property
+    def switchable(self) -> list[Clause]:
+        """The clauses that are switches. Every lab asks for these, so this imports neither etcd nor Kubernetes."""
+        return [] if self.lives_in else [clause for clause in self.clauses if clause.is_switch]
+
+    @property
+    def short_name(self) -> str:
+        """Its name, without a synonym that follows it after a comma."""
+        return self.name.partition(",")[0]
 
     def name_of(self, clause: Clause) -> str:
         """Return the whole name of one of its clauses."""
-        return f"{self.name}: {clause.name}"
+        return f"{self.short_name}: {clause.name}"
 
 
 class Switch(NamedTuple):
@@ -83,30 +98,36 @@ def course_rules() -> tuple[CourseRule, ...]:
     return tuple(_read_rule(**fields) for fields in table["rules"])
 
 
-def _read_rule(module: str = "", other_switches: tuple[str, ...] = (), **fields: Any) -> CourseRule:
-    clauses = import_module(f"raft_lab.clauses.{module}").CLAUSES if module else ()
-    return CourseRule(clauses=clauses, other_switches=tuple(other_switches), **fields)
+def _read_rule(other_switches: tuple[str, ...] = (), **fields: Any) -> CourseRule:
+    return CourseRule(other_switches=tuple(other_switches), **fields)
 
 
+@functools.lru_cache(maxsize=1024)
 def find(name: str) -> Named | None:
     """Return the rule or the clause with this name, or None."""
-    return _by_name().get(_plain(name))
+    wanted = _plain(name)
+    for rule in course_rules():  # first, because the older name of a clause can be that of its rule
+        if wanted in (_plain(rule.name), _plain(rule.short_name)):
+            return Named(rule)
+    for rule in course_rules():
+        may_have_it = not rule.lives_in or wanted.startswith(_plain(rule.short_name))  # or leave its module unread
+        if may_have_it and wanted in _clauses_by_name(rule):
+            return Named(rule, _clauses_by_name(rule)[wanted])
+    return None
 
 
 @functools.cache
-def _by_name() -> dict[str, Named]:
-    names = {}
-    for rule in course_rules():
-        for clause in rule.clauses:
-            spellings = [rule.name_of(clause), f"{rule.name}: {clause.words}"]
-            if isinstance(clause.struck, str) and not _OLDER[clause.struck].optional:
-                spellings.append(clause.struck)
-            names |= dict.fromkeys(map(_plain, spellings), Named(rule, clause))
-        for name in (rule.name, rule.switch or rule.name):  # last, because a clause's older name can be the same
-            names[_plain(name)] = Named(rule)
+def _clauses_by_name(rule: CourseRule) -> dict[str, Clause]:
+    names: dict[str, Clause] = {}
+    for clause in rule.clauses:
+        spellings = [rule.name_of(clause), f"{rule.name}: {clause.name}", f"{rule.name}: {clause.words}"]
+        if isinstance(clause.struck, str) and not _OLDER[clause.struck].optional:
+            spellings.append(clause.struck)
+        names |= dict.fromkeys(map(_plain, spellings), clause)
     return names
 
 
+@functools.lru_cache(maxsize=1024)
 def _plain(name: str) -> str:
     """Return a name without what people type differently: letter case, punctuation, and an article in front."""
     return re.sub(r"^(the|a) ", "", " ".join(re.findall(r"[^\W_]+", name.casefold())))
@@ -130,11 +151,13 @@ def switch_named(name: str) -> Rule:
                 return older
         raise unknown(name)
     rule, clause = named
-    if rule.clauses:
-        return _switch_of(rule, clause or rule.clauses[0])
-    if rule.switch:
-        return _OLDER[rule.switch]
-    raise RaftLabError(f"{rule.name!r} is a rule of lesson {rule.lesson}, but it has no switch.")
+    if not rule.lives_in and (chosen := clause or rule.clauses[0]).is_switch:
+        return _switch_of(rule, chosen)
+    title = rule.name_of(clause) if clause else rule.name
+    raise RaftLabError(
+        f"{title!r} is no switch of a cluster, because it lives in {rule.lives_in or 'the machines'}. "
+        f"course.rule({title!r}) shows what happens without it"
+    )
 
 
 def may_be_struck(name: str, server: object) -> bool:
@@ -154,7 +177,7 @@ def struck_in(server: object) -> list[str]:
     return [
         rule.name_of(clause)
         for rule in course_rules()
-        for clause in rule.clauses
+        for clause in rule.switchable
         if not (switch := _switch_of(rule, clause)).holds(server)
         and (clause.needs or not switch.optional)
         and all(_OLDER[name].holds(server) for name in clause.needs)
@@ -165,11 +188,11 @@ def unknown(name: str) -> RaftLabError:
     """Return the error for a name that is no rule, with the names that the user may have meant."""
     problem = f"there is no rule {name[:100]!r}"
     named = find(name.partition(":")[0])
-    if named and named.rule.clauses:
+    if named:
         clauses = ", ".join(repr(named.rule.name_of(clause)) for clause in named.rule.clauses)
         return RaftLabError(f"{problem}; the clauses of that rule are: {clauses}")
     titles = [*(rule.name for rule in course_rules()), *(switch.title for switch in switches() if not switch.lesson)]
-    candidates = {_plain(clause.name): rule.name_of(clause) for rule in course_rules() for clause in rule.clauses}
+    candidates = {_plain(clause.name): rule.name_of(clause) for rule in course_rules() for clause in rule.switchable}
     candidates |= {_plain(title): title for title in (*(switch.title for switch in switches()), *titles, *_OLDER)}
     if nearest := difflib.get_close_matches(_plain(name[:100]), candidates, n=1, cutoff=0.8):
         return RaftLabError(f"{problem} (did you mean {candidates[nearest[0]]!r}?)")
@@ -180,6 +203,7 @@ def unknown(name: str) -> RaftLabError:
 def _switch_of(rule: CourseRule, clause: Clause) -> Rule:
     if isinstance(clause.struck, str):
         return _OLDER[clause.struck]
+    assert isinstance(clause.struck, type)
     own = {name: value for name, value in vars(clause.struck).items() if not name.startswith("__")}
     return ClauseSwitch(
         name=rule.name_of(clause),
@@ -210,9 +234,7 @@ def switches() -> tuple[Switch, ...]:
 
 
 def _switches_of(rule: CourseRule) -> Iterator[Switch]:
-    if rule.switch:
-        yield Switch(_OLDER[rule.switch], rule.name, rule.lesson)
-    for clause in rule.clauses:
+    for clause in rule.switchable:
         switch = _switch_of(rule, clause)
         if not switch.optional:
             yield Switch(switch, rule.name_of(clause), rule.lesson)

@@ -3,8 +3,10 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 from enum import Enum, auto
+from typing import Any, NamedTuple
 
-from raft_lab.clauses.script import Script
+from raft_lab.clauses.changes import Line, Part
+from raft_lab.clauses.script import SEAT, Script
 from raft_lab.raft import Server
 from raft_lab.raft.switching import with_rules
 from raft_lab.sim import Cluster
@@ -30,6 +32,22 @@ class Harm(Enum):
     OLD_ANSWER = auto()
 
 
+class OwnHarm(NamedTuple):
+    """Another harm, which the script itself looks for with `Script.judge`.
+
+    Attributes:
+        struck: what happens without the clause, as the end of a sentence.
+        whole: what happens with the whole rule. In both, `{}` stands for what the run has measured.
+    """
+
+    struck: str
+    whole: str
+
+
+SOLD_TWICE = OwnHarm(f"seat {SEAT} is sold twice", f"seat {SEAT} is sold only once")
+"""For a shop whose tickets do not come from Raft's state machine."""
+
+
 def open_shop(server: type[Server], servers: int = 3, seed: int = 1) -> Cluster:
     """Return a shop that S1 leads. Up to now, it has had all rules, because some servers could not elect a leader."""
     cluster = led_by_s1(servers, with_rules(Shop, *server.rules_on), seed=seed)
@@ -53,9 +71,11 @@ class Clause:
             it must never change. It has no comma, because a badge lists several switches.
         words: the clause as the rule's text has it.
         struck: how servers behave without it. This is a class whose methods come before those of the servers' own
-            class, or the name of a switch in `RULES`. An optional one is left out to strike the clause.
+            class, or the name of a switch in `RULES`. An optional one is left out to strike the clause. A
+            clause that is no switch has a `Line` or a `Part`.
         start: returns the cluster on which the script begins, given the class of its servers.
         script: plays the same moves with and without the clause, and notes three to five moments.
+        director: the class of the argument that `script` gets.
         harm: what a customer notices without it.
         condition: the beginning of the sentence about the harm, such as "If the leader does not wait".
         reason: why the clause prevents the harm, in one or two sentences.
@@ -67,13 +87,19 @@ class Clause:
 
     name: str
     words: str
-    struck: type[Server] | str
+    struck: type[Server] | str | Line | Part
     start: Callable[[type[Server]], Cluster] = open_shop
-    script: Callable[[Script], None]
-    harm: Harm
+    script: Callable[[Any], None]
+    director: type[Script] = Script
+    harm: Harm | OwnHarm
     condition: str
     reason: str
     protects: str = ""
     caveat: str = ""
     needs: tuple[str, ...] = ()
     setting: tuple[str, ...] = ()
+
+    @property
+    def is_switch(self) -> bool:
+        """Whether `without` can strike it out."""
+        return not isinstance(self.struck, Line | Part)

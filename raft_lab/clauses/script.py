@@ -7,8 +7,9 @@ the captions for both runs, and only `moment` chooses between them.
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import NamedTuple, Self
+from typing import Any, NamedTuple, Self
 
+from raft_lab.clauses.panel_facts import Facts
 from raft_lab.raft import Command, Configuration, Entry, Message, State
 from raft_lab.sim import Cluster, Step, World
 from raft_lab.sim.actions import Deliver
@@ -35,6 +36,7 @@ class Column(StrEnum):
     LIST = "uses"
     VOTE = "voted for"
     OWNER = f"owner of seat {SEAT}"
+    DANS_SEATS = "Dan’s seats"
 
 
 class Count(NamedTuple):
@@ -70,11 +72,21 @@ class Caption:
 
 
 class Moment(NamedTuple):
-    """A step of a run, with its caption, and the customers who have come to wait for a server that can sell."""
+    """A step of a run, with its caption.
+
+    Attributes:
+        step: the cluster's step.
+        caption: what the strip says about it.
+        waiting: the customers who have come to wait for a server that can sell.
+        is_harmed: whether the script has found its own harm by now.
+        facts: what the panel shows, unless that is the servers of the step.
+    """
 
     step: Step
     caption: Caption
     waiting: tuple[str, ...]
+    is_harmed: bool
+    facts: Facts | None
 
 
 class Script(Director):
@@ -92,7 +104,13 @@ class Script(Director):
         column: what the strip says about each server, beside its log.
         earlier_entries: how many entries were there before the strip begins. It does not draw them.
         patience_s: after how many simulated seconds a customer stops waiting.
+        variant: this run's side of the clause's `Line` or `Part`.
+        is_harmed: what `judge` has found.
+        measured: the figure that `judge` was given.
+        key: what the signs in the panels mean, if these do not show logs.
     """
+
+    key = ""
 
     def __init__(self, cluster: Cluster, is_struck: bool, patience_s: int) -> None:
         super().__init__(cluster)
@@ -102,6 +120,9 @@ class Script(Director):
         self.column = Column.NONE
         self.earlier_entries = 0
         self.patience_s = patience_s
+        self.variant: Any = None
+        self.is_harmed = False
+        self.measured = 0
         self._is_struck = is_struck
         self._came_ms: dict[str, float] = {}
         self._late: list[Message] = []
@@ -121,8 +142,21 @@ class Script(Director):
         caption = struck if self._is_struck and struck else whole
         if not caption.fact or (caption.arrow and caption.arrow not in self._links_just_used()):
             raise AssertionError(f"this caption does not fit its run: {caption.headline} {caption.reason}")
-        self.moments.append(Moment(self.cluster.now, caption, tuple(self._came_ms)))
+        self.moments.append(Moment(self.cluster.now, caption, tuple(self._came_ms), self.is_harmed, self.own_facts()))
         return self.say(caption.headline, caption.reason)
+
+    def own_facts(self) -> Facts | None:
+        """Return what a panel shows now. None stands for the servers, which can be read from the step later."""
+        return None
+
+    def line(self, **names: object) -> Any:
+        """Run this run's side of the clause's `Line` with these names, and return its value."""
+        return eval(self.variant, names)  # noqa: S307  a constant of the catalogue, and never a user's text
+
+    def judge(self, *, is_harmed: bool, measured: int = 0) -> Self:
+        """Note whether the clause's `OwnHarm` has happened. Both runs must ask the same question."""
+        self.is_harmed, self.measured = is_harmed, measured
+        return self
 
     def _links_just_used(self) -> set[tuple[str, str]]:
         """Return the sender and the receiver of each message that has arrived since the previous moment."""

@@ -3,7 +3,8 @@
 from typing import NamedTuple
 
 from raft_lab.clauses.catalogue import CourseRule
-from raft_lab.clauses.clause import Clause, Harm
+from raft_lab.clauses.changes import Line, Part
+from raft_lab.clauses.clause import Clause, Harm, OwnHarm
 from raft_lab.clauses.script import SEAT, Script
 from raft_lab.raft.switching import with_rules, without
 from raft_lab.sim.shop.server import Shop
@@ -22,9 +23,11 @@ class Twins(NamedTuple):
 def play(rule: CourseRule, clause: Clause, *, is_struck: bool, patience_s: int = PATIENCE_S) -> Script:
     """Play one of a clause's two runs to its end."""
     server = with_rules(Shop, *clause.setting)
-    if is_struck:
+    if is_struck and clause.is_switch:
         server = without(server, rule.name_of(clause))
-    script = Script(clause.start(server), is_struck, patience_s)
+    script = clause.director(clause.start(server), is_struck, patience_s)
+    if isinstance(clause.struck, Line | Part):
+        script.variant = clause.struck.struck if is_struck else clause.struck.whole
     clause.script(script)
     return script
 
@@ -36,6 +39,8 @@ def play_both(rule: CourseRule, clause: Clause, patience_s: int = PATIENCE_S) ->
 
 def outcome_in_words(clause: Clause, twins: Twins) -> str:
     """Say in one sentence how the run with the whole rule ends."""
+    if isinstance(clause.harm, OwnHarm):
+        return f"With the whole rule, {clause.harm.whole.format(twins.whole.measured)}."
     if clause.harm is Harm.SOLD_TWICE:
         return f"With the whole rule, seat {SEAT} is sold only once."
     if clause.harm is Harm.OLD_ANSWER:
@@ -46,6 +51,8 @@ def outcome_in_words(clause: Clause, twins: Twins) -> str:
 def harm_in_words(clause: Clause, twins: Twins) -> str:
     """Say in one sentence who is harmed without a clause. A cost is measured in the two runs."""
     match clause.harm:
+        case OwnHarm(struck=harm):
+            return f"{clause.condition}, {harm.format(twins.struck.measured)}."
         case Harm.SOLD_TWICE:
             return f"{clause.condition}, seat {SEAT} is sold twice."
         case Harm.CLOSED:

@@ -4,16 +4,17 @@ Playing a script also checks each caption's fact, in `Script.moment`.
 """
 
 import functools
+from dataclasses import replace
 
 import pytest
 
 from raft_lab import Cluster, Shop
 from raft_lab.clauses.catalogue import course_rules, switch_named
-from raft_lab.clauses.clause import Harm
+from raft_lab.clauses.clause import Harm, OwnHarm
 from raft_lab.clauses.script import Caption, Script
-from raft_lab.clauses.twins import play_both
+from raft_lab.clauses.twins import play, play_both
 from raft_lab.raft import base
-from raft_lab.sim.shop.harms import TWO_TICKETS, harms
+from raft_lab.sim.shop.harms import PROMISES, TWO_TICKETS, harms
 
 pytestmark = pytest.mark.slow
 
@@ -21,8 +22,8 @@ CLAUSES = [(rule, clause) for rule in course_rules() for clause in rule.clauses]
 TEN_SECONDS = 10
 
 
-def each_clause(harm=None):
-    chosen = [(rule, clause) for rule, clause in CLAUSES if harm in (None, clause.harm)]
+def each_clause(harm=None, that=lambda _: True):
+    chosen = [(rule, clause) for rule, clause in CLAUSES if harm in (None, clause.harm) and that(clause)]
     return pytest.mark.parametrize(("rule", "clause"), chosen, ids=[rule.name_of(clause) for rule, clause in chosen])
 
 
@@ -32,10 +33,26 @@ def twins(rule, clause):
 
 
 @each_clause()
-def test_with_the_clause_nothing_breaks_and_the_shop_sells(rule, clause):
+def test_with_the_clause_nothing_breaks(rule, clause):
     cluster = twins(rule, clause).whole.cluster
 
     assert (cluster.violations, harms(cluster.world)) == ([], [])
+
+
+@each_clause(that=lambda clause: isinstance(clause.harm, OwnHarm))
+def test_a_script_finds_its_own_harm_only_without_the_clause(rule, clause):
+    assert [script.is_harmed for script in twins(rule, clause)] == [False, True]
+
+
+@each_clause(that=lambda clause: clause.protects in PROMISES)
+def test_the_shops_own_checker_finds_the_same_harm(rule, clause):
+    assert clause.protects in [harm.invariant for harm in harms(twins(rule, clause).struck.cluster.world)]
+
+
+@each_clause(that=lambda clause: isinstance(clause.harm, Harm))
+def test_with_the_clause_the_shop_sells(rule, clause):
+    cluster = twins(rule, clause).whole.cluster
+
     assert [ticket.seat for ticket in cluster.world.customers.tickets()].count("14") == 1
 
 
@@ -88,7 +105,7 @@ def test_without_the_clause_ben_waits_at_least_an_election_timeout_longer(rule, 
     assert struck.waited_ms("Ben") > whole.waited_ms("Ben") + 150
 
 
-@each_clause()
+@each_clause(that=lambda clause: clause.is_switch)
 def test_the_two_runs_differ_in_one_switch_only(rule, clause):
     whole, struck = (script.cluster.world.behaviour for script in twins(rule, clause))
 
@@ -99,15 +116,17 @@ def test_the_two_runs_differ_in_one_switch_only(rule, clause):
 
 @each_clause()
 def test_the_moves_do_not_depend_on_which_run_the_script_is_in(rule, clause):
-    class WithTheWholeRulesCaptions(Script):
+    class WithTheWholeRulesCaptions(clause.director):
+        def __init__(self, cluster, _is_struck, patience_s):
+            super().__init__(cluster, True, patience_s)
+
         def moment(self, whole, _struck=None):
             return super().moment(whole)
 
     whole = twins(rule, clause).whole.cluster
-    misled = WithTheWholeRulesCaptions(clause.start(whole.world.behaviour), is_struck=True, patience_s=TEN_SECONDS)
-    clause.script(misled)
+    misled = play(rule, replace(clause, director=WithTheWholeRulesCaptions), is_struck=False, patience_s=TEN_SECONDS)
 
-    assert [step.action for step in misled.cluster.history] == [step.action for step in whole.history]
+    assert [repr(step.action) for step in misled.cluster.history] == [repr(step.action) for step in whole.history]
 
 
 @each_clause(Harm.LONG_WAIT)
@@ -129,7 +148,7 @@ def test_a_clause_is_one_part_of_its_rule_and_has_three_to_five_moments(rule, cl
     assert 3 <= len(whole.moments) == len(struck.moments) <= 5
 
 
-@each_clause()
+@each_clause(that=lambda clause: clause.director is Script)
 def test_a_run_without_a_clause_can_be_saved_shared_and_linked(rule, clause, tmp_path):
     cluster = play_both(rule, clause).struck.cluster
     cluster.save(tmp_path / "run.json")

@@ -63,6 +63,20 @@ SAVED_NAMES = {
     "Single-server changes: one voter",
     "Learners first: catching up",
     "Leader stickiness: keeping its term",
+    "ReadIndex: a new round",
+    "Lease reads: answering from memory",
+    "Lease reads: an entry of its own term",
+    "Lease reads: counting from the sending",
+    "Lease reads: ending in time",
+    "Lease reads: surviving a restart",
+    "Lease reads: surviving a new term",
+    "Lease reads: ending at a transfer",
+    "Sessions: on every server",
+    "Sessions: storing the reply",
+    "Sessions: older numbers",
+    "Sessions: in snapshots",
+    "Sessions expire: by the log alone",
+    "Sessions expire: unknown sessions",
 }
 """Saved runs contain these. Add a new clause's name here, and never change one."""
 
@@ -87,6 +101,8 @@ def test_the_names_in_saved_runs_stay():
         ("The consistency check", "log consistency check"),
         ("Delete only at a conflict", "truncate only at a conflict"),
         ("Save before you send", "durable vote"),
+        ("ReadIndex", "read-index round"),
+        ("Sessions", "session de-duplication"),
         ("Separate Majorities", "separate majorities"),
         ("No-Op", "no-op"),
     ],
@@ -102,7 +118,7 @@ def test_every_older_name_keeps_its_meaning():
 
 def test_a_rules_name_alone_strikes_its_first_clause():
     for taught in course_rules():
-        if taught.clauses:
+        if taught.switchable:
             assert rule(taught.name) is rule(taught.name_of(taught.clauses[0]))
 
 
@@ -280,7 +296,9 @@ def test_a_class_without_a_clause_can_be_pickled():
     [
         (Shop, "Joint consensus: every list", "the clauses of that rule are: 'Joint consensus: both lists'"),
         (Shop, "Joint concensus", "did you mean 'Joint consensus'"),
-        (Shop, "Fencing", "a rule of lesson 07, but it has no switch"),
+        (Shop, "Fencing", "it lives in the resource that the pods write to"),
+        (Shop, "Watches: reading again", "it lives in etcd and its client's code"),
+        (Shop, "Lease reads: equal clock speeds", "it lives in the machines"),
         (Paxos, "Install a snapshot", "has no snapshots"),
         (Paxos, "The strong leader", "belongs to Raft"),
         (as_server(Raft), "Apply in order", "in its own code"),

@@ -15,8 +15,7 @@ from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 
 pytestmark = pytest.mark.slow
 
-RULES = [rule for rule in course_rules() if rule.clauses]
-each_rule = pytest.mark.parametrize("rule", RULES, ids=lambda rule: rule.name)
+each_rule = pytest.mark.parametrize("rule", course_rules(), ids=lambda rule: rule.name)
 
 
 def test_the_panels_show_the_facts_of_their_runs():
@@ -72,7 +71,7 @@ def test_a_figure_has_the_rule_and_its_captions_and_cuts_nothing_short(rule, str
 
 @each_rule
 def test_the_code_below_a_strip_strikes_out_no_other_clause(rule):
-    for clause in rule.clauses:
+    for clause in rule.switchable:
         cluster = eval(python_for(rule, clause), {"Cluster": Cluster, "Shop": Shop})
         is_plain_raft = rule.name.lower() == clause.struck in clause.setting
 
@@ -92,7 +91,12 @@ def test_the_dark_theme_exchanges_only_colours_of_the_palette():
 
 @pytest.mark.parametrize(
     ("name", "message"),
-    [("Fencing", "These have some: .*'Joint consensus'"), ("Joint consensus: all", "each list"), (4, "by its name")],
+    [
+        ("Fenzing", "did you mean 'Fencing'"),
+        ("slow disk", "has no card"),
+        ("Joint consensus: all", "each list"),
+        (4, "by its name"),
+    ],
 )
 def test_a_name_without_strips_leads_to_those_with_some(name, message):
     with pytest.raises(RaftLabError, match=message):
@@ -138,13 +142,21 @@ def test_the_keyboard_strikes_out_a_clause_and_puts_it_back(show):
 def test_every_strip_fits_a_laptop_and_stays_in_its_place(show, rule):
     shown = show(rule.name)
     for clause in rule.clauses:
-        shown.page.get_by_role("button", name=clause.words).click()
+        shown.page.get_by_role("button", name=clause.words, exact=True).click()
         struck = [panel.bounding_box() for panel in shown.root.locator(".strip-drawing").all()]
         assert shown.root.bounding_box()["height"] <= NOTEBOOK_ON_A_LAPTOP["height"] - 8
         assert len({box["y"] for box in struck}) == 1
 
         shown.page.get_by_role("button", name="Put it back").click()
         assert [panel.bounding_box() for panel in shown.root.locator(".strip-drawing").all()] == struck
+
+
+def test_a_clients_clause_shows_its_line_of_code_and_offers_no_lab(show):
+    shown = show("Leases: attached keys")
+
+    assert shown.root.locator("del").inner_text() == 'Put("lock", customer, lease=lease.id)'
+    assert shown.root.locator("ins").inner_text() == 'Put("lock", customer)'
+    assert shown.page.get_by_role("button", name="Open in the lab").count() == 0
 
 
 def test_on_a_phone_the_panels_are_below_each_other(show):

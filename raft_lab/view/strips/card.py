@@ -10,13 +10,14 @@ from pathlib import Path
 from raft_lab.base.files import write_whole
 from raft_lab.clauses.catalogue import CourseRule
 from raft_lab.clauses.clause import Clause
+from raft_lab.clauses.script import Script
 from raft_lab.clauses.twins import play
 from raft_lab.view.lab.session import LabSession
 from raft_lab.view.payload import Json
 from raft_lab.view.request_numbers import RequestNumbers
 from raft_lab.view.strips.figure import figure
 from raft_lab.view.strips.panel import description_of, drawing_of, svg_of
-from raft_lab.view.strips.strip import Strip, Strips, invitation_of, python_for, rule_in_words, strips_of
+from raft_lab.view.strips.strip import Strip, Strips, recipe_for, rule_in_words, strips_of
 from raft_lab.view.widget import Picture
 
 
@@ -103,8 +104,9 @@ def _encode_clause(rule: CourseRule, clause: Clause) -> Json:
     return {
         "words": clause.words,
         "switch": rule.name_of(clause),
-        "invitation": invitation_of(rule),
-        "python": python_for(rule, clause),
+        "recipe": recipe_for(rule, clause)._asdict(),
+        "is_switch": clause.is_switch,
+        "has_lab": clause.director is Script,  # a lab has no web page, no workers and no printer
         "key": strips.key,
         "parting": strips.parting,
         "panel_width": strips.layout.width,

@@ -3,53 +3,16 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from raft_lab.clauses.panel_facts import Customer, Facts, Row, Slip
 from raft_lab.clauses.script import MERGED, OTHER_SEATS, Column, Count, Moment, Script, customer_of, owner_in
-from raft_lab.raft import Configuration, Entry, State
+from raft_lab.raft import Command, Configuration, Entry, State
 from raft_lab.sim import World
 from raft_lab.sim.shop.customers import Status
 from raft_lab.sim.shop.harms import harms
+from raft_lab.sim.shop.orders import owners
 from raft_lab.sim.traits import ServerTraits
 
 SNAPSHOT = "snapshot"
-
-
-class Slip(NamedTuple):
-    """An entry: its term, the customer or the list that it names, and whether its server knows it to be committed.
-
-    A snapshot is a slip, too. It has the term of its last entry, and takes the `places` of all its entries.
-    """
-
-    term: int
-    words: str
-    is_committed: bool
-    places: int = 1
-
-
-class Row(NamedTuple):
-    """A server.
-
-    Attributes:
-        name: its name.
-        term: its term.
-        leads: whether it believes that it leads.
-        is_down: whether it has crashed.
-        lacks: how many of the entries before the strip it lacks.
-        slips: its entries since the strip began.
-        aside: what the strip's column says about it, or ''.
-    """
-
-    name: str
-    term: int
-    leads: bool
-    is_down: bool
-    lacks: int
-    slips: tuple[Slip, ...]
-    aside: str
-
-    @property
-    def places(self) -> int:
-        """How many entries its slips stand for."""
-        return sum(slip.places for slip in self.slips)
 
 
 class Tally(NamedTuple):
@@ -65,41 +28,21 @@ class Tally(NamedTuple):
         return 2 * self.have > self.of
 
 
-class Customer(NamedTuple):
-    """A customer, with the seat on his or her ticket. Without a ticket, `seat` is '', and `fate` says why."""
-
-    name: str
-    seat: str
-    is_waiting: bool
-    fate: str
-
-
-class Facts(NamedTuple):
-    """What a panel shows of its step.
-
-    Attributes:
-        rows: the servers, from top to bottom.
-        column: what their rows say beside their logs.
-        tears: the rows above which the network is torn.
-        customers: those who have come for seat 14 so far.
-        is_disaster: whether the shop has broken a promise to them.
-    """
-
-    rows: tuple[Row, ...]
-    column: Column
-    tears: tuple[int, ...]
-    customers: tuple[Customer, ...]
-    is_disaster: bool
-
-
 def facts_at(moment: Moment, script: Script) -> Facts:
     """Return what there is to see at a moment."""
+    if moment.facts:
+        return moment.facts._replace(is_disaster=moment.is_harmed)
     world = moment.step.world
     rows = tuple(_row(world.servers[name], world, script) for name in script.rows)
     tears = tuple(row for row in range(1, len(rows)) if _is_torn(script.rows[:row], script.rows[row:], world))
     names = dict.fromkeys([*moment.waiting, *world.customers.visits])
-    customers = tuple(_customer(name, world) for name in names if name not in OTHER_SEATS)
-    return Facts(rows, script.column, tears, customers, is_disaster=bool(harms(world)))
+    customers = tuple(_customer(name, world) for name in names if not _only_fills_the_log(name, world))
+    return Facts(rows, script.column, tears, customers, is_disaster=moment.is_harmed or bool(harms(world)))
+
+
+def _only_fills_the_log(customer: str, world: World) -> bool:
+    visit = world.customers.latest(customer)
+    return visit is not None and visit.order.seat == str(OTHER_SEATS.get(customer))
 
 
 def _row(state: State, world: World, script: Script) -> Row:
@@ -128,12 +71,16 @@ def _aside(state: State, world: World, script: Script) -> str:
             return state.voted_for or "none"
         case Column.OWNER:
             return owner_in(state) or "free"
+        case Column.DANS_SEATS:
+            return ", ".join(seat for seat, owner in owners(state.machine.data).items() if owner == "Dan") or "none"
 
 
 def _words_on(entry: Entry, script: Script) -> str:
     """Return the name of an entry's list or customer. A no-op has no words."""
     if isinstance(entry.value, Configuration):
         return script.name_of(entry.value)
+    if isinstance(entry.value, Command) and entry.value.seq:
+        return f"#{entry.value.seq}"
     return customer_of(entry)
 
 
@@ -143,7 +90,7 @@ def _is_torn(above: tuple[str, ...], below: tuple[str, ...], world: World) -> bo
 
 def _customer(name: str, world: World) -> Customer:
     tickets, visit = world.customers.tickets(name), world.customers.latest(name)
-    seat = tickets[0].seat if tickets else ""
+    seat = tickets[-1].seat if tickets else ""
     if visit is None or visit.status is Status.WAITING:
         return Customer(name, seat, True, "waits")
     return Customer(

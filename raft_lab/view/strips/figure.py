@@ -7,7 +7,7 @@ from raft_lab.clauses.clause import Clause
 from raft_lab.view.palette import ACCENT, ALARM, INK, LINE, PAPER, SOFT
 from raft_lab.view.picture.pen import MARGIN, QUIET, Block, Font, box, element, escaped, paragraph, placed, stacked
 from raft_lab.view.strips.panel import drawing_of, svg_of
-from raft_lab.view.strips.strip import Strip, Strips, rule_in_words, strips_of
+from raft_lab.view.strips.strip import Strip, Strips, recipe_for, rule_in_words, strips_of
 
 _WIDTH_WITHOUT_STRIP = 990
 _GAP = 8
@@ -29,6 +29,7 @@ def figure(rule: CourseRule, clause: Clause | None, *, is_struck: bool = True) -
             _head(rule, clause.words, room, is_struck=is_struck),
             _panels(strip, strips),
             paragraph(MARGIN, strips.key, room, QUIET),
+            paragraph(MARGIN, str(recipe_for(rule, clause)) if is_struck and not clause.is_switch else "", room, QUIET),
             _band(strip, room, is_loud=is_struck),
         ]
         whole = stacked(*blocks, gap=_GAP, padding=MARGIN)

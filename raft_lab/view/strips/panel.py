@@ -9,11 +9,12 @@ from itertools import accumulate, pairwise, zip_longest
 from typing import NamedTuple
 
 from raft_lab.base.words import counted, names
+from raft_lab.clauses.panel_facts import Customer, Facts, Row, Slip
 from raft_lab.view.palette import ACCENT, ALARM_GROUND, FLOOR, FONT, INK, OFF, PAPER, SOFT, WIRE, hue_of
 from raft_lab.view.picture.cards import slip_paper
 from raft_lab.view.picture.clients import customer_head, ticket
 from raft_lab.view.picture.pen import BOLD, CROWN, PLAIN, QUIET, SMALLEST_SIZE, Font, box, element, label, placed
-from raft_lab.view.strips.facts import Customer, Facts, Row, Slip, Tally
+from raft_lab.view.strips.facts import Tally
 
 _PADDING = 8
 _GAP = 2.5
@@ -23,8 +24,9 @@ _SLIP_HEIGHT = 22
 _BASELINE = 15.5  # of the words in a row
 _TEAR_HEIGHT = 9
 _CARD_WIDTH = 80
+_WIDE_CARD_WIDTH = 112  # for a longer name than a server's
 _TERM_WIDTH = 14  # the coloured end of a slip
-_COLUMN_WIDTH = 32  # beside the logs
+_COLUMN_WIDTH = 32  # beside the logs, at least
 _ARROW_WIDTH = 16
 _NO_OP_WIDTH = 26
 _COUNT_HEIGHT = 20
@@ -59,11 +61,16 @@ class Layout:
     def __init__(self, panels: Sequence[Panel]) -> None:
         rows = [row for panel in panels for row in panel.facts.rows]
         columns = zip_longest(*map(_widths_of_places, rows), fillvalue=0)
-        self.lefts = list(accumulate((max(column) + _GAP for column in columns), initial=_PADDING + _CARD_WIDTH + 4))
+        self.card_width = _CARD_WIDTH if rows[0].state is None else _WIDE_CARD_WIDTH
+        self.lefts = list(
+            accumulate((max(column) + _GAP for column in columns), initial=_PADDING + self.card_width + 4)
+        )
         self.has_column = bool(panels[0].facts.column)
+        asides = [round(PLAIN.width_of(row.aside)) for row in rows if row.aside]
+        self.column_width = max(_COLUMN_WIDTH, *asides) if asides else 0
         ends = [self._right_of(row, panel) for panel in panels for row in panel.facts.rows]
         ends += [self.arrow_left(panel) + _ARROW_WIDTH for panel in panels if panel.arrow]
-        self.width = max(_NARROWEST, round(max(ends)) + (_COLUMN_WIDTH if self.has_column else 0) + _PADDING)
+        self.width = max(_NARROWEST, round(max(ends)) + self.column_width + _PADDING)
 
         tears = {tear for panel in panels for tear in panel.facts.tears}
         self.tops = []
@@ -74,7 +81,8 @@ class Layout:
             y += _ROW_HEIGHT
         self.count_top = y
         self.customers_top = y + (_COUNT_HEIGHT if any(panel.tallies for panel in panels) else 0)
-        self.height = self.customers_top + _CUSTOMERS_HEIGHT + 4
+        has_customers = any(panel.facts.customers for panel in panels)
+        self.height = self.customers_top + (_CUSTOMERS_HEIGHT if has_customers else 0) + 4
 
     def note_left(self, row: Row) -> float:
         """Return where a row's log ends."""
@@ -98,8 +106,12 @@ def _widths_of_places(row: Row) -> list[float]:
     return [_slip_width(slip) / slip.places for slip in row.slips for _ in range(slip.places)]
 
 
+def _tag_width(slip: Slip) -> int:
+    return _TERM_WIDTH if len(slip.tag) < 2 else _TERM_WIDTH + 7
+
+
 def _slip_width(slip: Slip) -> int:
-    return _TERM_WIDTH + round(PLAIN.width_of(slip.words) * 0.9) + 5 if slip.words else _NO_OP_WIDTH
+    return _tag_width(slip) + round(PLAIN.width_of(slip.words) * 0.9) + 5 if slip.words else _NO_OP_WIDTH
 
 
 def _note_width(words: str) -> float:
@@ -152,7 +164,7 @@ def svg_of(drawing: str, width: float, height: float, **attributes: str) -> str:
 
 
 def _row(row: Row, note: str, layout: Layout) -> str:
-    parts = [placed(_PADDING, 0, _card(row))]
+    parts = [placed(_PADDING, 0, _card(row, layout.card_width))]
     edges = [layout.lefts[place] for place in accumulate((slip.places for slip in row.slips), initial=0)]
     for slip, (left, right) in zip(row.slips, pairwise(edges), strict=True):
         parts.append(placed(left, 0, _slip(slip, right - left - _GAP)))
@@ -162,31 +174,34 @@ def _row(row: Row, note: str, layout: Layout) -> str:
         width = _note_width(note)
         words = label(width / 2, _BASELINE, note, width + 4, Font(is_bold=True, colour=PAPER), "middle")
         parts.append(placed(layout.note_left(row), 0, box(0, 1, width, _SLIP_HEIGHT - 2, 10, fill=ACCENT), words))
-    parts.append(label(layout.width - _PADDING, _BASELINE, row.aside, _COLUMN_WIDTH + 4, BOLD, "end"))
+    parts.append(label(layout.width - _PADDING, _BASELINE, row.aside, layout.column_width + 4, BOLD, "end"))
     return "".join(parts)
 
 
-def _card(row: Row) -> str:
+def _card(row: Row, width: float) -> str:
     hue = hue_of(row.term)
     paper, ink = (OFF, SOFT) if row.is_down else (hue.colour, hue.text)
+    if row.state is None:
+        name_room, state = 20, "down" if row.is_down else f"term {row.term}"
+    else:
+        name_room, state = 46, row.state
     parts = [
-        box(0, 0, _CARD_WIDTH, _SLIP_HEIGHT, 6, fill=paper, stroke=SOFT if row.is_down else INK),
-        label(5, _BASELINE, row.name, 20, Font(is_bold=True, colour=ink)),
-        label(_CARD_WIDTH - 4, _BASELINE, "down" if row.is_down else f"term {row.term}", 46, Font(colour=ink), "end"),
+        box(0, 0, width, _SLIP_HEIGHT, 6, fill=paper, stroke=SOFT if row.is_down else INK),
+        label(5, _BASELINE, row.name, name_room, Font(is_bold=True, colour=ink)),
+        label(width - 4, _BASELINE, state, width - name_room - 14, Font(colour=ink), "end"),
     ]
     if row.leads:
-        parts.append(placed(29.5, 11, element("g", CROWN.replace(PAPER, ink), transform="scale(.85)")))
+        parts.append(placed(name_room + 9.5, 11, element("g", CROWN.replace(PAPER, ink), transform="scale(.85)")))
     return "".join(parts)
 
 
 def _slip(slip: Slip, width: float) -> str:
-    hue = hue_of(slip.term)
-    middle = (_TERM_WIDTH + width) / 2
+    hue, end = hue_of(slip.term), _tag_width(slip)
     parts = [
         slip_paper(width, _SLIP_HEIGHT, slip.term, slip.is_committed),
-        box(2, 2.5, _TERM_WIDTH - 2, _SLIP_HEIGHT - 5, 4.5, fill=hue.colour),
-        label(_TERM_WIDTH / 2 + 1, _BASELINE, str(slip.term), _TERM_WIDTH, Font(colour=hue.text), "middle"),
-        label(middle, _BASELINE, slip.words or _NO_OP, width, PLAIN, "middle"),
+        box(2, 2.5, end - 2, _SLIP_HEIGHT - 5, 4.5, fill=hue.colour),
+        label(end / 2 + 1, _BASELINE, slip.tag or str(slip.term), end, Font(colour=hue.text), "middle"),
+        label((end + width) / 2, _BASELINE, slip.words or _NO_OP, width, PLAIN, "middle"),
     ]
     return element("g", "".join(parts), data_slip="true", data_hue=str((slip.term - 1) % _HUES))
 
@@ -226,7 +241,8 @@ def _customer(customer: Customer, facts: Facts) -> str:
             placed(104, 0, element("g", ticket(customer.seat), fill=INK), turn=-5),
         ]
     else:
-        parts += [label(39, -2, customer.name, 100, BOLD), label(39, 12, customer.fate, 100, QUIET)]
+        room = 100 if len(facts.customers) > 1 else 100 + _CUSTOMER_WIDTH
+        parts += [label(39, -2, customer.name, room, BOLD), label(39, 12, customer.fate, room, QUIET)]
     return "".join(parts)
 
 
@@ -251,6 +267,8 @@ def description_of(panel: Panel) -> str:
 
 
 def _describe_slip(slip: Slip) -> str:
+    if slip.tag:
+        return f"“{slip.words}” marked {slip.tag}"
     return f"“{slip.words or 'no-op'}” of term {slip.term}"
 
 
@@ -258,6 +276,8 @@ def _describe_row(row: Row, column: str, note: str) -> str:
     if row.is_down:
         return "down"
     parts = [f"leads term {row.term}" if row.leads else f"term {row.term}"]
+    if row.state is not None:
+        parts = [row.state] if row.state else []
     if row.lacks:
         parts.append(_lack_in_words(row))
     if row.slips:

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from raft_lab.base.words import names
 from raft_lab.clauses.catalogue import CourseRule
+from raft_lab.clauses.changes import Line, Part
 from raft_lab.clauses.clause import Clause
 from raft_lab.clauses.script import JOINT, OTHER_SEATS, Moment, Script
 from raft_lab.clauses.twins import harm_in_words, outcome_in_words, play_both
@@ -83,6 +84,8 @@ def _captions(script: Script) -> list[tuple[str, str]]:
 
 def _key(script: Script, panels: list[Panel]) -> str:
     """Explain the names of the lists, and those signs of the logs that occur."""
+    if script.key:
+        return script.key
     rows = [row for panel in panels for row in panel.facts.rows]
     lists = [f"{name} = {names(sorted(voters))}" for name, voters in script.lists.items()]
     if any(row.aside == JOINT for row in rows):
@@ -94,14 +97,32 @@ def _key(script: Script, panels: list[Panel]) -> str:
         sentences.append("Dashed: not yet known to be committed.")
     if others := [name for name in OTHER_SEATS if any(slip.words == name for row in rows for slip in row.slips)]:
         sentences.append(f"{names(others)} order other seats." if others[1:] else f"{others[0]} orders another seat.")
+    if any("#" in slip.words for row in rows for slip in row.slips):
+        sentences.append("“#1” is Dan’s order number 1.")
     if any(not slip.words for row in rows for slip in row.slips):
         sentences.append("“–” is a no-op.")
     return " ".join(sentences)
 
 
-def invitation_of(rule: CourseRule) -> str:
-    """Return the words in front of `python_for`."""
-    return "Turn it on" if rule.is_extra else "Try it"
+class Recipe(NamedTuple):
+    """How a reader can strike out a clause: a few `words`, and perhaps some `code`, which may replace `old_code`."""
+
+    words: str
+    code: str = ""
+    old_code: str = ""
+
+    def __str__(self) -> str:
+        change = f"{self.old_code} becomes {self.code}" if self.old_code else self.code
+        return f"{self.words} {change}".strip()
+
+
+def recipe_for(rule: CourseRule, clause: Clause) -> Recipe:
+    """Return the line below a clause's strip."""
+    if isinstance(clause.struck, Line):
+        return Recipe("In the code:", clause.struck.struck, old_code=clause.struck.whole)
+    if isinstance(clause.struck, Part):
+        return Recipe(clause.struck.note)
+    return Recipe("Turn it on:" if rule.is_extra else "Try it:", python_for(rule, clause))
 
 
 def python_for(rule: CourseRule, clause: Clause) -> str:
@@ -121,7 +142,7 @@ def rule_in_words(rule: CourseRule) -> str:
     lines = [f"{rule.name}. {rule.text}{source}"]
     for clause in rule.clauses:
         strips = strips_of(rule, clause)
-        lines += ["", f"Strike out “{clause.words}”. {invitation_of(rule)}: {python_for(rule, clause)}"]
+        lines += ["", f"Strike out “{clause.words}”. {recipe_for(rule, clause)}"]
         lines += _numbered(strips.struck, first=0)
         lines += [f"{strips.struck.headline} {clause.reason}", "With the whole rule, the same moves go on like this:"]
         lines += _numbered(strips.whole, first=strips.parting)

@@ -32,7 +32,7 @@ You can turn off each rule that Raft needs, to see what it is for. You can also 
 names below, in any letter case. Where the course has another name, both work, and saved runs contain the second. The
 guide to [handlers](../handlers.md) shows how to find a run in which a rule matters.
 
-Up to lesson 04, each clause has a switch, and a rule's name alone stands for its first clause. A clause of an
+Each clause of Raft's rules has a switch, and a rule's name alone stands for its first clause. A clause of an
 optional rule turns that rule on. [All rules of the course](../course-rules.md) says who is harmed without each clause.
 
 ```python

@@ -16,8 +16,9 @@ import { innerLabModel } from "./inner_lab.js";
  * From `view/strips/card.py`.
  * @typedef {{svg: string, description: string, headline: string, reason: string}} Panel
  * @typedef {{panels: Panel[], headline: string, reason: string}} Strip
- * @typedef {{words: string, switch: string, python: string, key: string, parting: number, panel_width: number,
- *   invitation: string, whole: Strip, struck: Strip}} Clause
+ * @typedef {{words: string, code: string, old_code: string}} Recipe
+ * @typedef {{words: string, switch: string, recipe: Recipe, key: string, parting: number, panel_width: number,
+ *   is_switch: boolean, has_lab: boolean, whole: Strip, struck: Strip}} Clause
  * @typedef {{words: string, clause?: number}} Piece a piece of the rule's text
  * @typedef {{name: string, source: string, pieces: Piece[], clauses: Clause[], opens_with: number | null}} RuleData
  */
@@ -122,12 +123,19 @@ class RuleWithStrip {
       <ol class="strip-panels" style="--strip-panel: ${clause.panel_width}px">
         ${strip.panels.map((panel, position) => this.#panelPart(panel, position, position === clause.parting))}
       </ol>
-      <p class="strip-key">${clause.key}<span class="strip-python">${clause.invitation}: <code>${clause.python}</code></span></p>`;
+      <p class="strip-key">${clause.key}${this.#recipePart(clause)}</p>`;
     frame.caption.show({ headline: strip.headline, reason: strip.reason });
     const toggle = () => this.#show(this.#chosen, !this.#isStruck);
     fill(frame.buttons)`
       ${buttonPart(this.#isStruck ? "Put it back" : "Strike it out", toggle, { isPrimary: true })}
-      ${buttonPart("Open in the lab", () => this.#askForLab())}`;
+      ${clause.has_lab && buttonPart("Open in the lab", () => this.#askForLab())}`;
+  }
+
+  /** @param {Clause} clause */
+  #recipePart({ recipe: { words, code, old_code }, is_switch }) {
+    const change = markup`<del>${old_code}</del>${" becomes "}<ins>${code}</ins>`;
+    const shown = old_code && this.#isStruck ? change : markup`<code>${old_code || code}</code>`;
+    return markup`<span class="strip-python" data-switch=${is_switch}>${`${words} `}${shown}</span>`;
   }
 
   /** @param {Piece} piece */

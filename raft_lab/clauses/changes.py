@@ -1,0 +1,25 @@
+"""How to strike out a clause that is no switch of a cluster: in a client's line of code, or in a part of a system."""
+
+from typing import NamedTuple
+
+
+class Line(NamedTuple):
+    """An expression in a client's code, with the `whole` rule and with the clause `struck`.
+
+    Both are text, because the card shows them. `Script.line` runs that very text, so the card cannot show other code
+    than the code that did the harm. Neither may be a line of a task's solution.
+    """
+
+    whole: str
+    struck: str
+
+
+class Part(NamedTuple):
+    """A class that the reader does not write, with the `whole` rule and with the clause `struck`.
+
+    `note` tells the reader where the clause lives, in one sentence.
+    """
+
+    whole: type
+    struck: type
+    note: str

@@ -1,0 +1,1 @@
+"""The clauses of lesson 05, one file for each rule."""

@@ -1,0 +1,38 @@
+"""The one run of "Linearizability", which is a definition. A client gives it up by asking for a local read."""
+
+from raft_lab.clauses import moments
+from raft_lab.clauses.changes import Line
+from raft_lab.clauses.clause import Clause
+from raft_lab.clauses.lesson_05.reading import STALE_READ, judge_her_answer
+from raft_lab.clauses.script import Caption, Column, Script
+
+
+def _ask_a_follower(s: Script) -> None:
+    moments.ben_buys_without_s3(s.begin(column=Column.OWNER))
+    s.heartbeat("S1")
+    s.moment(
+        Caption(
+            "S3’s table is out of date.",
+            "Ben shows Mia his ticket. Her app is connected to S3.",
+            fact=s.owner_on("S2") == "Ben" and not s.owner_on("S3"),
+        )
+    )
+    s.line(cluster=s.cluster)
+    judge_her_answer(
+        s,
+        whole="S3 refuses to answer, so her app must ask the leader.",
+        struck="S3 answers from its own table, although Ben had his ticket before she asked.",
+    )
+
+
+CLAUSES = (
+    Clause(
+        name="every confirmed write",
+        words="reflects every write that was confirmed",
+        struck=Line('cluster.ask("Mia", 14, "S3")', 'cluster.ask("Mia", 14, "S3", how="local")'),
+        script=_ask_a_follower,
+        harm=STALE_READ,
+        condition="With a local read",
+        reason="No single server could have given Ben his ticket, and then Mia this answer.",
+    ),
+)

@@ -1,0 +1,15 @@
+"""What the scripts share in which Mia asks about Ben's seat."""
+
+from raft_lab.clauses.clause import OwnHarm
+from raft_lab.clauses.script import Caption, Script
+from raft_lab.sim.shop.orders import FREE, SOLD
+
+STALE_READ = OwnHarm("Mia hears that a sold seat is free", "Mia gets no stale answer")
+
+
+def judge_her_answer(s: Script, *, whole: str, struck: str) -> None:
+    """Note the last moment. Ben's order has gone as far as it can before Mia asked."""
+    answer = s.answer_to("Mia")
+    s.judge(is_harmed=s.has_ticket("Ben") and answer == FREE)
+    headline = f"Mia hears “{answer}”." if answer in (FREE, SOLD) else "Mia hears nothing of the seat."
+    s.moment(Caption(headline, whole, fact=not s.is_harmed), Caption(headline, struck, fact=s.is_harmed))

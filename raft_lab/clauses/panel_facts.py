@@ -1,0 +1,73 @@
+"""What a panel shows. Servers, the store and the pods all fit into the same rows."""
+
+from typing import NamedTuple
+
+
+class Slip(NamedTuple):
+    """An entry: its term, the customer or the list that it names, and whether its server knows it to be committed.
+
+    A snapshot is a slip, too. It has the term of its last entry, and takes the `places` of all its entries.
+    So is a key or a ticket. It shows a `tag`, such as its revision, and `term` only chooses its colour.
+    """
+
+    term: int
+    words: str
+    is_committed: bool
+    places: int = 1
+    tag: str = ""
+
+
+class Row(NamedTuple):
+    """A server, or a pod, a client or another part of a system.
+
+    Attributes:
+        name: its name.
+        term: its term, which chooses its colour.
+        leads: whether it believes that it leads.
+        is_down: whether it has crashed.
+        lacks: how many of the entries before the strip it lacks.
+        slips: its entries since the strip began.
+        aside: what the strip's column says about it, or ''.
+        state: for a part that has no term, what its card says instead, such as "works".
+    """
+
+    name: str
+    term: int
+    leads: bool = False
+    is_down: bool = False
+    lacks: int = 0
+    slips: tuple[Slip, ...] = ()
+    aside: str = ""
+    state: str | None = None
+
+    @property
+    def places(self) -> int:
+        """How many entries its slips stand for."""
+        return sum(slip.places for slip in self.slips)
+
+
+class Customer(NamedTuple):
+    """A customer, with the seat on his or her ticket. Without a ticket, `seat` is '', and `fate` says why."""
+
+    name: str
+    seat: str
+    is_waiting: bool
+    fate: str
+
+
+class Facts(NamedTuple):
+    """What a panel shows of its step.
+
+    Attributes:
+        rows: the servers, from top to bottom.
+        column: the heading above the right ends of the rows, or ''.
+        tears: the rows above which the network is torn.
+        customers: those who have come so far, apart from those who only fill the logs.
+        is_disaster: whether the shop has broken a promise to them.
+    """
+
+    rows: tuple[Row, ...]
+    column: str
+    tears: tuple[int, ...]
+    customers: tuple[Customer, ...]
+    is_disaster: bool

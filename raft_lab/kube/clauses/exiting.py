@@ -1,0 +1,65 @@
+"""The clauses of "Exiting"."""
+
+from functools import partial
+
+from raft_lab.clauses.changes import Line
+from raft_lab.clauses.script import SEAT, Caption
+from raft_lab.kube.clauses.overlap import outstay_the_gap
+from raft_lab.kube.clauses.pod_script import PodScript, pod_clause
+
+
+def _lead_again(s: PodScript) -> None:
+    s.three_pods(restart_after=None).electors.cut("pod-a")
+    s.await_work("pod-b").sell("Ben", "pod-b")
+    s.moment(
+        Caption(
+            "pod-b takes over, and sells to Ben.",
+            "pod-a was cut off, and has given up. Its next seat was 14.",
+            fact=s.has_ticket("Ben") and not s.works("pod-a"),
+        )
+    )
+    s.electors.crash("pod-b")
+    s.electors.crash("pod-c")
+    s.electors.mend("pod-a")
+    s.electors.restart("pod-a")
+    s.await_work("pod-a")
+    seat = s.next_seats["pod-a"] = s.line(printer=s.printer, remembered_seat=s.next_seats["pod-a"])
+    notes = {"pod-a": f"next seat: {seat}"}
+    s.moment(
+        Caption(
+            "Later, pod-a leads again.",
+            "It remembers nothing, so it asks the printer.",
+            fact=seat == SEAT + 1,
+            notes=notes,
+        ),
+        Caption(
+            "Later, pod-a leads again.", "It goes on counting where it had stopped.", fact=seat == SEAT, notes=notes
+        ),
+    )
+    s.sell("Cleo", "pod-a").count_tickets(
+        whole=("pod-a sells seat 15 to Cleo.", "It knows of pod-b’s sale."),
+        struck=("pod-a sells Ben’s seat to Cleo.", "No two pods have worked at once, but pod-a’s memory is stale."),
+    )
+
+
+CLAUSES = (
+    pod_clause(
+        name="ending the process",
+        words="exits",
+        struck=Line("scenarios.three_pods()", "scenarios.three_pods(time_to_stop=20)"),
+        script=partial(
+            outstay_the_gap,
+            struck_reason="Its elector gave up at 12 s. But the thread that prints takes 20 s more to stop.",
+        ),
+        condition="If the program runs on",
+        reason="client-go can only ask your work to stop. Ending the process stops every thread.",
+    ),
+    pod_clause(
+        name="an empty memory",
+        words="with an empty memory",
+        struck=Line("printer.next_seat()", "remembered_seat"),
+        script=_lead_again,
+        condition="If a pod keeps its memory",
+        reason="What it remembers goes stale as soon as another pod leads.",
+    ),
+)

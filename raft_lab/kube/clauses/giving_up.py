@@ -1,0 +1,23 @@
+"""The clause of "Giving up"."""
+
+from functools import partial
+
+from raft_lab.clauses.changes import Line
+from raft_lab.kube.clauses.overlap import outstay_the_gap
+from raft_lab.kube.clauses.pod_script import QUICK_READS, pod_clause
+
+CLAUSES = (
+    pod_clause(
+        name="leaving a gap",
+        words="RetryPeriod + RenewDeadline < LeaseDuration",
+        struck=Line(
+            f"scenarios.three_pods(jitter={QUICK_READS})",
+            f"scenarios.three_pods(jitter={QUICK_READS}, renew_deadline=14)",
+        ),
+        script=partial(
+            outstay_the_gap, struck_reason="It has waited 2 s, and tries to renew for 14 s. So it works until 16 s."
+        ),
+        condition="With a RenewDeadline of 14 s",
+        reason="Nobody can tell pod-a to stop, so it must stop by itself before another pod’s 15 s can end.",
+    ),
+)

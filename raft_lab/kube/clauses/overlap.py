@@ -1,0 +1,34 @@
+"""The script in which a leader that is cut off works for too long. Three rules each prevent one way to that."""
+
+from raft_lab.clauses.script import Caption
+from raft_lab.kube.clauses.pod_script import PodScript
+
+_CUT_OFF = {"pod-a": "cut off"}
+
+
+def outstay_the_gap(
+    s: PodScript, *, struck_reason: str, whole_reason: str = "It has tried to renew from 2 s to 12 s, and has exited."
+) -> None:
+    """Cut pod-a off, and let it sell once more if it still works when pod-b starts."""
+    s.start_by_the_line().electors.cut("pod-a")
+    s.moment(
+        Caption(
+            "pod-a loses the API server.",
+            "It last wrote the Lease at 0 s. It still reaches the printer, and its next seat is 14.",
+            fact=s.works("pod-a"),
+            notes=_CUT_OFF,
+        )
+    )
+    s.run_to(14.5)
+    s.moment(
+        Caption("pod-a has stopped.", whole_reason, fact=not s.electors.workers, notes=_CUT_OFF),
+        Caption("pod-a still works.", struck_reason, fact=s.works("pod-a"), notes=_CUT_OFF),
+    )
+    s.await_work("pod-b").sell("Ben", "pod-b").sell("Cleo", "pod-a")
+    s.count_tickets(
+        whole=("pod-b takes over, and works alone.", "It has seen no change for 15 s, and sells seat 14 to Ben."),
+        struck=(
+            "pod-b takes over, and both sell.",
+            "It happens to read just after its 15 s. It sells seat 14 to Ben, and pod-a to Cleo.",
+        ),
+    )

@@ -1,0 +1,156 @@
+"""The clauses of "Releasing". The last two are the traps of client-go's option ReleaseOnCancel."""
+
+from functools import partial
+
+from raft_lab.clauses.changes import Line, Part
+from raft_lab.clauses.clause import OwnHarm
+from raft_lab.clauses.script import Caption
+from raft_lab.kube.clauses.overlap import outstay_the_gap
+from raft_lab.kube.clauses.pod_script import QUICK_READS, PodScript, pod_clause
+from raft_lab.kube.election.elector import LeaderElector
+from raft_lab.kube.records import LeaderElectionRecord
+
+_RELEASES = "scenarios.three_pods(release_on_cancel=True)"
+_LONGEST_READ_INTERVAL_S = 4.4
+
+
+def _stop_the_leader(s: PodScript) -> None:
+    s.start_by_the_line().electors.stop("pod-a")
+    s.run_to(1)
+
+
+def _leave_the_name(s: PodScript) -> None:
+    _stop_the_leader(s.arrive("Ben"))
+    stopped_s = s.time_s
+    s.moment(
+        Caption("Ada stops pod-a on purpose.", "It erases its name, and exits.", fact=not s.holder),
+        Caption("Ada stops pod-a on purpose.", "It exits, and leaves its name in the Lease.", fact=s.holder == "pod-a"),
+    )
+    s.run_to(3)
+    s.moment(
+        Caption("pod-b takes over at its next read.", "There is no holder to wait for.", fact=s.works("pod-b")),
+        Caption(
+            "The others wait.",
+            "They cannot tell a pod that has exited from one that is cut off.",
+            fact=not s.electors.workers,
+        ),
+    )
+    s.await_work("pod-b").sell("Ben", "pod-b")
+    waited_s = round(s.time_s - stopped_s)
+    s.judge(is_harmed=waited_s > _LONGEST_READ_INTERVAL_S, measured=waited_s)
+    s.moment(
+        Caption(
+            f"Ben has his ticket after {waited_s} s.", "pod-b is the only pod that works.", fact=s.has_ticket("Ben")
+        )
+    )
+
+
+def _release_beside_unfinished_work(s: PodScript) -> None:
+    _stop_the_leader(s)
+    s.moment(
+        Caption(
+            "Ada stops pod-a on purpose.",
+            "It ends its work, erases its name, and exits.",
+            fact=not s.holder and not s.works("pod-a"),
+        ),
+        Caption(
+            "Ada stops pod-a on purpose.",
+            "It erases its name at once, but its work needs 6 s to stop.",
+            fact=not s.holder and s.works("pod-a"),
+        ),
+    )
+    s.await_work("pod-b").sell("Ben", "pod-b")
+    s.moment(
+        Caption(
+            "pod-b takes over at its next read.",
+            "There is no holder to wait for. It sells seat 14 to Ben.",
+            fact=s.has_ticket("Ben"),
+        )
+    )
+    s.sell("Cleo", "pod-a").count_tickets(
+        whole=("pod-a sells nothing more.", "Cleo has to order from pod-b."),
+        struck=("pod-a finishes Cleo’s order.", "Its next seat is still 14."),
+    )
+
+
+class ChecksTheName(LeaderElector):
+    """Leaves a record as it is if it names another pod. client-go does not."""
+
+    def _released(self, old: LeaderElectionRecord) -> LeaderElectionRecord:
+        return super()._released(old) if old.holder_identity == self.lock.identity else old
+
+
+def _release_late(s: PodScript) -> None:
+    s.three_pods(release_on_cancel=True, elector=s.variant)
+    s.electors.pause("pod-a", 60)
+    s.electors.stop("pod-a")
+    s.await_work("pod-b").ask_the_printer("pod-b")
+    s.moment(
+        Caption(
+            "pod-b takes over after 15 s.",
+            "pod-a is shutting down, but has frozen just before its release.",
+            fact=s.electors.workers == ("pod-b",),
+        )
+    )
+    s.electors.resume("pod-a")
+    s.electors.run(0.1)
+    s.moment(
+        Caption("pod-a wakes up, and exits.", "It finds pod-b’s name, and leaves it there.", fact=s.holder == "pod-b"),
+        Caption(
+            "pod-a erases pod-b’s name.",
+            "It reads the Lease first, so its compare-and-swap succeeds. But it ignores the name.",
+            fact=not s.holder,
+        ),
+    )
+    s.electors.run(1)
+    s.sell("Cleo", "pod-c").sell("Ben", "pod-b").count_tickets(
+        whole=("Only pod-b sells.", "pod-c stays on standby."),
+        struck=("pod-c starts, and both sell.", "pod-c has found no holder. pod-b works on until its RenewDeadline."),
+    )
+
+
+CLAUSES = (
+    pod_clause(
+        name="erasing its name",
+        words="may empty holderIdentity",
+        struck=Line(_RELEASES, "scenarios.three_pods()"),
+        script=_leave_the_name,
+        harm=OwnHarm("Ben waits {} s", "Ben waits only {} s"),
+        condition="Without a release",
+        reason="Nothing is sold twice, but a planned stop costs as much time as a crash.",
+    ),
+    pod_clause(
+        name="stopping first",
+        words="only after all its work has stopped",
+        struck=Line(_RELEASES, "scenarios.three_pods(release_on_cancel=True, time_to_stop=6)"),
+        script=_release_beside_unfinished_work,
+        condition="If the release comes first",
+        reason="Another pod’s next read may come at once, so no gap protects work that is still under way.",
+    ),
+    pod_clause(
+        name="a release that hangs",
+        words="not prolong its work",
+        struck=Line(
+            f"scenarios.three_pods(jitter={QUICK_READS})",
+            f"scenarios.three_pods(jitter={QUICK_READS}, release_on_cancel=True)",
+        ),
+        script=partial(
+            outstay_the_gap,
+            struck_reason="It gave up at 12 s. But client-go lets it work while its release hangs, for 5 s more.",
+        ),
+        condition="If a pod works while it releases",
+        reason="A leader that is cut off tries to release, too. The timeout of that request must fit into the gap.",
+    ),
+    pod_clause(
+        name="only its own name",
+        words="only its own name",
+        struck=Part(
+            ChecksTheName,
+            LeaderElector,
+            "client-go itself lacks this clause. To avoid the harm, leave ReleaseOnCancel off.",
+        ),
+        script=_release_late,
+        condition="If a late release erases any name",
+        reason="Two pods without any fault then work together, for about 10 s.",
+    ),
+)

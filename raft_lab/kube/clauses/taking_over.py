@@ -1,0 +1,92 @@
+"""The clauses of "Taking over". Their line is that of the lesson's own elector."""
+
+from raft_lab.clauses.changes import Line
+from raft_lab.clauses.clause import OwnHarm
+from raft_lab.clauses.script import Caption
+from raft_lab.kube.clauses.pod_script import PodScript, pod_clause
+from raft_lab.kube.election.elector import SECOND, elector_with
+from raft_lab.kube.records import LeaderElectionRecord
+
+_HAS_WAITED = "now - seen_at > lease_duration"
+_HOUR_S = 3600
+
+
+def _start(s: PodScript) -> None:
+    def may_take_over(record: LeaderElectionRecord, seen_at: int, now: int) -> bool:
+        times = {"renew_time": record.renew_time_us, "lease_duration": record.lease_duration_seconds * SECOND}
+        return not record.holder_identity or s.line(now=now, seen_at=seen_at, **times)
+
+    s.three_pods(elector=elector_with(may_take_over), restart_after=None)
+
+
+def _set_a_clock_ahead(s: PodScript) -> None:
+    _start(s)
+    s.electors.set_clock("pod-b", step=_HOUR_S)
+    ahead = {"pod-b": "clock: 1 h ahead"}
+    s.moment(
+        Caption(
+            "pod-a leads, and is healthy.",
+            "It renews every 2 s. But pod-b’s clock is an hour ahead.",
+            fact=s.works("pod-a"),
+            notes=ahead,
+        )
+    )
+    s.run_to(3).ask_the_printer("pod-b")
+    s.moment(
+        Caption(
+            "pod-b stays on standby.",
+            "It has just seen the record change, so its stopwatch starts again.",
+            fact=s.holder == "pod-a",
+            notes=ahead,
+        ),
+        Caption(
+            "pod-b takes the Lease.",
+            "To its clock, the latest renewal looks an hour old.",
+            fact=s.holder == "pod-b",
+            notes=ahead,
+        ),
+    )
+    s.sell("Ben", "pod-a").sell("Cleo", "pod-b")
+    s.count_tickets(
+        whole=("Only pod-a sells.", "The time of day has played no part."),
+        struck=("Both pods sell seat 14.", "pod-a has not noticed anything yet."),
+    )
+
+
+def _wait_for_a_dead_leader(s: PodScript) -> None:
+    _start(s)
+    s.arrive("Ben").electors.crash("pod-a")
+    s.moment(
+        Caption("pod-a crashes.", "Nobody reports that, so its name stays in the Lease.", fact=s.holder == "pod-a")
+    )
+    s.run_to(16)
+    s.moment(
+        Caption("pod-b takes the Lease.", "It has seen no change for 15 s.", fact=s.holder == "pod-b"),
+        Caption("The others stay on standby.", "They take only a Lease that has no holder.", fact=s.holder == "pod-a"),
+    )
+    s.await_work("pod-b", at_most_s=14).sell("Ben", "pod-b").judge(is_harmed=not s.has_ticket("Ben"))
+    s.moment(
+        Caption("Ben gets his ticket.", "The sale goes on.", fact=s.has_ticket("Ben")),
+        Caption("Ben finds nobody who sells.", "The Lease still names the dead pod-a.", fact=not s.electors.workers),
+    )
+
+
+CLAUSES = (
+    pod_clause(
+        name="its own clock",
+        words="with its own clock",
+        struck=Line(_HAS_WAITED, "now - renew_time > lease_duration"),
+        script=_set_a_clock_ahead,
+        condition="If a pod compares two clocks",
+        reason="renewTime comes from the leader’s clock. A pod whose clock is ahead unseats a healthy leader.",
+    ),
+    pod_clause(
+        name="after a silence",
+        words="not seen change for LeaseDuration",
+        struck=Line(_HAS_WAITED, "False"),
+        script=_wait_for_a_dead_leader,
+        harm=OwnHarm("the shop stays closed", "another pod takes over"),
+        condition="If silence is not enough",
+        reason="A Lease is plain data, which never runs out by itself.",
+    ),
+)

@@ -1,0 +1,185 @@
+"""The clauses of "Leases". The workers of Ben and Cleo take a lock before they print a ticket."""
+
+from typing import Any
+
+from raft_lab.clauses.changes import Line
+from raft_lab.clauses.clause import SOLD_TWICE, OwnHarm
+from raft_lab.clauses.script import Caption
+from raft_lab.kv import KVServer, Put, create_revision
+from raft_lab.kv.clauses.store_script import StoreScript, in_etcd, store_clause
+from raft_lab.kv.protocol.requests import LeaseGrant, LeaseRevoke
+from raft_lab.kv.store.leases import expire
+from raft_lab.raft import Command, Entry
+
+_TTL_S = 5
+_LOCKED_OUT = OwnHarm("Cleo never gets a ticket", "Cleo gets her ticket")
+
+
+def _lock(s: StoreScript, customer: str, lease_id: int) -> bool:
+    """Let a customer's worker try once to take the lock. Return whether it has got it."""
+    s.waiting[customer] = "waits"
+    return s.store.txn(create_revision("lock") == 0, Put(b"lock", customer.encode(), lease=lease_id)).succeeded
+
+
+def _cleo_keeps_trying(s: StoreScript, lease_id: int, struck_reason: str) -> None:
+    patience_s = 2 * _TTL_S
+    for _ in range(patience_s):
+        s.store.wait(1)
+        if _lock(s, "Cleo", lease_id):
+            s.buyers.append("Cleo")
+            break
+    s.judge(is_harmed=not s.buyers)
+    s.moment(
+        Caption("Cleo’s worker gets the lock.", "It prints her ticket.", fact=s.buyers == ["Cleo"]),
+        Caption(f"{patience_s} s later, Cleo still waits.", struck_reason, fact="lock" in s.contents()),
+    )
+
+
+def _crash_with_the_lock(s: StoreScript) -> None:
+    s.store.ask(s.line(Put=Put, customer="Ben", lease=s.store.lease(_TTL_S)))
+    s.waiting["Cleo"] = "waits"
+    s.show("worker", "down").moment(
+        Caption(
+            "Ben’s worker crashes with the lock.",
+            "It will neither delete the key nor renew its lease.",
+            fact=s.contents() == {"lock": "Ben"},
+        )
+    )
+    s.store.wait(_TTL_S + 1)
+    headline = f"After {_TTL_S} s, the lease expires."
+    s.moment(
+        Caption(headline, "etcd deletes the key that is attached to it.", fact=not s.contents()),
+        Caption(headline, "No key is attached to it, so the lock stays.", fact=s.contents() == {"lock": "Ben"}),
+    )
+    _cleo_keeps_trying(s, s.store.lease(_TTL_S).keep_alive().id, "Only the dead worker would have deleted the lock.")
+
+
+class ExpiresByItsOwnClock(KVServer):
+    """Deletes what has expired by its own clock before it applies an entry. No expiry goes through the log."""
+
+    def apply(self, data: Any, op: Any) -> tuple[Any, Any]:
+        data, _ = expire(data, self.now)
+        return super().apply(data, op)
+
+    def has_leases_due(self) -> bool:
+        return False
+
+
+def _apply_on_both_sides_of_the_end(s: StoreScript) -> None:
+    s.cluster.swap(s.variant)
+    s.members = ("S1", "S2")
+    s.store.put("lock", "Ben", lease=s.store.lease(_TTL_S))
+    cleos_lease = s.store.lease(60).keep_alive()
+    s.store.wait(_TTL_S - 0.1)
+    has_lock = _lock(s, "Cleo", cleos_lease.id)
+    s.moment(
+        Caption(
+            "At 4.9 s, S1 refuses Cleo the lock.",
+            "Ben’s worker has crashed, but its lease lasts until 5 s.",
+            fact=not has_lock and s.contents("S2") == {"lock": "Ben"},
+        )
+    )
+    s.cluster.stall(200)
+    s.heartbeat("S1").heartbeat("S1")
+    headline = "At 5.1 s, S2 applies the same entry."
+    s.moment(
+        Caption(
+            headline,
+            "It refuses her, too. Then S1’s next entry deletes the lock on both.",
+            fact=s.contents("S1") == s.contents("S2") == {},
+        ),
+        Caption(
+            headline,
+            "By its own clock, the lease is over. So it gives Cleo the lock.",
+            fact=s.contents("S2") == {"lock": "Cleo"} != s.contents("S1"),
+        ),
+    )
+    _cleo_keeps_trying(
+        s.fail_over(),
+        cleos_lease.id,
+        "S2 has taken over. Her worker heard “no”, so it waits for a lock that has its own name.",
+    )
+
+
+class CountsFromTheGrant(KVServer):
+    """As a new leader, ends each lease that was granted more than a TTL ago. A real etcd's log has no renewals."""
+
+    def become_leader(self) -> None:
+        super().become_leader()
+        for command in [entry.value for _, entry in self.log if isinstance(entry.value, Command)]:
+            if isinstance(command.op, LeaseGrant) and command.time_us + command.op.ttl * 1_000_000 <= self.now:
+                self.log = self.log.append(
+                    Entry(self.current_term, Command(LeaseRevoke(command.op.id), time_us=self.now))
+                )
+
+
+def _hold_the_lock_across_an_election(s: StoreScript) -> None:
+    s.cluster.swap(s.variant)
+    s.members = ("S1", "S2")
+    bens_lease = s.store.lease(_TTL_S, id=1).keep_alive()
+    _lock(s, "Ben", bens_lease.id)
+    s.store.wait(_TTL_S + 1)
+    s.moment(
+        Caption(
+            "Ben’s worker has had the lock for 6 s.",
+            "It keeps renewing its lease of 5 s. It has found the seat free, and is about to print.",
+            fact=s.contents() == {"lock": "Ben"},
+        )
+    )
+    s.fail_over()
+    s.moment(
+        Caption(
+            "S2 takes over, and keeps the lock.",
+            "It gives the lease its full 5 s again.",
+            fact=s.contents() == {"lock": "Ben"},
+        ),
+        Caption(
+            "S2 takes over, and deletes the lock.",
+            "It counts from the grant, because a real etcd’s renewals reach only the old leader.",
+            fact=not s.contents(),
+        ),
+    )
+    if _lock(s, "Cleo", s.store.lease(_TTL_S).id):
+        s.buyers.append("Cleo")
+    if bens_lease.is_kept_alive:
+        s.buyers.append("Ben")
+    s.judge(is_harmed=len(s.buyers) == 2)
+    s.moment(
+        Caption("Only Ben’s worker prints.", "Cleo’s has to wait for the lock.", fact=s.buyers == ["Ben"]),
+        Caption(
+            "Both workers print.",
+            "Cleo’s has got the lock. Ben’s will notice that only at its next renewal.",
+            fact=s.is_harmed,
+        ),
+    )
+
+
+CLAUSES = (
+    store_clause(
+        name="attached keys",
+        words="deletes all keys attached to it",
+        struck=Line('Put("lock", customer, lease=lease.id)', 'Put("lock", customer)'),
+        script=_crash_with_the_lock,
+        harm=_LOCKED_OUT,
+        condition="If the lock has no lease",
+        reason="A crashed worker cannot unlock, so etcd has to do it.",
+    ),
+    store_clause(
+        name="the leader's clock",
+        words="Only the leader's clock decides",
+        struck=in_etcd(ExpiresByItsOwnClock),
+        script=_apply_on_both_sides_of_the_end,
+        harm=_LOCKED_OUT,
+        condition="If each member uses its own clock",
+        reason="Members apply an entry at different times, so the same log leads to different stores.",
+    ),
+    store_clause(
+        name="the full TTL again",
+        words="its full TTL again",
+        struck=in_etcd(CountsFromTheGrant),
+        script=_hold_the_lock_across_an_election,
+        harm=SOLD_TWICE,
+        condition="If a new leader gives less",
+        reason="It does not know how much time is left, so it could take the lock from a healthy worker.",
+    ),
+)

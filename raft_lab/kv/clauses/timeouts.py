@@ -1,0 +1,52 @@
+"""The clause of "Timeouts"."""
+
+from raft_lab.clauses.changes import Line
+from raft_lab.clauses.clause import OwnHarm
+from raft_lab.clauses.script import Caption
+from raft_lab.kv import Put
+from raft_lab.kv.clauses.store_script import StoreScript, store_clause
+
+
+def _repeat_a_put(s: StoreScript) -> None:
+    put = s.cluster.propose(Put(b"colour", b"pink"))  # unlike etcd's client, `KV` would retry within a session
+    s.deliver("S1", "S2").fail_over().show("Ada", "no reply").show("Jonas")
+    s.moment(
+        Caption(
+            "Ada puts “pink”, and gets no reply.",
+            "Her member has crashed, but the put is committed all the same.",
+            fact=not put.is_answered and s.contents() == {"colour": "pink"},
+        )
+    )
+    s.show("Jonas", "has read", s.store.get("colour").kvs).store.put("colour", "green")
+    s.moment(
+        Caption(
+            "Jonas sees pink, and puts “green”.",
+            "Ada is still waiting for her reply.",
+            fact=s.contents() == {"colour": "green"},
+        )
+    )
+    s.line(store=s.store)
+    s.show("Ada", "done").judge(is_harmed=s.contents() != {"colour": "green"})
+    s.moment(
+        Caption(
+            "Ada times out, and looks first.", "She finds a newer value, and leaves it alone.", fact=not s.is_harmed
+        ),
+        Caption(
+            "Ada times out, and repeats her put.",
+            "etcd applies it a second time, after Jonas’s.",
+            fact=s.contents() == {"colour": "pink"},
+        ),
+    )
+
+
+CLAUSES = (
+    store_clause(
+        name="no blind repeat",
+        words="must not simply send it again",
+        struck=Line('store.get("colour")', 'store.put("colour", "pink")'),
+        script=_repeat_a_put,
+        harm=OwnHarm("Jonas’s change is lost", "Jonas’s change stays"),
+        condition="If Ada repeats her put",
+        reason="etcd does not number its clients’ commands, so it cannot tell a repeat from a new put.",
+    ),
+)

@@ -1,0 +1,116 @@
+"""The clauses of "Watches" that a client can get wrong. A web page keeps its own copy of the seats."""
+
+from collections.abc import Iterable
+
+from raft_lab.clauses.changes import Line
+from raft_lab.clauses.clause import OwnHarm
+from raft_lab.clauses.script import Caption
+from raft_lab.kv import KeyValue
+from raft_lab.kv.clauses.store_script import StoreScript, store_clause
+from raft_lab.kv.clients.watch import BaseWatch
+
+_STALE_PAGE = OwnHarm("the web page keeps Ben in a free seat", "the web page agrees with the store")
+
+
+def _sell_two_seats(s: StoreScript) -> None:
+    s.store.put("seat14", "Ben")
+    s.store.put("seat7", "Mia")
+
+
+def _follow(s: StoreScript, copy: Iterable[KeyValue], watch: BaseWatch) -> None:
+    """Give seat 7 to Cleo, and let the page apply what its watch brings. Then compare it with the store."""
+    s.store.put("seat7", "Cleo")
+    seats = {kv.key: kv for kv in copy}
+    for event in watch:
+        if event.type == "DELETE":
+            del seats[event.kv.key]
+        else:
+            seats[event.kv.key] = event.kv
+    s.show("page", "watches", seats.values()).judge(is_harmed=b"seat14" in seats and "seat14" not in s.contents())
+
+
+def _skip_the_compacted(s: StoreScript) -> None:
+    _sell_two_seats(s)
+    old = s.store.get("seat", prefix=True)
+    s.store.delete("seat14")
+    s.show("page", "offline", old.kvs)
+    s.moment(
+        Caption(
+            "Ben returns his seat, in revision 4.",
+            "The web page is offline. Its copy is from revision 3.",
+            fact=old.revision == 3 and s.contents() == {"seat7": "Mia"},
+        )
+    )
+    revision = s.store.put("seat7", "Dan").revision
+    s.store.compact(revision)
+    watch = s.store.watch("seat", prefix=True, revision=old.revision + 1)
+    s.show("page", "online", old.kvs)
+    s.moment(
+        Caption(
+            "etcd cancels the page’s watch.",
+            "It has compacted up to revision 5, so nothing says any more that Ben left.",
+            fact=watch.ended and revision == 5,
+        )
+    )
+    _follow(s, s.line(store=s.store, old_copy=old.kvs), s.store.watch("seat", prefix=True, revision=revision + 1))
+    s.moment(
+        Caption(
+            "The page reads all seats again.",
+            "Ben is not among them. Then its new watch brings Cleo’s sale.",
+            fact=not s.is_harmed,
+        ),
+        Caption(
+            "The page just starts a new watch.",
+            "It gets Cleo’s sale, but it has skipped revision 4 for good.",
+            fact=s.is_harmed,
+        ),
+    )
+
+
+def _watch_from_now(s: StoreScript) -> None:
+    _sell_two_seats(s)
+    read = s.store.get("seat", prefix=True)
+    s.show("page", "has read", read.kvs).moment(
+        Caption("The web page reads all seats.", "The response names its revision, 3.", fact=read.revision == 3)
+    )
+    deletion = s.store.delete("seat14")
+    s.moment(
+        Caption(
+            "Ben returns his seat, in revision 4.",
+            "The page has not started its watch yet.",
+            fact=deletion.revision == 4,
+        )
+    )
+    _follow(s, read.kvs, s.line(store=s.store, read=read))
+    s.moment(
+        Caption(
+            "The page watches from revision 4.", "It gets Ben’s deletion, and then Cleo’s sale.", fact=not s.is_harmed
+        ),
+        Caption(
+            "The page watches from now on.",
+            "It gets Cleo’s sale, but it has skipped revision 4 for good.",
+            fact=s.is_harmed,
+        ),
+    )
+
+
+CLAUSES = (
+    store_clause(
+        name="reading again",
+        words="read the keys again",
+        struck=Line('store.get("seat", prefix=True).kvs', "old_copy"),
+        script=_skip_the_compacted,
+        harm=_STALE_PAGE,
+        condition="Without a new read",
+        reason="etcd can neither send a compacted change nor skip it. So it cancels the watch, to warn the page.",
+    ),
+    store_clause(
+        name="the next revision",
+        words="from the revision after that read",
+        struck=Line('store.watch("seat", prefix=True, revision=read.revision + 1)', 'store.watch("seat", prefix=True)'),
+        script=_watch_from_now,
+        harm=_STALE_PAGE,
+        condition="If it watches from now",
+        reason="A change can come between the read and the start of the watch.",
+    ),
+)
