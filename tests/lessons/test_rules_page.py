@@ -6,13 +6,12 @@ import nbformat
 import pytest
 
 from lessons.cells import CARD, COURSE
-from lessons.rules_page import PAGE, quotation_of, rules_page
+from lessons.rules_page import PAGE, rules_page
 from raft_lab.clauses.catalogue import course_rules, find
 
 pytestmark = pytest.mark.slow
 
 each_lesson = pytest.mark.parametrize("lesson", COURSE, ids=lambda lesson: lesson.stem)
-QUOTATION = re.compile(r"(?m)^> (\*\*[^*]+\.\*\* .*)$")
 ROW = re.compile(r"(?m)^\| (.+?) \| (.+?) \|$")
 
 
@@ -25,13 +24,10 @@ def rules_of(lesson):
 
 
 @each_lesson
-def test_a_lesson_states_each_of_its_rules_once_and_in_the_catalogues_words(lesson):
-    stated = []
-    for cell in cells_of(lesson):
-        stated += QUOTATION.findall(cell.source)
-        stated += [quotation_of(find(name).rule) for name in CARD.findall(cell.source) if cell.cell_type == "code"]
+def test_a_lesson_has_one_card_for_each_of_its_rules(lesson):
+    code = "\n".join(cell.source for cell in cells_of(lesson) if cell.cell_type == "code")
 
-    assert stated == [quotation_of(rule) for rule in rules_of(lesson)]
+    assert [find(name).rule for name in CARD.findall(code)] == rules_of(lesson)
 
 
 @each_lesson

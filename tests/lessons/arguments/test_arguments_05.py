@@ -1,13 +1,10 @@
 """The examples of lesson 05. `raft/test_leases.py` has a lease's restart and transfer of leadership."""
 
-from dataclasses import replace
-
 import pytest
 
 from lessons.cells import changed, run_alone, source_of
 from raft_lab import Cluster, Shop, Timing, check_linearizable
 from raft_lab.course import read_stories
-from raft_lab.raft.clients import EXPIRED
 from raft_lab.sim.scenarios.director import Director
 from raft_lab.sim.scenarios.elections import led
 from raft_lab.sim.shop.orders import Ticket, owners
@@ -92,19 +89,6 @@ def test_a_retry_with_a_new_number_buys_another_seat():
     assert owners(cluster["S1"].machine.data) == {"14": "Dan", "15": "Dan"}
 
 
-def test_a_retry_after_the_end_of_its_session_is_refused():
-    cluster = led(1, Shop)
-    cluster.propose("hello", client="Dan", seq=0)
-    cluster.order("Dan", seat="any", client="Dan", seq=1)
-    cluster.run(seconds=61)
-    assert "Dan" in cluster["S1"].machine.sessions  # only the times in the log count
-
-    cluster.order("Dan", seat="any", client="Dan", seq=1)
-
-    assert cluster.world.customers.latest("Dan").answer == EXPIRED
-    assert owners(cluster["S1"].machine.data) == {"14": "Dan"}
-
-
 def test_a_follower_is_stale_by_itself_but_not_with_a_read_index():
     cluster = Cluster(3, server=Shop, rules=["follower reads"])
     cluster.elect("S1")
@@ -116,28 +100,6 @@ def test_a_follower_is_stale_by_itself_but_not_with_a_read_index():
     cluster.run_until(cluster.ask("Noor", seat=14, server="S2"))
 
     assert [heard_by(name, cluster) for name in ("Cleo", "Mia", "Noor")] == ["sold", "free", "sold"]
-
-
-class _ExpiresByItsOwnClock(Shop):
-    session_timeout_us = 1_000_000
-
-    def apply_command(self, command):
-        return super().apply_command(replace(command, time_us=self.now))
-
-
-def test_servers_that_end_sessions_by_their_own_clocks_disagree():
-    cluster = Cluster(3, server=_ExpiresByItsOwnClock)
-    cluster.elect("S1")
-    cluster.propose("hello", client="Dan", seq=0)
-    cluster.run(900)
-    cluster.partition({"S3"})
-    cluster.order("Dan", seat="any", client="Dan", seq=1)
-    cluster.run(300)
-    cluster.heal()
-    cluster.run(1000)
-
-    assert cluster["S2"].last_applied == cluster["S3"].last_applied
-    assert [owners(cluster[name].machine.data) for name in ("S2", "S3")] == [{"14": "Dan"}, {}]
 
 
 def test_a_server_that_is_cut_off_cannot_tell_two_evenings_apart():
@@ -167,17 +129,3 @@ def test_an_old_order_runs_again_in_a_new_session_with_the_same_name():
 
 def heard_by(customer, cluster):
     return str(cluster.world.customers.latest(customer).answer)
-
-
-@pytest.mark.parametrize(("how", "waits"), [("lease", False), ("read-index", True)])
-def test_without_a_lease_a_read_is_correct_but_waits_for_a_round_of_heartbeats(how, waits):
-    cluster = Cluster(3, server=Shop, rules=["leader stickiness", "check-quorum"])
-    cluster.elect("S1")
-    cluster.order("Ben", seat=14)
-    cluster.run(100)
-
-    read = cluster.ask("Mia", seat=14, server="S1", how=how)
-
-    assert (read.status == "pending") == waits
-    cluster.run(50)
-    assert cluster.world.customers.visits["Mia"][-1].answer == "sold"

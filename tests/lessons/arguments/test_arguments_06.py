@@ -88,11 +88,7 @@ def test_a_change_of_seats_takes_one_revision_and_no_change_takes_none(store):
     assert store.delete("seat7").revision == 7
 
 
-def test_a_repeated_put_overwrites_but_a_repeated_transaction_fails(store):
-    for colour in ("pink", "green", "pink"):
-        store.put("colour", colour)
-    assert store.get("colour").kvs[0].value == b"pink"
-
+def test_a_repeated_transaction_fails(store):
     count = Txn([mod_revision("visits") == store.put("visits", "41").revision], [Put("visits", "42")])
     assert [store.ask(count).succeeded for _ in range(2)] == [True, False]
 

@@ -4,6 +4,7 @@ import pytest
 
 from lessons.cells import changed, run_alone, source_of
 from raft_lab import Electors
+from raft_lab.clauses.catalogue import find
 from raft_lab.course.scenes import kubernetes
 from raft_lab.kube import scenarios
 from raft_lab.kube.api.requests import Delete
@@ -100,13 +101,18 @@ def test_two_pods_with_one_name_both_work():
     assert set(electors.workers) == {"pod-a", "twin"}
 
 
-@pytest.mark.parametrize(("time_to_stop", "workers"), [(0, 1), (6, 2)])
-def test_a_released_lease_is_taken_at_the_next_read_even_beside_unfinished_work(time_to_stop, workers):
-    electors, _ = just_renewed(release_on_cancel=True, time_to_stop=time_to_stop)
-    electors.stop("pod-a")
-    electors.run(4.4)
+@pytest.mark.parametrize(
+    "name", ["Giving up: leaving a gap", "Exiting: ending the process", "Releasing: a release that hangs"]
+)
+def test_a_reader_who_types_in_a_cards_line_gets_its_harm(name):
+    both_work = []
+    for line in find(name).clause.struck:
+        electors = eval(line, {"scenarios": scenarios})
+        electors.cut("pod-a")
+        electors.run(20)
+        both_work.append(bool(electors.overlaps()))
 
-    assert len(electors.workers) == workers
+    assert both_work == [False, True]
 
 
 def test_a_cut_off_leader_works_on_while_it_tries_to_release_the_lease():
