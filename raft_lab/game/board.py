@@ -43,7 +43,7 @@ class Board(Value):
 
     Example:
         >>> from raft_lab.game import Board
-        >>> Board(without=("election restriction",), tools=("restart",)).servers
+        >>> Board(without=("The election restriction",), tools=("restart",)).servers
         ('S1', 'S2', 'S3')
     """
 

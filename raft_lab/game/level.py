@@ -3,7 +3,7 @@
 from raft_lab.base.values import Value
 from raft_lab.game.board import Board
 from raft_lab.game.goals import Cheat, Goal
-from raft_lab.raft.rules import Rule, rule
+from raft_lab.raft.rules import Rule, catalogue, rule
 
 
 class Words(Value):
@@ -33,7 +33,7 @@ class Words(Value):
 
 
 _FIELDS: tuple[tuple[str, type, str], ...] = (
-    ("board", Board, "Board(without=('durable vote',))"),
+    ("board", Board, "Board(without=('The election restriction',))"),
     ("goal", Goal, "TWO_TICKETS from raft_lab.game.goals"),
     ("words", Words, "Words('My title') from raft_lab.game.level"),
     ("solution", str, "'tear S1, Ben to S1'"),
@@ -62,7 +62,7 @@ class Level(Value, repr=False):
     Example:
         >>> from raft_lab.game import LEVELS
         >>> LEVELS[3]
-        <Level 3, without the rule "election restriction": Sell seat 14 to both Ben and Cleo. Par 5>
+        <Level 3, without "The election restriction: comparing logs": Sell seat 14 to both Ben and Cleo. Par 5>
     """
 
     board: Board
@@ -93,7 +93,7 @@ class Level(Value, repr=False):
 
     def __repr__(self) -> str:
         name = "Level" if self.number is None else f"Level {self.number}"
-        missing = f', without the rule "{self.missing_rule.name}"' if self.missing_rule else ""
+        missing = f', without "{catalogue().title_of(self.missing_rule.name)}"' if self.missing_rule else ""
         par = "" if self.par is None else f" Par {self.par}"
         return f"<{name}{missing}: {self.goal.text}{par}>"
 

@@ -2,6 +2,7 @@
 
 import pytest
 
+from raft_lab.clauses.catalogue import title_of
 from raft_lab.course.scenes import breaking
 from raft_lab.game import LEVELS, Board, Level, Play, Words, solve
 
@@ -28,3 +29,11 @@ def test_the_search_misses_a_broken_shop_until_it_gets_the_tools_that_the_manual
 )
 def test_older_copies_of_lesson_08_get_the_level_with_ravis_patch(scene, rule):
     assert scene().play.level.missing_rule.name == rule
+
+
+def test_ravis_patch_is_the_same_under_its_older_name():
+    title = title_of("durable vote")
+    older, newer = breaking.ravis_test("durable vote", title).data["patches"]
+
+    assert older == newer
+    assert newer["rule"] == title

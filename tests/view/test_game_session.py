@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 import raft_lab
+from raft_lab.clauses import catalogue
 from raft_lab.game import LEVELS, Board, Level, MoveRefused, Play
 from raft_lab.sim.shop.orders import Order
 from raft_lab.view.game.session import GameSession
@@ -23,6 +24,15 @@ SECRET = replace(LEVELS[3], number=None, solution="")
 
 def move(session: GameSession, text: str) -> dict[str, Any]:
     return session.answer({"do": "move", "move": text})
+
+
+@pytest.mark.parametrize("level", [level for level in LEVELS if level.missing_rule], ids=lambda level: level.number)
+def test_a_level_names_its_rule_as_its_lesson_does(level: Level) -> None:
+    [switch] = [switch for switch in catalogue.switches() if switch.rule == level.missing_rule]
+
+    assert GameSession(level).state()["level"]["rule"]["name"] == switch.title
+    assert switch.title in repr(level)
+    assert int(switch.lesson) == level.lesson
 
 
 def test_a_session_needs_no_library_for_widgets() -> None:

@@ -1,5 +1,6 @@
 """What the browser needs to know about a level and its moves, to show the right controls."""
 
+from raft_lab.clauses.catalogue import title_of
 from raft_lab.game.level import Level
 from raft_lab.game.levels import LEVELS
 from raft_lab.game.moves import Move, MoveRefused, names_in
@@ -46,7 +47,7 @@ def encode_level(level: Level) -> Json:
         "moral": words.moral,
         "remedy": words.remedy,
         "goal": level.goal.text,
-        "rule": rule and {"name": rule.name, "section": rule.section},
+        "rule": rule and {"name": title_of(rule.name), "section": rule.section},
         "par": level.par,
         "is_for_visitors": level.is_for_visitors,
         "servers": list(board.servers),

@@ -8,6 +8,7 @@ from raft_lab import Bounds, Counterexample, RaftLabError, Server
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import failure_kind_of
 from raft_lab.check.counterexample import Run
+from raft_lab.clauses.catalogue import title_of
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.exercise import StartingPoint
@@ -84,7 +85,7 @@ class InvariantExercise:
         states += len(STORIES)
         if missed := [story for story in STORIES if not is_violated(broken_run(story).world)]:
             summary = (
-                f'Servers without the rule "{missed[0].rule}" commit different entries at one index, but your '
+                f'Servers without "{title_of(missed[0].rule)}" commit different entries at one index, but your '
                 "invariant still returns True."
             )
             is_violated.latest = broken_run(missed[0]).world

@@ -1,6 +1,7 @@
 """The pictures of lesson 08 that need no search by the reader. They work without a kernel."""
 
 from raft_lab import AppendEntries, AppendEntriesReply, Cluster, RequestVote, Shop, without
+from raft_lab.clauses.catalogue import switch_named, title_of
 from raft_lab.course.scenes.breaking.film import as_tape, as_text, film_until, steps_with_captions
 from raft_lab.course.scenes.breaking.labs import run_of_suspect
 from raft_lab.sim import Step
@@ -15,7 +16,7 @@ _PATCHES = {
     "current-term commit": "Commit whatever a majority stores",
     "election restriction": "Vote without comparing logs",
 }
-"""The titles of Ravi's patches, by the rule that each removes."""
+"""The titles of Ravi's patches, by the switch that each turns off."""
 _IN_OLDER_LESSONS = ("one vote per term", "durable vote", "current-term commit")
 
 
@@ -37,9 +38,10 @@ def _sell_seats_without(rule: str) -> Json:
         cluster.order(f"Guest{seat}", seat=seat)
         cluster.run(20)
     sold = len(cluster.world.customers.tickets())
+    switch = switch_named(rule).name
     return {
-        "title": _PATCHES.get(rule, "Your own patch"),
-        "rule": rule,
+        "title": _PATCHES.get(switch, "Your own patch"),
+        "rule": title_of(switch),
         "sold": sold,
         "problems": len(cluster.violations),
     }

@@ -15,6 +15,7 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable, write_whole
+from raft_lab.clauses import catalogue
 from raft_lab.course.quiz.codes import PLACES, PuzzleCode, codes_in, task_name, title_of
 from raft_lab.game.personal.kinds import TOPICS
 from raft_lab.game.personal.making import PuzzleMaker, Solved
@@ -178,6 +179,6 @@ def _key_rows(sheets: list[Sheet]) -> Iterator[list[str]]:
     for own in sheets:
         for place, (puzzle, solution, odds) in zip(PLACES, own.puzzles, strict=True):
             level = puzzle.level(title_of(place))
-            rule = level.missing_rule.name if level.missing_rule else "none"
+            rule = catalogue.title_of(level.missing_rule.name) if level.missing_rule else "none"
             words = [rule, level.words.start, level.goal.text, solution, f"1 in {round(1 / odds)}"]
             yield [own.student, task_name(place), *words]

@@ -3,6 +3,7 @@
 import json
 from collections.abc import Sequence
 
+from raft_lab.clauses import catalogue
 from raft_lab.course.copies.notebook_files import code_cell, markdown_cell, new_notebook
 from raft_lab.course.quiz.codes import PuzzleCode, task_name, title_of
 from raft_lab.game.level import Level
@@ -85,7 +86,7 @@ def about_the_servers(level: Level) -> str:
     """Return which rule is off, and what that means."""
     if level.missing_rule is None:
         return level.words.flaw
-    return f"The rule “{level.missing_rule.name}” is off. {level.words.flaw}"
+    return f"The rule “{catalogue.title_of(level.missing_rule.name)}” is off. {level.words.flaw}"
 
 
 def _text_of(level: Level) -> str:

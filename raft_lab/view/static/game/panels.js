@@ -94,7 +94,7 @@ export function showsFlawOnTop({ isNarrow, state }) {
 function ruleWords(state) {
   const { rule } = state.level;
   if (!rule) return "";
-  return `${isRematch(state) ? "Rule is on" : "Missing rule"}: ${rule.name} (${sourceOf(rule.section)})`;
+  return `${isRematch(state) ? "Rule is on" : "Missing rule"}: “${rule.name}” (${sourceOf(rule.section)})`;
 }
 
 /** @param {GameState} state */

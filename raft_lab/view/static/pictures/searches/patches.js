@@ -17,7 +17,7 @@ function patchPart({ title, rule, sold, problems }, index) {
   return markup`
     <div class="rf-patch">
       <p class="rf-patch-title"><span>Patch ${index + 1}</span>${title}</p>
-      <p class="rf-removed">Removes the rule <s>${rule}</s></p>
+      <p class="rf-removed">Removes <s>${rule}</s></p>
       <div class="rf-tickets" aria-hidden="true">${tickets}</div>
       <b>${problems === 0 ? "✓" : "✗"} ${sold} seats sold, ${problems} problems</b>
     </div>`;
