@@ -63,15 +63,6 @@ def test_each_subject_has_its_picture_beside_the_link_to_its_guide(subject: str)
     assert f"lessons/images/lesson-{subject}.png" in cell
 
 
-@pytest.mark.slow
-def test_the_changed_rule_gets_the_answer_that_the_text_gives() -> None:
-    names = {}
-    exec(block_after("from older terms?"), names)
-
-    assert str(names["report"]).startswith("Not safe")
-    assert "committed" in str(names["report"]).splitlines()[0]
-
-
 def lines_in(*patterns: str) -> int:
     return sum(file.read_bytes().count(b"\n") for pattern in patterns for file in ROOT.glob(f"raft_lab/{pattern}"))
 

@@ -122,6 +122,16 @@ def python(studio: Studio) -> Image.Image:
     return picture
 
 
+def strip(studio: Studio) -> Image.Image:
+    """A rule with one clause struck out. A visitor can follow this one without knowing Raft."""
+    cell = studio.run("strip", 'from raft_lab import course\ncourse.rule("One vote per term: one candidate")')
+    style = studio.page.add_style_tag(content=".jp-Notebook .jp-Cell { width: 1000px; }")
+    cell.locator(".strip-panels").wait_for()
+    picture = studio.shoot(cell.locator(".strip-card"))
+    style.evaluate("style => style.remove()")
+    return picture
+
+
 def shortest_run(studio: Studio) -> Image.Image:
     """A wrong line, and the end of the shortest run that shows its harm."""
     cells = studio.run(
@@ -241,7 +251,7 @@ def lesson(name: str, studio: Studio) -> Image.Image:
 
 SUBJECTS: dict[str, Callable[[Studio], Image.Image]] = {
     take.__name__.replace("_", "-"): take
-    for take in (python, shortest_run, game, any_language, incident, kubernetes, real_kubernetes, grading)
+    for take in (python, strip, shortest_run, game, any_language, incident, kubernetes, real_kubernetes, grading)
 }
 SUBJECTS |= {f"guide-{name}": partial(guide, name) for name in GUIDES}
 SUBJECTS |= {f"lesson-{name}": partial(lesson, name) for name in SCENES}

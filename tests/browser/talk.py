@@ -16,7 +16,7 @@ from browser.notebook import Notebook
 PROJECTOR = {"width": 1280, "height": 720}
 MOST_PRESSES = 300
 # What the room sees, once it has stayed the same for a while and nothing moves. Timers keep their speed in tests.
-_WORDS_AT_REST = """async () => {
+WORDS_AT_REST = """async () => {
   const wordsNow = () => {
     const screen = document.fullscreenElement;
     const slide = screen?.querySelector(".rl-slide");
@@ -66,7 +66,7 @@ class Talk:
 
     def _words_at_rest(self, after_ms: int = 0) -> str:
         self.page.wait_for_timeout(after_ms)
-        self.words = self.page.evaluate(_WORDS_AT_REST)
+        self.words = self.page.evaluate(WORDS_AT_REST)
         assert self.words is not None, "the screen does not come to rest"
         return self.words
 

@@ -129,3 +129,16 @@ def test_a_puzzle_does_not_hold_up_the_talk(projector):
     talk = Talk(projector, Cluster(3).lab(goal=lambda cluster: cluster.leader == "S2"))
 
     assert talk.leaves_with("PageDown")
+
+
+def test_a_lab_without_a_story_does_not_hold_up_a_talk_that_has_led_to_it(projector):
+    talk = Talk(projector, Cluster(3).lab())
+    talk.root.evaluate(
+        "(root, html) => root.parentElement.insertAdjacentHTML('beforebegin', html)",
+        "<div class=prose><h2>Title</h2></div>",
+    )
+    projector.keyboard.press("PageUp")
+    expect(talk.root.locator(".rl-slide")).to_have_text("Title")
+    projector.keyboard.press("PageDown")
+
+    assert talk.leaves_with("PageDown")

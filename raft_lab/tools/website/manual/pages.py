@@ -11,6 +11,7 @@ from raft_lab.tools.website.content.code_pages import GUIDE_TO_THE_CODE, write_c
 from raft_lab.tools.website.content.prose import words_in
 from raft_lab.tools.website.manual.navigation import entries_of
 from raft_lab.tools.website.manual.prose import ManualProse
+from raft_lab.tools.website.manual.rule_cards import PAGE_OF_ALL_RULES, with_cards
 from raft_lab.tools.website.site import Site
 
 _BESIDE_THE_LESSONS = ("glossary.md", GUIDE_TO_THE_CODE)
@@ -64,12 +65,14 @@ def write_manual(site: Site, folder: Path, addresses: Mapping[str, str]) -> None
 
     neighbours = [None, *entries, None]
     for position, entry in enumerate(entries):
+        has_cards = entry.file == PAGE_OF_ALL_RULES
         site.write(
             addresses[entry.file].removesuffix(".html"),
             "manual.html",
             title=titles[entry.file],
             headings=proses[entry.file].headings,
-            text=texts[entry.file],
+            text=with_cards(site, texts[entry.file]) if has_cards else texts[entry.file],
+            has_cards=has_cards,
             section="teach" if Path(entry.file).name in ABOUT_TEACHING else "manual",
             current=entry,
             entries=entries,

@@ -9,7 +9,7 @@ const LOOK_AGAIN_MS = 100;
 /**
  * Open cells one after the other, those nearest to the reader first. Then set `data-drawn` on the root element.
  * @param {Iterable<{element: HTMLElement, open: () => Promise<unknown>}>} cells
- * @param {import("./python.js").Python} python
+ * @param {import("./python.js").Python} [python]
  */
 export async function openInTurn(cells, python) {
   const waiting = new Set(cells);
@@ -17,7 +17,8 @@ export async function openInTurn(cells, python) {
   let firstOpenedMs;
   while (waiting.size > 0) {
     const [nearest] = [...waiting].sort((one, other) => screensTo(one.element) - screensTo(other.element));
-    const isBadTime = firstOpenedMs !== undefined && (python.isBusy || performance.now() - firstOpenedMs < AT_FIRST_MS);
+    const isBadTime = firstOpenedMs !== undefined &&
+      (python?.isBusy || performance.now() - firstOpenedMs < AT_FIRST_MS);
     if (isBadTime && screensTo(nearest.element) > FAR_SCREENS) {
       await pause(LOOK_AGAIN_MS);
       continue;

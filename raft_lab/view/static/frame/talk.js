@@ -104,6 +104,14 @@ export class Talk {
 }
 
 /**
+ * Has the remote led to the widget around this element? If not, the lecturer has chosen it with its own button.
+ * @param {Element} element
+ */
+export function isReachedByTalk(element) {
+  return element.closest(`[${PLACE}]`) !== null;
+}
+
+/**
  * Return the elements at which a talk stops, in the order of the page.
  * @param {ParentNode} page
  */

@@ -4,6 +4,7 @@ import { setData } from "../common/dom.js";
 import { isDisconnected, listenTo } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
 import { WidgetFrame } from "../frame/frame.js";
+import { isReachedByTalk } from "../frame/talk.js";
 import { Transport } from "../playback/transport.js";
 import { changedFieldsOf, changesBetween } from "../run/changes.js";
 import { sessionOf } from "../run/session.js";
@@ -407,7 +408,7 @@ export class Lab {
   /**
    * Do what a presenter's remote means by "next": the next key step, the tour's next move, or a single step.
    * If something is still moving, only show its end.
-   * @returns {boolean} false if the tour, the question or the recorded run of a puzzle has ended
+   * @returns {boolean} false if the tour, the question or the recorded run has ended, and the talk should go on
    */
   #turnForward() {
     const { session, tour, prediction, narrator } = this;
@@ -417,6 +418,7 @@ export class Lab {
     if (prediction.isAsked) return prediction.goOn();
     if (this.model.get("progress")?.task && session.atTip) return false; // steps alone do not solve a puzzle
     if (narrator.invitesToPast) narrator.past.tell();
+    else if (session.atTip && isReachedByTalk(this.root)) return false; // new steps would hold up the talk for ever
     else this.transport.shortcuts["."]();
     return true;
   }
