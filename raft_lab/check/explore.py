@@ -13,6 +13,7 @@ from raft_lab.base.usage_warnings import true_with_warning
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample, Run, as_wrapping_html
 from raft_lab.check.own_commands import check_commands
+from raft_lab.clauses.catalogue import reminder_of, struck_in
 from raft_lab.compare.differences import Difference, single_step_difference
 from raft_lab.compare.purity import impurity, names_servers
 from raft_lab.raft import Command, Server, base
@@ -102,6 +103,7 @@ class Report(Value):
     failure_kind: FailureKind | None = None
     missing: tuple[str, ...] = ()
     is_empty: bool = False
+    _struck_clauses: tuple[str, ...] = field(default=(), repr=False)
 
     @property
     def states_per_second(self) -> int:
@@ -139,7 +141,7 @@ class Report(Value):
             lines.append(f"Never reached: {', '.join(missed)}.")
         if self.hit & {"depth", "states"} and not self.is_empty:
             lines.append(_START_LATER)
-        return "\n".join(lines)
+        return "\n".join([*lines, *map(reminder_of, self._struck_clauses)])
 
     def _effort(self) -> str:
         effort = f"Explored {self.states:,} states and {self.transitions:,} actions, up to {self.depth} actions deep"
@@ -479,6 +481,7 @@ class _Exploration:
             bytes_per_state=search.memory() // max(search.states, 1),
             missing=missing if "a commit" in missing or self._has_committed_commands() else (*missing, _OF_A_COMMAND),
             is_empty=len(missing) == len(_MAIN_EVENTS) and not self._has_seen_new("reads", "customers"),
+            _struck_clauses=tuple(struck_in(ServerTraits(self.system.behaviour).server)),
         )
 
     def _has_committed_commands(self) -> bool:

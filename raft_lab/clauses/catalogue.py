@@ -184,6 +184,11 @@ def struck_in(server: object) -> list[str]:
     ]
 
 
+def reminder_of(struck_clause: str) -> str:
+    """Return what a search must add if it has found nothing, although a clause is struck out."""
+    return f'But a clause is switched off, and course.rule("{struck_clause}") shows who can be harmed by that.'
+
+
 def unknown(name: str) -> RaftLabError:
     """Return the error for a name that is no rule, with the names that the user may have meant."""
     problem = f"there is no rule {name[:100]!r}"

@@ -7,11 +7,13 @@ class Line(NamedTuple):
     """An expression in a client's code, with the `whole` rule and with the clause `struck`.
 
     Both are text, because the card shows them. `Script.line` runs that very text, so the card cannot show other code
-    than the code that did the harm. Neither may be a line of a task's solution.
+    than the code that did the harm. Neither may be a line of a task's solution. `where` comes before them on the
+    card. Give it if the reader has this code, or can type it in.
     """
 
     whole: str
     struck: str
+    where: str = "In a client’s code, as a sketch:"
 
 
 class Part(NamedTuple):

@@ -78,14 +78,14 @@ class Moment(NamedTuple):
         step: the cluster's step.
         caption: what the strip says about it.
         waiting: the customers who have come to wait for a server that can sell.
-        is_harmed: whether the script has found its own harm by now.
+        is_disaster: whether the script has found its own harm by now, and that is more than a wait.
         facts: what the panel shows, unless that is the servers of the step.
     """
 
     step: Step
     caption: Caption
     waiting: tuple[str, ...]
-    is_harmed: bool
+    is_disaster: bool
     facts: Facts | None
 
 
@@ -142,7 +142,8 @@ class Script(Director):
         caption = struck if self._is_struck and struck else whole
         if not caption.fact or (caption.arrow and caption.arrow not in self._links_just_used()):
             raise AssertionError(f"this caption does not fit its run: {caption.headline} {caption.reason}")
-        self.moments.append(Moment(self.cluster.now, caption, tuple(self._came_ms), self.is_harmed, self.own_facts()))
+        is_disaster = self.is_harmed and not self.measured  # a measured wait breaks no promise
+        self.moments.append(Moment(self.cluster.now, caption, tuple(self._came_ms), is_disaster, self.own_facts()))
         return self.say(caption.headline, caption.reason)
 
     def own_facts(self) -> Facts | None:

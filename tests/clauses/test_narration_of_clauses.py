@@ -20,6 +20,7 @@ def facts_without(name):
         ("A higher term wins: clearing its vote", "does_not_vote"),
         ("Commit with the leader: not beyond the message", "misreads_commit"),
         ("Install a snapshot: keeping later entries", "deletes_needlessly"),
+        ("Lease reads: answering from memory", "takes_read"),
     ],
 )
 def test_the_mistake_is_told(name, kind):
@@ -34,6 +35,12 @@ def test_a_leader_that_restarts_as_leader_is_not_called_a_follower():
     facts = facts_without("Save before you send: restarting as a follower")
 
     assert [fact.data["role"] for fact in facts if fact.kind == "restarts"] == ["leader"]
+
+
+def test_a_retry_after_its_session_is_not_said_to_have_been_refused_before():
+    violations = play(*find("Sessions expire: unknown sessions"), is_struck=True).cluster.violations
+
+    assert any("had to be refused" in violation.reason for _, violation in violations)
 
 
 def test_an_entry_that_stays_is_not_said_to_be_deleted():

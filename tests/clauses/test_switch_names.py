@@ -227,6 +227,12 @@ def test_an_all_clear_of_fuzz_names_the_harm_that_the_course_knows(server, claus
     assert re.findall(r'course\.rule\("(.+)"\)', answer) == clauses
 
 
+def test_an_all_clear_of_explore_names_it_too():
+    report = explore(Cluster(2, without=["ReadIndex: a new round"]), term=1)
+
+    assert 'course.rule("ReadIndex: a new round")' in str(report)
+
+
 def test_a_clause_whose_strip_only_closes_the_shop_may_still_be_needed_for_safety():
     name = "The latest list counts: going back"
 

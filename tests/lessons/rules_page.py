@@ -15,24 +15,24 @@ This list collects the rules of lessons 01 to 07, so it gives their answers away
 what goes wrong without each of its parts. Its lesson has the whole argument. A sign such as §5.2 names a section of \
 [the Raft paper](https://raft.github.io/raft.pdf).
 
-To strike out a clause in your own cluster, pass its name from a table below to `without`. \
+`course.rule` takes each name in the tables below, and shows its run. To strike out a clause of Raft in your own \
+cluster, pass that name to `without`. \
 [The reference](reference/rules.md) lists all switches."""
 
 
 def quotation_of(rule):
-    """Return a rule as a lesson quotes it."""
+    """Return a rule's paragraph. The site finds it by its beginning."""
     return f"**{rule.name}.** {rule.text}" + (f" ({rule.source})" if rule.source else "")
 
 
 def paragraphs_of(rule):
     yield quotation_of(rule)
     yield f"> *Without it:* {rule.without}"
-    if rule.clauses:
-        rows = [
-            f"| `{rule.name_of(clause)}` | {clause.words} | {strips_of(rule, clause).struck.headline} {clause.reason} |"
-            for clause in rule.clauses
-        ]
-        yield "\n".join(["| clause | its words | without it |", "|---|---|---|", *rows])
+    rows = [
+        f"| `{rule.name_of(clause)}` | {clause.words} | {strips_of(rule, clause).struck.headline} {clause.reason} |"
+        for clause in rule.clauses
+    ]
+    yield "\n".join(["| clause | its words | without it |", "|---|---|---|", *rows])
 
 
 def rules_page():

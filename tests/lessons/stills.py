@@ -97,9 +97,11 @@ def _cover_or_outputs(cell: Json, kernel: Kernel) -> tuple[str, list[Json]]:
 
 
 def _without_runs(value: object) -> object:
-    """Leave out the steps that come after the picture. The bytes of a route also depend on the version of zlib."""
+    """Leave out the steps that come after the picture. Routes and drawings also depend on the version of zlib."""
     if isinstance(value, dict):
-        return {key: _without_runs(part) for key, part in value.items() if key not in ("route", "key_steps")}
+        return {
+            key: _without_runs(part) for key, part in value.items() if key not in ("route", "key_steps", "drawings")
+        }
     if isinstance(value, list | tuple):
         return [_without_runs(part) for part in value]
     return value

@@ -6,6 +6,7 @@ The lessons' tests in `tests/browser` check in JupyterLab that it comes into vie
 import pytest
 
 from browser.driver import expect
+from raft_lab.view.strips.card import RuleWithStrip
 from repetitions import repetitions
 from view.fit import fit_problems, phone_problems
 from view.gallery import LESSONS, NOTEBOOK_ON_A_LAPTOP, PHONE, Shown, widgets_of
@@ -66,6 +67,13 @@ def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson):
             root = Shown(lab.page, widget).root
             root.locator(".ex-stories button").last.click()
             expect(root.locator(".ex-logs")).to_be_in_viewport(ratio=0.9)
+        elif isinstance(widget, RuleWithStrip):  # its panels are below each other, so its button follows the reader
+            root = Shown(lab.page, widget).root
+            root.locator(".strip-clause").first.click()
+            for panel in root.locator(".strip-drawing").all():
+                panel.evaluate("(panel) => panel.scrollIntoView()")
+                expect(root.locator(".rl-band-buttons button").first).to_be_in_viewport(ratio=1)
+            problems[cell, "opened"] = [found for found in fit_problems(root) if "out of view" not in found]
         elif not cell.endswith("-card"):
             shown = Shown(lab.page, widget)
             problems |= {(cell, moment): phone_problems(shown.root) for moment in shown.moments()}

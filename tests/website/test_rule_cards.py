@@ -9,7 +9,7 @@ from raft_lab.clauses.catalogue import course_rules
 
 PAGE = "manual-course-rules.html"
 LAPTOP = {"width": 1366, "height": 650}
-RULES = [rule for rule in course_rules() if rule.clauses]
+RULES = course_rules()
 
 
 def drawn(page):
@@ -25,7 +25,7 @@ def test_each_card_replaces_its_rules_paragraph_and_the_page_stays_at_its_anchor
     page = drawn(open_page(f"{PAGE}#03-log-compaction", viewport=LAPTOP))
 
     expect(page.locator(".strip-name b")).to_have_text([rule.name for rule in RULES])
-    expect(page.locator(".prose > p > strong:first-child")).to_have_count(len(course_rules()) - len(RULES))
+    expect(page.locator(".prose > p > strong:first-child")).to_have_count(0)
     expect(page.get_by_role("heading", name="03 Log compaction")).to_be_in_viewport()
 
 

@@ -8,6 +8,7 @@ from raft_lab.base.words import counted, inflected, names, with_full_stop
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.severity import Severity
 from raft_lab.check.harm import HARMS
+from raft_lab.clauses.catalogue import reminder_of
 from raft_lab.sim.tape import ViolationKind
 
 if TYPE_CHECKING:
@@ -132,9 +133,7 @@ def _all_clear(report: "FuzzReport") -> list[str]:
     if broken := list(dict.fromkeys(f"“{finding.violation.invariant}”" for finding in report.findings)):
         rules = f"{inflected(len(broken), 'rule')} {names(broken)}"
         lines.append(f"The change breaks Raft's inner {rules}, so the paper's proof may not cover it.")
-    for name in report._struck_clauses:
-        lines.append(f'But a clause is switched off, and course.rule("{name}") shows who can be harmed by that.')
-    return lines
+    return [*lines, *map(reminder_of, report._struck_clauses)]
 
 
 def _tried(report: "FuzzReport", verdict: str) -> str:

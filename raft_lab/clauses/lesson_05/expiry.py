@@ -70,7 +70,7 @@ def _retry_after_a_minute(s: Script) -> None:
     s.moment(
         Caption(
             "A minute later, his session ends.",
-            "Mia’s order brings the time into the log, and the servers delete Dan’s row.",
+            "Mia’s order carries the leader’s time. When they apply it, the servers delete Dan’s row.",
             fact="Dan" not in s.cluster["S2"].machine.sessions,
         )
     )

@@ -117,7 +117,7 @@ def _ask_a_new_leader(s: Script) -> None:
     s.moment(
         Caption(
             "S2 takes over, and gets a lease.",
-            "S3 promises, but cannot store the no-op yet. So S2 has not applied Ben’s order.",
+            "S3 promises, but lacks Ben’s entry. So S2 cannot commit its no-op, or apply the sale.",
             fact=_has_promised(s, "S3") and not s.owner_on("S2"),
             notes={"S3": "promises"},
             arrow=("S3", "S2"),
@@ -176,7 +176,8 @@ def _use_a_slow_clock(s: Script) -> None:
 
 def _only_s2_promises(s: Script) -> None:
     _let_the_promises_end(s.begin(column=Column.OWNER).tear("S3"), "S3")
-    s.heartbeat("S1").attempt("timeout", "S3")
+    _let_the_promises_end(s.attempt("timeout", "S3"))  # so that its next timeout can come at once
+    s.heartbeat("S1")
     s.moment(
         Caption(
             "S1’s lease rests on S2.",
@@ -234,7 +235,7 @@ def _hear_of_a_term_and_vote(s: Script) -> None:
     _only_s2_promises(s)
     s.tear("S1").deliver_late().deliver("S3", "S2")
     _s3_asks_early(
-        s, "hears of term 2", "A late reply has named that term, so S2 has dropped its promise. S3 sells to Ben."
+        s, "hears of term 2", "A late reply from S3 says “term 2”. S2 drops its promise, and S3 wins term 3 and sells."
     )
 
 
@@ -287,12 +288,13 @@ CLAUSES = (
         struck=CountsFromTheReply,
         script=_count_from_a_slow_reply,
         condition="If it counts from the reply",
-        reason="A promise begins when the heartbeat arrives. The leader knows only that this was after it left.",
+        reason="A promise can end before a slow reply arrives. But it cannot begin before the heartbeat is sent.",
     ),
     _lease_clause(
         name="ending in time",
         words="ends before their promises",
         struck=OutlastsThePromises,
+        caveat='With this switch off, a lease for reads with how="lease" lasts 300 ms, whatever the timeouts are.',
         script=_use_a_long_lease,
         condition="If the lease lasts longer",
         reason="Once the promises have ended, a rival can win and sell.",
@@ -303,7 +305,7 @@ CLAUSES = (
         struck=ForgetsItsPromise,
         script=_restart_and_vote,
         condition="If a restart ends a promise",
-        reason="A restarted server cannot know what it has just promised, so it votes for nobody for 150 ms.",
+        reason="A restarted server cannot know what it has just promised, so it must not vote for 150 ms.",
     ),
     _lease_clause(
         name="surviving a new term",
@@ -325,7 +327,7 @@ CLAUSES = (
     _lease_clause(
         name="equal clock speeds",
         words="at nearly the same speed",
-        struck=Line("Timing()", 'Timing(speeds={"S1": 0.5})'),
+        struck=Line("Timing()", 'Timing(speeds={"S1": 0.5})', "In a cluster’s timing:"),
         script=_use_a_slow_clock,
         condition="If the leader’s clock is slow",
         reason="Each server measures time on its own clock, so the lease outlasts the promises.",

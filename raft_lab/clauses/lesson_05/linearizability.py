@@ -29,7 +29,7 @@ CLAUSES = (
     Clause(
         name="every confirmed write",
         words="reflects every write that was confirmed",
-        struck=Line('cluster.ask("Mia", 14, "S3")', 'cluster.ask("Mia", 14, "S3", how="local")'),
+        struck=Line('cluster.ask("Mia", 14, "S3")', 'cluster.ask("Mia", 14, "S3", how="local")', "Try it:"),
         script=_ask_a_follower,
         harm=STALE_READ,
         condition="With a local read",

@@ -4,7 +4,7 @@ from raft_lab.clauses.clause import OwnHarm
 from raft_lab.clauses.script import Caption, Column, Script
 from raft_lab.sim.shop.orders import seats_owned
 
-EXTRA_SEAT = OwnHarm("Dan pays for a seat too many", "Dan pays only for what he has ordered")
+EXTRA_SEAT = OwnHarm("Dan pays for an extra seat", "Dan pays only for what he has ordered")
 
 
 def open_his_session(s: Script) -> Script:

@@ -47,7 +47,7 @@ def _ask_a_new_leader(s: Script) -> None:
     judge_her_answer(
         s,
         whole="S2 has first committed its no-op, and with it Ben’s order.",
-        struck="S3’s reply confirms that S2 leads, although S3 cannot store the no-op yet.",
+        struck="S3’s reply confirms that S2 leads. But S3 lacks Ben’s entry, so S2 has committed nothing.",
     )
 
 

@@ -89,8 +89,8 @@ def _retry_at_another_leader(s: Script) -> None:
 class StoresNoReply(Server):
     """Remembers a command's number, but not its reply."""
 
-    def remember(self, machine: Machine, command: Command, _reply: Any) -> Machine:
-        return super().remember(machine, command, ANSWERED)
+    def remember(self, machine: Machine, command: Command, reply: Any) -> Machine:
+        return super().remember(machine, command, ANSWERED if command.seq else reply)
 
 
 def _say_only_done(s: Script) -> None:
@@ -169,7 +169,7 @@ def _restart_without_sessions(s: Script) -> None:
         Caption("Dan buys seat 14.", "All three servers execute his order.", fact=his_seats(s, "S3") == 1),
         Caption(
             "Dan buys seat 14.",
-            "S3 does not know his session, so it skips the order that the others execute.",
+            "An order needs an open session, so S3 skips what the others execute.",
             fact=s.has_ticket("Dan") and not his_seats(s, "S3"),
         ),
     )

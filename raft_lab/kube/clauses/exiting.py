@@ -5,7 +5,7 @@ from functools import partial
 from raft_lab.clauses.changes import Line
 from raft_lab.clauses.script import SEAT, Caption
 from raft_lab.kube.clauses.overlap import outstay_the_gap
-from raft_lab.kube.clauses.pod_script import PodScript, pod_clause
+from raft_lab.kube.clauses.pod_script import PodScript, pod_clause, pods_with
 
 
 def _lead_again(s: PodScript) -> None:
@@ -46,7 +46,7 @@ CLAUSES = (
     pod_clause(
         name="ending the process",
         words="exits",
-        struck=Line("scenarios.three_pods()", "scenarios.three_pods(time_to_stop=20)"),
+        struck=Line(pods_with(), pods_with(time_to_stop=20), "Try it:"),
         script=partial(
             outstay_the_gap,
             struck_reason="Its elector gave up at 12 s. But the thread that prints takes 20 s more to stop.",

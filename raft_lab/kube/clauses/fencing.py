@@ -3,7 +3,7 @@
 from functools import partial
 
 from raft_lab.clauses.changes import Line, Part
-from raft_lab.clauses.script import SEAT, Caption
+from raft_lab.clauses.script import Caption
 from raft_lab.kube.clauses.pod_script import PodScript, pod_clause
 from raft_lab.kube.clauses.printer import Printer, PrintJob
 
@@ -55,7 +55,16 @@ def _pod_a_wakes_up(s: PodScript, struck_reason: str) -> None:
 
 def _print_everything(s: PodScript) -> None:
     s.printer = s.variant()
-    s.three_pods().moment(Caption("pod-a leads.", "Its next seat is 14.", fact=s.next_seats == {"pod-a": SEAT}))
+    s.three_pods().moment(
+        Caption(
+            "pod-a leads.", "Its next seat is 14. The printer has noted its token.", fact=s.printer.highest_token > 0
+        ),
+        Caption(
+            "pod-a leads.",
+            "Its next seat is 14. The printer takes no notice of tokens.",
+            fact=not s.printer.highest_token,
+        ),
+    )
     _pod_b_sells(s)
     _pod_a_wakes_up(s, "It goes on counting, and the printer prints whatever it gets.")
 
@@ -67,8 +76,16 @@ def _read_without_a_token(s: PodScript) -> None:
     has_seen_it = s.printer.highest_token == s.token_of("pod-b")
     headline = "pod-b asks for the next free seat."
     s.moment(
-        Caption(headline, "It has replaced the frozen pod-a. It shows its token, and hears “14”.", fact=has_seen_it),
-        Caption(headline, "It has replaced the frozen pod-a. It hears “14”, but shows no token.", fact=not has_seen_it),
+        Caption(
+            headline,
+            "It has replaced the frozen pod-a, and shows its token. The printer says “seat 14”.",
+            fact=has_seen_it,
+        ),
+        Caption(
+            headline,
+            "It has replaced the frozen pod-a, but shows no token. The printer says “seat 14”.",
+            fact=not has_seen_it,
+        ),
     )
     s.electors.resume("pod-a")
     s.sell("Cleo", "pod-a")
@@ -134,7 +151,7 @@ class ChecksFirstAndPrintsLater(FencedPrinter):
 def _print_a_stuck_job(s: PodScript) -> None:
     s.printer = s.variant()
     job = s.three_pods().send_ticket("pod-a", "Cleo")
-    headline, is_stuck = "Cleo’s ticket gets stuck in the printer.", not s.printer.printed
+    headline, is_stuck = "Cleo’s ticket gets stuck.", not s.printer.printed
     s.moment(
         Caption(
             headline,
@@ -146,7 +163,7 @@ def _print_a_stuck_job(s: PodScript) -> None:
             headline,
             "pod-a has sent it, for seat 14. Its token has already passed the check.",
             fact=is_stuck,
-            notes={"printer": "checked, then stuck"},
+            notes={"printer": "checked"},
         ),
     )
     _pod_b_sells(s)

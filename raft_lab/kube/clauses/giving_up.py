@@ -4,16 +4,13 @@ from functools import partial
 
 from raft_lab.clauses.changes import Line
 from raft_lab.kube.clauses.overlap import outstay_the_gap
-from raft_lab.kube.clauses.pod_script import QUICK_READS, pod_clause
+from raft_lab.kube.clauses.pod_script import pod_clause, pods_with
 
 CLAUSES = (
     pod_clause(
         name="leaving a gap",
         words="RetryPeriod + RenewDeadline < LeaseDuration",
-        struck=Line(
-            f"scenarios.three_pods(jitter={QUICK_READS})",
-            f"scenarios.three_pods(jitter={QUICK_READS}, renew_deadline=14)",
-        ),
+        struck=Line(pods_with(), pods_with(renew_deadline=14), "Try it:"),
         script=partial(
             outstay_the_gap, struck_reason="It has waited 2 s, and tries to renew for 14 s. So it works until 16 s."
         ),

@@ -5,9 +5,11 @@ from collections.abc import Callable
 from raft_lab.clauses.changes import Line
 from raft_lab.clauses.clause import SOLD_TWICE
 from raft_lab.clauses.script import Caption
-from raft_lab.kv import Put, Txn, mod_revision
+from raft_lab.kv import Put, mod_revision
 from raft_lab.kv.clauses.store_script import StoreScript, store_clause
 from raft_lab.kv.protocol.requests import Compare
+
+_IN_THE_LESSON = "In the lesson’s elector:"
 
 
 def _race(s: StoreScript, starts_work: Callable[[Compare, Put], bool], struck_reason: str) -> None:
@@ -44,7 +46,7 @@ def _race(s: StoreScript, starts_work: Callable[[Compare, Put], bool], struck_re
 
 def _write_without_a_condition(s: StoreScript) -> None:
     def starts_work(unchanged: Compare, put: Put) -> bool:
-        return bool(s.store.ask(s.line(Txn=Txn, unchanged=unchanged, put=put)).succeeded)
+        return s.store.txn(s.line(unchanged=unchanged), put).succeeded
 
     _race(s, starts_work, "Its name overwrites pod-a’s, but pod-a works until its deadline.")
 
@@ -61,7 +63,7 @@ CLAUSES = (
     store_clause(
         name="compare-and-swap",
         words="only with a compare-and-swap",
-        struck=Line("Txn([unchanged], [put])", "Txn([], [put])"),
+        struck=Line("[unchanged]", "[]", _IN_THE_LESSON),
         script=_write_without_a_condition,
         harm=SOLD_TWICE,
         condition="Without the condition",
@@ -70,7 +72,7 @@ CLAUSES = (
     store_clause(
         name="knowing the result",
         words="only when it knows",
-        struck=Line("write.succeeded", "True"),
+        struck=Line("write.succeeded", "True", _IN_THE_LESSON),
         script=_ignore_the_response,
         harm=SOLD_TWICE,
         condition="If a pod assumes that it has won",

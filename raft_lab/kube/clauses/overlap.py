@@ -29,6 +29,6 @@ def outstay_the_gap(
         whole=("pod-b takes over, and works alone.", "It has seen no change for 15 s, and sells seat 14 to Ben."),
         struck=(
             "pod-b takes over, and both sell.",
-            "It happens to read just after its 15 s. It sells seat 14 to Ben, and pod-a to Cleo.",
+            "After its 15 s, pod-b sells seat 14 to Ben. pod-a still works, and sells it to Cleo.",
         ),
     )

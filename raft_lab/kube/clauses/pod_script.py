@@ -18,8 +18,14 @@ from raft_lab.sim import Cluster
 _FIRST_PODS_COLOUR = 3  # as in the pods' lab
 _OTHERS_COLOUR = 1
 
-QUICK_READS = 0.07
+_QUICK_READS = 0.07
 """The jitter with which a pod on standby reads just after its 15 s have ended."""
+
+
+def pods_with(**settings: object) -> str:
+    """Return the code for a `Line` that starts a strip's pods with these settings."""
+    arguments = ", ".join(f"{name}={value}" for name, value in {"jitter": _QUICK_READS, **settings}.items())
+    return f"scenarios.three_pods({arguments})"
 
 
 def colour_of(pod: str) -> int:
@@ -49,7 +55,7 @@ class PodScript(Script):
 
     def three_pods(self, **settings: Any) -> Self:
         """Start the pods, on an etcd of one member, which is quick. The strip's clock starts when pod-a wins."""
-        self.electors = scenarios.three_pods(servers=1, work_every=0, **{"jitter": QUICK_READS, **settings})
+        self.electors = scenarios.three_pods(servers=1, work_every=0, **{"jitter": _QUICK_READS, **settings})
         self.cluster = self.electors.cluster
         self._began_us = self.electors.leases[0].us
         return self.ask_the_printer("pod-a")

@@ -6,11 +6,11 @@ from raft_lab.clauses.changes import Line, Part
 from raft_lab.clauses.clause import OwnHarm
 from raft_lab.clauses.script import Caption
 from raft_lab.kube.clauses.overlap import outstay_the_gap
-from raft_lab.kube.clauses.pod_script import QUICK_READS, PodScript, pod_clause
+from raft_lab.kube.clauses.pod_script import PodScript, pod_clause, pods_with
 from raft_lab.kube.election.elector import LeaderElector
 from raft_lab.kube.records import LeaderElectionRecord
 
-_RELEASES = "scenarios.three_pods(release_on_cancel=True)"
+_RELEASES = pods_with(release_on_cancel=True)
 _LONGEST_READ_INTERVAL_S = 4.4
 
 
@@ -97,8 +97,8 @@ def _release_late(s: PodScript) -> None:
     s.moment(
         Caption("pod-a wakes up, and exits.", "It finds pod-b’s name, and leaves it there.", fact=s.holder == "pod-b"),
         Caption(
-            "pod-a erases pod-b’s name.",
-            "It reads the Lease first, so its compare-and-swap succeeds. But it ignores the name.",
+            "pod-a wakes up, and erases the name.",
+            "It reads first, so its compare-and-swap succeeds. But it never checks whose name it is.",
             fact=not s.holder,
         ),
     )
@@ -113,7 +113,7 @@ CLAUSES = (
     pod_clause(
         name="erasing its name",
         words="may empty holderIdentity",
-        struck=Line(_RELEASES, "scenarios.three_pods()"),
+        struck=Line(_RELEASES, pods_with(), "Try it:"),
         script=_leave_the_name,
         harm=OwnHarm("Ben waits {} s", "Ben waits only {} s"),
         condition="Without a release",
@@ -122,7 +122,7 @@ CLAUSES = (
     pod_clause(
         name="stopping first",
         words="only after all its work has stopped",
-        struck=Line(_RELEASES, "scenarios.three_pods(release_on_cancel=True, time_to_stop=6)"),
+        struck=Line(_RELEASES, pods_with(release_on_cancel=True, time_to_stop=6), "Try it:"),
         script=_release_beside_unfinished_work,
         condition="If the release comes first",
         reason="Another pod’s next read may come at once, so no gap protects work that is still under way.",
@@ -130,13 +130,10 @@ CLAUSES = (
     pod_clause(
         name="a release that hangs",
         words="not prolong its work",
-        struck=Line(
-            f"scenarios.three_pods(jitter={QUICK_READS})",
-            f"scenarios.three_pods(jitter={QUICK_READS}, release_on_cancel=True)",
-        ),
+        struck=Line(pods_with(), pods_with(release_on_cancel=True), "Try it:"),
         script=partial(
             outstay_the_gap,
-            struck_reason="It gave up at 12 s. But client-go lets it work while its release hangs, for 5 s more.",
+            struck_reason="At 12 s, it tries to erase its name. It works until that request times out, here for 5 s.",
         ),
         condition="If a pod works while it releases",
         reason="A leader that is cut off tries to release, too. The timeout of that request must fit into the gap.",

@@ -1,4 +1,4 @@
-"""The clauses of "Taking over". Their line is that of the lesson's own elector."""
+"""The clauses of "Taking over". Their lines show only a piece of the answer to the task above the card."""
 
 from raft_lab.clauses.changes import Line
 from raft_lab.clauses.clause import OwnHarm
@@ -7,14 +7,13 @@ from raft_lab.kube.clauses.pod_script import PodScript, pod_clause
 from raft_lab.kube.election.elector import SECOND, elector_with
 from raft_lab.kube.records import LeaderElectionRecord
 
-_HAS_WAITED = "now - seen_at > lease_duration"
 _HOUR_S = 3600
 
 
 def _start(s: PodScript) -> None:
-    def may_take_over(record: LeaderElectionRecord, seen_at: int, now: int) -> bool:
-        times = {"renew_time": record.renew_time_us, "lease_duration": record.lease_duration_seconds * SECOND}
-        return not record.holder_identity or s.line(now=now, seen_at=seen_at, **times)
+    def may_take_over(record: LeaderElectionRecord, observed_at: int, now: int) -> bool:
+        since_us: int = s.line(record=record, observed_at=observed_at, now=now)
+        return not record.holder_identity or now - since_us > record.lease_duration_seconds * SECOND
 
     s.three_pods(elector=elector_with(may_take_over), restart_after=None)
 
@@ -62,7 +61,9 @@ def _wait_for_a_dead_leader(s: PodScript) -> None:
     s.run_to(16)
     s.moment(
         Caption("pod-b takes the Lease.", "It has seen no change for 15 s.", fact=s.holder == "pod-b"),
-        Caption("The others stay on standby.", "They take only a Lease that has no holder.", fact=s.holder == "pod-a"),
+        Caption(
+            "The others stay on standby.", "They never count how long it has been silent.", fact=s.holder == "pod-a"
+        ),
     )
     s.await_work("pod-b", at_most_s=14).sell("Ben", "pod-b").judge(is_harmed=not s.has_ticket("Ben"))
     s.moment(
@@ -75,7 +76,7 @@ CLAUSES = (
     pod_clause(
         name="its own clock",
         words="with its own clock",
-        struck=Line(_HAS_WAITED, "now - renew_time > lease_duration"),
+        struck=Line("observed_at", "record.renew_time_us", "In your may_take_over:"),
         script=_set_a_clock_ahead,
         condition="If a pod compares two clocks",
         reason="renewTime comes from the leader’s clock. A pod whose clock is ahead unseats a healthy leader.",
@@ -83,10 +84,10 @@ CLAUSES = (
     pod_clause(
         name="after a silence",
         words="not seen change for LeaseDuration",
-        struck=Line(_HAS_WAITED, "False"),
+        struck=Line("observed_at", "now", "In your may_take_over:"),
         script=_wait_for_a_dead_leader,
         harm=OwnHarm("the shop stays closed", "another pod takes over"),
-        condition="If silence is not enough",
+        condition="If a silent leader is never replaced",
         reason="A Lease is plain data, which never runs out by itself.",
     ),
 )

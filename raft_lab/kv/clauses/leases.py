@@ -67,7 +67,7 @@ class ExpiresByItsOwnClock(KVServer):
 
 def _apply_on_both_sides_of_the_end(s: StoreScript) -> None:
     s.cluster.swap(s.variant)
-    s.members = ("S1", "S2")
+    s.members = s.cluster.servers
     s.store.put("lock", "Ben", lease=s.store.lease(_TTL_S))
     cleos_lease = s.store.lease(60).keep_alive()
     s.store.wait(_TTL_S - 0.1)
@@ -97,7 +97,7 @@ def _apply_on_both_sides_of_the_end(s: StoreScript) -> None:
     _cleo_keeps_trying(
         s.fail_over(),
         cleos_lease.id,
-        "S2 has taken over. Her worker heard “no”, so it waits for a lock that has its own name.",
+        "S2 now leads, and says that she has the lock. But her worker heard “no”, and waits for it.",
     )
 
 
@@ -115,14 +115,14 @@ class CountsFromTheGrant(KVServer):
 
 def _hold_the_lock_across_an_election(s: StoreScript) -> None:
     s.cluster.swap(s.variant)
-    s.members = ("S1", "S2")
+    s.members = s.cluster.servers
     bens_lease = s.store.lease(_TTL_S, id=1).keep_alive()
     _lock(s, "Ben", bens_lease.id)
     s.store.wait(_TTL_S + 1)
     s.moment(
         Caption(
             "Ben’s worker has had the lock for 6 s.",
-            "It keeps renewing its lease of 5 s. It has found the seat free, and is about to print.",
+            "It is healthy, and keeps renewing its lease of 5 s.",
             fact=s.contents() == {"lock": "Ben"},
         )
     )
@@ -135,7 +135,7 @@ def _hold_the_lock_across_an_election(s: StoreScript) -> None:
         ),
         Caption(
             "S2 takes over, and deletes the lock.",
-            "It counts from the grant, because a real etcd’s renewals reach only the old leader.",
+            "As in a real etcd, it knows of no renewal. So it believes that the 5 s are over.",
             fact=not s.contents(),
         ),
     )
@@ -158,7 +158,7 @@ CLAUSES = (
     store_clause(
         name="attached keys",
         words="deletes all keys attached to it",
-        struck=Line('Put("lock", customer, lease=lease.id)', 'Put("lock", customer)'),
+        struck=Line('Put("lock", customer, lease=lease.id)', 'Put("lock", customer)', "In the lesson’s sell:"),
         script=_crash_with_the_lock,
         harm=_LOCKED_OUT,
         condition="If the lock has no lease",

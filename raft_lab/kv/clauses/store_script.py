@@ -26,7 +26,7 @@ def quiet_etcd(_server: type[Server]) -> Cluster:
 
 def in_etcd(struck: type[KVServer]) -> Part:
     """Return the change that replaces etcd's members with this class."""
-    return Part(KVServer, struck, "This clause lives in etcd itself, so no client can strike it out.")
+    return Part(KVServer, struck, "etcd does this itself, so there is no client code to change.")
 
 
 class StoreScript(Script):

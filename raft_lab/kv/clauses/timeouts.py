@@ -29,7 +29,9 @@ def _repeat_a_put(s: StoreScript) -> None:
     s.show("Ada", "done").judge(is_harmed=s.contents() != {"colour": "green"})
     s.moment(
         Caption(
-            "Ada times out, and looks first.", "She finds a newer value, and leaves it alone.", fact=not s.is_harmed
+            "Ada times out, and only reads.",
+            "Her put’s fate stays unknown. For a safe retry, she needs the condition of a transaction.",
+            fact=not s.is_harmed,
         ),
         Caption(
             "Ada times out, and repeats her put.",

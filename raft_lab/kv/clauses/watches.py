@@ -9,7 +9,7 @@ from raft_lab.kv import KeyValue
 from raft_lab.kv.clauses.store_script import StoreScript, store_clause
 from raft_lab.kv.clients.watch import BaseWatch
 
-_STALE_PAGE = OwnHarm("the web page keeps Ben in a free seat", "the web page agrees with the store")
+_STALE_PAGE = OwnHarm("the web page still shows Ben in seat 14", "the web page agrees with the store")
 
 
 def _sell_two_seats(s: StoreScript) -> None:
@@ -18,8 +18,8 @@ def _sell_two_seats(s: StoreScript) -> None:
 
 
 def _follow(s: StoreScript, copy: Iterable[KeyValue], watch: BaseWatch) -> None:
-    """Give seat 7 to Cleo, and let the page apply what its watch brings. Then compare it with the store."""
-    s.store.put("seat7", "Cleo")
+    """Give seat 7 to Eva, and let the page apply what its watch brings. Then compare it with the store."""
+    s.store.put("seat7", "Eva")
     seats = {kv.key: kv for kv in copy}
     for event in watch:
         if event.type == "DELETE":
@@ -31,37 +31,38 @@ def _follow(s: StoreScript, copy: Iterable[KeyValue], watch: BaseWatch) -> None:
 
 def _skip_the_compacted(s: StoreScript) -> None:
     _sell_two_seats(s)
+    s.store.put("seat7", "Dan")
     old = s.store.get("seat", prefix=True)
     s.store.delete("seat14")
     s.show("page", "offline", old.kvs)
     s.moment(
         Caption(
-            "Ben returns his seat, in revision 4.",
-            "The web page is offline. Its copy is from revision 3.",
-            fact=old.revision == 3 and s.contents() == {"seat7": "Mia"},
+            "Ben returns his seat, in revision 5.",
+            "The web page is offline. Its copy is from revision 4.",
+            fact=old.revision == 4 and s.contents() == {"seat7": "Dan"},
         )
     )
-    revision = s.store.put("seat7", "Dan").revision
+    revision = s.store.put("seat7", "Cleo").revision
     s.store.compact(revision)
     watch = s.store.watch("seat", prefix=True, revision=old.revision + 1)
     s.show("page", "online", old.kvs)
     s.moment(
         Caption(
             "etcd cancels the page’s watch.",
-            "It has compacted up to revision 5, so nothing says any more that Ben left.",
-            fact=watch.ended and revision == 5,
+            "A compaction at revision 6 has erased the only record that Ben left.",
+            fact=watch.ended and revision == 6,
         )
     )
     _follow(s, s.line(store=s.store, old_copy=old.kvs), s.store.watch("seat", prefix=True, revision=revision + 1))
     s.moment(
         Caption(
             "The page reads all seats again.",
-            "Ben is not among them. Then its new watch brings Cleo’s sale.",
+            "Ben is not among them. Then its new watch brings Eva’s sale.",
             fact=not s.is_harmed,
         ),
         Caption(
             "The page just starts a new watch.",
-            "It gets Cleo’s sale, but it has skipped revision 4 for good.",
+            "It gets Eva’s sale, but it has skipped revision 5 for good.",
             fact=s.is_harmed,
         ),
     )
@@ -84,11 +85,11 @@ def _watch_from_now(s: StoreScript) -> None:
     _follow(s, read.kvs, s.line(store=s.store, read=read))
     s.moment(
         Caption(
-            "The page watches from revision 4.", "It gets Ben’s deletion, and then Cleo’s sale.", fact=not s.is_harmed
+            "The page watches from revision 4.", "It gets Ben’s deletion, and then Eva’s sale.", fact=not s.is_harmed
         ),
         Caption(
             "The page watches from now on.",
-            "It gets Cleo’s sale, but it has skipped revision 4 for good.",
+            "It gets Eva’s sale, but it has skipped revision 4 for good.",
             fact=s.is_harmed,
         ),
     )

@@ -12,6 +12,8 @@ from raft_lab.clauses.catalogue import CourseRule
 from raft_lab.clauses.clause import Clause
 from raft_lab.clauses.script import Script
 from raft_lab.clauses.twins import play
+from raft_lab.view.assets import Script as WidgetScript
+from raft_lab.view.lab.encoding.frames import compress
 from raft_lab.view.lab.session import LabSession
 from raft_lab.view.payload import Json
 from raft_lab.view.request_numbers import RequestNumbers
@@ -34,6 +36,7 @@ class RuleWithStrip(Picture):
             "source": rule.source,
             "pieces": _pieces_of(rule),
             "clauses": [_encode_clause(rule, each) for each in rule.clauses],
+            "drawings": compress([_drawings_of(strips_of(rule, each)) for each in rule.clauses]),
             "opens_with": None if clause is None else rule.clauses.index(clause),
         }
         super().__init__("pictures/strip/strip.js", data, rule_in_words(rule))
@@ -58,9 +61,6 @@ class RuleWithStrip(Picture):
         """
         return write_whole(path, figure(self._rule, self._clause or self._rule.clauses[0], is_struck=struck) + "\n")
 
-    def __str__(self) -> str:
-        return str(self.text)
-
     def _draw(self) -> dict[str, str]:
         return {"text/plain": self.text, "image/svg+xml": figure(self._rule, self._clause)}
 
@@ -72,7 +72,9 @@ class RuleWithStrip(Picture):
             case {"do": "open", "clause": int(number), "is_struck": bool(is_struck)}:
                 self._numbers.read(request)
                 if 0 <= number < len(self._rule.clauses):
-                    self.send(self._numbers.stamped({"opened": self._open_lab(self._rule.clauses[number], is_struck)}))
+                    opened = self._open_lab(self._rule.clauses[number], is_struck)
+                    script = str(WidgetScript("lab/lab.js")) if request.get("needs_script") else ""
+                    self.send(self._numbers.stamped({"opened": opened, "script": script}))
 
     def _open_lab(self, clause: Clause, is_struck: bool) -> Json:
         """Play a run again for a lab of its own, which opens at the first moment. Return that lab's state."""
@@ -99,6 +101,17 @@ def _pieces_of(rule: CourseRule) -> list[Json]:
     return [*pieces, {"words": rest}]
 
 
+def _drawings_of(strips: Strips) -> Json:
+    """Draw the panels of both runs. They have much in common, and a saved notebook keeps them, so they get packed."""
+    layout = strips.layout
+
+    def drawn(strip: Strip) -> list[str]:
+        drawings = (drawing_of(panel, layout, is_parting=at == strips.parting) for at, panel in enumerate(strip.panels))
+        return [svg_of(drawing, layout.width, layout.height) for drawing in drawings]
+
+    return {"whole": drawn(strips.whole), "struck": drawn(strips.struck)}
+
+
 def _encode_clause(rule: CourseRule, clause: Clause) -> Json:
     strips = strips_of(rule, clause)
     return {
@@ -110,22 +123,14 @@ def _encode_clause(rule: CourseRule, clause: Clause) -> Json:
         "key": strips.key,
         "parting": strips.parting,
         "panel_width": strips.layout.width,
-        "whole": _encode_strip(strips.whole, strips),
-        "struck": _encode_strip(strips.struck, strips),
+        "whole": _encode_strip(strips.whole),
+        "struck": _encode_strip(strips.struck),
     }
 
 
-def _encode_strip(strip: Strip, strips: Strips) -> Json:
-    layout = strips.layout
+def _encode_strip(strip: Strip) -> Json:
     panels = [
-        {
-            "svg": svg_of(
-                drawing_of(panel, layout, is_parting=position == strips.parting), layout.width, layout.height
-            ),
-            "description": description_of(panel),
-            "headline": headline,
-            "reason": reason,
-        }
-        for position, (panel, (headline, reason)) in enumerate(zip(strip.panels, strip.captions, strict=True))
+        {"description": description_of(panel), "headline": headline, "reason": reason}
+        for panel, (headline, reason) in zip(strip.panels, strip.captions, strict=True)
     ]
     return {"panels": panels, "headline": strip.headline, "reason": strip.reason}

@@ -90,11 +90,13 @@ def _key(script: Script, panels: list[Panel]) -> str:
     lists = [f"{name} = {names(sorted(voters))}" for name, voters in script.lists.items()]
     if any(row.aside == JOINT for row in rows):
         lists.append(f"{JOINT} = both lists")
-    sentences = [f"Lists: {'; '.join(lists)}."] if lists else []
+    sentences = [f"{'; '.join(lists)}."] if lists else []
     if any(row.slips for row in rows):
         if script.earlier_entries:
-            sentences.append("Entry 1 is hidden." if script.earlier_entries == 1 else "Earlier entries are hidden.")
-        sentences.append("Dashed: not yet known to be committed.")
+            sentences.append(
+                "The first no-op is hidden." if script.earlier_entries == 1 else "Earlier entries are hidden."
+            )
+        sentences.append("Dashed: not known to be committed.")
     if others := [name for name in OTHER_SEATS if any(slip.words == name for row in rows for slip in row.slips)]:
         sentences.append(f"{names(others)} order other seats." if others[1:] else f"{others[0]} orders another seat.")
     if any("#" in slip.words for row in rows for slip in row.slips):
@@ -119,7 +121,7 @@ class Recipe(NamedTuple):
 def recipe_for(rule: CourseRule, clause: Clause) -> Recipe:
     """Return the line below a clause's strip."""
     if isinstance(clause.struck, Line):
-        return Recipe("In the code:", clause.struck.struck, old_code=clause.struck.whole)
+        return Recipe(clause.struck.where, clause.struck.struck, old_code=clause.struck.whole)
     if isinstance(clause.struck, Part):
         return Recipe(clause.struck.note)
     return Recipe("Turn it on:" if rule.is_extra else "Try it:", python_for(rule, clause))

@@ -106,7 +106,8 @@ def test_two_pods_with_one_name_both_work():
 )
 def test_a_reader_who_types_in_a_cards_line_gets_its_harm(name):
     both_work = []
-    for line in find(name).clause.struck:
+    change = find(name).clause.struck
+    for line in (change.whole, change.struck):
         electors = eval(line, {"scenarios": scenarios})
         electors.cut("pod-a")
         electors.run(20)

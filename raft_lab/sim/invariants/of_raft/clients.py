@@ -1,7 +1,7 @@
 """Raft's invariants about state machines and their snapshots, and about the answers to clients."""
 
 from raft_lab.raft import Command, Log
-from raft_lab.raft.clients import ANSWERED
+from raft_lab.raft.clients import ANSWERED, EXPIRED
 from raft_lab.raft.state import Applied, ReadDone, State
 from raft_lab.sim.actions import Read
 from raft_lab.sim.ghosts import Ghosts
@@ -129,6 +129,8 @@ def stored_reply(change: Change) -> Reasons:
             verb = "replied with" if isinstance(answer.reply, Ticket) else "replied"
             replied = f"{name} {verb} {reply_in_words(answer.reply)} to the command in entry {answer.index}"
             returned = reply_in_words(expected)
+            if expected == EXPIRED:
+                yield f"{replied}, but its session had expired, so it had to be refused."
             if first := _first_commit_of(committed, answer.index):
                 yield f"{replied}, but this command was sent before, in entry {first}, and returned {returned}."
             yield f"{replied}, but the command returned {returned}."

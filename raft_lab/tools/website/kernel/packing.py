@@ -30,6 +30,7 @@ from raft_lab.tools.website.kernel.unpacking import BOOT_ZIP, FIRST_PACK, LIBRAR
 EXERCISES = (
     "check/explore.py",
     "check/fuzz/",
+    "compare/shortcuts.py",
     "course/exercises/",
     "course/figure_8.py",
     "course/lessons/lesson_0",
@@ -41,6 +42,7 @@ EXERCISES = (
 ADVANCED = (
     "check/quorum_pairs.py",
     "check/rounds.py",
+    "clauses/twins.py",
     "course/card/",
     "course/claim_harms.py",
     "course/claims.py",
@@ -49,6 +51,10 @@ ADVANCED = (
     "course/examining/",
     "course/lessons/lesson_08/",
     "course/lessons/lesson_11.py",
+    "course/progress/cast_html.py",
+    "course/progress/directing.py",
+    "course/progress/dry_run.py",
+    "course/progress/opening_night.py",
     "course/proof/",
     "course/problems/",
     "course/quorum_questions.py",
@@ -78,6 +84,7 @@ ADVANCED = (
     "sim/given_logs/past.py",
     "sim/given_logs/reigns.py",
     "view/disk.py",
+    "view/figure.py",
     "sim/given_logs/remarks.py",
     "sim/given_logs/rows.py",
     "sim/given_logs/start.py",
@@ -86,10 +93,12 @@ ADVANCED = (
     "view/charts.py",
     "view/charts.toml",
     "view/histories/",
+    "view/leaders.py",
     "view/pair.py",
     "view/plain_charts.py",
     "view/strips/",
     "view/tables.py",
+    "view/unfinished.py",
 )
 """The folders and files of raft_lab that are in the pack "advanced"."""
 LOADED_LATER = (
@@ -203,6 +212,7 @@ _INTERNAL = (
     "sim/given_logs/",
     "sim/narration/captions/",
     "sim/narration/facts/",
+    "sim/narration/key_steps/",
     "sim/saved/",
     "view/elections/",
     "view/game/",

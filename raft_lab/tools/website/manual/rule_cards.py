@@ -21,7 +21,7 @@ def with_cards(site: Site, text: str) -> str:
     for rule in course_rules():
         beginning = Prose({}).to_html(f"**{rule.name}.**").partition("</p>")[0]
         paragraph = re.search(f"{re.escape(beginning)}.*?</p>", text, re.DOTALL)
-        if paragraph and rule.clauses:
+        if paragraph:
             # An open card shows what the others can do, and has the button for full screen with which a talk begins.
             path = _write_card(site, rule, is_open=rule.lesson != previous_lesson)
             place = f'<div class="cell rule-card" data-recorded="{path}"><div class="prose">{paragraph[0]}</div></div>'

@@ -39,7 +39,8 @@ export async function drawWidget({ script, styles }, model, el) {
     styles && load(styles, make("link", { rel: "stylesheet", href: styles })),
   ]);
   el.replaceChildren();
-  const close = await widget.render({ model, el });
+  const importEntry = (/** @type {string} */ entry) => import(addressOf(SITE.widgets[entry].script));
+  const close = await widget.render({ model, el, importEntry });
   // Screen readers list the regions of a page, so each needs a name of its own.
   widgetCount += 1;
   for (const region of el.querySelectorAll("[role=region], section[aria-label]")) region.ariaLabel += ` ${widgetCount}`;

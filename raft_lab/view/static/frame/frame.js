@@ -71,8 +71,11 @@ export class WidgetFrame {
   #sizes = new ResizeObserver(() => this.#measureSoon());
   #asideChanges = new MutationObserver(() => this.#measureSoon());
   #nextMeasuring = 0;
-  /** @type {Set<WidgetFrame>} */
-  #children = new Set();
+  /**
+   * The frames in this one's picture. They may belong to another script, which could not reach a private field.
+   * @type {Set<WidgetFrame>}
+   */
+  children = new Set();
 
   /**
    * @param {HTMLElement} container
@@ -87,7 +90,8 @@ export class WidgetFrame {
     root.setAttribute("aria-label", options.label);
     if (options.kind) root.classList.add(options.kind);
     root.append(this.sheet);
-    applyStyles(container);
+    const isInAnotherScript = Boolean(options.parent) && !(options.parent instanceof WidgetFrame);
+    applyStyles(container, isInAnotherScript);
     container.append(this.#screen);
     if (options.parent) this.#embedIn(options.parent);
     this.#listenToKeys();
@@ -138,7 +142,7 @@ export class WidgetFrame {
     if (isSame || !room.width) return;
     this.room = room;
     this.options.onRoom?.(room);
-    for (const child of this.#children) child.measure();
+    for (const child of this.children) child.measure();
   }
 
   /** Return the height of all that shares the screen with the picture. */
@@ -175,7 +179,7 @@ export class WidgetFrame {
   #embedIn(parent) {
     setData(this.root, { embedded: true, settled: true });
     this.#fullScreen.button.remove();
-    parent.#children.add(this);
+    parent.children.add(this);
   }
 
   #heightOnPage() {

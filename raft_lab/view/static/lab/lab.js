@@ -498,9 +498,9 @@ export class Lab {
 
 export default {
   initialize,
-  /** @param {{model: Model, el: HTMLElement}} context */
-  render({ model, el }) {
-    const lab = new Lab(model, el);
+  /** @param {{model: Model, el: HTMLElement, frameOptions?: {label?: string, parent?: WidgetFrame}}} context */
+  render({ model, el, frameOptions }) {
+    const lab = new Lab(model, el, frameOptions);
     return () => lab.close();
   },
 };

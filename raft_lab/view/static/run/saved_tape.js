@@ -98,7 +98,7 @@ async function packChunk(steps) {
 }
 
 /**
- * Return the steps, or the rules, in a chunk.
+ * Return the steps, or the other records, in a chunk.
  * @param {string} chunk
  * @returns {Promise<any[]>}
  */

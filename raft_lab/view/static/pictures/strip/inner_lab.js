@@ -1,4 +1,24 @@
-/** The model of a lab that lives inside another widget. Its messages travel inside that widget's, under the key "lab". */
+/**
+ * A lab that lives inside another widget. Its messages travel inside that widget's, under the key "lab".
+ *
+ * The lab's script is large, and nearly every page and notebook has it already. So the outer widget has no copy of it,
+ * and loads it only when the reader asks for the lab.
+ */
+
+/** @typedef {(entry: string) => Promise<any>} ImportEntry how a page of the site loads a widget's script */
+
+/**
+ * Return the lab's widget: from the site, or else from the script that the kernel has sent.
+ * @param {ImportEntry | undefined} importEntry
+ * @param {string} script
+ */
+export async function labWidget(importEntry, script) {
+  if (importEntry) return (await importEntry("lab/lab.js")).default;
+  const url = URL.createObjectURL(new Blob([script], { type: "text/javascript" }));
+  const { default: widget } = await import(url);
+  URL.revokeObjectURL(url);
+  return widget;
+}
 
 /**
  * @param {Model} outer

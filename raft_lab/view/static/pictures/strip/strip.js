@@ -8,13 +8,14 @@ import { initialize } from "../../common/saved_widget.js";
 import { buttonPart, pressedByKey } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { KernelLink } from "../../frame/kernel_link.js";
-import { Lab } from "../../lab/lab.js";
+import { unpackChunk } from "../../run/saved_tape.js";
 import { taskPart } from "../picture.js";
-import { innerLabModel } from "./inner_lab.js";
+import { innerLabModel, labWidget } from "./inner_lab.js";
 
 /**
  * From `view/strips/card.py`.
- * @typedef {{svg: string, description: string, headline: string, reason: string}} Panel
+ * @typedef {{whole: string[], struck: string[]}} Drawings the panels of a clause, as SVG
+ * @typedef {{description: string, headline: string, reason: string}} Panel
  * @typedef {{panels: Panel[], headline: string, reason: string}} Strip
  * @typedef {{words: string, code: string, old_code: string}} Recipe
  * @typedef {{words: string, switch: string, recipe: Recipe, key: string, parting: number, panel_width: number,
@@ -22,6 +23,8 @@ import { innerLabModel } from "./inner_lab.js";
  * @typedef {{words: string, clause?: number}} Piece a piece of the rule's text
  * @typedef {{name: string, source: string, pieces: Piece[], clauses: Clause[], opens_with: number | null}} RuleData
  */
+
+/** @typedef {import("./inner_lab.js").ImportEntry} ImportEntry */
 
 const FACE_SCALE = 0.5;
 
@@ -32,12 +35,15 @@ class RuleWithStrip {
    */
   #chosen;
   #isStruck = true;
-  /** @type {Lab | undefined} */
+  /**
+   * While the lab is open, this gives the function that closes it.
+   * @type {Promise<() => void> | undefined}
+   */
   #lab;
   /** @type {Map<Panel, Element>} */
   #drawings = new Map();
   #link = new KernelLink({
-    onMessage: (content, isAnswer) => isAnswer && content.opened && this.#showLab(content.opened),
+    onMessage: (content, isAnswer) => isAnswer && content.opened && this.#showLab(content.opened, content.script),
     onChange: () => this.#paintNotice(),
     stillPossible: "The strips work without it.",
   });
@@ -47,8 +53,12 @@ class RuleWithStrip {
   /**
    * @param {HTMLElement} container
    * @param {Model} model
+   * @param {Drawings[]} drawings
+   * @param {ImportEntry} [importEntry]
    */
-  constructor(container, model) {
+  constructor(container, model, drawings, importEntry) {
+    this.importEntry = importEntry;
+    this.svgs = drawings;
     this.model = model;
     /** @type {RuleData} */
     this.rule = model.get("data");
@@ -64,7 +74,7 @@ class RuleWithStrip {
   }
 
   close() {
-    this.#lab?.close();
+    this.#lab?.then((close) => close());
     this.#link.detach(this.model);
     this.frame.close();
   }
@@ -94,10 +104,12 @@ class RuleWithStrip {
    */
   #turn(direction) {
     if (this.#lab) return this.#leaveLab();
-    const present = this.#chosen === null ? -1 : 2 * this.#chosen + (this.#isStruck ? 0 : 1);
+    // The clause with which the card opens comes first, so that a talk skips none.
+    const order = [...new Set([this.rule.opens_with ?? 0, ...this.rule.clauses.keys()])];
+    const present = this.#chosen === null ? -1 : 2 * order.indexOf(this.#chosen) + (this.#isStruck ? 0 : 1);
     const next = present + direction;
     if (next < -1 || next >= 2 * this.rule.clauses.length) return false;
-    this.#show(next < 0 ? null : Math.floor(next / 2), next % 2 !== 1);
+    this.#show(next < 0 ? null : order[Math.floor(next / 2)], next % 2 !== 1);
   }
 
   #paint() {
@@ -107,7 +119,7 @@ class RuleWithStrip {
       <div class="strip-rule">
         <p class="strip-name">
           <b>${rule.name}</b>
-          <span class="strip-invitation">Click a marked part of the rule to strike it out, or to put it back.</span>
+          <span class="strip-invitation">Click a marked part to strike it out, or to put it back.</span>
           <cite>${rule.source}</cite>
         </p>
         <p class="strip-text">${rule.pieces.map((piece) => this.#piecePart(piece))}</p>
@@ -161,18 +173,20 @@ class RuleWithStrip {
         <p class="strip-headline"><span title=${isParting && "The two runs first differ here."}>${position + 1}</span>
           ${panel.headline}</p>
         <p class="strip-reason">${panel.reason}</p>
-        <div class="strip-drawing" role="img" aria-label=${panel.description}>${this.#drawingOf(panel)}</div>
+        <div class="strip-drawing" role="img" aria-label=${panel.description}>${this.#drawingOf(panel, position)}</div>
       </li>`;
   }
 
   /**
    * Return Python's drawing of a panel, with the customers' own faces in place of its plain ones.
    * @param {Panel} panel
+   * @param {number} position
    */
-  #drawingOf(panel) {
+  #drawingOf(panel, position) {
     const known = this.#drawings.get(panel);
     if (known) return known;
-    const drawing = new DOMParser().parseFromString(panel.svg, "image/svg+xml").documentElement;
+    const svg = this.svgs[this.#chosen ?? 0][this.#isStruck ? "struck" : "whole"][position];
+    const drawing = new DOMParser().parseFromString(svg, "image/svg+xml").documentElement;
     drawing.classList.add("rl-art");
     drawing.setAttribute("aria-hidden", "true"); // the panel has a description
     document.adoptNode(drawing);
@@ -190,7 +204,12 @@ class RuleWithStrip {
 
   #askForLab() {
     this.#wantsLab = true;
-    this.#link.request({ do: "open", clause: this.#chosen, is_struck: this.#isStruck });
+    this.#link.request({
+      do: "open",
+      clause: this.#chosen,
+      is_struck: this.#isStruck,
+      needs_script: !this.importEntry,
+    });
     this.#paintNotice();
   }
 
@@ -198,8 +217,12 @@ class RuleWithStrip {
     this.frame?.showNotice(this.#wantsLab && !this.#lab ? this.#link.notice : { kind: "", text: "" });
   }
 
-  /** @param {Record<string, unknown>} state */
-  #showLab(state) {
+  /**
+   * @param {Record<string, unknown>} state
+   * @param {string} script
+   */
+  async #showLab(state, script) {
+    const widget = await labWidget(this.importEntry, script);
     if (!this.#wantsLab || this.#lab || this.#chosen === null) return; // the reader has gone on meanwhile
     const { frame } = this;
     const holder = make("div");
@@ -210,14 +233,16 @@ class RuleWithStrip {
     frame.band.hidden = true;
     frame.showDisaster(false);
     frame.measure();
-    this.#lab = new Lab(innerLabModel(this.model, state), holder, { label: "The run of this strip", parent: frame });
+    const frameOptions = { label: "The run of this strip", parent: frame };
+    this.#lab = Promise.resolve(widget.render({ model: innerLabModel(this.model, state), el: holder, frameOptions }));
+    await this.#lab;
     this.#paintNotice();
-    this.#lab.root.focus({ preventScroll: true });
+    /** @type {HTMLElement | null} */ (holder.querySelector(".raft-lab"))?.focus({ preventScroll: true });
     frame.root.scrollIntoView({ block: "nearest" });
   }
 
   #leaveLab() {
-    this.#lab?.close();
+    this.#lab?.then((close) => close());
     this.#lab = undefined;
     fill(this.frame.head)``;
     this.#show(this.#chosen, this.#isStruck);
@@ -227,9 +252,9 @@ class RuleWithStrip {
 
 export default {
   initialize,
-  /** @param {{model: Model, el: HTMLElement}} context */
-  render({ model, el }) {
-    const card = new RuleWithStrip(el, model);
+  /** @param {{model: Model, el: HTMLElement, importEntry?: ImportEntry}} context */
+  async render({ model, el, importEntry }) {
+    const card = new RuleWithStrip(el, model, await unpackChunk(model.get("data").drawings), importEntry);
     return () => card.close();
   },
 };
