@@ -104,7 +104,7 @@ CLAUSES = (
         harm=Harm.SOLD_TWICE,
         condition="If a server stays in its term",
         reason="Only a server that knows the newer term can recognize a replaced leader’s messages as old.",
-        caveat="With this switch off, `run_until(leader=True)` can wait in vain for followers in the leader’s term.",
+        caveat="With this switch off, run_until(leader=True) can wait in vain for followers in the leader’s term.",
     ),
     Clause(
         name="clearing its vote",

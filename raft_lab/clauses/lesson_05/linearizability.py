@@ -4,7 +4,7 @@ from raft_lab.clauses import moments
 from raft_lab.clauses.changes import Line
 from raft_lab.clauses.clause import Clause
 from raft_lab.clauses.lesson_05.reading import STALE_READ, judge_her_answer
-from raft_lab.clauses.script import Caption, Column, Script
+from raft_lab.clauses.script import SEAT, Caption, Column, Script
 
 
 def _ask_a_follower(s: Script) -> None:
@@ -17,7 +17,7 @@ def _ask_a_follower(s: Script) -> None:
             fact=s.owner_on("S2") == "Ben" and not s.owner_on("S3"),
         )
     )
-    s.line(cluster=s.cluster)
+    s.cluster.ask("Mia", SEAT, "S3", how=s.line())
     judge_her_answer(
         s,
         whole="S3 refuses to answer, so her app must ask the leader.",
@@ -29,7 +29,7 @@ CLAUSES = (
     Clause(
         name="every confirmed write",
         words="reflects every write that was confirmed",
-        struck=Line('cluster.ask("Mia", 14, "S3")', 'cluster.ask("Mia", 14, "S3", how="local")', "Try it:"),
+        struck=Line('"read-index"', '"local"', "As how= in the lesson’s cluster.ask:"),
         script=_ask_a_follower,
         harm=STALE_READ,
         condition="With a local read",

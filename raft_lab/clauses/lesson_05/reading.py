@@ -11,5 +11,5 @@ def judge_her_answer(s: Script, *, whole: str, struck: str) -> None:
     """Note the last moment. Ben's order has gone as far as it can before Mia asked."""
     answer = s.answer_to("Mia")
     s.judge(is_harmed=s.has_ticket("Ben") and answer == FREE)
-    headline = f"Mia hears “{answer}”." if answer in (FREE, SOLD) else "Mia hears nothing of the seat."
+    headline = f"Mia hears “{answer}”." if answer in (FREE, SOLD) else "Mia gets no answer yet."
     s.moment(Caption(headline, whole, fact=not s.is_harmed), Caption(headline, struck, fact=s.is_harmed))

@@ -28,12 +28,15 @@ def _lead_again(s: PodScript) -> None:
     s.moment(
         Caption(
             "Later, pod-a leads again.",
-            "It remembers nothing, so it asks the printer.",
+            "The others have crashed. It remembers nothing, so it asks the printer.",
             fact=seat == SEAT + 1,
             notes=notes,
         ),
         Caption(
-            "Later, pod-a leads again.", "It goes on counting where it had stopped.", fact=seat == SEAT, notes=notes
+            "Later, pod-a leads again.",
+            "The others have crashed. It goes on counting where it had stopped.",
+            fact=seat == SEAT,
+            notes=notes,
         ),
     )
     s.sell("Cleo", "pod-a").count_tickets(
@@ -46,7 +49,7 @@ CLAUSES = (
     pod_clause(
         name="ending the process",
         words="exits",
-        struck=Line(pods_with(), pods_with(time_to_stop=20), "Try it:"),
+        struck=Line(pods_with(), pods_with(time_to_stop=20), "Try it, and cut pod-a off:"),
         script=partial(
             outstay_the_gap,
             struck_reason="Its elector gave up at 12 s. But the thread that prints takes 20 s more to stop.",

@@ -98,7 +98,7 @@ def _release_late(s: PodScript) -> None:
         Caption("pod-a wakes up, and exits.", "It finds pod-b’s name, and leaves it there.", fact=s.holder == "pod-b"),
         Caption(
             "pod-a wakes up, and erases the name.",
-            "It reads first, so its compare-and-swap succeeds. But it never checks whose name it is.",
+            "It reads first, so its compare-and-swap succeeds. But it ignores the name that it has read.",
             fact=not s.holder,
         ),
     )
@@ -113,7 +113,7 @@ CLAUSES = (
     pod_clause(
         name="erasing its name",
         words="may empty holderIdentity",
-        struck=Line(_RELEASES, pods_with(), "Try it:"),
+        struck=Line(_RELEASES, pods_with(), "Try it, and stop pod-a:"),
         script=_leave_the_name,
         harm=OwnHarm("Ben waits {} s", "Ben waits only {} s"),
         condition="Without a release",
@@ -122,21 +122,22 @@ CLAUSES = (
     pod_clause(
         name="stopping first",
         words="only after all its work has stopped",
-        struck=Line(_RELEASES, pods_with(release_on_cancel=True, time_to_stop=6), "Try it:"),
+        struck=Line(_RELEASES, pods_with(release_on_cancel=True, time_to_stop=6), "Try it, and stop pod-a:"),
         script=_release_beside_unfinished_work,
         condition="If the release comes first",
         reason="Another pod’s next read may come at once, so no gap protects work that is still under way.",
     ),
     pod_clause(
         name="a release that hangs",
-        words="not prolong its work",
-        struck=Line(pods_with(), pods_with(release_on_cancel=True), "Try it:"),
+        words="must time out within the gap",
+        struck=Line(pods_with(release_on_cancel=True, request_timeout=2), _RELEASES, "Try it, and cut pod-a off:"),
         script=partial(
             outstay_the_gap,
             struck_reason="At 12 s, it tries to erase its name. It works until that request times out, here for 5 s.",
+            whole_reason="At 12 s, it has tried to erase its name. That request has timed out after only 2 s.",
         ),
-        condition="If a pod works while it releases",
-        reason="A leader that is cut off tries to release, too. The timeout of that request must fit into the gap.",
+        condition="If a release hangs for too long",
+        reason="A leader that is cut off tries to release, too. client-go lets it work until that request ends.",
     ),
     pod_clause(
         name="only its own name",
@@ -144,7 +145,7 @@ CLAUSES = (
         struck=Part(
             ChecksTheName,
             LeaderElector,
-            "client-go itself lacks this clause. To avoid the harm, leave ReleaseOnCancel off.",
+            "Recent versions of client-go lack this clause. To avoid the harm, leave ReleaseOnCancel off.",
         ),
         script=_release_late,
         condition="If a late release erases any name",

@@ -148,7 +148,7 @@ def _hold_the_lock_across_an_election(s: StoreScript) -> None:
         Caption("Only Ben’s worker prints.", "Cleo’s has to wait for the lock.", fact=s.buyers == ["Ben"]),
         Caption(
             "Both workers print.",
-            "Cleo’s has got the lock. Ben’s will notice that only at its next renewal.",
+            "Cleo’s worker has got the lock. Ben’s worker will notice that only at its next renewal.",
             fact=s.is_harmed,
         ),
     )

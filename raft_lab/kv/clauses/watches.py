@@ -62,7 +62,7 @@ def _skip_the_compacted(s: StoreScript) -> None:
         ),
         Caption(
             "The page just starts a new watch.",
-            "It gets Eva’s sale, but it has skipped revision 5 for good.",
+            "It gets Eva’s sale, but the page has missed revision 5 for good.",
             fact=s.is_harmed,
         ),
     )
@@ -89,7 +89,7 @@ def _watch_from_now(s: StoreScript) -> None:
         ),
         Caption(
             "The page watches from now on.",
-            "It gets Eva’s sale, but it has skipped revision 4 for good.",
+            "It gets Eva’s sale, but the page has missed revision 4 for good.",
             fact=s.is_harmed,
         ),
     )

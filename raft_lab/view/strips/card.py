@@ -69,11 +69,11 @@ class RuleWithStrip(Picture):
             case {"lab": for_the_lab}:
                 if self._lab is not None:
                     self._lab.receive(for_the_lab)
-            case {"do": "open", "clause": int(number), "is_struck": bool(is_struck)}:
+            case {"do": "open", "clause": int(number), "is_struck": bool(is_struck), **more}:
                 self._numbers.read(request)
                 if 0 <= number < len(self._rule.clauses):
                     opened = self._open_lab(self._rule.clauses[number], is_struck)
-                    script = str(WidgetScript("lab/lab.js")) if request.get("needs_script") else ""
+                    script = str(WidgetScript("lab/lab.js")) if more.get("needs_script") else ""
                     self.send(self._numbers.stamped({"opened": opened, "script": script}))
 
     def _open_lab(self, clause: Clause, is_struck: bool) -> Json:

@@ -247,6 +247,7 @@ class RuleWithStrip {
     fill(this.frame.head)``;
     this.#show(this.#chosen, this.#isStruck);
     this.frame.buttons.querySelector("button")?.focus();
+    this.frame.root.scrollIntoView({ block: "nearest" });
   }
 }
 
