@@ -58,7 +58,7 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
 
     lesson.hand_in("l7-foundation-story", "without=[]", 'without=["election restriction"]')
     story = lesson.cell("l7-foundation-story").locator(".rl-stack")
-    expect(story).to_contain_text("without “The election restriction")
+    expect(story).to_contain_text("without election restriction")
     for move in ("Crash S3", "Start pod-a", "Crash S1", "Restart S3", "Let S3 ask", "Start pod-b", "Open the sale"):
         story.get_by_role("button", name=move).click()
     expect(story).to_contain_text("SOLD TWICE")

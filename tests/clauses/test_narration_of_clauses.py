@@ -17,7 +17,7 @@ def facts_without(name):
     ("name", "kind"),
     [
         ("A majority elects: votes of one term", "mistakes_entry"),
-        ("A higher term wins: clearing its vote", "does_not_vote"),
+        ("A higher term wins: clearing its vote", "vote_is_taken"),
         ("Commit with the leader: not beyond the message", "misreads_commit"),
         ("Install a snapshot: keeping later entries", "deletes_needlessly"),
         ("Lease reads: answering from memory", "takes_read"),

@@ -231,7 +231,8 @@ def test_a_rule_says_what_it_protects_and_a_click_turns_it_off(lab: LabPage) -> 
     lab.page.get_by_text("Rules", exact=True).click()
     switch = lab.page.get_by_role("switch", name="Save before you send: its vote")
     assert switch.get_attribute("aria-checked") == "true"
-    assert "protects Election Safety · Figure 2" in lab.text(".rl-rules li:has([aria-label='Save before you send'])")
+    description = lab.text(".rl-rules li:has([aria-label='Save before you send: its vote'])")
+    assert "protects Election Safety · Figure 2" in description
     switch.click()
     assert lab.sent("act") == [{"do": "act", "at": 0, "verb": "switch", "args": ["durable vote", False]}]
     answer(lab, cluster, steps=[frames.encode_step(cluster.switch("durable vote", on=False))])

@@ -54,7 +54,7 @@ def test_a_reader_takes_the_foundation_away_on_a_phone(open_page):
     bench = Bench(open_page("07-kubernetes.html", viewport={"width": 390, "height": 660}), "l7-foundation-story")
     bench.field.fill(bench.field.input_value().replace("without=[]", 'without=["election restriction"]'))
     bench.run()
-    expect(bench.outputs).to_contain_text("without “The election restriction", timeout=30_000)
+    expect(bench.outputs).to_contain_text("without election restriction", timeout=30_000)
     for move in ("Crash S3", "Start pod-a", "Crash S1", "Restart S3", "Let S3 ask", "Start pod-b", "Open the sale"):
         bench.outputs.get_by_role("button", name=move).click()
     expect(bench.outputs).to_contain_text("SOLD TWICE")

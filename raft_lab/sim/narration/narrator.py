@@ -21,7 +21,7 @@ from raft_lab.sim.narration.facts.commands import client_asks, clients_hear, wit
 from raft_lab.sim.narration.facts.environment import environment_changes
 from raft_lab.sim.narration.facts.local_events import local_event
 from raft_lab.sim.narration.facts.messages import message_arrives
-from raft_lab.sim.narration.facts.pages import true_of_page
+from raft_lab.sim.narration.facts.pages import true_of_page, without_kept_entries
 from raft_lab.sim.narration.facts.requests import Request, request_arrives
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.machine_words import MachineWords, has_own_words, words_of
@@ -94,6 +94,8 @@ def _explain_server_step(step: ServerStep, on_tape: "Step | None", tells_conditi
     facts = backup_event(step, _silence_ms(on_tape)) if has_backup(step.before.behaviour) else _facts(step)
     if step.traits.is_page:
         facts = true_of_page(step, facts)
+    elif step.traits.rules_off:
+        facts = [without_kept_entries(step, fact) for fact in facts]
     words = words_of(step.before.behaviour)
     asks, hears = list(client_asks(step, words)), list(clients_hear(step, words))
     caption = _caption(step, [*asks, *facts, *hears], words, on_tape, tells_conditions)

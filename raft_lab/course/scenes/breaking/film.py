@@ -50,8 +50,9 @@ def _shot(step: Step) -> Json:
 def _reason(step: Step) -> str:
     """Return why a step happened. The usual captions assume that a term has one leader."""
     facts = {fact.kind: fact for fact in step.sentence.facts}
-    if step.parent and {"steps_down", "has_already"} <= facts.keys():
-        name, rival = facts["has_already"].server, facts["has_already"].data["src"]
+    confirms = facts.get("has_already") or facts.get("mistakes_entry")
+    if step.parent and confirms and "steps_down" in facts:
+        name, rival = confirms.server, confirms.data["src"]
         if step.parent.world.servers[name].current_term == step.world.servers[name].current_term:
             return (
                 f"It hears from {rival}, which leads the same term. "

@@ -105,8 +105,9 @@ def _refused_vote(step: ServerStep, m: rpc.RequestVote) -> Fact:
     voted_for, log = step.new.voted_for, step.old.log
     # A class with another voting rule may not mind its earlier vote. Then its newer log is the surer reason.
     is_log_surer = step.traits.has_own_voting_rule and _has_newer_log(step, m)
-    is_from_an_earlier_term = step.diff.changes_term  # a correct server has just cleared its vote
-    if voted_for not in (None, m.src) and not is_log_surer and not is_from_an_earlier_term:
+    if voted_for not in (None, m.src) and not is_log_surer:
+        if step.diff.changes_term:  # it has failed to clear the vote of an earlier term
+            return step.fact("vote_is_taken", candidate=m.src, other=voted_for)
         other = "itself" if voted_for == step.name else voted_for
         return step.fact("voted_already", candidate=m.src, other=other, term=step.new.current_term)
     if _has_newer_log(step, m):

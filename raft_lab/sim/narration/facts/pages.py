@@ -14,7 +14,7 @@ _REFUSALS = ("refuses_old_term", "vote_is_taken", "log_is_newer", "does_not_vote
 def true_of_page(step: ServerStep, facts: list[Fact]) -> list[Fact]:
     """Return the facts of a step, without claims about what the page has not done."""
     m = step.message
-    facts = [_corrected(step, _without_kept_entries(step, fact)) for fact in facts if fact.kind != "because_leads"]
+    facts = [_corrected(step, without_kept_entries(step, fact)) for fact in facts if fact.kind != "because_leads"]
     if isinstance(m, rpc.RequestVote | rpc.AppendEntries) and not _recipients(step, *rpc.ANSWERS):
         facts = [fact for fact in facts if fact.kind not in _REFUSALS]
         return [*facts, step.fact("sends_no_reply", what=message_name(m))]
@@ -67,8 +67,8 @@ def _keeps_more_than_its_disk(step: ServerStep) -> bool:
     return kept != Server.crashed(step.old) and kept.on_disk == step.old.on_disk
 
 
-def _without_kept_entries(step: ServerStep, fact: Fact) -> Fact:
-    """Leave out the entries at the end that have not changed. A page may overwrite only the middle of its log."""
+def without_kept_entries(step: ServerStep, fact: Fact) -> Fact:
+    """Leave out the entries at the end that have not changed. A server may overwrite the middle of its log."""
     if fact.kind not in ("deletes", "stores", "stores_from"):
         return fact
     first, last = fact.data["entries"]

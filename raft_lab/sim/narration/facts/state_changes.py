@@ -159,10 +159,6 @@ def _deleted_and_appended(step: ServerStep) -> list[Fact]:
     message = step.message
     leader = message.src if isinstance(message, rpc.AppendEntries | rpc.InstallSnapshot) else ""
     deleted, appended = step.diff.deleted, step.diff.appended
-    if isinstance(message, rpc.AppendEntries) and message.entries and step.traits.rules_off and appended:
-        end = message.prev_log_index + len(message.entries)
-        if appended[-1] > end:  # it has overwritten entries in the middle, and kept those after them
-            deleted, appended = (range(changed.start, end + 1) for changed in (deleted, appended))
     facts = []
     if deleted:
         # A follower needs to delete entries only to replace them with the leader's.
