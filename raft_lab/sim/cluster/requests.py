@@ -393,8 +393,7 @@ class Requests(Simulation):
             >>> cluster = Cluster(3)
             >>> cluster.switch("election restriction", on=False)
             step 1: The rule “The election restriction: comparing logs” is now off. Without it, Leader Completeness is
-            no longer
-            guaranteed.
+            no longer guaranteed.
         """
         if not isinstance(on, bool):
             raise ActionRefused(f"a rule is switched on=True or on=False, not {on!r}"[:200])

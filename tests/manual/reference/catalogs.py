@@ -45,7 +45,8 @@ Polite = with_rules(Server, "pre-vote", "leader stickiness", "check-quorum")
 
 `raft-lab fuzz` takes the same names after `--without` and `--rules`. A switch replaces the method of `Server` that the
 table names. If two switches replace the same method, the stronger one wins, in whichever order you turn them. It comes
-first in `RULES`. A clause that is not in `RULES` refuses such a combination instead."""
+first in `RULES`. A clause that is not in `RULES` refuses such a combination instead. The exception is `crashed`:
+a server can forget its term, its vote and its log together."""
 
 INVARIANTS_OPENING = """\
 # Invariants
