@@ -38,7 +38,9 @@ def add_command(commands: Commands) -> None:
         help="the lessons to include (default: all; then the capstone does not count)",
     )
     parser.add_argument(
-        "--exercises", metavar="A,B", help="the tasks that count, by name (default: all of the lessons)"
+        "--exercises",
+        metavar="A,B",
+        help="the tasks that count, by name (default: all of the lessons, except their challenges)",
     )
     parser.add_argument(
         "--written",

@@ -135,7 +135,10 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
     wanted = [*options.lessons, *settings.lessons, *lessons] if settings.lessons or settings.exercises else []
     seed = _seed_for_nbgrader(plan, options, lessons)
     written = questions_by_lesson(settings.written, lessons)
-    _write_notebooks(plan.folder, wanted, plan.tasks, seed, written)
+    counting = settings.max_points(course)
+    tasks = [task for lesson in lessons for task in course.tasks_of(lesson)]
+    challenges = [task.name for task in tasks if task.is_challenge and task.name in counting]
+    _write_notebooks(plan.folder, wanted, plan.tasks, seed, written, challenges)
 
     lines = [_what_to_give(plan)]
     for lesson, questions in written.items():
@@ -150,8 +153,10 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
                 )
     if not wanted:
         lines.append("Students get the capstone, too. It counts only if you assign it with --lessons 14.")
-    counting = settings.max_points(course)
-    if others := [task.name for lesson in lessons for task in course.tasks_of(lesson) if task.name not in counting]:
+    uncounted = [task for task in tasks if task.name not in counting]
+    if left_out := [task.name for task in uncounted if task.is_challenge]:
+        lines.append(f"Challenges are left out, unless --exercises names them: {', '.join(left_out)}.")
+    if others := [task.name for task in uncounted if not task.is_challenge]:
         lines.append(f"Tell students that these tasks in their notebooks do not count: {', '.join(others)}.")
     if weights := [f"{name} = {points:g}" for name, points in counting.items() if points != course.points.get(name)]:
         lines.append(f"Tell students these points, which their notebooks do not show: {', '.join(weights)}.")
@@ -166,9 +171,10 @@ def _write_notebooks(
     tasks: Path | None,
     seed: int = 0,
     written: Mapping[str, Mapping[str, str]] | None = None,
+    challenges: Collection[str] = (),
 ) -> None:
     originals = lessons_to_hand_out(say)
-    files = assign(originals, out, wanted, seed, tasks=tasks, say=say, written=written)
+    files = assign(originals, out, wanted, seed, tasks=tasks, say=say, written=written, challenges=challenges)
     notebooks = sorted({file.name for file in files if file.suffix == ".ipynb"})
     for remark in about_rewording_in_the_copy(originals, notebooks):
         say(remark)

@@ -21,6 +21,7 @@ from .lessons.lesson_02 import (
     FIGURE_8_RUN as FIGURE_8_RUN,
 )
 from .lessons.lesson_03 import (
+    CHUNKS as CHUNKS,
     COMPACT as COMPACT,
     INSTALL_SNAPSHOT as INSTALL_SNAPSHOT,
     LEFT_BEHIND as LEFT_BEHIND,
@@ -34,6 +35,7 @@ from .lessons.lesson_04 import (
     MOVE_HOUSE as MOVE_HOUSE,
     MOVE_HOUSE_RUN as MOVE_HOUSE_RUN,
     MOVE_THE_SHOP as MOVE_THE_SHOP,
+    NEXT_STEP as NEXT_STEP,
 )
 from .lessons.lesson_05 import (
     ANSWER_READS as ANSWER_READS,
@@ -43,8 +45,9 @@ from .lessons.lesson_05 import (
     STALE_READ_RUN as STALE_READ_RUN,
     reads_compared as reads_compared,
 )
-from .lessons.lesson_06 import CHANGE as CHANGE, INCREMENT as INCREMENT
+from .lessons.lesson_06 import CHANGE as CHANGE, INCREMENT as INCREMENT, WEB_PAGE as WEB_PAGE
 from .lessons.lesson_07 import (
+    HANDOVER as HANDOVER,
     MAY_TAKE_OVER as MAY_TAKE_OVER,
     MAY_WRITE as MAY_WRITE,
     elector_with as elector_with,

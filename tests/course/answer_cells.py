@@ -17,8 +17,9 @@ from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
 
-SHORT_TASKS = {name: task for name, task in GRADED.items() if not task.is_capstone}
-"""The tasks that the banks of answers cover. The capstone has its own right and wrong pages."""
+SHORT_TASKS = {name: task for name, task in GRADED.items() if not (task.is_capstone or task.is_challenge)}
+"""The tasks that the banks of answers cover. The capstone and the challenges have their own."""
+CHALLENGES = {name: task for name, task in GRADED.items() if task.is_challenge}
 
 
 def source(graded: Task) -> str:

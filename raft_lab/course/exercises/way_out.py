@@ -33,6 +33,8 @@ def with_a_way_out(verdict: Verdict, exercise: object, answer: Any) -> Verdict:
     task = task_of(exercise)
     if task is None or not task.is_ours:
         return verdict
+    if task.is_challenge and not verdict.passed:  # it is there to show who can do it without our code
+        return verdict
     failed_stage: int = getattr(verdict, "failed_stage", 0)
     stage: int = failed_stage or getattr(verdict, "stages_passed", 0)
     part = f"{task.name} {stage}" if task.is_capstone else task.name

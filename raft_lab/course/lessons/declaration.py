@@ -70,6 +70,11 @@ class Task(Value):
         return self.is_ours and self.name == CAPSTONE
 
     @property
+    def is_challenge(self) -> bool:
+        """Whether it is one of the `challenges`. Such a task is handed out and counted only if it is named."""
+        return self.is_ours and self.cell.endswith("-challenge-answer")
+
+    @property
     def also_defines(self) -> tuple[str, ...]:
         """The global names that belong to an answer even if its code never mentions them."""
         return _TUPLES_OF_A_PAGE if self.is_capstone else ()

@@ -10,6 +10,8 @@ from raft_lab import Bounds, Cluster, HandlerError, InstallSnapshot, Log, Server
 from raft_lab.compare.differences import Difference, difference
 from raft_lab.compare.situations.situation import Crash, Situation, make_state
 from raft_lab.compare.situations.topics import Topic
+from raft_lab.course.challenges.challenge import Challenge
+from raft_lab.course.challenges.chunks import ChunksRun
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.exercise import Mistake, opened_by_raft
 from raft_lab.course.exercises.feedback.wrong_step import on_an_error
@@ -291,3 +293,8 @@ INSTALL_SNAPSHOT = _InstallSnapshot(
 LESSON.exercise(
     "install-snapshot", "Handle an InstallSnapshot", INSTALL_SNAPSHOT, cell="l3-build-answer", defines="Mine"
 )
+
+CHUNKS = Challenge(
+    ChunksRun, "class Receiver", "S3 loaded each snapshot that it needed, and no damaged or outdated one."
+)
+LESSON.exercise("chunks", "Challenge: a snapshot in chunks", CHUNKS, cell="l3-challenge-answer", defines="Receiver")

@@ -5,6 +5,8 @@ from itertools import pairwise
 from raft_lab import Bounds, Cluster, Command, Server, Shop, with_rules
 from raft_lab.compare.differences import Difference
 from raft_lab.compare.situations.topics import Topic
+from raft_lab.course.challenges.challenge import Challenge
+from raft_lab.course.challenges.moving import MovingRun
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.exercise import Goal, opened_by_raft
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
@@ -207,3 +209,8 @@ LEAVE_JOINT = LessonExercise(
     ),
 )
 LESSON.exercise("leave-joint", "Leave the joint configuration", LEAVE_JOINT, cell="l4-leave-answer", defines="Leaves")
+
+NEXT_STEP = Challenge(
+    MovingRun, "function next_step", "Every move came to its end, and none of your steps put the shop at risk."
+)
+LESSON.exercise("next-step", "Challenge: move a cluster", NEXT_STEP, cell="l4-challenge-answer", defines="next_step")

@@ -32,13 +32,16 @@ _HOW_TO_HAND_IN = (
 def with_nbgrader_cells(notebook: Json, lesson: str, tasks: Mapping[str, Task] = GRADED) -> Json:
     """Return a copy of a lesson with the cells for its part of `tasks`. Cells that it already has stay as they are.
 
-    The copy lacks the cells with the tag "not-in-assignments".
+    The copy lacks the cells with the tag "not-in-assignments", and a challenge that is not among the `tasks`.
 
     Raises:
         RaftLabError: the notebook lacks the cell of one of its exercises.
     """
     notebook = copy.deepcopy(notebook)
     cells = [cell for cell in notebook["cells"] if NOT_IN_ASSIGNMENTS not in cell["metadata"].get("tags", [])]
+    left_out = [task for name, task in GRADED.items() if task.is_challenge and name not in tasks]
+    prefixes = tuple(_id_of(task, "") for task in left_out)
+    cells = [cell for cell in cells if not cell.get("id", "").startswith(prefixes)]
     notebook["cells"] = cells
     for task in tasks.values():
         if task.lesson != lesson:

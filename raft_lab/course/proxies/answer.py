@@ -63,7 +63,11 @@ class Answerer:
         """Return what the grader needs to make a proxy of the answer, and why the answer is refused, if it is."""
         if task.is_capstone:  # its check asks for all else, stage by stage
             return Description(kind="page", name=getattr(self.answer, "__name__", ""))
-        exercise = task.exercise
+        exercise: Any = task.exercise
+        if task.is_challenge:
+            refusal = exercise._refusal(self.answer)
+            self.answer = exercise._contestant(self.answer).converse  # the grader calls this to start each copy
+            return Description(kind="challenge", refused=refusal)
         if not callable(self.answer):
             return _describe_value(self.answer)
         if isinstance(self.answer, type):

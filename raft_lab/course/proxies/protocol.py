@@ -129,7 +129,7 @@ class Description(TypedDict, total=False):
     fingerprint: str
     failed: str
     refused: str
-    kind: Literal["class", "function", "value", "page"]
+    kind: Literal["class", "function", "value", "page", "challenge"]
     name: str
     value: Any
     is_subclass: bool

@@ -162,7 +162,12 @@ def verdict_on(task: Task, description: Description, sandbox: Asker, seed: int) 
         return Verdict(False, str(reason)[:1000])
     if reason := description.get("impure"):
         return Verdict(False, str(reason)[:1000], failure_kind=kind)
-    answer = _for_page(description, sandbox) if task.is_capstone else _proxy(task.exercise, description, sandbox)
+    if task.is_capstone:
+        answer = _for_page(description, sandbox)
+    elif task.is_challenge:
+        answer = _for_challenge(description, sandbox)
+    else:
+        answer = _proxy(task.exercise, description, sandbox)
     with without_records():
         return task.exercise.check(answer, seed=seed)
 
@@ -171,6 +176,12 @@ def _for_page(description: Description, sandbox: Asker) -> object:
     from raft_lab.course.proxies.page_proxy import PageProxy  # other checks need not load the capstone
 
     return PageProxy(_name(description), sandbox)
+
+
+def _for_challenge(description: Description, sandbox: Asker) -> object:
+    from raft_lab.course.challenges.challenge import Contestant  # other checks need not load the challenges
+
+    return Contestant(for_function(description, sandbox))
 
 
 def _proxy(exercise: Any, description: Description, sandbox: Asker) -> Any:

@@ -61,6 +61,7 @@ def assign(
     tasks: str | PathLike[str] | None = None,
     say: Callable[[str], object] = lambda _: None,
     written: Mapping[str, Mapping[str, str]] | None = None,
+    challenges: Collection[str] = (),
 ) -> list[Path]:
     """Write the students' and the instructors' copies of lessons into a course folder.
 
@@ -82,6 +83,7 @@ def assign(
         say: is called with each remark about your tasks, your changes, and files that were there already.
         written: questions that students answer in words, such as `{"01-leader-election": {"why": "Why vote only
             once?"}}`. Only the students' copies get them. To grade them, name them in the settings' `[written]`.
+        challenges: the names of the challenges that count, such as `["chunks"]`. The copies lack all others.
 
     Returns:
         All files of the assignment, including those that were there already.
@@ -98,7 +100,10 @@ def assign(
         raise RaftLabError(f"{tasks} has your solutions, and students get that folder. Move the file out of it")
     own = None if tasks is None else read_tasks(tasks)
     course = own.course if own else OURS
-    texts = _texts_by_path(lessons, out, wanted, seed, page, own, say)
+    known = [name for name, task in course.tasks.items() if task.is_challenge]
+    if not set(challenges).issubset(known):
+        raise RaftLabError(f"`challenges` must be a list of names from {', '.join(known)}, but it is {challenges!r}")
+    texts = _texts_by_path(lessons, out, wanted, seed, page, own, course.handed_out(challenges), say)
     for lesson, questions in (written or {}).items():
         copy = out / "students" / f"{lesson}.ipynb"
         if copy not in texts:
@@ -180,10 +185,10 @@ def _texts_by_path(
     seed: int,
     page: bool,
     own: OwnCourse | None,
+    course: Course,
     say: Callable[[str], object],
 ) -> dict[Path, str | bytes]:
     """Return all files of an assignment. The arguments are those of `assign`."""
-    course = own.course if own else OURS
     names = _graded(lessons, wanted, course)
     ours = [name for name in names if name not in course.handouts]
     ours += without_exercises(lessons, wanted).values()

@@ -22,7 +22,7 @@ from raft_lab.tools.grading.marks.jobs import Grading
 from raft_lab.tools.grading.marks.marking import work_for_mark
 from raft_lab.tools.grading.marks.saved import SavedMarks
 from raft_lab.tools.grading.marks.sharing import AHEAD as AHEAD, SharedJobs, Unmarked
-from raft_lab.tools.grading.marks.uncounted import remarks_on_capstone
+from raft_lab.tools.grading.marks.uncounted import remarks_on_uncounted
 from raft_lab.tools.grading.marks.unknown_tasks import remarks_on_unknown_tasks
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.own.trial import try_before_grading
@@ -83,7 +83,7 @@ def grade(
     try_before_grading(tasks, names, seed)
     everyone = _submissions(folder if handed_in is None else handed_in, student, course)
     if progress and exercises is None:
-        sys.stderr.writelines(f"{remark}\n" for remark in remarks_on_capstone(everyone, names, course))
+        sys.stderr.writelines(f"{remark}\n" for remark in remarks_on_uncounted(everyone, names, course))
     collector = _Collector(everyone, Grading(course, names, seed, silence_s), SavedMarks(None))
     if keep is not None:
         collector.keep_results_in(Path(keep))
@@ -261,7 +261,8 @@ def known_names(
     """Check the names of exercises, and return them in the order of the lessons.
 
     Args:
-        exercises: names of exercises or levels, or None for all exercises in notebooks except the capstone.
+        exercises: names of exercises or levels, or None for all exercises in notebooks except the capstone and
+            the challenges.
         tasks: a Python file with your own tasks, as for `grade`.
 
     Raises:

@@ -6,7 +6,7 @@ courses with an instructor's tasks, too.
 
 import pickle
 from collections.abc import Callable, Collection, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, ClassVar
 
 from raft_lab.base.errors import RaftLabError
@@ -73,8 +73,8 @@ class Course:
 
     @property
     def default_tasks(self) -> dict[str, Task]:
-        """The tasks that count if an instructor names none. The capstone would change the totals of older courses."""
-        return {name: task for name, task in self.tasks.items() if not task.is_capstone}
+        """The tasks that count if an instructor names none. The others would change the totals of older courses."""
+        return {name: task for name, task in self.tasks.items() if not (task.is_capstone or task.is_challenge)}
 
     @property
     def lessons(self) -> list[str]:
@@ -86,6 +86,11 @@ class Course:
     def questions(self) -> set[str]:
         """The names of the multiple-choice questions."""
         return {name for name, task in self.tasks.items() if isinstance(task.exercise, Choice)}
+
+    def handed_out(self, named: Collection[str]) -> "Course":
+        """Return the course as students get it: without the challenges that are not `named`."""
+        tasks = {name: task for name, task in self.tasks.items() if name in named or not task.is_challenge}
+        return replace(self, tasks=tasks)
 
     def tasks_of(self, lesson: str) -> list[Task]:
         """Return the tasks of the lesson with this name."""

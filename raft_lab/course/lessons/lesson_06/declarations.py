@@ -1,5 +1,7 @@
 """The exercises of lesson 06."""
 
+from raft_lab.course.challenges.challenge import Challenge
+from raft_lab.course.challenges.web_page import WebPageRun
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.course.lessons.lesson_06.counting import CountingExercise, counting_cases
 from raft_lab.course.lessons.lesson_06.revisions import RevisionsExercise, transaction_cases
@@ -16,3 +18,8 @@ INCREMENT = CountingExercise(
     points=5.0,
 )
 LESSON.exercise("increment", "A counter that loses no count", INCREMENT, cell="l6-build-answer", defines="increment")
+
+WEB_PAGE = Challenge(
+    WebPageRun, "function web_page", "Your page never showed false seats, and it caught up after every fault."
+)
+LESSON.exercise("web-page", "Challenge: a copy of the seats", WEB_PAGE, cell="l6-challenge-answer", defines="web_page")

@@ -1,5 +1,7 @@
 """The exercises of lesson 07."""
 
+from raft_lab.course.challenges.challenge import Challenge
+from raft_lab.course.challenges.handover.run import HandoverRun
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.course.lessons.lesson_07.fence import FenceExercise, token_cases
 from raft_lab.course.lessons.lesson_07.taking_over import TakeOverExercise, take_over_cases
@@ -19,3 +21,8 @@ MAY_TAKE_OVER = TakeOverExercise(
 LESSON.exercise(
     "may-take-over", "When an elector may take over", MAY_TAKE_OVER, cell="l7-build-answer", defines="may_take_over"
 )
+
+HANDOVER = Challenge(
+    HandoverRun, "function seller", "No seat was sold twice, and your planned handovers were quick and lost no ticket."
+)
+LESSON.exercise("handover", "Challenge: hand over the printer", HANDOVER, cell="l7-challenge-answer", defines="seller")

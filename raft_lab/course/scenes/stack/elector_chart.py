@@ -1,10 +1,12 @@
 """Draw what the reader's elector has done: when each pod worked, and whom the Lease in etcd named."""
 
-from raft_lab.course.scenes.stack.own_elector import CUT_AT_S, CUT_POD, RUN_S, Elector, ElectorRun, Period
+from collections.abc import Mapping, Sequence
+
+from raft_lab.course.scenes.stack.own_elector import CUT_AT_S, CUT_POD, RUN_S, Elector, ElectorRun, Holder, Period
 from raft_lab.view import palette
 from raft_lab.view.plain_charts import PlainChart, Span, spans_in_rows
 
-_HUES = {"pod-a": palette.hue_of(3), "pod-b": palette.hue_of(4)}  # as in the other pictures of pods
+_FIRST_HUE = 3  # as in the other pictures of pods
 _BAR = 0.65  # of a row's height
 _LINE = 0.02
 _MAX_NAME_CHARS = 30
@@ -30,7 +32,7 @@ def two_pods_run(elector: Elector) -> PlainChart:
         'Two pods lead: both work for 5 s.'
     """
     run = ElectorRun(elector)
-    spans = [*_rows_of_pods(run), *_row_of_etcd(run)]
+    spans = _rows(run.work, run.holders, RUN_S)
     spans += [_bar("both", period, "work", palette.ALARM, palette.PAPER) for period in run.overlaps()]
     key = f"The row “etcd” shows the name in the Lease. From {CUT_AT_S} s on, {CUT_POD} cannot reach etcd."
     if not run.overlaps():
@@ -50,21 +52,26 @@ def _verdict(run: ElectorRun) -> str:
     return "In this run, the two pods never work at once."
 
 
-def _rows_of_pods(run: ElectorRun) -> list[Span]:
+def chart_of(work: Mapping[str, Sequence[Period]], holders: Sequence[Holder], end_s: float) -> PlainChart:
+    """Draw when each pod worked and whom the Lease named, up to `end_s`."""
+    return spans_in_rows("", "The row “etcd” shows the name in the Lease.", _rows(work, holders, end_s), "seconds")
+
+
+def _rows(work: Mapping[str, Sequence[Period]], holders: Sequence[Holder], end_s: float) -> list[Span]:
+    def so_far(period: Period) -> Period:
+        return Period(period.begin_s, min(period.end_s, end_s))
+
+    hues = {name: palette.hue_of(number) for number, name in enumerate(work, start=_FIRST_HUE)}
     spans = []
-    for name, periods in run.work.items():
-        line = _bar(name, Period(0, RUN_S), "", palette.WIRE, palette.INK)  # an idle pod has a row, too
+    for name, periods in work.items():
+        line = _bar(name, Period(0, end_s), "", palette.WIRE, palette.INK)  # an idle pod has a row, too
         spans.append(line._replace(thickness=_LINE, words=f"The row of {name}"))
-        spans += [_bar(name, period, "works", _HUES[name].colour, _HUES[name].text) for period in periods]
-    return spans
-
-
-def _row_of_etcd(run: ElectorRun) -> list[Span]:
-    spans = []
-    for name, period in run.holders:
-        fill = _HUES[name].tint if name in _HUES else palette.OFF
-        bar = _bar("etcd", period, name[:_MAX_NAME_CHARS] or "nobody", fill, palette.INK)
-        spans.append(bar._replace(outline=palette.SOFT, words=f"The Lease names {bar.label} {_from_to(period)}"))
+        spans += [_bar(name, so_far(period), "works", hues[name].colour, hues[name].text) for period in periods]
+    for name, period in holders:
+        fill = hues[name].tint if name in hues else palette.OFF
+        bar = _bar("etcd", so_far(period), name[:_MAX_NAME_CHARS] or "nobody", fill, palette.INK)
+        words = f"The Lease names {bar.label} {_from_to(so_far(period))}"
+        spans.append(bar._replace(outline=palette.SOFT, words=words))
     return spans
 
 

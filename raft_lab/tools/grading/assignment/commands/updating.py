@@ -25,7 +25,7 @@ from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, S
 from raft_lab.tools.grading.classroom.finding import find_student, similar_students, students_meant
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.grader import Marked, mark_all
-from raft_lab.tools.grading.marks.uncounted import remarks_on_capstone
+from raft_lab.tools.grading.marks.uncounted import remarks_on_uncounted
 from raft_lab.tools.grading.marks.unknown_tasks import unknown_tasks_of_class
 from raft_lab.tools.grading.own.trial import try_before_grading
 from raft_lab.tools.grading.quiz.marking import mark_quiz
@@ -168,7 +168,7 @@ def remarks_on(facts: Facts) -> list[str]:
         *facts.handed_in.remarks,
         *remarks_before_grading(hand_ins, settings, facts.roster, course),
         *unknown_tasks_of_class(hand_ins, course),
-        *remarks_on_capstone(hand_ins, settings.assigned(course), course),
+        *remarks_on_uncounted(hand_ins, settings.assigned(course), course),
     ]
 
 

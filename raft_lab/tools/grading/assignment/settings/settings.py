@@ -64,6 +64,7 @@ class Settings(Value):
         title: names the assignment on its pages, and its column in Canvas.
         lessons: the numbers or names of the lessons that count. Without lessons and exercises, all but the capstone do.
         exercises: single tasks that count. If it has some tasks of one of the `lessons`, only those count.
+            A challenge counts only if it is named here, and adds to its lesson's other tasks.
         version: the version of raft_lab that the assignment was made with, such as 1.2.
         seed: chooses the random cases of the checks. 0 is the public seed, which students' notebooks use.
         deadline: the last minute that is on time, with its time zone.
@@ -136,7 +137,7 @@ class Settings(Value):
             return known_names(self.exercises or None, course)
         names = list(self.exercises)
         for lesson in course.chosen(self.lessons):
-            of_lesson = [task.name for task in course.tasks_of(lesson)]
+            of_lesson = [task.name for task in course.tasks_of(lesson) if not task.is_challenge]
             if set(self.exercises).isdisjoint(of_lesson):  # otherwise, `exercises` has chosen among them
                 names += of_lesson
         return known_names(names, course)

@@ -1,0 +1,181 @@
+"""Judge an answer by playing runs with it."""
+
+import functools
+import re
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Any, ClassVar, NamedTuple
+
+from raft_lab.base.errors import TOO_MUCH_WORK, HandlerError
+from raft_lab.clauses.catalogue import course_rules
+from raft_lab.course.challenges.agents import Agent, Conversation
+from raft_lab.course.challenges.story import Harm, Story
+from raft_lab.course.exercises.allowed import not_allowed
+from raft_lab.course.exercises.checking import checks_an_answer
+from raft_lab.course.exercises.feedback.shrinking import shrunk
+from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, evidence
+from raft_lab.sim.choices import Choices
+
+
+class Script(NamedTuple):
+    """What the world does in a run.
+
+    Attributes:
+        events: the faults and other events. The script stays valid if any of them are left out.
+        start: the situation in which the run begins, if that varies.
+    """
+
+    events: tuple[Any, ...]
+    start: Any = None
+
+
+class Contestant(NamedTuple):
+    """An answer as a run sees it, whether it is in this process or in the grader's sandbox."""
+
+    converse: Callable[[], Conversation]
+
+
+class Run(ABC):
+    """One run of a challenge. Each challenge has its own subclass.
+
+    Attributes:
+        agent: runs the student's code.
+        heading: what the story shows beside each step.
+        script: what the world does.
+        story: what has happened so far.
+        failure: what has ended the run early, if anything.
+    """
+
+    agent: ClassVar[type[Agent]] = Agent
+    heading: ClassVar[str]
+
+    def __init__(self, contestant: Contestant, script: Script) -> None:
+        self.script = script
+        self.story = Story(self.heading)
+        self.failure: Harm | HandlerError | None = None
+        self._contestant = contestant
+        self._conversations: list[Conversation] = []
+
+    @staticmethod
+    @abstractmethod
+    def scripts(choices: Choices) -> Iterator[Script]:
+        """Yield the scripts to play, the simplest first."""
+
+    @abstractmethod
+    def play(self) -> None:
+        """Play the script. Raise `Harm` as soon as there is some."""
+
+    def picture(self) -> str:
+        """Return the run as HTML."""
+        return self.story.html()
+
+    def start_a_copy(self) -> Callable[..., Any]:
+        """Start a new copy of the answer, and return a function that works like its agent's `respond`."""
+        conversation = self._contestant.converse()
+        self._conversations.append(conversation)
+        next(conversation)
+        return lambda *arguments: conversation.send(arguments)
+
+    def finished(self) -> "Run":
+        """Play the script, note any failure, and return this run."""
+        try:
+            self.play()
+        except (Harm, HandlerError) as failure:
+            self.failure = failure
+        finally:
+            for conversation in self._conversations:
+                conversation.close()
+        return self
+
+
+@dataclass(eq=False, repr=False)
+class Challenge:
+    """An extra task in which students write a small program. It passes if it does its job in every run.
+
+    Attributes:
+        points: how many points a right answer earns.
+
+    Example:
+        >>> from raft_lab.course import NEXT_STEP
+        >>> def next_step(voters, learners, leader, healthy, caught_up, wanted):
+        ...     return "wait"
+        >>> NEXT_STEP.check(next_step).passed
+        False
+    """
+
+    _run: type[Run]
+    _expected: str  # such as "function next_step"
+    _right: str
+    points: float = 10.0
+
+    def __repr__(self) -> str:
+        return f"<a challenge: give check() your {self._expected}>"
+
+    @property
+    def praise(self) -> str:
+        """A regular expression for the beginning of the sentence that a right answer gets."""
+        return re.escape(self._right)
+
+    @checks_an_answer
+    def check(self, answer: Any, *, seed: int = 0) -> Verdict:
+        """Run your program under faults. If it does harm or fails to do its job, show a short run in which it does.
+
+        Args:
+            answer: your class or function.
+            seed: chooses the runs that are drawn at random.
+        """
+        if not isinstance(answer, Contestant):
+            if refusal := self._refusal(answer):
+                return Verdict(False, refusal)
+            answer = self._contestant(answer)
+        tried = 0
+        for tried, script in enumerate(self._run.scripts(Choices(self._expected, seed)), start=1):
+            run = self._run(answer, script).finished()
+            if run.failure is not None:
+                return _verdict_on(self._shortened(run, answer), tried)
+        return Verdict(True, self._right, looked=evidence(f"{tried} runs"), points=self.points)
+
+    def _refusal(self, answer: Any) -> str:
+        """Return why an answer cannot be run, or ''."""
+        if not callable(answer) or isinstance(answer, type) != self._expected.startswith("class"):
+            return f"Give check() your {self._expected}."
+        return not_allowed(answer)
+
+    def _contestant(self, answer: Any) -> Contestant:
+        return Contestant(functools.partial(self._run.agent.converse, answer))
+
+    def _shortened(self, failed: Run, contestant: Contestant) -> Run:
+        """Leave out the events that the failure does not need. An endless loop would make that slow."""
+        if isinstance(failed.failure, HandlerError) and failed.failure.kind in TOO_MUCH_WORK:
+            return failed
+        shortest = failed
+
+        def fails(events: tuple[Any, ...]) -> bool:
+            nonlocal shortest
+            run = self._run(contestant, failed.script._replace(events=events)).finished()
+            if run.failure is not None:
+                shortest = run
+            return run.failure is not None
+
+        shrunk(failed.script.events, fails)
+        return shortest
+
+
+def _verdict_on(run: Run, tried: int) -> Verdict:
+    failure = run.failure
+    return Verdict(
+        False,
+        str(failure),
+        looked=run.story.text(),
+        picture=run.picture(),
+        rule=_quoted(failure.rule) if isinstance(failure, Harm) and failure.rule else "",
+        failure_kind=failure.kind if isinstance(failure, HandlerError) else None,
+        layer=SITUATIONS,
+        states=tried,
+    )
+
+
+def _quoted(name: str) -> str:
+    [rule] = [rule for rule in course_rules() if rule.name == name]
+    return f"{rule.name}: {rule.text}"

@@ -1,0 +1,66 @@
+"""The pod as the student's elector sees it. It only notes what the elector asks for, and the run does the rest."""
+
+import math
+from typing import Any
+
+from raft_lab.course.challenges.agents import ProgramAgent
+
+NEXT_SEAT = "next seat"
+
+
+class Pod:
+    """What an elector can use of its pod.
+
+    Attributes:
+        name: the pod's name, which no other pod ever has.
+        is_stopping: whether Kubernetes has asked it to shut down.
+        is_printing: whether one of its tickets is on its way to the printer.
+    """
+
+    def __init__(self) -> None:
+        self.name = ""
+        self.is_stopping = False
+        self.is_printing = False
+        self._clock = 0.0
+        self._orders: list[tuple[Any, ...]] = []
+
+    def clock(self) -> float:
+        """Return the time by this pod's own clock, in seconds."""
+        return self._clock
+
+    def next_seat(self, token: float) -> tuple[str, float]:
+        """Return a request to yield. It shows the printer a token, and asks for the next free seat."""
+        return NEXT_SEAT, _number(token, "A token")
+
+    def sell_from(self, seat: int, token: float) -> None:
+        """Say which seat the work sells next, and which token its tickets carry. It counts on by itself."""
+        if not isinstance(seat, int):
+            raise TypeError(f"A seat is a number, such as the result of `yield pod.next_seat(token)`, not {seat!r:.40}")
+        self._orders.append(("sell from", seat, _number(token, "A token")))
+
+    def work_until(self, deadline: float) -> None:
+        """Work in the background until the pod's clock shows `deadline`. This replaces an earlier deadline."""
+        self._orders.append(("work until", _number(deadline, "A deadline")))
+
+
+def _number(value: object, what: str) -> float:
+    if not isinstance(value, int | float) or math.isnan(value):
+        raise TypeError(f"{what} is a number, not {value!r:.40}")
+    return value
+
+
+class ElectorAgent(ProgramAgent):
+    """Runs an elector with its pod."""
+
+    def __init__(self, answer: Any) -> None:
+        super().__init__(answer)
+        self._pod = Pod()
+        self.arguments = (self._pod,)
+
+    def respond(self, *arguments: Any) -> Any:
+        """Update the pod, and resume the elector. Also return the orders that it has given to the pod."""
+        pod = self._pod
+        outcome, pod.name, pod._clock, pod.is_stopping, pod.is_printing = arguments
+        pod._orders = []
+        has_ended, instruction = super().respond(outcome)
+        return has_ended, instruction, pod._orders

@@ -1,0 +1,333 @@
+"""Play pods with the student's elector, an etcd store and a fenced printer.
+
+Everything that takes time is an `Activity`. etcd is linearizable, so each request takes effect at one moment in one
+store, and no servers need to be simulated.
+"""
+
+import heapq
+import itertools
+import math
+from collections.abc import Generator
+from dataclasses import dataclass, field, replace
+from string import ascii_lowercase
+from typing import Any
+
+from raft_lab.course.challenges.challenge import Run
+from raft_lab.course.challenges.handover import faults
+from raft_lab.course.challenges.handover.faults import OF_A_REQUEST, PLANNED, Fault, Kind
+from raft_lab.course.challenges.handover.pod import NEXT_SEAT, ElectorAgent
+from raft_lab.course.challenges.story import Harm
+from raft_lab.course.scenes.stack.elector_chart import chart_of
+from raft_lab.course.scenes.stack.own_elector import KEY, Holder, Period
+from raft_lab.kube.clauses.fencing import FencedPrinter
+from raft_lab.kube.clauses.printer import PrintJob
+from raft_lab.kube.election.elector import SECOND
+from raft_lab.kv import DeleteRange, Pause, Put, Range, Txn, Unknown
+from raft_lab.kv.protocol.errors import NO_LEADER
+from raft_lab.kv.server import apply
+from raft_lab.kv.store.store import Store
+
+Activity = Generator[float, None, Any]
+"""Yields the seconds for which it waits."""
+
+HANDOVER_S = 10
+_CLOCKS_AT_START_S = (3600, 100, 7200)
+_ONE_WAY_S = 0.01
+_SHORTEST_PAUSE_S = 0.1  # so that an elector that looks at its pod in a tight loop does not slow down the check
+_TICKET_S = 0.9
+_TIMEOUT_S = 5
+_SLOW_S = 7
+_RESTART_S = 8
+_LONG_S = 22  # of a freeze, a cut or a delay: long enough for a successor to start
+_RECOVERY_S = 25  # after the last fault
+_MAX_REQUESTS_A_SECOND = 30
+
+
+@dataclass
+class _PodState:
+    """What the run knows about a pod. All times are seconds since the run began."""
+
+    name: str
+    clock_at_start: float
+    is_running: bool = True
+    is_stopping: bool = False
+    is_printing: bool = False
+    is_disturbed: bool = False  # whether a fault has got in the way of its shutdown
+    seat: int | None = None
+    token: int = 0
+    work: list[Period] = field(default_factory=list)
+    requests: int = 0
+    request_faults: dict[int, Kind] = field(default_factory=dict)  # by the number of the request
+    has_late_ticket: bool = False
+    slow_until: float = 0
+    cut_until: float = 0
+    frozen_until: float = 0
+
+    def works_at(self, now: float) -> bool:
+        return bool(self.work) and self.work[-1].end_s > now
+
+
+class HandoverRun(Run):
+    """Runs two pods. When one exits, Kubernetes starts another."""
+
+    agent = ElectorAgent
+    heading = "time"
+    scripts = staticmethod(faults.scripts)
+
+    def play(self) -> None:
+        """Go on until the pods have had time to recover from the last fault."""
+        self._now = 0.0
+        self._agenda: list[tuple[float, int, Activity]] = []
+        self._order = itertools.count()
+        self._store, _ = apply(Store(), Put(KEY, b""))
+        self._holders = [Holder("", Period(0, math.inf))]
+        self._printer = FencedPrinter()
+        self._pods: list[_PodState] = []
+        self._last_sale = 0.0
+        self._faults_end = 0.0  # of the faults that have begun
+        self._is_planned = all(fault.kind in PLANNED for fault in self.script.events)
+        self._start(self._run_a_pod())
+        self._start(self._run_a_pod())
+        for fault in self.script.events:
+            self._start(self._inject(fault), after_s=fault.at_s)
+        last_fault = max((fault.at_s for fault in self.script.events), default=0)
+        while self._agenda and self._agenda[0][0] < max(last_fault, self._faults_end) + _RECOVERY_S:
+            self._now, _, activity = heapq.heappop(self._agenda)
+            if (wait_s := next(activity, None)) is not None:
+                self._start(activity, wait_s)
+        self._now = max(last_fault, self._faults_end) + _RECOVERY_S
+        if self._now - self._last_sale > _TIMEOUT_S:
+            raise Harm(
+                f"The printer has stood still for {self._now - self._last_sale:.0f} s, although nothing is broken."
+            )
+
+    def picture(self) -> str:
+        """Return a chart of who worked and who held the Lease, above the steps."""
+        if self._now < 1:
+            return super().picture()
+        chart = chart_of({pod.name: pod.work for pod in self._pods}, self._holders, self._now)
+        return chart._repr_html_() + super().picture()
+
+    def _start(self, activity: Activity, after_s: float = 0) -> None:
+        heapq.heappush(self._agenda, (self._now + after_s, next(self._order), activity))
+
+    def _tell(self, sentence: str) -> None:
+        self.story.tell(sentence, f"{self._now:.1f} s")
+
+    # Faults
+
+    def _inject(self, fault: Fault) -> Activity:
+        running = [pod for pod in self._pods if pod.is_running]
+        running.sort(key=lambda pod: pod.name != self._holders[-1].name)
+        if not running:
+            return
+        pod = running[-1] if fault.kind is Kind.STOP_STANDBY else running[0]
+        match fault.kind:
+            case kind if kind in OF_A_REQUEST:
+                pod.request_faults[pod.requests + 1 + fault.spared] = kind
+            case Kind.SLOW_TICKETS:
+                pod.slow_until = self._now + 1
+            case Kind.LATE_TICKET:
+                pod.has_late_ticket = True
+            case Kind.CUT:
+                pod.cut_until = self._now + _LONG_S
+                self._disturb(pod, _LONG_S + _TIMEOUT_S, f"{pod.name} cannot reach etcd for {_LONG_S} s.")
+            case Kind.CRASH:
+                self._disturb(pod, 0, f"{pod.name} crashes.")
+                self._end(pod)
+            case _:
+                yield from self._shut_down(pod)
+
+    def _disturb(self, pod: _PodState, seconds: float, sentence: str) -> None:
+        self._tell(sentence)
+        self._faults_end = max(self._faults_end, self._now + seconds)
+        pod.is_disturbed |= pod.is_stopping or seconds >= _LONG_S
+
+    def _shut_down(self, pod: _PodState) -> Activity:
+        """Ask a pod to stop. Check that it has freed the Lease and exited in time, unless a fault got in its way."""
+        self._tell(f"Kubernetes asks {pod.name} to shut down.")
+        pod.is_stopping = True
+        asked_at = self._now
+        while (wait_s := max(asked_at, self._faults_end) + HANDOVER_S - self._now) > _ONE_WAY_S:
+            yield wait_s
+        late = f"{self._now - asked_at:.0f} s after {pod.name} was asked to shut down"
+        if not pod.is_disturbed:
+            if self._holders[-1].name == pod.name and (pod.work or self._is_planned):
+                raise Harm(f"The handover is slow: {late}, the Lease still has its name.", "Releasing")
+            if pod.is_running:
+                raise Harm(f"The update is stuck: {late}, its elector has not returned.")
+            is_the_only_stop = sum(other.is_stopping for other in self._pods) == 1
+            if self._is_planned and is_the_only_stop and not self._workers():
+                raise Harm(f"The handover is slow: {late}, no pod works.")
+        elif pod.is_running:
+            self._disturb(pod, 0, f"Kubernetes kills {pod.name}.")
+            self._end(pod)
+
+    # Electors
+
+    def _run_a_pod(self) -> Activity:
+        number = len(self._pods)
+        name = f"pod-{ascii_lowercase[number] if number < len(ascii_lowercase) else number}"
+        pod = _PodState(name, _CLOCKS_AT_START_S[number % len(_CLOCKS_AT_START_S)])
+        self._pods.append(pod)
+        resume = self.start_a_copy()
+        outcome = None
+        while pod.is_running:
+            clock = pod.clock_at_start + self._now
+            has_ended, instruction, orders = resume(outcome, name, clock, pod.is_stopping, pod.is_printing)
+            for order in orders:
+                self._obey(pod, order)
+            if has_ended:
+                self._tell(f"{name} exits.")
+                if self._is_planned and not pod.is_stopping:
+                    raise Harm(f"{name} exits, although nothing has failed, and nobody has asked it to.")
+                self._end(pod)
+            else:
+                outcome = yield from self._carry_out(pod, instruction)
+
+    def _end(self, pod: _PodState) -> None:
+        pod.is_running = False
+        self._work_until(pod, self._now)
+        self._start(self._run_a_pod(), after_s=_RESTART_S)
+
+    def _carry_out(self, pod: _PodState, instruction: Any) -> Activity:
+        """Pause, or send a request. Return its response or its error."""
+        if isinstance(instruction, Pause) and isinstance(instruction.us, int | float):
+            yield max(_SHORTEST_PAUSE_S, instruction.us / SECOND)
+            return None
+        yield _ONE_WAY_S
+        pod.requests += 1
+        if pod.requests > _MAX_REQUESTS_A_SECOND * (self._now + 1):
+            raise Harm(f"{pod.name} floods etcd with requests. `yield Pause(2_000_000)` waits for 2 s.")
+        fault = pod.request_faults.get(pod.requests)
+        match instruction:
+            case Range() | Put() | DeleteRange() | Txn():
+                outcome = yield from self._ask_etcd(pod, instruction, fault)
+            case (str(kind), token) if kind == NEXT_SEAT:
+                outcome = self._printer.next_seat(token)
+                self._tell(f"{pod.name} shows the token {token:g}, and the printer says that seat {outcome} is next.")
+            case _:
+                raise Harm(f"You yield {instruction!r:.60}. Yield a Range, a Txn, a Pause or `pod.next_seat(token)`.")
+        if fault is Kind.FREEZE:
+            pod.frozen_until = self._now + _LONG_S
+            self._disturb(pod, _LONG_S, f"{pod.name} freezes for {_LONG_S} s, right after its {_kind_of(instruction)}.")
+            yield _LONG_S
+        yield _ONE_WAY_S
+        return outcome
+
+    # etcd
+
+    def _ask_etcd(self, pod: _PodState, request: Any, fault: Kind | None) -> Activity:
+        what = f"{pod.name}'s {_kind_of(request)}"
+        if self._now < pod.cut_until:
+            if pod.requests % 2:  # some requests fail quickly, and the others time out
+                yield 1
+                return replace(NO_LEADER)
+        elif fault is Kind.LATE_REQUEST:
+            self._disturb(pod, _LONG_S, f"{what} is delayed for {_LONG_S} s, so it will raise Unknown.")
+            self._start(self._arrive_late(pod, request))
+        elif fault is Kind.LOST_ANSWER:
+            self._apply(pod, request)
+            self._disturb(pod, _TIMEOUT_S, f"{what} reaches etcd, but its answer is lost, so it will raise Unknown.")
+        else:
+            return self._apply(pod, request)
+        yield _TIMEOUT_S
+        return Unknown(request, _TIMEOUT_S * SECOND)
+
+    def _arrive_late(self, pod: _PodState, request: Any) -> Activity:
+        yield _LONG_S
+        self._tell(f"{pod.name}'s delayed {_kind_of(request)} reaches etcd.")
+        self._apply(pod, request)
+
+    def _apply(self, pod: _PodState, request: Any) -> object:
+        self._store, response = apply(self._store, request)
+        lease = self._store.keys.get(KEY)
+        before, after = self._holders[-1].name, lease.value.decode(errors="replace") if lease else ""
+        if after == before:
+            return response
+        self._holders[-1].period.end_s = self._now
+        self._holders.append(Holder(after, Period(self._now, math.inf)))
+        self._tell(f"{pod.name} {'takes' if after else 'empties'} the Lease, at revision {self._store.revision}.")
+        for worker in self._workers():
+            if worker is not pod and not after:
+                raise Harm(f"{pod.name} erases the name of {worker.name}, which is still working.", "Releasing")
+            if worker is not pod:
+                raise Harm(f"{pod.name} writes its name into the Lease while {worker.name} is still working.")
+        return response
+
+    # The work and the printer
+
+    def _workers(self) -> list[_PodState]:
+        return [pod for pod in self._pods if pod.works_at(self._now)]
+
+    def _obey(self, pod: _PodState, order: object) -> None:
+        match order:
+            case ("sell from", seat, token):
+                pod.seat, pod.token = seat, token
+            case ("work until", deadline):
+                self._work_until(pod, deadline - pod.clock_at_start)
+
+    def _work_until(self, pod: _PodState, end: float) -> None:
+        is_now = end < self._now + 1e-6  # converting between the clocks can round
+        if pod.works_at(self._now):
+            pod.work[-1].end_s = self._now if is_now else end
+            if is_now and pod.is_running:
+                self._tell(f"{pod.name} stops working" + (", with a ticket on its way." if pod.is_printing else "."))
+        elif not is_now:
+            others = self._workers()
+            pod.work.append(Period(self._now, end))
+            self._tell(f"{pod.name} starts to work.")
+            if others:
+                raise Harm(f"Two pods lead: {pod.name} starts while {others[0].name} is still working.")
+            self._start(self._sell(pod, pod.work[-1]))
+
+    def _sell(self, pod: _PodState, work: Period) -> Activity:
+        """Sell one seat after another, for as long as this period of work lasts."""
+        while self._now < work.end_s:
+            if pod.seat is None or pod.is_printing or self._now < pod.frozen_until:
+                yield _TICKET_S
+                continue
+            job = PrintJob(pod.name, pod.token, pod.seat, customer="")
+            pod.seat += 1
+            pod.is_printing = True
+            yield self._delay_of(pod, job)
+            yield max(0, pod.frozen_until - self._now)  # it froze after its last look at the clock
+            pod.is_printing = False
+            self._print(job)
+
+    def _delay_of(self, pod: _PodState, job: PrintJob) -> float:
+        if pod.has_late_ticket:
+            pod.has_late_ticket = False
+            self._disturb(pod, _LONG_S, f"{pod.name}'s ticket for seat {job.seat} is delayed for {_LONG_S} s.")
+            return _LONG_S
+        if self._now < pod.slow_until:
+            self._tell(f"{pod.name}'s ticket for seat {job.seat} will take {_SLOW_S} s.")
+            self._faults_end = max(self._faults_end, self._now + _SLOW_S)
+            return _SLOW_S
+        return _TICKET_S
+
+    def _print(self, job: PrintJob) -> None:
+        ticket = f"{job.pod}'s ticket for seat {job.seat}, with the token {job.token:g}"
+        printed = list(self._printer.printed)
+        self._printer.print(job)
+        if self._printer.printed == printed:
+            self._tell(f"The printer refuses {ticket}. It has seen {self._printer.highest_token:g}.")
+            if job.pod == self._holders[-1].name:
+                raise Harm(f"The fence refuses a ticket of {job.pod}, although that pod holds the Lease.", "Fencing")
+            if self._is_planned:
+                raise Harm(f"A planned handover loses a ticket: seat {job.seat} was still on its way.", "Releasing")
+            return
+        self._last_sale = self._now
+        twin = next((other for other in printed if other.seat == job.seat), None)
+        if twin or not printed or printed[-1].pod != job.pod:
+            self._tell(f"The printer prints {ticket}.")
+        if twin and twin.pod == job.pod:
+            raise Harm(f"{job.pod} sells seat {job.seat} twice.")
+        if twin:
+            raise Harm(f"Seat {job.seat} is sold twice: by {twin.pod}, and then by {job.pod}.", "Fencing")
+
+
+def _kind_of(request: object) -> str:
+    if isinstance(request, Range):
+        return "read"
+    return "write" if isinstance(request, Put | DeleteRange | Txn) else "question to the printer"
