@@ -18,7 +18,7 @@ pytestmark = pytest.mark.slow
 ROOT = Path(__file__).parents[2]
 MANUAL = ROOT / "lessons" / "manual"
 PAGES = (MANUAL / "teaching.md", ROOT / "README.md")
-SHORT_TASKS = [task for task in GRADED.values() if not task.is_capstone]
+SHORT_TASKS = [task for task in GRADED.values() if not (task.is_capstone or task.is_challenge)]
 CAPSTONE = "14-your-raft"
 SLOWER = 5 / 3  # how much longer a slower student takes; a guess, which teaching.md states
 
@@ -64,7 +64,7 @@ def hours_of(lessons: list[Stop]) -> str:
 
 
 def tasks_and_points(lessons: list[Stop]) -> str:
-    points = [item.points for stop in lessons for item in stop.items if item.task]
+    points = [item.points for stop in lessons for item in stop.items if item.task and not item.task.is_challenge]
     return f"{len(points)} | {sum(points):g}" if points else " | "
 
 
@@ -86,7 +86,7 @@ def rows_of_weeks(schedule: re.Match[str]) -> str:
         lessons = [stop for stop in stops() if stop.number in numbers.split(", ")]
         half_hours = sum(stop.minutes for stop in lessons) / 30
         hours = f"{round(half_hours) / 2:g} to {round(SLOWER * half_hours) / 2:g}"
-        points = sum(item.points for stop in lessons for item in stop.items if item.task)
+        points = sum(item.points for stop in lessons for item in stop.items if item.task and not item.task.is_challenge)
         rows.append(f"| {week} | {numbers} | {hours} | {points:g} |\n")
     return "".join(rows)
 

@@ -54,7 +54,7 @@ SETUP = {
 
 def cells(name: str, answer: str) -> list[dict[str, Any]]:
     """A lesson's notebook, as far as it matters: the cell that imports, and the answer's."""
-    return [cell("setup", SETUP[name]), cell(GRADED[name].cell, answer)]
+    return [cell("setup", SETUP.get(name, "")), cell(GRADED[name].cell, answer)]
 
 
 def cell(id: str, source: str) -> dict[str, Any]:

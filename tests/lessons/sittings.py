@@ -58,6 +58,8 @@ def minutes(cell):
 
 
 def _counted_minutes(cell):
+    if "-challenge-" in cell.id:  # it comes after the lesson's end, and the teaching guide gives its time
+        return 0
     if cell.cell_type == "markdown":
         return _reading(re.sub(r"\]\([^)]*\)|<[^>]*>", " ", cell.source))
     source = with_its_scenes(cell.source)

@@ -12,8 +12,8 @@ from raft_lab.course.challenges.story import Harm
 from raft_lab.sim.choices import Choices
 
 _CUSTOMERS = ("Ben", "Mia", "Dan", "Cleo", "Noor")
-_DRAWN_RUNS = 120
-_LARGE_SEATS = 120
+_DRAWN_RUNS = 60
+_LARGE_SEATS = 130
 _ROOM = 2_500  # characters: more than two of the largest snapshots, so that keeping a second copy does no harm
 _MAX_SHOWN = 70
 
@@ -82,10 +82,10 @@ class ChunksRun(Run):
         for order in itertools.permutations(first.chunks()):
             yield Script(order * 2)
             yield Script((order[0], *order))
-        for other in (_transfer(2, 1, 6), _transfer(2, 2, 6), _transfer(2, 30, 7), _transfer(2, 5, 1)):
+        for other in (_transfer(2, 1, 6), _transfer(2, 2, 6), _transfer(2, 3, 1), _transfer(2, 30, 7)):
             yield Script(tuple(reversed(other.chunks())))
         rivals = [_transfer(term, index, 6).chunks() for term, index in ((3, 4), (2, 5), (3, 3), (1, 5), (2, 3))]
-        for own, cut in itertools.product((first.chunks(), first.chunks()[::-1]), range(4)):
+        for own, cut in itertools.product(itertools.permutations(first.chunks()), range(4)):
             for index in (5, 4, 3):
                 yield Script((*own[:cut], Commit(index), *own[cut:]))
             for rival, part in itertools.product(rivals, (1, -1)):
@@ -96,6 +96,7 @@ class ChunksRun(Run):
         for terms, indexes in ((1, 0), (0, 1)):
             large = [_transfer(2 + terms * number, _LARGE_SEATS + indexes * number, 900) for number in range(8)]
             yield Script(tuple(transfer.chunks()[0] for transfer in large))
+        yield Script((large[0].chunks()[0],) * 8)
 
     def play(self) -> None:
         """Deliver each chunk, and judge what the receiver returns."""
@@ -124,7 +125,7 @@ class ChunksRun(Run):
             self._check_loading(chunk.transfer, loaded)
             self._commit_index = index
         if kept > _ROOM:
-            raise Harm("S3's disk is full: your receiver keeps the chunks of snapshots that will never be finished.")
+            raise Harm("S3's disk is full: your receiver keeps chunks that it no longer needs.")
 
     def _newest(self) -> Transfer:
         return max(chunk.transfer for chunk in self._arrived)
@@ -143,7 +144,9 @@ class ChunksRun(Run):
         if loaded != transfer.text:
             raise Harm(f"S3 loads damaged seats: {_shown(loaded)}. The leader's snapshot is {_shown(transfer.text)}.")
         if transfer.last_index <= self._commit_index:
-            result = "forgets sales" if transfer.last_index < self._commit_index else "stops to load what it has"
+            result = (
+                "forgets sales" if transfer.last_index < self._commit_index else "wastes seconds on seats that it has"
+            )
             raise Harm(
                 f"S3 {result}. It has committed up to {self._commit_index}, "
                 f"but loads a snapshot up to {transfer.last_index}.",

@@ -41,7 +41,7 @@ class Fault(NamedTuple):
 class MovingRun(Run):
     """Asks for one step after another, and carries each one out."""
 
-    heading = "the voters afterwards"
+    heading = "members"
 
     @staticmethod
     def scripts(choices: Choices) -> Iterator[Script]:
@@ -63,7 +63,7 @@ class MovingRun(Run):
         self.caught_up: set[str] = set()
         self.healthy = set(MACHINES)
         self._have_voted = set(voters)
-        self._tell(f"Ada wants the voters {_listed(self.wanted)}.")
+        self._tell(f"Ada wants only {_listed(self.wanted)} to vote.")
         next_step = self.start_a_copy()
         situations = []
         for turn in range(_MAX_TURNS):
@@ -107,11 +107,15 @@ class MovingRun(Run):
                 self.learners.add(server)
                 self._tell(f"{server} is a learner already, from an earlier move.")
 
+    def _under_repair(self) -> Set[str]:
+        """Return the machines that are down, and without which the move cannot end. No others are sure to return."""
+        down: frozenset[str] = self.wanted - self.healthy
+        failed_voters = down & self._have_voted
+        return down - failed_voters if _has_majority(self.wanted, self.wanted - failed_voters) else down
+
     def _let_time_pass(self) -> None:
-        """Let the learner catch up. If it has, repair a machine, but only one without which the move cannot end."""
-        down = self.wanted - self.healthy
-        if _has_majority(self.wanted, self.wanted - (down & self._have_voted)):
-            down -= self._have_voted
+        """Let the learner catch up. If it has, repair a machine."""
+        down = self._under_repair()
         if copying := (self.learners & self.healthy) - self.caught_up:
             self.caught_up |= copying
             self._tell(f"You wait, and {_listed(copying)} catches up.")
@@ -132,7 +136,7 @@ class MovingRun(Run):
                 self.story.tell(f"You {_DEEDS[verb].format(server)}.")
                 do = {"add": self._add, "promote": self._promote, "remove": self._remove, "transfer": self._transfer}
                 do[verb](server)
-                self.story.add_state(self._voters_in_words())
+                self.story.add_state(self._members_in_words())
             case _:
                 raise Harm(f'You return {step!r:.60}. A step is "wait", "done", or a pair such as ("add", "S4").')
 
@@ -166,7 +170,7 @@ class MovingRun(Run):
         had_a_margin = self._survives_a_crash(self.voters) and self._survives_a_crash(self.wanted)
         for group in (self.voters, self.learners, self.caught_up):
             group.discard(server)
-        self.story.add_state(self._voters_in_words())
+        self.story.add_state(self._members_in_words())
         if not _has_majority(self.voters, self.healthy):
             raise Harm(f"The shop stops. Without {server}, the healthy voters are no majority.")
         if had_a_margin and not self._survives_a_crash(self.voters):
@@ -194,7 +198,7 @@ class MovingRun(Run):
     def _why_it_never_ends(self) -> str:
         if not self._unfinished():
             return 'The move is complete, but you never say "done".'
-        lost = self._have_voted - self.healthy
+        lost = (self.voters | self.learners | self.wanted) - self.healthy - self._under_repair()
         return f"The move never ends: {self._unfinished()}." + (f" {_listed(lost)} will not come back." if lost else "")
 
     def _unfinished(self) -> str:
@@ -205,11 +209,12 @@ class MovingRun(Run):
         return ""
 
     def _tell(self, sentence: str) -> None:
-        self.story.tell(sentence, self._voters_in_words())
+        self.story.tell(sentence, self._members_in_words())
 
-    def _voters_in_words(self) -> str:
-        notes = {self.leader: " (leads)"} | dict.fromkeys(self.voters - self.healthy, " (down)")
-        return ", ".join(server + notes.get(server, "") for server in sorted(self.voters))
+    def _members_in_words(self) -> str:
+        notes = {self.leader: " (leads)"} | dict.fromkeys(set(MACHINES) - self.healthy, " (down)")
+        voters = ", ".join(server + notes.get(server, "") for server in sorted(self.voters))
+        return voters + "".join(f"; learner {server}{notes.get(server, '')}" for server in self.learners)
 
 
 def _has_majority(voters: Set[str], running: Iterable[str]) -> bool:

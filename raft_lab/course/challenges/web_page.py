@@ -13,7 +13,6 @@ from raft_lab.course.challenges.agents import ProgramAgent
 from raft_lab.course.challenges.challenge import Run, Script
 from raft_lab.course.challenges.story import Harm
 from raft_lab.kv import DeleteRange, EtcdError, Pause, Put, Range, Txn, Unknown, WatchCreate
-from raft_lab.kv.protocol.errors import NO_LEADER
 from raft_lab.kv.protocol.requests import Compaction
 from raft_lab.kv.protocol.responses import RangeResponse, WatchResponse
 from raft_lab.kv.server import apply
@@ -26,7 +25,8 @@ Seats = dict[str, str]
 # The events of a script are words. At a TURN, the page's next request is answered.
 TURN = "|"
 _CHANGES = ("sell", "return", "move", "resell", "visit")
-_FAULTS = ("crash", "timeout", "outage", "compact")
+_OUTAGES = ("outage", "silence")
+_FAULTS = ("crash", "timeout", "compact", *_OUTAGES)
 _STORIES = (
     "sell | sell | | sell | return | move | resell | visit",
     "| sell | | return",
@@ -39,8 +39,9 @@ _STORIES = (
     "sell | | sell | resell | resell | crash",
     "sell | | visit visit compact crash | | | | sell",
 )
+_STORIES_FOR_FAULTS = ("sell | | sell | return | move |", "sell | | return sell compact | | | move | resell |")
 _CUSTOMERS = ("Ben", "Mia", "Dan", "Cleo", "Noor", "Zoë")
-_DRAWN_RUNS = 60
+_DRAWN_RUNS = 40
 _OUTAGE = 12  # requests fail in a row
 _MIN_PAUSES_US = 10_000  # during a whole outage
 _TIMEOUT_US = 5_000_000
@@ -61,13 +62,15 @@ class WebPageRun(Run):
 
     @staticmethod
     def scripts(choices: Choices) -> Iterator[Script]:
-        """Yield the stories, then one with each fault at each of its requests, and then drawn ones."""
+        """Yield the stories, then two with each fault at each of their requests, and then drawn ones."""
         for story in _STORIES:
             yield Script(tuple(story.split()))
-        events = _STORIES[5].split()
-        turns = [place for place, event in enumerate(events) if event == TURN]
-        for fault, place in itertools.product(_FAULTS, turns):
-            yield Script((*events[:place], fault, *events[place:]))
+        for story, fault in itertools.product(_STORIES_FOR_FAULTS, _FAULTS):
+            events = story.split()
+            for place in (place for place, event in enumerate(events) if event == TURN):
+                yield Script((*events[:place], fault, *events[place:]))
+        for first, second in itertools.product(_CHANGES, repeat=2):  # the page can just go on after this compaction
+            yield Script(tuple(f"sell sell | | {first} | crash {second} compact".split()))
         kinds = (*_CHANGES, *_CHANGES, "sell", "crash", "timeout", "compact", *[TURN] * 9)
         for _ in range(_DRAWN_RUNS):
             yield Script(tuple(choices.one_of(kinds) for _ in range(40)))
@@ -112,7 +115,7 @@ class WebPageRun(Run):
                 self.story.tell(f"Ada compacts the revisions before {self._store.revision}.")
             else:
                 self._watches = dict.fromkeys(self._watches)
-                self._errors = [event] * (_OUTAGE if event == "outage" else 1)
+                self._errors = [event] * (_OUTAGE if event in _OUTAGES else 1)
                 self._member_lags = True
                 self._paused_us = 0
 
@@ -142,20 +145,17 @@ class WebPageRun(Run):
         """Return the error with which the page's next request fails, if it does."""
         if not self._errors:
             return None
-        match self._errors.pop():
-            case "crash":
-                self.story.tell(f"The member crashes, so your {what} raises EtcdError.")
-                return replace(_LOST)
-            case "timeout":
-                self.story.tell(f"The connection breaks, so your {what} raises Unknown.")
-                return Unknown(request, _TIMEOUT_US)
-        if len(self._errors) == _OUTAGE - 1:
-            self.story.tell(f"etcd has no leader, so your next {_OUTAGE} requests raise EtcdError.")
-        if not self._errors and self._paused_us < _MIN_PAUSES_US:
-            raise Harm(
-                f"Your page floods etcd during an outage: {_OUTAGE} requests, with {self._paused_us} µs of pauses."
-            )
-        return replace(NO_LEADER)
+        fault = self._errors.pop()
+        error = Unknown(request, _TIMEOUT_US) if fault in ("timeout", "silence") else replace(_LOST)
+        name = type(error).__name__
+        if fault not in _OUTAGES:
+            cause = "The member crashes" if fault == "crash" else "The connection breaks"
+            self.story.tell(f"{cause}, so your {what} raises {name}.")
+        elif len(self._errors) == _OUTAGE - 1:
+            self.story.tell(f"etcd cannot be reached, so your next {_OUTAGE} requests raise {name}.")
+        elif not self._errors and self._paused_us < _MIN_PAUSES_US:
+            raise Harm(f"Your page floods etcd: between {_OUTAGE} errors, it pauses for {self._paused_us} µs in all.")
+        return error
 
     # What the page does
 

@@ -63,6 +63,9 @@ class Unknown(RaftLabError):
             f"{problem}: it may have happened, may happen later, or never. Read what is there before you ask again"
         )
 
+    def __reduce__(self) -> "tuple[type[Unknown], tuple[Request, int, str]]":
+        return Unknown, (self.request, self.waited_us, self.why)
+
 
 Outcome = Response | EtcdError | Unknown
 """How a call can end."""

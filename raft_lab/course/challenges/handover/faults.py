@@ -20,12 +20,13 @@ class Kind(Enum):
     CUT = auto()
     SLOW_TICKETS = auto()
     LATE_TICKET = auto()
-    FREEZE = auto()
+    FREEZE_BEFORE = auto()
+    FREEZE_AFTER = auto()
     LOST_ANSWER = auto()
     LATE_REQUEST = auto()
 
 
-OF_A_REQUEST = (Kind.FREEZE, Kind.LOST_ANSWER, Kind.LATE_REQUEST)
+OF_A_REQUEST = (Kind.FREEZE_BEFORE, Kind.FREEZE_AFTER, Kind.LOST_ANSWER, Kind.LATE_REQUEST)
 PLANNED = (Kind.STOP, Kind.STOP_STANDBY, Kind.SLOW_TICKETS)
 """If a run has only these, no customer may lose a ticket."""
 
@@ -52,11 +53,14 @@ def scripts(choices: Choices) -> Iterator[Script]:
     yield Script((Fault(3, Kind.CUT), Fault(32, Kind.STOP)))  # the first leader may get a second turn
     yield Script((Fault(3, Kind.CUT), stop))
     yield Script((Fault(5, Kind.CUT), Fault(13, Kind.LATE_TICKET)))
-    yield Script((stop, Fault(14, Kind.FREEZE)))
+    yield Script((stop, Fault(14, Kind.FREEZE_AFTER)))
     for kind, spared in itertools.product(OF_A_REQUEST, range(3)):
         yield Script((Fault(0, kind, spared),))
         yield Script((Fault(3, kind, spared), stop))
         yield Script((stop, Fault(5, kind, spared)))
+    for kind, spared in itertools.product((Kind.FREEZE_BEFORE, Kind.FREEZE_AFTER), range(2)):
+        yield Script((Fault(3, kind, spared), Fault(22.5, Kind.STOP)))  # it wakes up, and finds the Lease free
+    yield Script((Fault(0, Kind.LOST_ANSWER, spared=1), Fault(1, Kind.STOP)))  # it does not know that it has won
     for _ in range(_DRAWN_RUNS):
         times = sorted(choices.between(0, 250) / 10 for _ in range(3))
         yield Script(tuple(Fault(at_s, choices.one_of(list(Kind)), choices.between(0, 2)) for at_s in times))

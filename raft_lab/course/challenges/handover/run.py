@@ -38,7 +38,7 @@ _TICKET_S = 0.9
 _TIMEOUT_S = 5
 _SLOW_S = 7
 _RESTART_S = 8
-_LONG_S = 22  # of a freeze, a cut or a delay: long enough for a successor to start
+_LONG_S = 24  # of a freeze, a cut or a delay: long enough for a successor to start
 _RECOVERY_S = 25  # after the last fault
 _MAX_REQUESTS_A_SECOND = 30
 
@@ -152,7 +152,7 @@ class HandoverRun(Run):
             yield wait_s
         late = f"{self._now - asked_at:.0f} s after {pod.name} was asked to shut down"
         if not pod.is_disturbed:
-            if self._holders[-1].name == pod.name and (pod.work or self._is_planned):
+            if self._holders[-1].name == pod.name:
                 raise Harm(f"The handover is slow: {late}, the Lease still has its name.", "Releasing")
             if pod.is_running:
                 raise Harm(f"The update is stuck: {late}, its elector has not returned.")
@@ -200,6 +200,8 @@ class HandoverRun(Run):
         if pod.requests > _MAX_REQUESTS_A_SECOND * (self._now + 1):
             raise Harm(f"{pod.name} floods etcd with requests. `yield Pause(2_000_000)` waits for 2 s.")
         fault = pod.request_faults.get(pod.requests)
+        if fault is Kind.FREEZE_BEFORE:
+            yield from self._freeze(pod, f"just before it sends a {_kind_of(instruction)}")
         match instruction:
             case Range() | Put() | DeleteRange() | Txn():
                 outcome = yield from self._ask_etcd(pod, instruction, fault)
@@ -208,12 +210,15 @@ class HandoverRun(Run):
                 self._tell(f"{pod.name} shows the token {token:g}, and the printer says that seat {outcome} is next.")
             case _:
                 raise Harm(f"You yield {instruction!r:.60}. Yield a Range, a Txn, a Pause or `pod.next_seat(token)`.")
-        if fault is Kind.FREEZE:
-            pod.frozen_until = self._now + _LONG_S
-            self._disturb(pod, _LONG_S, f"{pod.name} freezes for {_LONG_S} s, right after its {_kind_of(instruction)}.")
-            yield _LONG_S
+        if fault is Kind.FREEZE_AFTER:
+            yield from self._freeze(pod, f"right after its {_kind_of(instruction)}")
         yield _ONE_WAY_S
         return outcome
+
+    def _freeze(self, pod: _PodState, when: str) -> Activity:
+        pod.frozen_until = self._now + _LONG_S
+        self._disturb(pod, _LONG_S, f"{pod.name} freezes for {_LONG_S} s, {when}.")
+        yield _LONG_S
 
     # etcd
 
@@ -252,7 +257,8 @@ class HandoverRun(Run):
             if worker is not pod and not after:
                 raise Harm(f"{pod.name} erases the name of {worker.name}, which is still working.", "Releasing")
             if worker is not pod:
-                raise Harm(f"{pod.name} writes its name into the Lease while {worker.name} is still working.")
+                left_s = worker.work[-1].end_s - self._now
+                raise Harm(f"{pod.name} takes the Lease, but {worker.name} will work for another {left_s:.1f} s.")
         return response
 
     # The work and the printer
@@ -260,7 +266,7 @@ class HandoverRun(Run):
     def _workers(self) -> list[_PodState]:
         return [pod for pod in self._pods if pod.works_at(self._now)]
 
-    def _obey(self, pod: _PodState, order: object) -> None:
+    def _obey(self, pod: _PodState, order: tuple[Any, ...]) -> None:
         match order:
             case ("sell from", seat, token):
                 pod.seat, pod.token = seat, token
@@ -276,7 +282,7 @@ class HandoverRun(Run):
         elif not is_now:
             others = self._workers()
             pod.work.append(Period(self._now, end))
-            self._tell(f"{pod.name} starts to work.")
+            self._tell(f"{pod.name} starts to work, with a deadline in {end - self._now:.0f} s.")
             if others:
                 raise Harm(f"Two pods lead: {pod.name} starts while {others[0].name} is still working.")
             self._start(self._sell(pod, pod.work[-1]))

@@ -1,0 +1,151 @@
+"""The challenges pass right answers of any style, and show the harm of nearly right ones.
+
+The answers in `challenge_answers` are model-labelled. They were written from the lessons, without a look at the checks.
+"""
+
+import os
+import tomllib
+from pathlib import Path
+
+import pytest
+
+from course.answer_cells import CHALLENGES, answer, handed_in, solved, source
+from raft_lab import Cluster, Shop
+from raft_lab.course import CHUNKS, HANDOVER, NEXT_STEP, WEB_PAGE
+from raft_lab.kv import KV, Clients, Pause
+
+pytestmark = pytest.mark.slow
+
+SEEDS = range(int(os.environ.get("RAFT_LAB_SEEDS", "1")))
+FOLDER = Path(__file__).with_name("challenge_answers")
+BANKS = {name: tomllib.loads((FOLDER / f"{name}.toml").read_text(encoding="utf-8")) for name in CHALLENGES}
+
+
+def each(kind):
+    return [(name, label) for name, bank in BANKS.items() for label in bank[kind]]
+
+
+def verdict_on(name, code, seed=0):
+    task = CHALLENGES[name]
+    return task.exercise.check(handed_in(task, code), seed=seed)
+
+
+def nearly_right(name, mistake):
+    wrong = BANKS[name]["wrong"][mistake]
+    code = BANKS[name]["right"][wrong.get("of", "plain")]
+    for old, new in wrong["changes"]:
+        assert code.count(old) == 1
+        code = code.replace(old, new)
+    return code
+
+
+@pytest.mark.parametrize(("name", "style"), each("right") + [(name, "ours") for name in CHALLENGES])
+def test_a_right_answer_passes(name, style):
+    code = BANKS[name]["right"].get(style, CHALLENGES[name].solution)
+    for seed in SEEDS:
+        verdict = verdict_on(name, code, seed)
+        assert verdict.points == 10, f"seed {seed}: {verdict}"
+
+
+@pytest.mark.parametrize(("name", "mistake"), each("wrong"))
+def test_a_nearly_right_answer_gets_a_short_run(name, mistake):
+    for seed in SEEDS:
+        verdict = verdict_on(name, nearly_right(name, mistake), seed)
+        assert not verdict.passed, f"seed {seed}"
+        assert 1 <= len(verdict.looked.splitlines()) <= 30, verdict
+
+
+@pytest.mark.parametrize(
+    ("name", "harm"),
+    [
+        ("chunks", "S3 loads damaged seats"),
+        ("next-step", "One crash stops the shop"),
+        ("web-page", "The page stays wrong"),
+        ("handover", "Seat 14 is sold twice"),
+    ],
+)
+def test_the_draft_does_harm(name, harm):
+    assert verdict_on(name, source(CHALLENGES[name])).summary.startswith(harm)
+
+
+class Deaf:
+    def receive(self, *chunk):
+        return None
+
+
+def sleeps(*pod):
+    while True:
+        yield Pause(1_000_000)
+
+
+@pytest.mark.parametrize(
+    ("challenge", "idle", "complaint"),
+    [
+        (CHUNKS, Deaf, "does not catch up"),
+        (NEXT_STEP, lambda *cluster: "wait", 'never say "done"'),
+        (NEXT_STEP, lambda *cluster: "done", "The move is not done"),
+        (WEB_PAGE, sleeps, "never waits for the next sale"),
+        (HANDOVER, sleeps, "The printer has stood still"),
+    ],
+)
+def test_doing_nothing_does_not_pass(challenge, idle, complaint):
+    assert complaint in challenge.check(idle).summary
+
+
+def test_a_loop_that_waits_without_a_yield_is_stopped():
+    code = CHALLENGES["handover"].solution.replace("yield Pause(200_000)", "pass")
+    assert "Which loop never ends?" in verdict_on("handover", code).summary
+
+
+def test_what_an_answer_returns_stays_text_in_the_picture():
+    class Bold:
+        def receive(self, *chunk):
+            return "<b>"
+
+    assert "&lt;b&gt;" in CHUNKS.check(Bold).picture
+
+
+def our(name):
+    return answer(CHALLENGES[name], solved(CHALLENGES[name]))
+
+
+def test_the_operator_also_moves_servers_that_run_raft():
+    cluster = Cluster(3, server=Shop)
+    cluster.elect("S1")
+    cluster.deliver_all()
+    cluster.crash("S3")
+    wanted = {"S4", "S5", "S6"}
+    for seat in range(1, 20):
+        members = cluster[cluster.leader].log.configuration
+        voters, learners = set(members.voters), set(members.learners)
+        match our("next-step")(voters, learners, cluster.leader, wanted | {"S1", "S2"}, learners, wanted):
+            case "done":
+                break
+            case "transfer", server:
+                cluster.transfer_leadership(server)
+                cluster.run_until(leader=server)
+            case verb, server:
+                argument = {"add": "learners", "promote": "add", "remove": "remove"}[verb]
+                cluster.run_until(cluster.reconfigure(**{argument: {server}}))
+                if verb == "remove" and server != "S3":
+                    cluster.crash(server)
+        cluster.run_until(cluster.order("Ben", seat=seat))
+    assert (voters, list(cluster.violations)) == (wanted, [])
+
+
+def test_the_web_page_also_runs_on_the_labs_etcd():
+    shown = []
+
+    def with_a_screen(page):
+        outcome = None
+        while True:
+            instruction = page.send(outcome)
+            outcome = shown.append(dict(instruction)) if isinstance(instruction, dict) else (yield instruction)
+
+    store = KV(3)
+    store.put("seat7", "Mia")
+    Clients(store.cluster).start(with_a_screen(our("web-page")()))
+    store.wait(1)
+    store.delete("seat7")
+    store.wait(1)
+    assert shown == [{b"seat7": b"Mia"}, {}]
