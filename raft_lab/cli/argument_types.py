@@ -5,6 +5,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import TypeAlias
 
+from raft_lab.base.errors import RaftLabError
+
 Commands: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
 """What `add_subparsers` returns. Each subcommand adds its parser to it."""
 
@@ -34,6 +36,19 @@ def whole_number(least: int, most: int) -> Callable[[str], int]:
 def comma_separated(text: str) -> list[str]:
     """Return the words between the commas in a text."""
     return [word.strip() for word in text.split(",") if word.strip()]
+
+
+def add_encoding_option(parser: argparse.ArgumentParser) -> None:
+    """Add --encoding, which belongs to --roster."""
+    parser.add_argument(
+        "--encoding", metavar="NAME", help="the encoding of a class list that is not in UTF-8, such as windows-1250"
+    )
+
+
+def refuse_encoding_alone(options: argparse.Namespace) -> None:
+    """Check that --encoding comes with a class list."""
+    if options.encoding and not options.roster:
+        raise RaftLabError("--encoding says how to read a class list, so it needs --roster CLASS.csv")
 
 
 def add_tasks_option(parser: argparse._ActionsContainer) -> None:

@@ -7,6 +7,7 @@ from raft_lab.cli.argument_types import (
     DEFAULT_LEVELS,
     NO_SEED,
     Commands,
+    add_encoding_option,
     add_tasks_option,
     lesson_numbers,
     whole_number,
@@ -54,6 +55,7 @@ def add_command(commands: Commands) -> None:
         "--deadline", metavar="2026-10-05T23:59", help="when it is due; in local time, unless it ends in a zone: -05:00"
     )
     parser.add_argument("--roster", type=Path, metavar="CLASS.csv", help="a class list from Canvas, Moodle or your own")
+    add_encoding_option(parser)
     parser.add_argument(
         "--title", metavar="TEXT", help="its name in reports and in Canvas (default: Homework 1 for hw1/)"
     )

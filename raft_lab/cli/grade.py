@@ -10,7 +10,7 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable
 from raft_lab.base.terminal import own_command, own_name
-from raft_lab.cli.argument_types import NO_SEED, comma_separated
+from raft_lab.cli.argument_types import NO_SEED, comma_separated, refuse_encoding_alone
 from raft_lab.cli.grade_news import about_class, about_student, about_upload
 from raft_lab.cli.output import say
 from raft_lab.tools.grading.assignment.commands.autograder import facts_of_upload, grade_upload
@@ -49,6 +49,7 @@ def run(options: argparse.Namespace) -> int:
         raise RaftLabError("--workers must be at least 1")
     if options.seed < 0:
         raise RaftLabError("--seed must not be negative")
+    refuse_encoding_alone(options)
     if any(getattr(options, output) for output in _OPTIONS_FOR_OUTPUTS) and not options.downloads:
         # This path has students' files. Its assignment.toml could name code to run, so we never read that.
         if is_handed_out(options.folder) and not _is_autograder(options):
@@ -94,7 +95,7 @@ def _grade_assignment(options: argparse.Namespace) -> None:
         if options.gradescope:
             refuse_unwritable(options.gradescope, folder=True)
         if options.roster:
-            assignment.replace_class_list(options.roster)
+            assignment.replace_class_list(options.roster, options.encoding or "")
         facts = assignment.facts(options.downloads, options.student or "", _handed_in(options))
         student = "" if options.student is None else find_student(options.student, facts.roster, facts.students())
         update = assignment.grade(facts, Machines(options.workers, options.dask), student, options.gradescope)
@@ -169,7 +170,12 @@ def _refuse_wrong_paths(options: argparse.Namespace) -> None:
 
 def _command(options: argparse.Namespace, *paths: Path | str) -> str:
     """Return the command with other paths. It keeps the options that say whose work this is, and when it came."""
-    flags = {"--student": options.student, "--handed-in": options.handed_in, "--roster": options.roster}
+    flags = {
+        "--student": options.student,
+        "--handed-in": options.handed_in,
+        "--roster": options.roster,
+        "--encoding": options.encoding,
+    }
     return own_command("grade", *paths, *(word for flag, value in flags.items() if value for word in (flag, value)))
 
 

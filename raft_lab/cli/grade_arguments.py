@@ -3,7 +3,14 @@
 import argparse
 from pathlib import Path
 
-from raft_lab.cli.argument_types import DEFAULT_LEVELS, NO_SEED, Commands, add_tasks_option, lesson_numbers
+from raft_lab.cli.argument_types import (
+    DEFAULT_LEVELS,
+    NO_SEED,
+    Commands,
+    add_encoding_option,
+    add_tasks_option,
+    lesson_numbers,
+)
 
 _DESCRIPTION = """\
 Grade an assignment. FOLDER is the folder that `raft-lab assign` has made, and DOWNLOAD is the zip file from your
@@ -70,6 +77,7 @@ def add_command(commands: Commands) -> None:
         metavar="CLASS.csv",
         help="a newer class list; for Moodle, the grading worksheet that you exported with the download",
     )
+    add_encoding_option(parser)
     parser.add_argument(
         "--gradescope", type=Path, metavar="FOLDER", help="write Gradescope's results.json for each student"
     )

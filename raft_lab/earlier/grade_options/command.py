@@ -134,7 +134,7 @@ def _check_outputs(options: argparse.Namespace, request: GradeRequest) -> None:
 
 def _read_roster(options: argparse.Namespace) -> Roster | None:
     """Read the class list, and check that it has what other options need."""
-    roster = Roster(options.roster) if options.roster else None
+    roster = Roster(options.roster, encoding=options.encoding or "") if options.roster else None
     if options.gradebook:
         if not roster:
             raise RaftLabError("--gradebook needs --roster CLASS.csv, because it uses the same columns")
@@ -156,6 +156,8 @@ def _report(outcome: GradeOutcome, facts: Facts, request: GradeRequest) -> Itera
     yield from _about_places(outputs)
     if roster and outputs.gradebook:
         yield from gradebook.remarks(roster, results.handed_in(), outputs.title, TITLE_IN_FILE_NAME)
+    if roster:
+        yield from roster.about_the_encoding()
     yield from outcome.remarks
     if folder and facts.handed_in.skipped and not request.student:
         yield f"All skipped files are listed in {folder / SKIPPED}."

@@ -9,7 +9,15 @@ from typing import NamedTuple
 from unicodedata import normalize
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.tools.grading.classroom.tables import number, read_table, restored_id, restored_text
+from raft_lab.tools.grading.classroom.tables import (
+    COMMON_ENCODINGS,
+    is_unicode,
+    number,
+    read_table,
+    restored_id,
+    restored_text,
+    unescaped,
+)
 from raft_lab.tools.grading.submissions.names import plain
 
 Row = list[str]
@@ -43,6 +51,7 @@ _NO_GROUP = ("", "na", "nan", "none", "null")  # as `plain` writes them
 _NO_ID = (*_NO_GROUP, "0", "tbd", "unknown")
 POINTS_POSSIBLE = "Points Possible"  # begins the row in which Canvas says what each assignment is worth
 _NOBODY = ("", POINTS_POSSIBLE, "Test Student")  # rows of Canvas that are not students
+_CONTROL_CHARACTER = re.compile(r"(?!\s)[\x00-\x1f\x7f]")  # these break file names, pages and terminals
 _ROUNDED = re.compile(r"\dE\+\d")  # a spreadsheet saves a long number as 1.23E+11
 _FOOTER = re.compile(r"(total|average)s?( ?:|$| \d)|\d+ students$|# ", re.IGNORECASE)
 
@@ -101,6 +110,7 @@ class ClassList:
     Args:
         path: the file.
         table: rows to use instead of those in the file, the header first.
+        encoding: that of the file, if it is not in Unicode. Without it, we guess Windows-1252.
 
     Attributes:
         table: the header and all rows, including those that are not about a student.
@@ -121,9 +131,11 @@ class ClassList:
             or gives two students the same ID.
     """
 
-    def __init__(self, path: Path, table: list[Row] | None = None) -> None:
+    def __init__(self, path: Path, table: list[Row] | None = None, encoding: str = "") -> None:
         self._path = path
-        self.table = table or read_table(path, _weight_in_header)
+        self._encoding = encoding
+        table = table or read_table(path, _weight_in_header, encoding)
+        self.table = [[_CONTROL_CHARACTER.sub("", cell).strip() for cell in row] for row in table]
         self.header, *rows = self.table
         self.titles = [normalize("NFKC", title).casefold() for title in self.header]
         self.platform = _platform_with(self.titles)
@@ -148,6 +160,18 @@ class ClassList:
         self.groups: defaultdict[str, list[str]] = defaultdict(list)
         for group, student in self._memberships():
             self.groups[group].append(student)
+
+    def about_the_encoding(self) -> list[str]:
+        """Return remarks if the encoding was guessed. They show a name, or else a cell, that depends on that."""
+        if self._encoding or is_unicode(self._path.read_bytes()):
+            return []
+        texts = [*self.people, *(cell for row in self.table for cell in row)]
+        example = next((text for text in texts if not text.isascii()), texts[0])
+        return [
+            f"{self._path} is not in UTF-8, so we guessed Windows-1252, and read “{example}”.",
+            "If that is wrong, repeat this command with that file as --roster, and add --encoding NAME. "
+            f"Common encodings are {COMMON_ENCODINGS}.",
+        ]
 
     def by_title(self, row: Row) -> dict[str, str]:
         """Return the cells of a row by the titles of their columns."""
@@ -179,7 +203,7 @@ class ClassList:
 
     def _person_in(self, row: Row) -> Person:
         ids = tuple(row[column] for column in self.id_columns if row[column])
-        name = " ".join(restored_text(row[column]) for column in self.name_columns)
+        name = " ".join(restored_text(unescaped(row[column])) for column in self.name_columns)
         name = " ".join(name.split())
         if not name and ids:
             name = ids[0]

@@ -45,8 +45,8 @@ class _NameAndId(NamedTuple):
 class Roster(ClassList):
     """A class list that can match the names of submissions with its students. See `ClassList` for what it has read."""
 
-    def __init__(self, path: Path, table: list[Row] | None = None) -> None:
-        super().__init__(path, table)
+    def __init__(self, path: Path, table: list[Row] | None = None, encoding: str = "") -> None:
+        super().__init__(path, table, encoding)
         self._by_spelling: dict[str, list[str]] = {}
         self._by_id: dict[str, list[str]] = {}
         for student, person in self.people.items():

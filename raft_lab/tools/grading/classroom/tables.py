@@ -10,12 +10,14 @@ from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_bytes
 
+COMMON_ENCODINGS = "windows-1250 (Central Europe), windows-1251 (Cyrillic), gbk (Chinese) and cp932 (Japanese)"
+
 _DELIMITERS = ",;\t|"
 _WORKBOOKS = (b"PK\3\4", b"\xd0\xcf\x11\xe0")  # how .xlsx and .ods files begin, and .xls files
 _MAX_TITLE_ROWS = 20  # how far down the header may be
 
 
-def read_table(path: Path, weight: Callable[[str], int]) -> list[list[str]]:
+def read_table(path: Path, weight: Callable[[str], int], encoding: str = "") -> list[list[str]]:
     """Return the rows of a table with any delimiter, the header first. All rows have the same length.
 
     Title rows above the header, empty rows and repetitions of the header are left out.
@@ -23,11 +25,12 @@ def read_table(path: Path, weight: Callable[[str], int]) -> list[list[str]]:
     Args:
         path: a CSV file.
         weight: says how strongly a cell suggests that its row is the header; 0 if it is no expected column's name.
+        encoding: that of a file that is not in Unicode. Without it, we guess Windows-1252.
 
     Raises:
         RaftLabError: the file is no table, a quote is not closed, or a row has more cells than the header.
     """
-    text = _read_text(path)
+    text = _read_text(path, encoding)
     delimiter, (header, *rows) = _most_likely_table(path, text, weight)
     _refuse_open_quote(path, text, delimiter)
     table = [header]
@@ -55,17 +58,43 @@ def read_rows(path: Path, weight: Callable[[str], int]) -> tuple[str, list[list[
     return delimiter, tables[delimiter]
 
 
-def _read_text(path: Path) -> str:
+def _read_text(path: Path, encoding: str = "") -> str:
     if _is_workbook(path):
         raise RaftLabError(f"{path} is not a table: save it as CSV")
     try:
-        data = read_bytes(path)
+        data = in_unicode(path, encoding)
     except Unreadable as why:
         raise RaftLabError(f"{path} cannot be read: {why}") from None
     text = decode_text(data, if_invalid="cp1252")
     if not text.strip():
         raise RaftLabError(f"{path} is not a table: save it as CSV")
     return re.sub(r"^sep=.\s*\n", "", text)  # Excel may name the delimiter in the first line
+
+
+def is_unicode(data: bytes) -> bool:
+    """Return whether a file's content can be read without knowing or guessing its encoding."""
+    try:
+        decode_text(data)
+    except UnicodeDecodeError:
+        return False
+    return True
+
+
+def in_unicode(path: Path, encoding: str) -> bytes:
+    """Return a file's content, converted from an encoding to UTF-8. Unicode, or an encoding of '', changes nothing.
+
+    Raises:
+        RaftLabError: there is no such encoding, or the file does not fit it.
+    """
+    data = read_bytes(path)
+    if not encoding or is_unicode(data):
+        return data
+    try:
+        return data.decode(encoding).encode("utf-8-sig")
+    except LookupError:
+        raise RaftLabError(f"There is no encoding {encoding!r}. Common ones are {COMMON_ENCODINGS}.") from None
+    except UnicodeError:
+        raise RaftLabError(f"{path} is not in {encoding}. Common encodings are {COMMON_ENCODINGS}.") from None
 
 
 def _is_workbook(path: Path) -> bool:
@@ -130,7 +159,7 @@ def as_csv(rows: Iterable[Iterable[str]], formulas: bool = False) -> str:
     output = io.StringIO()
     writer = csv.writer(output, lineterminator="\n")
     for row in rows:
-        writer.writerow(row if formulas else map(_never_a_formula, row))
+        writer.writerow(row if formulas else map(never_a_formula, row))
     return output.getvalue()
 
 
@@ -138,7 +167,7 @@ def as_quoted_csv(rows: Iterable[Iterable[str]], delimiter: str) -> str:
     """Return a table of prose as CSV. All cells get quotes, since a spreadsheet may split at several delimiters."""
     output = io.StringIO()
     writer = csv.writer(output, delimiter=delimiter, lineterminator="\n", quoting=csv.QUOTE_ALL)
-    writer.writerows(map(_never_a_formula, row) for row in rows)
+    writer.writerows(map(never_a_formula, row) for row in rows)
     return output.getvalue()
 
 
@@ -147,8 +176,8 @@ def unescaped(cell: str) -> str:
     return cell[1:] if cell.startswith(("'=", "'+", "'-", "'@")) else cell
 
 
-def _never_a_formula(cell: str) -> str:
-    """Students choose the names of their files, and a spreadsheet would run a name such as =HYPERLINK(…)."""
+def never_a_formula(cell: str) -> str:
+    """Return a cell that stays text. Students choose their names, and a spreadsheet would run =HYPERLINK(…)."""
     return f"'{cell}" if cell.startswith(("=", "+", "-", "@", "\t", "\r")) else cell
 
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from raft_lab.base.words import counted, in_points
 from raft_lab.tools.grading.classroom.class_list import POINTS_POSSIBLE, ClassList, Platform, Row
-from raft_lab.tools.grading.classroom.tables import as_csv, number
+from raft_lab.tools.grading.classroom.tables import as_csv, never_a_formula, number
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.gradebook_column import TITLE_IN_SETTINGS, Column, about_the_column, column_for
 from raft_lab.tools.grading.results import Mark, Result, Results, waits_for_points
@@ -44,7 +44,7 @@ def as_table(class_list: ClassList, results: Results, title: str) -> str:
         columns = sorted({*class_list.name_columns, *class_list.id_columns})
         rows = [[*_cells_in(class_list.header, columns), title]]
         rows += [[*_cells_in(class_list.rows[student], columns), text] for student, text in points.items()]
-    return as_csv(rows, formulas=True)  # the platform must get its own cells back unchanged
+    return as_csv(rows, formulas=bool(class_list.platform))  # a platform must get its IDs and titles back unchanged
 
 
 def remarks(class_list: ClassList, results: Results, title: str, title_source: str = TITLE_IN_SETTINGS) -> list[str]:
@@ -189,7 +189,10 @@ def _for_canvas(class_list: ClassList, points: dict[str, str], title: str, max_p
     empty_cells = [""] * (len(columns) - 1)
     rows = [[*_cells_in(class_list.header, columns), title], [POINTS_POSSIBLE, *empty_cells, f"{max_points:g}"]]
     for student, text in points.items():
-        rows.append([*_cells_in(class_list.rows[student], columns), text])
+        row = list(class_list.rows[student])
+        for column in class_list.name_columns:  # Canvas finds the student by the IDs
+            row[column] = never_a_formula(row[column])
+        rows.append([*_cells_in(row, columns), text])
     return rows
 
 

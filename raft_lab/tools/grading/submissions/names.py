@@ -225,7 +225,7 @@ def resembles(listed: str, name: str) -> bool:
 def file_name(student: str) -> str:
     """Return the name for a student's files: the student's own name, if it is free and the system allows it."""
     is_free = student.casefold() != "index"  # index.html is the class page
-    forbidden = NOT_IN_NAMES_ON_WINDOWS if os.name == "nt" else re.compile("/")
+    forbidden = NOT_IN_NAMES_ON_WINDOWS if os.name == "nt" else re.compile("[/\0]")
     if is_free and not forbidden.search(student) and len(student.encode()) <= 200:
         return student
     beginning = forbidden.sub("-", student[:40])

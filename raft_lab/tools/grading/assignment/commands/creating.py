@@ -27,6 +27,7 @@ from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.classroom.dates import zoned
 from raft_lab.tools.grading.classroom.newer_list import merged
 from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.classroom.tables import in_unicode
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.written.questions import named_questions
@@ -76,7 +77,12 @@ class Plan:
 
 
 def plan_for(
-    folder: Path, options: Mapping[str, Any], roster: Path | None, tasks: Path | None, written: Sequence[str] = ()
+    folder: Path,
+    options: Mapping[str, Any],
+    roster: Path | None,
+    tasks: Path | None,
+    written: Sequence[str] = (),
+    encoding: str = "",
 ) -> Plan:
     """Check what an instructor asks for, and compare it with the settings that the folder may have.
 
@@ -86,6 +92,7 @@ def plan_for(
         roster: the class list to copy.
         tasks: the file of tasks to copy.
         written: the written questions, as `named_questions` takes them.
+        encoding: that of `roster`, if the instructor has named one. Its copy is then in UTF-8.
 
     Raises:
         RaftLabError: the options have a mistake, or contradict the folder's settings.
@@ -99,7 +106,9 @@ def plan_for(
         given["deadline"] = zoned(given["deadline"], earlier.zone)
     settings = replace(earlier, **given)
     course = course_of(tasks) if tasks else settings.course(folder)
-    class_list = ClassList(roster or folder / earlier.class_list) if roster or earlier.class_list else None
+    class_list = None
+    if roster or earlier.class_list:
+        class_list = ClassList(roster or folder / earlier.class_list, encoding=encoding)
     if settings.group_work and not (class_list and class_list.groups):
         raise RaftLabError("--group-work needs --roster CLASS.csv with a column Group")
 
@@ -110,10 +119,10 @@ def plan_for(
         tasks = folder / earlier.own_tasks
         given["lessons"] = given.get("lessons") or earlier.lessons  # "all lessons" would give away later homework
     if roster:
-        given["class_list"] = _place_for_class_list(roster, folder, earlier)
-        copies[folder / given["class_list"]] = roster.read_bytes()
+        given["class_list"] = _place_for_class_list(roster, encoding, folder, earlier)
+        copies[folder / given["class_list"]] = in_unicode(roster, encoding)
         if earlier.quiz and (folder / earlier.class_list).is_file():
-            copies[folder / earlier.class_list] = merged(Roster(folder / earlier.class_list), roster).content
+            copies[folder / earlier.class_list] = merged(Roster(folder / earlier.class_list), roster, encoding).content
 
     if written:
         given["written"] = FrozenMap(named_questions(written, lessons_of(replace(earlier, **given), course)))
@@ -143,11 +152,11 @@ def _text_in(folder: Path) -> str:
     return read_text(folder) if has_settings(folder) else ""
 
 
-def _place_for_class_list(roster: Path, folder: Path, earlier: Settings) -> str:
+def _place_for_class_list(roster: Path, encoding: str, folder: Path, earlier: Settings) -> str:
     """Return the name for the copy of a class list. A quiz takes a newer list, since new students need sheets."""
     if not earlier.class_list:
         return free_name_for_class_list(roster, folder)
-    if not earlier.quiz and (folder / earlier.class_list).read_bytes() != roster.read_bytes():
+    if not earlier.quiz and in_unicode(folder / earlier.class_list, encoding) != in_unicode(roster, encoding):
         raise RaftLabError(
             f"{folder} has another class list. To replace it, add --roster when you grade. Nothing was changed."
         )

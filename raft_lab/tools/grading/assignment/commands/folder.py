@@ -51,6 +51,7 @@ from raft_lab.tools.grading.classroom.finding import find_student, lasting_name,
 from raft_lab.tools.grading.classroom.moodle_dates import moodles_dates
 from raft_lab.tools.grading.classroom.newer_list import NewerList, merged
 from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.classroom.tables import in_unicode
 from raft_lab.tools.grading.grader import Marked
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.own.pitfalls import advice_on
@@ -122,7 +123,7 @@ class Assignment:
             transaction.watch(folder / self.settings.class_list)
             self._roster = Roster(folder / self.settings.class_list)
 
-    def replace_class_list(self, file: Path) -> None:
+    def replace_class_list(self, file: Path, encoding: str = "") -> None:
         """Use a newer class list from now on. Students whom it lacks keep their rows."""
         is_in_an_assignment = (file.parent / SAVED / SAVED_TABLE).exists()
         if is_in_an_assignment and file.name in RESULT_TABLES:
@@ -131,12 +132,12 @@ class Assignment:
         if not _OUR_COPY.fullmatch(name):  # other assignments may share that file, so it stays as it is
             name = free_name_for_class_list(file, self.folder)
         if self._roster:
-            newer = merged(self._roster, file)
+            newer = merged(self._roster, file, encoding)
             kept = self.folder / self.settings.class_list
             self._news += _differences(self._roster, newer, file, kept, self.settings.deadline)
             roster, content = newer.roster, newer.content
         else:
-            roster, content = Roster(file), file.read_bytes()
+            roster, content = Roster(file, encoding=encoding), in_unicode(file, encoding)
             self._news.append(f"The class list is now in {self.folder / name}.")
         self._transaction.write(self.folder / name, content)
         if self.settings.class_list != name:
@@ -175,6 +176,8 @@ class Assignment:
 
         With `student`, that student's uncertain marks are made again, and Gradescope gets only that student's result.
         """
+        if self._roster:
+            self._news += self._roster.about_the_encoding()
         remarks = remarks_on(facts)
         return self._update(facts, self._marks(facts, machines, student), remarks, student, gradescope)
 

@@ -70,8 +70,10 @@ class Outputs(NamedTuple):
         texts = {}
         if self.table:
             texts[self.table] = BYTE_ORDER_MARK + results.csv() if self.is_for_excel else results.csv()
-        if self.mistakes:
-            texts[self.mistakes] = table_of_misconceptions(results) if self.is_like_class_page else results.table()
+        if self.mistakes and self.is_like_class_page:
+            texts[self.mistakes] = BYTE_ORDER_MARK + table_of_misconceptions(results)
+        elif self.mistakes:
+            texts[self.mistakes] = results.table()
         if self.gradebook and roster:
             texts[self.gradebook] = gradebook.as_table(roster, results.handed_in(), self.title)
         return texts

@@ -1,0 +1,84 @@
+"""Names get from the class list to the tables as they were written, and stay text there."""
+
+from pathlib import Path
+
+import pytest
+
+from grading.term_files import lines_of, raft_lab, succeed, write_assignment
+from raft_lab.tools.grading.classroom.class_list import ClassList
+from raft_lab.tools.grading.reporting.gradebook import as_table
+from raft_lab.tools.grading.results import Mark, Result, Results
+
+pytestmark = pytest.mark.slow
+
+GRADE = ("grade", "hw1", "--roster", "list.csv")
+
+
+@pytest.fixture(autouse=True)
+def with_an_assignment(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    write_assignment(exercises=["may-write"])
+
+
+def write_list(text: str, encoding: str = "utf-8") -> Path:
+    Path("list.csv").write_text(text, encoding=encoding)
+    return Path("list.csv")
+
+
+def graded_students() -> list[str]:
+    return [line["student"] for line in lines_of(Path("hw1/grades.csv"))]
+
+
+@pytest.mark.parametrize("table", ["Name,ID\n{},40102", "Name\n{}"])
+@pytest.mark.parametrize(
+    ("name", "encoding", "guess"), [("Łukasz Dvořák", "windows-1250", "£ukasz Dvoøák"), ("王伟", "gbk", "ÍõÎ°")]
+)
+def test_a_guess_is_shown_and_can_be_corrected_for_good(table, name, encoding, guess):
+    write_list(table.format(name), encoding)
+    assert f"guessed Windows-1252, and read “{guess}”" in succeed(*GRADE)
+    assert "guessed" not in succeed(*GRADE, "--encoding", encoding) + succeed("grade", "hw1")
+    assert graded_students() == [name]
+
+
+def test_assign_can_be_repeated_with_the_encoding():
+    command = ("assign", "hw2", "--lessons", "07", "--roster", write_list("Name\n王伟", "gbk"))
+    assert "guessed" in succeed(*command)
+    assert "guessed" not in succeed(*command, "--encoding", "gbk")
+    assert list(ClassList(Path("hw2/class.csv")).people) == ["王伟"]
+
+
+def test_the_option_does_not_garble_unicode():
+    write_list("Name\nŁukasz")
+    succeed(*GRADE, "--encoding", "windows-1250")
+    assert graded_students() == ["Łukasz"]
+
+
+@pytest.mark.parametrize(("encoding", "said"), [("czech", "no encoding"), ("hex", "no encoding"), ("ascii", "not in")])
+def test_an_encoding_that_does_not_fit_is_refused(encoding, said):
+    write_list("Name\nŁukasz", "windows-1250")
+    outcome = raft_lab(*GRADE, "--encoding", encoding)
+    assert outcome.exit_code
+    assert said in outcome.text
+
+
+def test_an_encoding_needs_a_class_list():
+    assert "needs --roster" in raft_lab("grade", "hw1", "--encoding", "gbk").text
+
+
+def test_a_nul_is_dropped():
+    write_list("Name,ID\nAda\0 Ames,40102")
+    succeed(*GRADE)
+    assert graded_students() == ["Ada Ames"]
+
+
+@pytest.mark.parametrize(
+    ("table", "line"),
+    [
+        ("Name,ID\n=1+1,1006", "'=1+1,1006,4"),
+        ("Name,ID\n'=1+1,=2", "'=1+1,'=2,4"),
+        ("Student,ID,SIS Login ID,Section\n=1+1,1006,+ada,A", "'=1+1,1006,+ada,A,4"),
+    ],
+)
+def test_a_name_stays_text_in_the_gradebook_and_a_platform_gets_its_ids_back(table, line):
+    results = Results((Result("=1+1", "key", (Mark("may-write", 4, 4, True, "Right."),)),))
+    assert as_table(ClassList(write_list(table)), results, "Homework 1").splitlines()[-1] == line
