@@ -92,7 +92,7 @@ def test_the_table_of_points_has_a_line_for_each_student(graded):
 
 def test_the_table_of_failures_says_who_failed_which_property(graded):
     rows = list(csv.reader(io.StringIO(graded.table())))
-    assert ["has-quorum", "What a quorum is", "Election Safety", "small situations", "1", "bob"] in rows
+    assert ["has-quorum", "What a quorum is", "Election Safety", "a test case", "1", "bob"] in rows
     assert any(row[0] == "increment" and row[5] == "bob" for row in rows)
     assert rows[1][0] == "notebook"  # first what no exercise is to blame for
     assert rows[1][2] == graded.results[3].unread[0]

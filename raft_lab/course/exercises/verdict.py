@@ -13,7 +13,7 @@ from raft_lab.course.exercises.feedback.listing import listing_as_html, listing_
 from raft_lab.course.exercises.record import Record
 from raft_lab.guard.printing import silence
 
-# The layers of a check, in order
+# The layers of a check, in order. Saved results contain these names, but no report shows them.
 SITUATIONS = "small situations"
 EXPLORATION = "exploration"
 WALKS = "random walks"
@@ -36,9 +36,9 @@ class Verdict(Value):
         counterexample: the shortest run in which it breaks a property, if any.
         looked: how much the check has tried.
         points: how many points the answer earns.
-        layer: the layer of the check that found the mistake: "small situations", "exploration" or "random walks". It
-            is '' if the answer is right or could not be checked.
-        states: how many situations, states or actions that layer had tried by then.
+        layer: what has shown the mistake: a test case ("small situations"), a short run ("exploration") or a random
+            run ("random walks"). It is '' if the answer is right or could not be checked.
+        states: how many situations, states or actions the check had tried by then.
         advice: what a student must do to hand the answer in, or ''.
         record: in a notebook, the answer that earned the points, as it is saved in the output for the grader.
         is_reminder: whether there was nothing to check yet, so that the summary only says what to do.
@@ -54,8 +54,8 @@ class Verdict(Value):
     Example:
         >>> from raft_lab.course import MAY_WRITE
         >>> verdict = MAY_WRITE.check(lambda seen, token: (True, seen))
-        >>> verdict.passed, verdict.points, verdict.layer
-        (False, 0.0, 'small situations')
+        >>> verdict.passed, verdict.points
+        (False, 0.0)
     """
 
     passed: bool

@@ -18,6 +18,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_whole, write_whole
 from raft_lab.base.values import Value
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
+from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS
 from raft_lab.tools.grading.classroom.tables import as_csv
 from raft_lab.tools.grading.register import LEVEL_OF, OURS, Course
 
@@ -39,6 +40,7 @@ UNREAD = "notebook"  # replaces the exercise's name in tables if a whole noteboo
 UNREAD_PROGRAM = "program"  # replaces it if programs are graded
 MISTAKE_COLUMNS = ("exercise", "title", "property or rule", "caught by", "students", "who")
 _NO_LAYER = "–"
+_LAYERS_IN_WORDS = {SITUATIONS: "a test case", EXPLORATION: "a short run", WALKS: "a random run"}
 _DIGITS_OF_A_SUM = 10  # so that 3.2 + 6.4 is 9.6, and not 9.600000000000001
 
 # What can come of a scenario. Saved results contain these words.
@@ -285,6 +287,11 @@ def _doubt_in(fields: Mapping[str, Any]) -> Doubt | None:
     return next((doubt for words, doubt in _DOUBTS_IN_OLD_FILES.items() if remark.startswith(words)), None)
 
 
+def caught_by(layer: str) -> str:
+    """Return what has shown a mistake, in the words of a table that instructors read."""
+    return _LAYERS_IN_WORDS.get(layer, layer)
+
+
 def is_written(mark: Mark) -> bool:
     """Return whether a mark is for a written answer."""
     return mark.layer == BY_HAND
@@ -445,7 +452,8 @@ class Results(Value):
         rows = [list(MISTAKE_COLUMNS)]
         for (exercise, reason, layer), students in self.mistakes().items():
             name = UNREAD_PROGRAM if exercise == UNREAD and self.are_for_programs else exercise
-            rows.append([name, self.course.title_of(name), reason, layer, str(len(students)), ", ".join(students)])
+            title = self.course.title_of(name)
+            rows.append([name, title, reason, caught_by(layer), str(len(students)), ", ".join(students)])
         return as_csv(rows)
 
 

@@ -94,7 +94,7 @@ def try_before_grading(file: str | os.PathLike[str] | Course | None, names: Coll
 def _in_a_line(task: Task) -> str:
     line = f"{task.lesson}: {task.name}, {in_points(task.points)}"
     if isinstance(task.exercise, Exercise) and not task.is_ours:
-        line += f", compared with Raft in {task.exercise.compares:,} small situations"
+        line += f", compared with Raft in {task.exercise.compares:,} situations"
     return line
 
 

@@ -13,6 +13,7 @@ from raft_lab.tools.grading.results import (
     Mark,
     Result,
     Results,
+    caught_by,
     is_written,
 )
 from raft_lab.tools.grading.scores import ScoredResult
@@ -56,7 +57,7 @@ def table_of_misconceptions(results: Results) -> str:
     rows = [list(MISTAKE_COLUMNS)]
     for exercise, rule, marks, has_passed in misconceptions(results):
         reason = f"Passed, with this remark: {rule}" if has_passed else rule
-        layers = ", ".join(sorted({mark.layer for mark in marks.values() if mark.layer and not has_passed}))
+        layers = ", ".join(sorted({caught_by(mark.layer) for mark in marks.values() if mark.layer and not has_passed}))
         rows.append([exercise, results.course.title_of(exercise), reason, layers, str(len(marks)), ", ".join(marks)])
     return as_csv(rows)
 

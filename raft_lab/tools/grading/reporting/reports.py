@@ -13,7 +13,6 @@ from urllib.parse import quote
 
 from raft_lab.base.files import write_whole
 from raft_lab.base.words import inflected
-from raft_lab.course.exercises.verdict import EXPLORATION, WALKS
 from raft_lab.tools.grading.register import LEVEL_OF, OURS, Course
 from raft_lab.tools.grading.reporting.misconceptions import misconceptions
 from raft_lab.tools.grading.reporting.outdated import write_page
@@ -40,7 +39,6 @@ from raft_lab.tools.grading.submissions.names import file_name
 from raft_lab.tools.grading.written.questions import our_question
 
 FEW = 5  # the class page hides longer lists of names until they are opened
-_WHAT_A_LAYER_COUNTS = {EXPLORATION: "states", WALKS: "actions"}
 
 _STYLE = style_of("reports.css")
 
@@ -90,9 +88,6 @@ def _report(result: Result, course: Course, assignment: str, run_numbers: Mappin
 def _asides_of(mark: Mark) -> list[str]:
     """Return the sentences in small print below a mark."""
     asides = [sentence for sentence in (mark.looked, mark.note) if sentence]
-    if mark.layer and mark.states and not mark.passed:
-        unit = _WHAT_A_LAYER_COUNTS.get(mark.layer, "of them")
-        asides.append(f"Caught by {mark.layer}, after {mark.states:,} {unit}.")
     if mark.notebook:
         asides.append(f"From {mark.notebook}.")
     return asides
