@@ -133,6 +133,17 @@ def _plain(name: str) -> str:
     return re.sub(r"^(the|a) ", "", " ".join(re.findall(r"[^\W_]+", name.casefold())))
 
 
+def quote(name: str, *words: str) -> str:
+    """Return a rule's text for feedback, with its name and source. `words` choose the sentences that contain them."""
+    (rule,) = (rule for rule in course_rules() if rule.name == name)
+    sentences = rule.text.removesuffix(".").split(". ")
+    if words:
+        sentences = [next(sentence for sentence in sentences if part in sentence) for part in words]
+    section = re.search(r"(§|Figure |dissertation )[\d.]+", re.sub("[Dd]issertation,", "dissertation", rule.source))
+    source = f", {section[0]}" if section else ""
+    return f"{'. '.join(sentences)} (“{rule.short_name}”{source})."
+
+
 # Switches. The layers below this one reach these functions through `catalogue` in `raft/rules.py`.
 
 _OLDER = {rule.name: rule for rule in RULES}

@@ -59,7 +59,7 @@ class Difference(Value):
         situation: the server's state and the event, in words.
         expected: what Raft does, as the first half of a sentence.
         found: what the class does, as the second half.
-        rule: the rule behind it, with its section of the paper.
+        rule: the rule behind it, with its name and its section of the paper, or '' if none fits.
         about: the name of the claim in `claims.py` that fails. It is "error" if the handler raised one, and "purity" if
             the class cannot be trusted. In the latter case, only `found` has a text.
         kind: the kind of the event, such as "RequestVote".
@@ -304,7 +304,7 @@ def _has_no_election_timer(situation: Situation, *servers: type[Server]) -> bool
 
 
 def _describe(server: type[Server], situation: Situation, contrast: Contrast, reason: str, about: str) -> Difference:
-    words = situation_in_words(situation)
+    words = situation_in_words(situation, about)
     kind = kind_of(situation)
     expected, found, is_habit = contrast
     return Difference(

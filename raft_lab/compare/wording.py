@@ -10,10 +10,19 @@ from raft_lab.raft import Command, Log, messages as rpc, state as raft
 
 _MAX_ENTRIES = 12  # a longer log is described term by term
 _SECOND_US = 1_000_000
+_MATTERS_FOR = {  # the claims of `claims.py` for which a detail is worth reading
+    "vote": ("term and vote", "campaign", "disk"),
+    "next_index": ("progress", "sending", "heartbeat", "notes"),
+    "sessions": ("state machine", "clients"),
+}
 
 
-def situation_in_words(situation: Situation) -> str:
-    """Describe the server's state, then the event."""
+def _matters(detail: str, about: str) -> bool:
+    return about in ("", "error", *_MATTERS_FOR[detail])  # anything may have caused an error
+
+
+def situation_in_words(situation: Situation, about: str = "") -> str:
+    """Describe the server's state, then the event. Leave out what plays no part in the claim that this is `about`."""
     state = situation.state
     event = situation.event
     is_deposed = _hears_of_a_new_leader(state, event)
@@ -24,10 +33,13 @@ def situation_in_words(situation: Situation) -> str:
             sentences.append(f"It knows that {state.leader_id} leads this term.")
     elif isinstance(event, raft.Receive) and isinstance(event.message, rpc.RequestVoteReply | rpc.PreVoteReply):
         sentences += _unusual_members(state)  # logs and indexes play no part in counting votes
+    elif isinstance(event, Crash) and about in ("term and vote", "role"):
+        if state.voted_for not in (None, state.id):
+            sentences.append(f"It has voted for {state.voted_for}.")
     else:
-        sentences.append(_state_in_words(state))
-        if isinstance(state.role, raft.Leader) and not is_deposed and not isinstance(event, raft.Compact):
-            sentences += _leader_in_words(state.role)
+        sentences.append(_state_in_words(state, about))
+        if isinstance(state.role, raft.Leader) and not is_deposed and not isinstance(event, raft.Compact | Crash):
+            sentences += _leader_in_words(state.role, about)
             if isinstance(event, raft.Receive) and isinstance(event.message, rpc.AppendEntriesReply):
                 sentences += _waiting_read_in_words(state.role, event.message)
     if situation.now > 60 * _SECOND_US:  # the time is only worth mentioning if it is unusually late
@@ -41,7 +53,9 @@ def situation_in_words(situation: Situation) -> str:
         sentences.insert(-1, f"It has voted for itself{following}.")
     if is_deposed:
         sentences.append(f"{state.id} first becomes a follower in that term.")
-    return " ".join([*sentences, *_sessions_in_words(state, event)])
+    if _matters("sessions", about):
+        sentences += _sessions_in_words(state, event)
+    return " ".join(sentences)
 
 
 def applying_in_words(before: raft.State, after: raft.State) -> str:
@@ -131,14 +145,14 @@ def _end_of_log_in_words(index: int, term: int) -> str:
     return f"ends with entry {index} of term {term}" if index else "is empty"
 
 
-def _state_in_words(state: raft.State) -> str:
+def _state_in_words(state: raft.State, about: str) -> str:
     """Describe the log, and whatever else is unusual."""
     parts = [f"Its log has {log_in_words(state.log)}"]
     if state.commit_index > state.log.snapshot.last_included_index:
         parts.append(f"its commit_index is {state.commit_index}")
     if state.log.configuration_index >= state.log.first_index:
         parts.append(f"its latest configuration is entry {state.log.configuration_index}")
-    if state.voted_for not in (None, state.id):
+    if state.voted_for not in (None, state.id) and _matters("vote", about):
         parts.append(f"it has voted for {state.voted_for}")
     if len(parts) > 1:
         parts[-1] = f"and {parts[-1]}"
@@ -159,15 +173,13 @@ def _unusual_members(state: raft.State) -> list[str]:
     return [f"The voters are {', '.join(sorted(configuration.voters))}."]
 
 
-def _leader_in_words(leader: raft.Leader) -> list[str]:
+def _leader_in_words(leader: raft.Leader, about: str) -> list[str]:
     """Describe what a leader knows. Followers with the same indexes share a sentence."""
     followers = defaultdict(list)
     for name, peer in sorted(leader.progress.items()):
-        followers[peer.next_index, peer.match_index].append(name)
-    sentences = [
-        f"For {', '.join(names)}, next_index is {next_index} and match_index is {match_index}."
-        for (next_index, match_index), names in followers.items()
-    ]
+        next_index = f"next_index is {peer.next_index} and " if _matters("next_index", about) else ""
+        followers[f"{next_index}match_index is {peer.match_index}"].append(name)
+    sentences = [f"For {', '.join(names)}, {indexes}." for indexes, names in followers.items()]
     if leader.transferee:
         sentences.append(f"It is handing leadership over to {leader.transferee}.")
     if leader.asked_over:

@@ -7,6 +7,7 @@ from itertools import combinations, count, islice, product
 
 from raft_lab import Configuration, HandlerError, Server
 from raft_lab.compare.differences import Difference
+from raft_lab.compare.reasons import majority_rule, reason_in_words
 from raft_lab.compare.situations.situation import FIVE, FOUR, JOINT, THREE, WITH_LEARNER, make_state
 from raft_lab.guard.explaining import explained
 from raft_lab.guard.work_limit import limited
@@ -59,7 +60,7 @@ def _question(
         situation=f"The configuration is {configuration}. These servers agree: {names}. Your code runs on S1.",
         expected=f"has_quorum should return {configuration.has_quorum(agreed)};",
         found="",
-        rule="A quorum is a majority of the voters; in joint consensus, of both lists (§6).",
+        rule=reason_in_words(majority_rule(configuration, "S1")),
         about="quorum",
         tried=tried,
         _again=ask,

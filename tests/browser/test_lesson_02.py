@@ -75,7 +75,7 @@ def read_the_verdict_on_the_draft(lesson: Lesson) -> None:
     lab = lesson.lab_in("l2-commit-answer")
     verdict = lab.root.get_by_role("region", name="Verdict")
     verdict.get_by_text("What should happen here?").click()
-    expect(verdict.get_by_text("A leader commits an entry only if")).to_be_visible()
+    expect(verdict.get_by_text("A leader commits an entry of its own term only when")).to_be_visible()
     plain_copy = lesson.cell("l2-commit-answer").locator(".raft-verdict")
     expect(plain_copy).to_contain_text("Press How did this happen?")
     expect(plain_copy).to_be_hidden()

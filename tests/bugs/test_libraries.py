@@ -40,7 +40,7 @@ def test_a_compacted_entry_that_counts_as_a_conflict_is_found_by_a_random_run():
 def test_counting_learners_is_explained_with_check_quorum():
     difference = differences(with_rules(libraries.CountsLearners, "check-quorum"), ["QuorumTimeout"])
     assert "S1 heard from S4." in difference.situation
-    assert difference.rule.startswith("With check-quorum")
+    assert difference.rule.startswith("A leader steps down if no majority")
 
 
 @pytest.mark.nightly

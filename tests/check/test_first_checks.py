@@ -33,8 +33,8 @@ class LeavesQuietly(Server):
 def test_a_mistake_in_a_single_step_is_named_with_its_rule():
     report = fuzz(CommitsWhatStandsBehind, 1, progress=False)
     assert report.difference.about == "commit"
-    assert "Figure 2, AppendEntries, step 5" in report.mistake()[0]
-    assert "Figure 2, AppendEntries, step 5" in str(explore(Cluster(3, server=CommitsWhatStandsBehind), states=100))
+    assert "“Commit with the leader”" in report.mistake()[0]
+    assert "“Commit with the leader”" in str(explore(Cluster(3, server=CommitsWhatStandsBehind), states=100))
 
 
 def test_leaving_without_a_successor_is_no_mistake():

@@ -242,7 +242,7 @@ def test_the_smallest_situation_comes_first_and_is_told_in_words():
         "S1 is a follower in term 1. It has voted for S3, and its log is empty. "
         "S2 asks for S1's vote in term 1. S2's log is empty. "
         "S1 should refuse the vote; your code grants the vote. "
-        "A server votes only once per term, for the first candidate that qualifies (§5.2)."
+        "A server votes for at most one candidate per term: first come, first served (“One vote per term”, §5.2)."
     )
 
 

@@ -69,7 +69,8 @@ def test_what_does_harm_and_is_not_seen_on_a_good_day_is_well_hidden():
     assert verdict.summary.startswith("Well hidden")
     assert verdict.counterexample.violation.invariant in verdict.summary
     assert (
-        verdict.difference.rule == "A server votes only once per term, for the first candidate that qualifies (§5.2)."
+        verdict.difference.rule
+        == "A server votes for at most one candidate per term: first come, first served (“One vote per term”, §5.2)."
     )
 
 

@@ -27,7 +27,7 @@ WRONG: list[tuple[Exercise, Any, str]] = [
     (APPEND_ENTRIES, answers.ObeysOldLeaders, "is broken"),
     (APPEND_ENTRIES, answers.SaysNothing, "your code sends nothing"),
     (INSTALL_SNAPSHOT, answers.GoesBackInTime, "Commit Rule is broken"),
-    (INSTALL_SNAPSHOT, answers.DropsTheTail, "so the server keeps the entries after it (Figure 13, step 6)"),
+    (INSTALL_SNAPSHOT, answers.DropsTheTail, "with the same index and term, it keeps the later entries"),
     (INSTALL_SNAPSHOT, answers.KeepsAnyTail, "Log Terms is broken"),
     (INSTALL_SNAPSHOT, answers.ForgetsTheMachine, "State Is the Fold is broken"),
     (HAS_QUORUM, answers.OnePot, "Election Safety is broken"),

@@ -32,7 +32,7 @@ def verdict_on(name, old="", new=""):
         ("append-entries", "!= entry.term", "< entry.term", "Log Matching is broken"),
         ("back-up", "m.prev_log_index > self", "m.prev_log_index >= self", "A refusal must lead the leader back."),
         ("commit-rule", "if committed:", COMMITS_WITHOUT_APPLYING, "State Is the Fold is broken"),
-        ("install-snapshot", "index, m.snapshot.last_included_term", "index, m.term", "keeps the entries after it"),
+        ("install-snapshot", "index, m.snapshot.last_included_term", "index, m.term", "keeps the later entries"),
         ("install-snapshot", "= self.last_applied =", "=", "sets both commit_index and last_applied"),
         ("has-quorum", "> len(half) / 2", "> min(2, len(half) / 2)", "without a majority"),
         ("sessions", "<= known.seq", "!= known.seq + 1", "even if numbers were skipped"),

@@ -69,7 +69,7 @@ def test_who_does_not_vote_again_for_the_same_candidate_is_safe_and_gets_a_remar
         answering(lambda self, m: m.term == self.current_term and self.voted_for is None and up_to_date(self, m))
     )
     assert (verdict.passed, verdict.points) == (True, REQUEST_VOTE.points)
-    assert "A candidate may ask again" in verdict.remark
+    assert "If that candidate asks again" in verdict.remark
 
 
 @pytest.mark.slow

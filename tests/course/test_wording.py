@@ -4,6 +4,7 @@ import pytest
 
 from course import answer_cells
 from course.wrong import WRONG
+from raft_lab.clauses.catalogue import quote
 from raft_lab.course.lessons.graded import GRADED
 from sim.told import S1
 
@@ -77,7 +78,7 @@ def test_what_is_lost_in_a_crash_is_told_in_words():
 def test_a_vote_that_came_late_is_told_with_the_rule_about_old_terms():
     found = verdict("tally", answer_cells.source(GRADED["tally"])).difference
     assert found.situation.endswith("S3's reply from term 1 arrives: vote granted.")
-    assert found.rule == "A server refuses requests from an older term and ignores replies from one (§5.1)."
+    assert found.rule == quote("Older terms are refused")
 
 
 @pytest.mark.slow
@@ -106,7 +107,7 @@ def test_an_old_snapshot_that_erases_an_entry_is_told_by_the_copies_that_are_lef
 @pytest.mark.slow
 def test_who_is_elected_by_one_half_is_told_that_it_takes_both():
     found = verdict("has-quorum", answer_cells.source(GRADED["has-quorum"])).difference
-    assert found.rule.startswith("In a joint configuration, a candidate needs a majority of the old voters and")
+    assert "needs a majority of each list" in found.rule
 
 
 @pytest.mark.slow
@@ -116,16 +117,13 @@ def test_a_reply_that_is_not_the_first_one_is_told_with_the_rule_about_replies()
         "In Raft, the client gets a ticket for seat 14 for entry 4;",
         "with your code, the client gets None for entry 4.",
     )
-    assert found.rule == (
-        "A client gets its reply once the command is applied. "
-        "If it sends the command again, it gets the first reply again (§8)."
-    )
+    assert "If that number comes again, it repeats the reply" in found.rule
 
 
 @pytest.mark.slow
 def test_a_read_that_is_answered_too_early_is_told_with_the_rule_about_reads():
     found = verdict("answer-reads", answer_cells.source(GRADED["answer-reads"])).difference
-    assert found.rule.startswith("A leader answers a read only after it has committed an entry of its own term")
+    assert found.rule == quote("ReadIndex")
 
 
 def test_a_forgotten_return_is_named_instead_of_the_message_that_it_spoiled():

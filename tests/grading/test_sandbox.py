@@ -68,7 +68,7 @@ def test_a_wrong_answer_comes_with_the_property_the_rule_and_the_run_that_shows_
     assert not earned.passed
     assert earned.points == 0
     assert earned.property == "Election Safety"
-    assert "votes only once per term" in earned.rule
+    assert "at most one candidate per term" in earned.rule
     assert earned.layer == "small situations"
     assert len(earned.steps) >= 4
     assert earned.run is not None

@@ -91,7 +91,7 @@ def test_blaming_a_step_tells_on_which_side_the_bug_is(blank_page: Any) -> None:
     expect(blame(3)).to_contain_text("Caught!")
     page.get_by_role("button", name="Next bug").click()
     expect(blame(3)).to_contain_text("Nothing has gone wrong yet.")
-    expect(blame(4)).to_contain_text("only if they conflict")
+    expect(blame(4)).to_contain_text("Delete only at a conflict")
     expect(page.locator(".rl-caption-reason")).to_have_text("S2 has received a message from S1 with entry 2.")
 
 

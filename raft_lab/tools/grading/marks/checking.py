@@ -275,7 +275,7 @@ def mark_of(exercise: Task | str, verdict: Verdict, course: Course = OURS) -> Ma
     if difference := verdict.difference:
         mark = replace(
             mark,
-            rule=verdict.rule or difference.rule,
+            rule=difference.rule or verdict.rule,  # reports and slides show it beside this situation
             situation=difference.situation,
             expected=difference.expected,
             found=difference.found,
