@@ -190,7 +190,7 @@ class Exercise:
 
     @property
     def compares(self) -> int:
-        """The number of small situations in which an answer is compared with the rule."""
+        """The number of situations in which an answer is compared with the rule."""
         return sum(1 for situation in small_situations(*self.kinds) if topics_of(situation) <= self.taught)
 
     @checks_an_answer

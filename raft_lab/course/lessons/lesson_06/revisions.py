@@ -5,6 +5,7 @@ import itertools
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
+from raft_lab.clauses.catalogue import quote
 from raft_lab.course.exercises.feedback.shrinking import shrunk
 from raft_lab.course.exercises.function import Case, FunctionExercise, with_rule
 from raft_lab.kv.protocol.requests import DeleteRange, Put, Txn
@@ -29,7 +30,7 @@ _SIMILAR_KEYS = (b"seat", b"seat1", b"seat14", b"seat140", b"seat14/paid", b"Sea
 _VALUES = (b"Ben", b"Cleo", b"ben", b" Ben ", b"", b"0", b"14", "Zoë".encode(), b"Ben and Cleo and Dan and Eva and Mia")
 _EFFECTS = ("create", "overwrite", "write the same value", "delete", "delete nothing")
 _LIMITS = (10, 100, 256, 1_000, 2**16, 2**31, 2**32, 2**53)  # where numbers need another digit or a larger type
-_REVISION_RULE = "A transaction creates one new revision if it changes any keys, and none if it changes nothing."
+_REVISION_RULE = f"{quote('Revisions', 'by one')} A request that changes nothing creates no revision."
 _FIELD_RULES = {
     "key": "A KeyValue contains the key under which it is stored.",
     "value": "A put stores the value.",

@@ -5,11 +5,13 @@ import itertools
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from raft_lab.clauses.catalogue import quote
 from raft_lab.course.exercises.feedback.shrinking import shrunk
-from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_value
+from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_value, with_rule
 from raft_lab.sim.choices import Choices
 
 _Tokens = tuple[int, ...]
+_RULE = quote("Fencing", "higher token", "highest token")
 
 _LIMITS = (10, 100, 256, 1_000, 10_000, 2**16, 10**6, 2**31, 2**32, 2**53)  # another digit, or a larger type
 _MAX_WRITES = 120
@@ -83,9 +85,11 @@ def _write_by_write(tokens: _Tokens, may_write: Callable[..., Any]) -> str:
             continue
         scene = f"Writes arrive with the tokens {', '.join(map(str, tokens[:count]))}."
         if allowed:
-            return (
+            return with_rule(
                 f"{scene} Token {token} is from a former leader, because {highest} is newer. "
-                "You must refuse its write, but your function allows it."
+                "You must refuse its write, but your function allows it.",
+                _RULE,
             )
-        return f"{scene} Token {token} is from the newest leader, but your function refuses its write."
+        mistake = f"{scene} Token {token} is from the newest leader, but your function refuses its write."
+        return with_rule(mistake, _RULE)
     return ""

@@ -9,15 +9,13 @@ from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 from raft_lab.base.words import exact_seconds
+from raft_lab.clauses.catalogue import quote
 from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_value, with_rule
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.records import LeaderElectionRecord
 from raft_lab.sim.choices import Choices
 
-_OWN_CLOCK = (
-    "Use your own clock: compare the time since you saw the record change with the lease duration. "
-    "The times in the record come from another pod's clock (client-go, isLeaseValid)."
-)
+_OWN_CLOCK = f"{quote('Taking over')} The times in the record come from another pod's clock."
 _HOUR = 3_600 * SECOND
 _DAY = 24 * _HOUR
 _MARGINS_US = (SECOND, SECOND // 2, SECOND // 10, 1_000, 1)
@@ -182,8 +180,4 @@ def _waiting_text(case: _Case) -> str:
 
 
 def _why_free(case: _Case) -> str:
-    if not case.holder:
-        return "An empty name means that the lease is free."
-    if case.skew_us:
-        return f"The lease was not renewed in all that time. {_OWN_CLOCK}"
-    return "The lease was not renewed in all that time."
+    return _OWN_CLOCK if case.holder and case.skew_us else quote("Taking over", "no holder")
