@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any, ClassVar, NamedTuple
 
 from raft_lab.base.errors import TOO_MUCH_WORK, HandlerError
-from raft_lab.clauses.catalogue import course_rules
+from raft_lab.clauses.catalogue import quote
 from raft_lab.course.challenges.agents import Agent, Conversation
 from raft_lab.course.challenges.story import Harm, Story
 from raft_lab.course.exercises.allowed import not_allowed
@@ -169,13 +169,8 @@ def _verdict_on(run: Run, tried: int) -> Verdict:
         str(failure),
         looked=run.story.text(),
         picture=run.picture(),
-        rule=_quoted(failure.rule) if isinstance(failure, Harm) and failure.rule else "",
+        rule=quote(failure.rule) if isinstance(failure, Harm) and failure.rule else "",
         failure_kind=failure.kind if isinstance(failure, HandlerError) else None,
         layer=SITUATIONS,
         states=tried,
     )
-
-
-def _quoted(name: str) -> str:
-    [rule] = [rule for rule in course_rules() if rule.name == name]
-    return f"{rule.name}: {rule.text}"
