@@ -15,6 +15,7 @@ from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.feedback.shrinking import shrunk
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, evidence
+from raft_lab.guard.printing import silence
 from raft_lab.sim.choices import Choices
 
 
@@ -131,9 +132,13 @@ class Challenge:
             answer = self._contestant(answer)
         tried = 0
         for tried, script in enumerate(self._run.scripts(Choices(self._expected, seed)), start=1):
-            run = self._run(answer, script).finished()
-            if run.failure is not None:
-                return _verdict_on(self._shortened(run, answer), tried)
+            with silence():
+                run = self._run(answer, script).finished()
+                if run.failure is None:
+                    continue
+                run = self._shortened(run, answer)
+            self._run(answer, run.script).finished()  # so that the student's prints belong to the run that is shown
+            return _verdict_on(run, tried)
         return Verdict(True, self._right, looked=evidence(f"{tried} runs"), points=self.points)
 
     def _refusal(self, answer: Any) -> str:

@@ -57,7 +57,7 @@ def grade(
     Args:
         handed_in: a folder or zip file with the work of each student; or what `submissions` has read there.
         exercises: names of tasks, or levels such as "level-1". None means all tasks in notebooks except the
-            capstone, "your-raft".
+            capstone, "your-raft", and the challenges.
         tasks: a Python file with your own tasks, and with other points for ours; see `raft_lab.course.Homework`. A
             task in a submission that is neither ours nor in this file is named in the student's remarks.
         seed: chooses the random cases. Students who do not know it cannot try them at home.

@@ -105,7 +105,7 @@ class HandoverRun(Run):
         """Return a chart of who worked and who held the Lease, above the steps."""
         if self._now < 1:
             return super().picture()
-        chart = chart_of({pod.name: pod.work for pod in self._pods}, self._holders, self._now)
+        chart = chart_of({pod.name: pod.work for pod in self._pods if pod.work}, self._holders, self._now)
         return chart._repr_html_() + super().picture()
 
     def _start(self, activity: Activity, after_s: float = 0) -> None:
