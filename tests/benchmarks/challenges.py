@@ -11,6 +11,7 @@ from statistics import median
 from benchmarks.capstone import seconds_for
 from benchmarks.ticks import imports_and_solution
 from course.answer_cells import CHALLENGES
+from raft_lab.course.lessons.graded import GRADED
 
 MAX_SECONDS = 3
 
@@ -18,7 +19,7 @@ MAX_SECONDS = 3
 def main() -> None:
     seconds = {}
     for name in ("increment", *CHALLENGES):
-        seconds[name] = median(seconds_for(imports_and_solution(name)) for _ in range(3))
+        seconds[name] = median(seconds_for(imports_and_solution(GRADED[name])) for _ in range(3))
         print(f"{name:10} {seconds[name]:.2f} s")
     raise SystemExit(any(seconds[name] > MAX_SECONDS for name in CHALLENGES))
 

@@ -92,9 +92,23 @@ def test_doing_nothing_does_not_pass(challenge, idle, complaint):
     assert complaint in challenge.check(idle).summary
 
 
-def test_a_loop_that_waits_without_a_yield_is_stopped():
-    code = CHALLENGES["handover"].solution.replace("yield Pause(200_000)", "pass")
-    assert "Which loop never ends?" in verdict_on("handover", code).summary
+def test_a_page_may_read_the_hall_in_parts_at_one_revision():
+    rest = '(yield Range("seat9", "seat~", revision=found.revision)).kvs'
+    code = CHALLENGES["web-page"].solution.replace('Range("seat", "seat~")', 'Range("seat", "seat9")')
+    assert verdict_on("web-page", code.replace("in found.kvs", f"in found.kvs + {rest}")).passed
+
+
+@pytest.mark.parametrize(
+    ("right", "slip", "advice"),
+    [
+        ("yield Pause(200_000)", "pass", "Which loop never ends?"),
+        ("yield Pause(200_000)", "import time; time.sleep(1)", "does not move the simulated time"),
+        ("Pause(2_000_000)", "Pause(2)", "floods etcd"),
+        ("    yield Txn", "    Txn", "does nothing until you yield it"),
+    ],
+)
+def test_a_slip_in_python_is_explained(right, slip, advice):
+    assert advice in str(verdict_on("handover", CHALLENGES["handover"].solution.replace(right, slip)))
 
 
 def test_what_an_answer_returns_stays_text_in_the_picture():

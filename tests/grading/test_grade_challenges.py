@@ -8,8 +8,11 @@ import pytest
 from course.answer_cells import CHALLENGES, solved, source
 from course.kernel import Kernel
 from grading.handed_in import submission
+from lessons.originals import LESSONS
+from raft_lab import RaftLabError
 from raft_lab.cli import main
 from raft_lab.course.lessons.answer_cells import between
+from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.grader import known_names
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.marks.uncounted import remarks_on_uncounted
@@ -51,6 +54,12 @@ def test_both_graders_count_a_challenge_only_if_it_is_named(options, points, tmp
             sum(cell["metadata"].get("nbgrader", {}).get("points", 0) for cell in json.loads(text)["cells"]) == points
         )
         assert ("## Challenge" in text) == bool(options)
+
+
+def test_a_challenge_cannot_be_added_to_notebooks_that_were_made_without_it(tmp_path):
+    assign(LESSONS, tmp_path, ["03"])
+    with pytest.raises(RaftLabError, match="the challenge chunks is missing from"):
+        assign(LESSONS, tmp_path, ["03"], challenges=["chunks"])
 
 
 def test_the_instructor_learns_of_a_challenge_that_was_solved_but_does_not_count():

@@ -36,7 +36,7 @@ class Agent:
         try:
             while True:
                 arguments = yield reply
-                reply = without_numpy(limited(answer, "one turn", agent.respond, *arguments))
+                reply = without_numpy(limited(answer, "its turn", agent.respond, *arguments))
         except HandlerError:
             raise
         except (Exception, SystemExit) as error:

@@ -4,18 +4,20 @@ import functools
 import re
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, ClassVar, NamedTuple
 
 from raft_lab.base.errors import TOO_MUCH_WORK, HandlerError
 from raft_lab.clauses.catalogue import quote
 from raft_lab.course.challenges.agents import Agent, Conversation
+from raft_lab.course.challenges.slips import advice_on
 from raft_lab.course.challenges.story import Harm, Story
-from raft_lab.course.exercises.allowed import not_allowed
+from raft_lab.course.exercises.allowed import not_allowed, packages_used
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.feedback.shrinking import shrunk
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, evidence
 from raft_lab.guard.printing import silence
+from raft_lab.guard.student_code import student_code
 from raft_lab.sim.choices import Choices
 
 
@@ -126,10 +128,14 @@ class Challenge:
             answer: your class or function.
             seed: chooses the runs that are drawn at random.
         """
-        if not isinstance(answer, Contestant):
-            if refusal := self._refusal(answer):
-                return Verdict(False, refusal)
-            answer = self._contestant(answer)
+        if isinstance(answer, Contestant):
+            return self._judge(answer, seed)
+        if refusal := self._refusal(answer):
+            return Verdict(False, refusal)
+        verdict = self._judge(self._contestant(answer), seed)
+        return verdict if verdict.passed else replace(verdict, harm=advice_on(answer))
+
+    def _judge(self, answer: Contestant, seed: int) -> Verdict:
         tried = 0
         for tried, script in enumerate(self._run.scripts(Choices(self._expected, seed)), start=1):
             with silence():
@@ -145,6 +151,8 @@ class Challenge:
         """Return why an answer cannot be run, or ''."""
         if not callable(answer) or isinstance(answer, type) != self._expected.startswith("class"):
             return f"Give check() your {self._expected}."
+        if "time" in packages_used(answer) and "sleep" in student_code(answer).names:
+            return "`sleep` does not move the simulated time. Wait in the way that the draft shows."
         return not_allowed(answer)
 
     def _contestant(self, answer: Any) -> Contestant:

@@ -11,7 +11,7 @@ from raft_lab.course.challenges.challenge import Run, Script
 from raft_lab.course.challenges.story import Harm
 from raft_lab.sim.choices import Choices
 
-_CUSTOMERS = ("Ben", "Mia", "Dan", "Cleo", "Noor")
+_CUSTOMERS = ("Ben", "Mia", "Dan", "Cleo", "Zoë")
 _DRAWN_RUNS = 60
 _LARGE_SEATS = 130
 _ROOM = 2_500  # characters: more than two of the largest snapshots, so that keeping a second copy does no harm
@@ -81,7 +81,8 @@ class ChunksRun(Run):
         first = _transfer(term=2, index=4, size=6)
         for order in itertools.permutations(first.chunks()):
             yield Script(order * 2)
-            yield Script((order[0], *order))
+            for repeated in order[:-1]:
+                yield Script((*order[:-1], repeated, order[-1]))
         for other in (_transfer(2, 1, 6), _transfer(2, 2, 6), _transfer(2, 3, 1), _transfer(2, 30, 7)):
             yield Script(tuple(reversed(other.chunks())))
         rivals = [_transfer(term, index, 6).chunks() for term, index in ((3, 4), (2, 5), (3, 3), (1, 5), (2, 3))]

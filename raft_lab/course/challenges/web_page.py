@@ -35,6 +35,7 @@ _STORIES = (
     "sell | sell compact | | sell | crash sell compact",
     "sell | | sell | crash return sell compact | | | | crash move | | return visit compact",
     "sell | | return visit compact",
+    "sell | | visit visit sell | resell | crash sell compact",
     "sell | | crash sell resell move sell resell | | | crash",
     "sell | | sell | resell | resell | crash",
     "sell | | visit visit compact crash | | | | sell",
@@ -85,6 +86,7 @@ class WebPageRun(Run):
         self._shown: Seats = {}
         self._shown_revision = 1
         self._known_revision = 0  # up to which the page has been told everything
+        self._unfinished_read = 0  # the revision of a read that may have further parts, until the page watches
         self._member_lags = False
         self._paused_us = 0
         self._yields = 0
@@ -154,7 +156,9 @@ class WebPageRun(Run):
         elif len(self._errors) == _OUTAGE - 1:
             self.story.tell(f"etcd cannot be reached, so your next {_OUTAGE} requests raise {name}.")
         elif not self._errors and self._paused_us < _MIN_PAUSES_US:
-            raise Harm(f"Your page floods etcd: between {_OUTAGE} errors, it pauses for {self._paused_us} µs in all.")
+            raise Harm(
+                f"Your page floods etcd: between {_OUTAGE} errors, it pauses for {self._paused_us:.0f} µs in all."
+            )
         return error
 
     # What the page does
@@ -171,6 +175,8 @@ class WebPageRun(Run):
                 self._go_on()
                 return self._error_for("read", instruction) or self._read(instruction)
             case WatchCreate():
+                self._known_revision = max(self._known_revision, self._unfinished_read)
+                self._unfinished_read = 0
                 self._go_on()
                 return self._error_for("WatchCreate", instruction) or self._watch(instruction)
             case str() if instruction in self._watches:
@@ -191,13 +197,12 @@ class WebPageRun(Run):
         self.story.tell(f"You read at revision {revision}.")
         if request.count_only or not request.range_end:  # such a read is cheap, and makes no copy
             return response
+        self._unfinished_read = revision
         if self._known_revision and self._store.compacted <= self._known_revision + 1:
             raise Harm(
                 "You read the whole hall again, although etcd still has every change that you lack: "
                 f"those after revision {self._known_revision}."
             )
-        if not response.more:
-            self._known_revision = revision
         return response
 
     def _watch(self, request: WatchCreate) -> str:
@@ -231,7 +236,7 @@ class WebPageRun(Run):
                 self.story.tell("etcd cancels your watch, because it needs a compacted revision.")
                 continue
             events = ", ".join(f"{event} (revision {event.kv.mod_revision})" for event in response.events)
-            self.story.tell(f"Your watch delivers {events}.")
+            self.story.tell(f"A member at revision {response.revision} delivers {events}.")
             self._known_revision = max(self._known_revision, response.events[-1].kv.mod_revision)
 
     def _show(self, seats: Seats) -> None:
@@ -277,7 +282,9 @@ def _seats_in(store: Store) -> Seats:
 
 def _text(value: object) -> str:
     if not isinstance(value, str | bytes):
-        raise Harm(f"Your dict of seats contains {value!r:.60}. It must map each key to its value, as bytes or text.")
+        raise Harm(
+            f"Your dict of seats contains a {type(value).__name__}. It must map each key to its value, as bytes or text."
+        )
     return value.decode(errors="replace") if isinstance(value, bytes) else value
 
 

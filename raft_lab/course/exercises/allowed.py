@@ -17,7 +17,7 @@ def not_allowed(answer: object) -> str:
     """Return why an answer could not be graded because of what it uses, or ''."""
     if package_of(answer) not in _OWN_PACKAGES:  # it was imported from a module, not written in a notebook
         return ""
-    packages = _packages_used(answer)
+    packages = packages_used(answer)
     if foreign_packages := packages - LIBRARIES - _OWN_PACKAGES - _OUTSIDE_WORLD:
         return f"Not allowed: {NOT_ALLOWED.format(min(foreign_packages))}."
     if isinstance(answer, type):  # `refuse_impure` checks whether a class uses the outside world
@@ -39,7 +39,7 @@ def changes_the_checks(answer: type, base: type) -> str:
     return ""
 
 
-def _packages_used(answer: object) -> set[str]:
+def packages_used(answer: object) -> set[str]:
     """Return the packages that an answer's code imports, and those from which its outside values come."""
     code = student_code(answer)
     used = {module.split(".")[0] for module in imports_in(code.codes)}

@@ -86,8 +86,13 @@ def course_map(lesson: int | str | None = None) -> CourseMap:
 
 
 def _card(stop: Stop, address: str, has_other_lessons: bool) -> Card:
-    """Return a lesson with the student's ticks. A goal of an earlier edition is on it only if it has a tick."""
-    stop = replace(stop, items=(*stop.items, *_with_a_tick(stop.earlier_goals)))
+    """Return a lesson with the student's ticks.
+
+    A notebook may lack a challenge, or a goal of an earlier edition. So these are on the card only if they have a tick.
+    """
+    challenges = tuple(item for item in stop.items if item.task and item.task.is_challenge)
+    usual = (item for item in stop.items if item not in challenges)
+    stop = replace(stop, items=(*usual, *_with_a_tick(challenges + stop.earlier_goals)))
     return Card(stop, _with_a_tick(stop.items), address, is_absent=has_other_lessons and not address)
 
 

@@ -112,6 +112,8 @@ def assign(
     for path in texts:  # check all files before the first one is written
         if not path.is_file():
             refuse_unwritable(path)
+    for name in challenges:
+        _refuse_copies_without(course.tasks[name], out)
     if own:
         try_out(own, _graded(lessons, wanted, course), seed, say)
 
@@ -272,6 +274,16 @@ def _differs(path: Path, content: str | bytes) -> bool:
 def _present_text(path: Path) -> str:
     """Return the text of a file in the course folder, whichever line ends Git or an editor gave it."""
     return decode_text(path.read_bytes(), if_invalid="replace")
+
+
+def _refuse_copies_without(challenge: Task, out: Path) -> None:
+    """Check that no copy from an earlier call lacks a challenge, whose points would then be out of reach."""
+    copies = (out / "students" / f"{challenge.lesson}.ipynb", _source_of(challenge.lesson, out))
+    if lacking := [str(copy) for copy in copies if copy.is_file() and challenge.called not in _present_text(copy)]:
+        raise RaftLabError(
+            f"the challenge {challenge.name} is missing from {' and '.join(lacking)}. "
+            "Move these files away, run this command again, and give students the new notebook"
+        )
 
 
 def _refuse_another_seed(source: Path, earlier: int | None, seed: int) -> None:

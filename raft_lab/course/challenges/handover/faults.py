@@ -48,7 +48,7 @@ def scripts(choices: Choices) -> Iterator[Script]:
     for at_s in (5, 4.05, 4.09, 0.03):
         yield Script((Fault(at_s, Kind.STOP), Fault(20, Kind.STOP)))
     yield Script((Fault(5, Kind.STOP_STANDBY),))
-    for at_s in (3.5, 5.5):
+    for at_s in (3.5, 5, 5.5):
         yield Script((Fault(at_s, Kind.SLOW_TICKETS), stop))
     yield Script((Fault(3, Kind.CUT), Fault(32, Kind.STOP)))  # the first leader may get a second turn
     yield Script((Fault(3, Kind.CUT), stop))

@@ -40,7 +40,7 @@ _SLOW_S = 7
 _RESTART_S = 8
 _LONG_S = 24  # of a freeze, a cut or a delay: long enough for a successor to start
 _RECOVERY_S = 25  # after the last fault
-_MAX_REQUESTS_A_SECOND = 30
+_MAX_REQUESTS_A_SECOND = 6  # on average; the lesson's elector sends one
 
 
 @dataclass
@@ -152,6 +152,8 @@ class HandoverRun(Run):
             yield wait_s
         late = f"{self._now - asked_at:.0f} s after {pod.name} was asked to shut down"
         if not pod.is_disturbed:
+            if pod.works_at(self._now):
+                self._tell(f"{pod.name} is still working, and sends new tickets.")
             if self._holders[-1].name == pod.name:
                 raise Harm(f"The handover is slow: {late}, the Lease still has its name.", "Releasing")
             if pod.is_running:
@@ -197,7 +199,7 @@ class HandoverRun(Run):
             return None
         yield _ONE_WAY_S
         pod.requests += 1
-        if pod.requests > _MAX_REQUESTS_A_SECOND * (self._now + 1):
+        if pod.requests > _MAX_REQUESTS_A_SECOND * (self._now + _SLOW_S):
             raise Harm(f"{pod.name} floods etcd with requests. `yield Pause(2_000_000)` waits for 2 s.")
         fault = pod.request_faults.get(pod.requests)
         if fault is Kind.FREEZE_BEFORE:
@@ -289,6 +291,8 @@ class HandoverRun(Run):
 
     def _sell(self, pod: _PodState, work: Period) -> Activity:
         """Sell one seat after another, for as long as this period of work lasts."""
+        if pod.seat is None:
+            self._tell(f"{pod.name} can sell nothing until it calls sell_from.")
         while self._now < work.end_s:
             if pod.seat is None or pod.is_printing or self._now < pod.frozen_until:
                 yield _TICKET_S

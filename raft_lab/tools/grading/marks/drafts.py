@@ -42,7 +42,8 @@ def begun(task: str, notebook: Notebook, course: Course = OURS) -> bool:
     """Return whether the student has changed the draft, or has added a cell that could be an answer."""
     original = handed_out(task, course)
     cells = {_bare_code(cell.source) for cell in notebook.cells}
-    if cells.isdisjoint(original.drafts) and not has_only_the_lab(task, notebook, course):
+    may_lack_it = course.tasks[task].is_challenge or has_only_the_lab(task, notebook, course)
+    if cells.isdisjoint(original.drafts) and not may_lack_it:
         return True  # the draft was changed or deleted
     exercise = course.tasks[task].called  # such as REQUEST_VOTE
     answer = course.tasks[task].defines  # such as Mine
