@@ -8,6 +8,7 @@ from typing import Any, TypeVar, cast
 
 from raft_lab.base.garbage import seldom_collecting
 from raft_lab.course.exercises.check_modes import awaited, is_recording, may_record, without_records
+from raft_lab.course.exercises.our_answers import Borrowed, kept_from
 from raft_lab.course.exercises.verdict import Verdict, with_remark
 from raft_lab.course.exercises.way_out import with_a_way_out
 from raft_lab.course.progress.answers import remember
@@ -41,7 +42,11 @@ def checks_an_answer(check: Check) -> Check:
             printed = io.StringIO()
             # A check may call that of its base class, which must record nothing.
             with awaited(is_recording()), without_records(), printing_to(FirstLines(printed)):
-                verdict = check(exercise, *arguments, **options)
+                try:
+                    with kept_from(given[0] if given else None, exercise):
+                        verdict = check(exercise, *arguments, **options)
+                except Borrowed as error:
+                    verdict = Verdict(False, str(error))
             if not (verdict.passed or verdict.is_reminder or verdict.code):
                 sys.stdout.write(printed.getvalue())
             return verdict

@@ -16,8 +16,9 @@ from socket import socket
 from typing import Any
 
 import raft_lab
-from raft_lab import HandlerError, Server, course, kv
+from raft_lab import HandlerError, course, kv
 from raft_lab.base.errors import failure_kind_of
+from raft_lab.course.exercises.our_answers import Borrowed, borrowing, kept_from, missing_from_raft
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.graded import GRADED
@@ -47,6 +48,8 @@ class AnswerProcess(Answerer):
         self.protections = protections
         self.tasks = dict(GRADED)
         self.statements: Sequence[Statement] = ()  # those of the notebook on which the answer depends
+        self.guards = contextlib.ExitStack()  # they stay until the process ends
+        self.may_raise: tuple[type[Exception], ...] = ()  # errors that a right answer may pass on to its caller
         self.is_bare = False  # see `Excerpt`
         self.obstacle: str | None = None  # None until the answer fails for the first time
         self.handlers = {request: functools.partial(self._watched, do) for request, do in self.handlers.items()}
@@ -86,6 +89,8 @@ class AnswerProcess(Answerer):
         try:
             return function(*arguments)
         except HandlerError as error:
+            if isinstance(error.__context__, self.may_raise):
+                raise
             if self.is_bare:  # the message would name a line that the student never wrote
                 os._exit(0)  # the grader then runs the answer as it was written
             if self.obstacle is None:
@@ -140,8 +145,13 @@ class AnswerProcess(Answerer):
         return about_code | self._load(lambda: run_program(program), task, describe)
 
     def _load(self, run_definition: Callable[[], Any], task: str, describe: bool) -> Description:
+        exercise = self.tasks[task].exercise
+        self.may_raise = getattr(exercise, "_may_raise", ())
         try:
             self.answer = run_definition()
+            self.guards.enter_context(kept_from(self.answer, exercise))
+        except Borrowed as error:
+            return Description(refused=str(error))
         except ModuleNotFoundError as error:
             return Description(refused=f"Not allowed: {error}.")
         except (Exception, SystemExit, GeneratorExit) as error:
@@ -152,7 +162,7 @@ class AnswerProcess(Answerer):
 def _prepare_process(task: Task, tasks: Iterable[Task]) -> None:
     """Change this process so that a student's code runs quickly, repeatably, and without Raft's own solution."""
     _switch_off_checks(tasks)
-    _remove_from_raft(getattr(task.exercise, "missing", ()))
+    _remove_from_raft(task.exercise)
     time.sleep = lambda _: None
     logging.disable()  # an answer may log, even to a file, but nobody reads that here
     logging.FileHandler._open = lambda _: io.StringIO()  # type: ignore[method-assign, assignment, return-value]
@@ -175,13 +185,11 @@ def _predefined_names() -> dict[str, Any]:
     return names
 
 
-def _remove_from_raft(methods: tuple[str, ...]) -> None:
-    """Remove methods from Raft itself, so that an answer cannot call `Server.on_request_vote(self, m)`."""
+def _remove_from_raft(exercise: object) -> None:
+    """Remove the missing methods from Raft itself. A notebook can only guard them, because its check needs them."""
 
-    def refuse(self: Server, name: str, *_: Any) -> None:
-        raise HandlerError(f"{type(self).__name__} calls {name} of Server, but writing it is the exercise")
+    def refuse(_server: object, name: str, *_: Any) -> None:
+        raise borrowing(name)
 
-    for cls in Server.__mro__:
-        for name in methods:
-            if name in vars(cls):
-                setattr(cls, name, functools.partialmethod(refuse, name))
+    for cls, name in missing_from_raft(exercise):
+        setattr(cls, name, functools.partialmethod(refuse, name))
