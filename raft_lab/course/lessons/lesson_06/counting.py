@@ -1,4 +1,7 @@
-"""Check `increment(key)`: whichever way the clients' requests interleave, each call must add exactly 1."""
+"""Check `increment(key)`: whichever way the clients' requests interleave, each call must add exactly 1.
+
+A call whose write times out cannot always know whether it has counted. It may give up, but must not count twice.
+"""
 
 import itertools
 from collections import Counter
@@ -8,10 +11,11 @@ from typing import Any, NamedTuple
 
 from raft_lab import ActionRefused, Cluster
 from raft_lab.base.errors import FailureKind, HandlerError, failure_kind_of
-from raft_lab.course.exercises.function import Case, CaseFailure, FunctionExercise
+from raft_lab.course.exercises.function import Case, CaseFailure, FunctionExercise, with_rule
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.lesson_06.race import Exchange, Increment, Race
 from raft_lab.guard.explaining import explain
+from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.clients import Clients
 from raft_lab.kv.clients.process import Pause, Program
 from raft_lab.kv.protocol.requests import Put, Range
@@ -32,12 +36,17 @@ _MAX_REQUESTS_SHOWN = 12
 _TOO_LONG = CaseFailure(
     "It takes too long. Return after a success. After a failure, read again and retry.", FailureKind.ENDLESS
 )
+_AFTER_A_TIMEOUT = (
+    "If a write times out, its outcome is unknown. A timeout is not a failed check, so do not count again. "
+    "Your function may simply let the error reach its caller."
+)
 
 
 class CountingExercise(FunctionExercise):
     """Write `increment(key)` so that no count is lost."""
 
     _harm = "The shop's counter can then differ from the number of its visitors."
+    _may_raise = (Unknown,)  # tells the grader that this error is no failure
 
     def check(self, increment: Increment, *, seed: int = 0) -> Verdict:
         """Let clients count at the same time, and compare the counter with what they counted.
@@ -49,7 +58,7 @@ class CountingExercise(FunctionExercise):
         return super().check(increment, seed=seed)
 
     def _cases_text(self, count: int) -> str:
-        return f"{count:,} runs of up to {_MAX_CLIENTS} clients, one with a leader crash"
+        return f"{count:,} runs of up to {_MAX_CLIENTS} clients, with timeouts and a leader crash"
 
 
 class _Start(NamedTuple):
@@ -79,6 +88,9 @@ def counting_cases(seed: int) -> Iterator[Case]:
         drawn_turns = choices.shuffled(list(range(clients)) * 6)
         yield partial(_in_a_race, choices.one_of(used), partial(_in_turns, drawn_turns))
     yield partial(_in_a_race, empty, _losing_again_and_again)
+    for start in (empty, used[3]):
+        for delay, rival_counts in ((0, 0), (0, 1), (0, 2), (1, 0), (2, 0), (3, 0)):
+            yield partial(_with_a_timeout, start, delay, rival_counts)
     yield partial(_with_a_crash, seed)
 
 
@@ -168,6 +180,31 @@ def _mistake_in_count(start: _Start, race: Race) -> str:
     return ""
 
 
+def _with_a_timeout(start: _Start, delay: int, rival_counts: int, increment: Increment) -> str:
+    """Let c1's write time out, and be applied after `delay` more of its turns. Then c2 counts, and c1 goes on."""
+    race = Race(increment, start.key, start.store)
+    try:
+        visit = race.begin("c1")
+        if (write := race.run_to_its_write(visit)) is None:
+            return ""
+        race.time_out(visit, write)
+        for _ in range(delay):
+            race.take_turn(visit)
+        race.apply_unanswered(visit, write)
+        for _ in range(rival_counts):
+            _let_the_rival_count(race)
+        has_ended = race.finish()
+        if visit.is_done and not has_ended:  # if c1 has given up with a lock, c2 waits forever
+            return ""
+        mistake = _mistake_in_count(start, race) if has_ended else _TOO_LONG
+    except HandlerError as error:
+        mistake = _failure(error)
+    if not mistake:
+        return ""
+    details = with_rule(_start_text(start) + _requests_text(start.key, race.exchanges), _AFTER_A_TIMEOUT)
+    return _with_details(mistake if isinstance(mistake, CaseFailure) else f"A write timed out. {mistake}", details)
+
+
 def _with_a_crash(seed: int, increment: Increment) -> str:
     """Let three clients count on three servers, whose leader crashes meanwhile. Return what is wrong, or ''."""
     cluster = Cluster(3, server=KVServer, seed=seed)
@@ -238,7 +275,12 @@ def _start_text(start: _Start) -> str:
 def _requests_text(key: str, exchanges: Sequence[Exchange]) -> str:
     """Return the first requests with their results, in one line. `key` is that of the counter."""
     shown = exchanges[:_MAX_REQUESTS_SHOWN]
-    parts = [f"Client {client} {_call_text(key, request, outcome)}." for client, request, outcome in shown]
+    parts = [
+        f"etcd still applies {client}'s unanswered request."
+        if is_late
+        else f"Client {client} {_call_text(key, request, outcome)}."
+        for client, request, outcome, is_late in shown
+    ]
     if len(exchanges) > len(shown):
         parts.append(f"({len(exchanges) - len(shown)} more)")
     return " ".join(parts)

@@ -13,10 +13,11 @@ from raft_lab import Cluster
 from raft_lab.base.errors import HandlerError, failure_kind_of
 from raft_lab.guard.explaining import explain
 from raft_lab.guard.work_limit import limited
+from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.process import Pause, Program, Until
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.etcdctl import parse_request
-from raft_lab.kv.protocol.requests import Put, WatchCreate
+from raft_lab.kv.protocol.requests import Put, Txn, WatchCreate
 from raft_lab.kv.server import REQUESTS, KVServer, apply
 from raft_lab.kv.store.store import Store
 from raft_lab.sim import World
@@ -25,14 +26,16 @@ Increment = Callable[[str], Program]
 """A program (see `raft_lab.kv.clients`) that adds 1 to the number at a key."""
 
 _TURNS_IN_A_ROW = 30  # a client that needs more may be waiting for another one
+_TIMEOUT_US = 5_000_000
 
 
 class Exchange(NamedTuple):
-    """A client's request, and the response; None if it got none."""
+    """A client's request, and the response; None if it got none. The client never sees one that `is_late`."""
 
     client: str
     request: Any
     outcome: Any
+    is_late: bool = False
 
 
 @dataclass
@@ -44,7 +47,8 @@ class Visit:
         program: what the call has returned.
         instruction: what the program has yielded last. It is carried out in the visit's next turn.
         paused_us: the total length of its pauses.
-        is_done: whether the program has returned.
+        is_done: whether the program has returned, or has given up after a timeout.
+        has_timed_out: whether one of its writes got no answer.
     """
 
     client: str
@@ -52,6 +56,7 @@ class Visit:
     instruction: Any = None
     paused_us: int = 0
     is_done: bool = False
+    has_timed_out: bool = False
 
 
 class Race:
@@ -117,6 +122,33 @@ class Race:
         """Write another key, so that the store's revision grows while the counter stays as it is."""
         self._send("shop", Put(b"seat14", b"Ben"))
 
+    def run_to_its_write(self, visit: Visit) -> Any:
+        """Let a visit run until its next request would add 1 to the counter. Return that request, or None."""
+        counted = b"%d" % (int(self._counter_in(self.store)) + 1)
+        for _ in range(_TURNS_IN_A_ROW):
+            if visit.is_done:
+                break
+            request: Any = parse_request(visit.instruction) if isinstance(visit.instruction, str) else visit.instruction
+            if isinstance(request, Put | Txn) and self._counter_in(apply(self.store, request)[0]) == counted:
+                return request
+            self.take_turn(visit)
+        return None
+
+    def time_out(self, visit: Visit, request: Any) -> None:
+        """Raise `Unknown` in a visit that has sent this request. The store gets it only with `apply_unanswered`."""
+        self.exchanges.append(Exchange(visit.client, request, None))
+        visit.has_timed_out = True
+        self._resume(visit, Unknown(request, _TIMEOUT_US))
+
+    def apply_unanswered(self, visit: Visit, request: Any) -> None:
+        """Carry out a request for which the visit has stopped waiting."""
+        self.store, outcome = apply(self.store, request)
+        self.exchanges.append(Exchange(visit.client, request, outcome, is_late=True))
+
+    def _counter_in(self, store: Store) -> bytes:
+        kv = store.keys.get(self._key.encode())
+        return kv.value if kv else b"0"
+
     def _send(self, client: str, request: Any) -> Any:
         if not isinstance(request, REQUESTS):
             raise HandlerError(f"it yields {request!r:.60}, which is not a request.")
@@ -130,10 +162,14 @@ class Race:
             visit.instruction = limited(self._increment, "a call", resume, outcome)
         except StopIteration:
             visit.is_done = True
-        except HandlerError:  # in the grader, the answer's process has already said where it failed
-            raise
         except Exception as error:
-            raise HandlerError(explain(error), kind=failure_kind_of(error)) from None
+            # In the grader, the answer's process has already said where it failed.
+            text = str(error) if isinstance(error, HandlerError) else explain(error)
+            kind = failure_kind_of(error)
+            # Any error may report a timeout. But a NameError means that the student's `except` clause was not tested.
+            if not visit.has_timed_out or kind or "NameError" in text:
+                raise HandlerError(text, kind=kind) from None
+            visit.is_done = True
 
 
 def _world_with(store: Store) -> World:
