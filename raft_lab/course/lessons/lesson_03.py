@@ -17,11 +17,12 @@ from raft_lab.course.exercises.exercise import Mistake, opened_by_raft
 from raft_lab.course.exercises.feedback.wrong_step import on_an_error
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
-from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
+from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, with_remark
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.guard.checks import FIELD_TYPES
 from raft_lab.guard.explaining import explained
 from raft_lab.guard.work_limit import limited
+from raft_lab.raft.state import Compact
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.actions import Deliver
 from raft_lab.sim.invariants.of_raft.order import SAFETY
@@ -130,9 +131,21 @@ _WITH_PLAIN_LISTS = tuple(
     (begin, Bounds(term=1, compactions=1, states=100)) for begin in (_list_is_changing, _list_has_changed)
 )
 
+_ONLY_APPLIED = (
+    "A snapshot replaces only applied entries. If `commit_index` is 3 and `last_applied` is 2, yours also replaces "
+    "entry 3, whose result is not yet in `self.machine`.\n"
+    "Our servers apply each entry as soon as it is committed, so this does no harm here. "
+    "A real server can lag behind, and would lose that entry. Use `self.last_applied`."
+)
+
 
 class _Compact(LessonExercise):
     """Take a snapshot. Learners and joint configurations come in lesson 04, so a verdict avoids them if it can."""
+
+    def _judge(self, answer: type[Server], seed: int) -> Verdict:
+        """Check the answer as in any exercise. Add a remark if it is right only because our servers apply at once."""
+        verdict = super()._judge(answer, seed)
+        return with_remark(verdict, _ONLY_APPLIED) if verdict.passed and _cuts_unapplied_entries(answer) else verdict
 
     def _explained(self, answer: type[Server], seed: int, difference: Difference) -> Verdict:
         """Return the verdict on a wrong answer, with a run in which each configuration is a plain list."""
@@ -144,6 +157,16 @@ class _Compact(LessonExercise):
             if run is not None and self._departure_in(run) is not None:
                 return self._failed(Mistake(SITUATIONS, difference.tried, difference, run))
         return verdict
+
+
+def _cuts_unapplied_entries(answer: type[Server]) -> bool:
+    """Return whether a snapshot replaces an entry that is committed, but not applied. No run has such an entry."""
+    applied = make_state(1, (1, 1, 1), commit=2)
+    with suppress(HandlerError):  # an answer need not work in a state that our servers never reach
+        own_fields = answer.initial(applied.id, applied.log).extra
+        after = answer.step(replace(applied, commit_index=3, extra=own_fields), Compact()).state
+        return after.log.snapshot.last_included_index > after.last_applied
+    return False
 
 
 def _needs_lesson_04(verdict: Verdict) -> bool:
