@@ -18,7 +18,7 @@ from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.register import cells_of_others
 from raft_lab.tools.grading.sandbox.parsing import parsed
-from raft_lab.tools.grading.sandbox.slicing import Statement
+from raft_lab.tools.grading.sandbox.slicing import UNKNOWN_NAMES, Statement
 from raft_lab.tools.grading.submissions.forms import Cell
 
 _HELPERS = (ast.FunctionDef, ast.ClassDef, ast.Import, ast.ImportFrom)
@@ -166,7 +166,8 @@ class _Search:
             return
         depends_at_the_end = self._needed(answer.value, len(self.slicer.statements))
         is_still_the_same_answer = answer.depends[-1] in depends_at_the_end
-        if is_still_the_same_answer:
+        added = [statement for statement in depends_at_the_end if statement not in answer.depends]
+        if is_still_the_same_answer and any(_may_correct(answer, statement) for statement in added):
             yield replace(answer, depends=depends_at_the_end)
 
     def invalid_answer(self) -> str:
@@ -242,6 +243,24 @@ class _Search:
         """Return the statements that define `value`, and the other names that belong to an answer."""
         others = [ast.Name(name, ast.Load()) for name in self.task.also_defines]
         return self.slicer.needed(ast.Tuple([value, *others], ast.Load()), end)
+
+
+def _may_correct(answer: AnswerInCells, later: Statement) -> bool:
+    """Return whether a later statement may change an answer. The cells of other tasks often repeat its imports."""
+    if not isinstance(later.node, _HELPERS) or getattr(later.node, "decorator_list", None):
+        return True
+    used = {UNKNOWN_NAMES, *(node.id for node in ast.walk(answer.value) if isinstance(node, ast.Name))}
+    used.update(*(statement.needs for statement in answer.depends))
+    known = {name: _meaning(name, statement) for statement in answer.depends for name in statement.binds}
+    return any(known.get(name) != _meaning(name, later) for name in later.binds & used)
+
+
+def _meaning(name: str, statement: Statement) -> object:
+    """Return a value that is equal for two statements only if both import the same thing under this name."""
+    node = statement.node
+    if isinstance(node, ast.ImportFrom) and name != UNKNOWN_NAMES:
+        return node.module, [alias.name for alias in node.names if (alias.asname or alias.name) == name]
+    return statement.code if isinstance(node, ast.Import) else statement.place
 
 
 def _checked_values(statement: ast.stmt, check_names: Collection[str]) -> Iterator[ast.expr]:
