@@ -282,9 +282,7 @@ def _seats_in(store: Store) -> Seats:
 
 def _text(value: object) -> str:
     if not isinstance(value, str | bytes):
-        raise Harm(
-            f"Your dict of seats contains a {type(value).__name__}. It must map each key to its value, as bytes or text."
-        )
+        raise Harm(f"Your dict contains a {type(value).__name__}. It must map each key to its value, as bytes or text.")
     return value.decode(errors="replace") if isinstance(value, bytes) else value
 
 

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from raft_lab import ActionRefused, Cluster
 from raft_lab.base.errors import FailureKind, HandlerError, failure_kind_of
+from raft_lab.clauses.catalogue import quote
 from raft_lab.course.exercises.function import Case, CaseFailure, FunctionExercise, with_rule
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.lesson_06.race import Exchange, Increment, Race
@@ -37,7 +38,7 @@ _TOO_LONG = CaseFailure(
     "It takes too long. Return after a success. After a failure, read again and retry.", FailureKind.ENDLESS
 )
 _AFTER_A_TIMEOUT = (
-    "If a write times out, its outcome is unknown. A timeout is not a failed check, so do not count again. "
+    f"{quote('Timeouts')} A timeout is not a failed check, so do not count again. "
     "Your function may simply let the error reach its caller."
 )
 
