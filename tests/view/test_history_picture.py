@@ -43,6 +43,19 @@ def test_each_operation_takes_effect_within_its_bar_in_the_order_found():
     assert [bar.point for bar in in_order] == sorted(bar.point for bar in placed)
 
 
+def test_the_picture_begins_with_the_verdict_and_its_cause():
+    unanswered = [Operation(f"lost{number}", "write", "x", 9, number, None) for number in range(8)]
+    writes = [Operation(f"c{number}", "write", "x", number, 10 * number, 10 * number + 1) for number in range(1, 5)]
+    history = History([*unanswered, *writes, Operation("reader", "read", "x", None, 50, 51, result=3)])
+    verdict = check_linearizable(history)
+
+    assert [lane.client for lane in arrange(history, verdict).lanes] == ["reader", "c4", "c3", "c2", "c1"]
+    above, _, below = html(history, verdict).partition("<svg")
+    assert "✗ Not linearizable" in above
+    assert "8 requests without an answer" in above
+    assert below.count("<td>no answer</td>") == 8
+
+
 def test_bars_of_one_client_that_overlap_stand_in_two_rows():
     layout = laid_out(Operation("c1", "write", "x", 1, 0, None), Operation("c1", "write", "x", 2, 1, 2))
     assert len({bar.y for bar in layout.bars}) == 2

@@ -19,13 +19,16 @@ from raft_lab.histories.shop_operations import order_in, reply_words, request_wo
 from raft_lab.histories.texts import value_text
 from raft_lab.view.picture import clip
 
-MAX_OPERATIONS_DRAWN = 40  # a history with up to this many operations is drawn in full
+MAX_OPERATIONS_DRAWN = 40  # a history with up to this many operations is drawn in full, or up to its error
 AROUND = 16  # of a longer one, this many are drawn: the last ones up to the error
 BAR_HEIGHT = 32
 LANE_GAP = 5  # the empty strip at the bottom of a lane
 AXIS_HEIGHT = 24
 MARKS_LABEL = "servers"  # the name beside the marks, which show what happened to the servers
 
+_FEW_UNANSWERED = 2  # each needs a row of its own, so any more are only listed
+_FEW_OPERATIONS = 8  # with any more, the picture ends at the error, so that it can open there
+_FEW_LANES = 3  # these fit on the first screen in any order
 _ROW_HEIGHT = 59
 _MARK_ROW_HEIGHT = 20
 _SMALLEST_GAP = 14
@@ -90,6 +93,7 @@ class Layout(Value):
         width: the width of the whole picture, with the names.
         height: its height.
         hidden: how many operations are not drawn.
+        unanswered: those among them that got no answer, and that the table lists anyway.
     """
 
     bars: tuple[Bar, ...]
@@ -100,6 +104,7 @@ class Layout(Value):
     width: float
     height: float
     hidden: int
+    unanswered: tuple[Operation, ...] = ()
 
 
 class _Slot(NamedTuple):
@@ -132,6 +137,8 @@ def arrange(history: History, verdict: Linearizability | None = None) -> Layout:
     """Lay out a history, and the order that was found for it."""
     operations = [operation for operation in history.operations if operation.client != EARLIER]
     shown = _operations_to_draw(operations, verdict)
+    unanswered = _unanswered_to_list(shown, verdict)
+    shown = [operation for operation in shown if operation not in unanswered]
     hidden = len(operations) - len(shown)
     marks = _marks_during(shown, history.marks) if hidden else list(history.marks)
     effects = {} if verdict is None else dict(zip(verdict.order, verdict.points, strict=True))
@@ -141,7 +148,7 @@ def arrange(history: History, verdict: Linearizability | None = None) -> Layout:
     places = _place_slots(shown, marks, effects, left, impossible)
     right = _right_edge(shown, places, left)
     placed_marks, top = _place_marks(marks, places)
-    bars, lanes = _place_bars(shown, places, _place_dots(shown, effects, places), right, top)
+    bars, lanes = _place_bars(_by_client(shown, verdict), places, _place_dots(shown, effects, places), right, top)
 
     ends_of_marks = [placed.x + 20 + _text_width(placed.mark.text) for placed in placed_marks]
     bottom = lanes[-1].bottom if lanes else top
@@ -154,6 +161,7 @@ def arrange(history: History, verdict: Linearizability | None = None) -> Layout:
         width=max(right + 16, 420, *ends_of_marks),
         height=bottom + AXIS_HEIGHT,
         hidden=hidden,
+        unanswered=unanswered,
     )
 
 
@@ -172,16 +180,27 @@ def label(operation: Operation) -> str:
 # --- What to draw ---
 def _operations_to_draw(operations: list[Operation], verdict: Linearizability | None) -> list[Operation]:
     """Return all operations, or the last ones up to the error (only those on its key, if it has one)."""
-    if len(operations) <= MAX_OPERATIONS_DRAWN:
+    impossible = None if verdict is None else verdict.impossible
+    if len(operations) <= (MAX_OPERATIONS_DRAWN if impossible is None else _FEW_OPERATIONS):
         return operations
+    room = AROUND if len(operations) > MAX_OPERATIONS_DRAWN else MAX_OPERATIONS_DRAWN
     last_moment = _moment_of_trouble(verdict)
     if last_moment is None:
         last_moment = operations[-1].called
-    impossible = None if verdict is None else verdict.impossible
     if impossible is not None and impossible.key is not None:
         keys = (impossible.key, None)  # an operation without a key may concern any key
         operations = [operation for operation in operations if operation.key in keys]
-    return [operation for operation in operations if operation.called <= last_moment][-AROUND:]
+    latest = [operation for operation in operations if operation.called <= last_moment][-room:]
+    return latest if impossible is None or impossible in latest else [impossible, *latest[1:]]
+
+
+def _unanswered_to_list(shown: Sequence[Operation], verdict: Linearizability | None) -> tuple[Operation, ...]:
+    """Return the unanswered operations that the verdict's order does not need, if they would hide the others."""
+    needed = set(verdict.order) if verdict is not None else set()
+    unanswered = tuple(operation for operation in shown if operation.unknown and operation not in needed)
+    if len(unanswered) == len(shown):
+        return unanswered[_FEW_UNANSWERED:]
+    return unanswered if len(unanswered) > _FEW_UNANSWERED else ()
 
 
 def _moment_of_trouble(verdict: Linearizability | None) -> int | None:
@@ -308,13 +327,19 @@ def _place_marks(marks: Sequence[Mark], places: _Places) -> tuple[list[PlacedMar
     return placed, 6.0 + _MARK_ROW_HEIGHT * len(row_ends)
 
 
+def _by_client(shown: Sequence[Operation], verdict: Linearizability | None) -> dict[str, list[Operation]]:
+    """Sort operations into lanes. Of many lanes, the first have the impossible operation, and those just before it."""
+    clients = [operation.client for operation in shown]
+    if verdict is not None and verdict.impossible is not None and len(set(clients)) > _FEW_LANES:
+        nearest = (verdict.impossible, *reversed(verdict.order))
+        clients = [operation.client for operation in nearest if operation in shown] + clients
+    return {client: [operation for operation in shown if operation.client == client] for client in clients}
+
+
 def _place_bars(
-    shown: Sequence[Operation], places: _Places, dots: dict[Operation, _Dot], right: float, top: float
+    by_client: dict[str, list[Operation]], places: _Places, dots: dict[Operation, _Dot], right: float, top: float
 ) -> tuple[list[Bar], list[Lane]]:
     """Place the bars lane by lane. If operations of one client overlap, its lane gets further rows."""
-    by_client: dict[str, list[Operation]] = {}
-    for operation in shown:
-        by_client.setdefault(operation.client, []).append(operation)
     bars, lanes = [], []
     for client, operations in by_client.items():
         row_ends: list[float] = []

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from itertools import chain
 from pathlib import Path
 
+from raft_lab.base.words import counted, inflected
 from raft_lab.histories.history import History
 from raft_lab.histories.linearizability import Linearizability
 from raft_lab.histories.operation import Operation
@@ -61,30 +62,34 @@ def page(history: History, verdict: Linearizability | None = None) -> str:
 
 
 def html(history: History, verdict: Linearizability | None = None) -> str:
-    """Return HTML with the picture and its legend, the verdict, and a table of the operations.
+    """Return HTML with the verdict, the picture and its legend, and a table of the operations.
 
     Args:
         history: the operations to draw. Of a long history, only the last ones are drawn, or those up to the error.
         verdict: the result of checking that history, if the picture should show it.
     """
     layout = arrange(history, verdict)
-    at_end = " data-at-end" if layout.hidden else ""
+    impossible = None if verdict is None else verdict.impossible
+    has_late_error = any(bar.operation is impossible and bar.end > layout.width / 2 for bar in layout.bars)
+    at_end = " data-at-end" if layout.hidden or has_late_error else ""
     picture = (
         f'<div class="rh-frame">{_names(layout)}'
         f'<div class="rh-scroll" tabindex="0"{at_end}>{svg(layout, history, verdict)}</div></div>'
     )
     return (
-        f'<div class="raft-history"><style>{_STYLE}</style>'
+        f'<div class="raft-history"><style>{_STYLE}</style>{_headline(verdict)}'
         f'<div class="rh-stage">{_notes(layout, history, verdict)}{picture}{_legend(layout, verdict)}</div>'
-        f"{_headline(verdict)}{_table(layout, history)}</div>"
+        f"{_table(layout, history)}</div>"
     )
 
 
 def _notes(layout: Layout, history: History, verdict: Linearizability | None) -> str:
     """Say what the history is, and what the picture leaves out."""
     notes = [str(history) if verdict is None else history.source]
-    if layout.hidden:
-        notes.append(f"{layout.hidden:,} other operations are not drawn")
+    if layout.unanswered:
+        notes.append(f"only in the table below: {counted(len(layout.unanswered), 'request')} without an answer")
+    if others := layout.hidden - len(layout.unanswered):
+        notes.append(f"{others:,} other {inflected(others, 'operation is', 'operations are')} not drawn")
     if earlier := [str(operation) for operation in history.operations if operation.client == EARLIER]:
         named = ", ".join(earlier[:_MAX_EARLIER_OPERATIONS])
         if len(earlier) > _MAX_EARLIER_OPERATIONS:
@@ -258,12 +263,12 @@ def _answer_text(operation: Operation, history: History) -> str:
 
 
 def _table(layout: Layout, history: History) -> str:
-    """Return a table of the operations in the picture."""
+    """Return a table of the operations in the picture, and of the unanswered ones beside them."""
+    numbered = [(bar.operation, bar.number) for bar in layout.bars] + [(each, None) for each in layout.unanswered]
     rows = []
-    for bar in sorted(layout.bars, key=lambda bar: bar.operation.called):
-        operation = bar.operation
+    for operation, number in sorted(numbered, key=lambda pair: pair[0].called):
         when = history.when(operation.called)
-        place = "" if bar.number is None else str(bar.number)
+        place = "" if number is None else str(number)
         cells = (operation.client, str(operation), when, _answer_text(operation, history), place)
         rows.append("<tr>" + "".join(f"<td>{escaped(cell)}</td>" for cell in cells) + "</tr>")
     heads = "".join(f"<th>{head}</th>" for head in ("client", "asked for", "when", "answer", "place in the order"))
