@@ -112,6 +112,41 @@ def test_the_engine_without_the_rule_sells_twice_even_if_the_candidate_has_misse
     assert {entry["customer"] for server in servers for entry in server["entries"]} == {"Cleo"}
 
 
+@pytest.mark.parametrize("is_right", [True, False])
+def test_after_the_end_the_caption_and_the_badges_follow_the_reader(start, is_right):
+    panel = start(etcd_on(PLAIN if is_right else CARELESS))
+    assert "seat 14" in play_story(panel)["frame"]["headline"]
+
+    leader = panel.cluster.leader
+    seen = send(panel, do="crash", name=leader)
+    assert (seen["frame"]["headline"], votes(seen)) == (f"{leader} is down.", "")
+    assert seen["has_moved_on"]
+    wait_until(lambda: panel.cluster.leader)
+    assert send(panel, do="look")["frame"]["reason"].startswith(f"{panel.cluster.leader} is the leader")
+
+    assert "scheduler-b was killed" in send(panel, do="kill", name="scheduler-b")["frame"]["headline"]
+    panel.cluster.restart(leader)
+    assert send(panel, do="look")["frame"]["headline"] == "All servers are running."
+
+
+def test_another_order_after_the_end_gets_the_caption_of_the_sale(start):
+    panel = start()
+    play_story(panel)
+    assert type_in(panel, ORDERS["Cleo"])["frame"]["headline"].startswith("Kubernetes refuses Cleo")
+    assert play_story(panel)["frame"]["reason"].endswith("The owner is Ben.")
+
+
+@pytest.mark.parametrize(("succeeded", "words"), [(True, "has succeeded"), (False, "did not report success")])
+def test_after_the_end_the_caption_follows_a_command(start, succeeded, words):
+    panel = start()
+    play_story(panel)
+    panel._plane.kubectl = lambda line, on_output: KubectlAnswer("", succeeded)
+    send(panel, do="kubectl", text="get pods")
+    wait_until(lambda: not panel._seen["console"]["is_running"])
+
+    assert (panel._seen["frame"]["headline"], votes(panel._seen)) == (f"“get pods” {words}.", "")
+
+
 def test_a_page_that_does_not_save_its_log_is_not_blamed_for_its_votes(start):
     seen = play_story(start(etcd_on(PLAIN.replace(', "log"', ""))))
 

@@ -9,5 +9,6 @@ kubectl_notes.py  explains answers of kubectl that look like faults
 panel.py      what a notebook shows. Its script is in `view/static/control_plane/`
 story.py      the panel's moves, of which power_cut.py makes the third; advice.py helps when Kubernetes cannot work
 sale.py       what kubectl has answered; seat.py follows the seat through the logs
+epilogue.py   what the reader does after the last move
 picture.py    these facts as a picture; captions.py has them in words
 """

@@ -1,13 +1,33 @@
 """The caption below the picture. It says only what kubectl has answered, and what the servers have done."""
 
+import textwrap
+
+from raft_lab.base.words import names
+from raft_lab.tools.serve.control_plane.sale import KubectlCall
 from raft_lab.tools.serve.control_plane.story import Story
 from raft_lab.view.stack.frames import News
 
 _HOW_TO_ORDER = "An order creates a small record, the ConfigMap seat-14. Kubernetes refuses a name that already exists."
+_LONGEST_COMMAND = 36  # characters in a headline
+_SCHEDULER_WORDS = {"leads": "leads", "on standby": "is on standby", "killed": "was killed", "exited": "has exited"}
 
 
 def caption_of(story: Story) -> News:
-    """Return the latest news of the sale."""
+    """Return the latest news of the sale, or of what the reader has done after it."""
+    match story.epilogue.subject if story.epilogue else None:
+        case "servers":
+            return News(_faults(story), _leadership(story))
+        case "schedulers":
+            return _of_schedulers(story)
+        case KubectlCall() as call if call not in story.sale.calls:
+            return News(_progress(call), _sentences(_faults(story), _leadership(story)))
+    return _of_sale(story)
+
+
+# The story
+
+
+def _of_sale(story: Story) -> News:
     if story.sale.is_sold_twice:
         return News("Real Kubernetes has sold seat 14 twice.", _sentences(_votes(story), _loss(story), _owner(story)))
     deletion = story.sale.deletion
@@ -95,3 +115,38 @@ def _owner(story: Story) -> str:
 
 def _sentences(*sentences: str) -> str:
     return " ".join(filter(None, sentences))
+
+
+# After the story
+
+
+def _progress(call: KubectlCall) -> str:
+    command = textwrap.shorten(call.line, _LONGEST_COMMAND, placeholder=" …") or "kubectl"
+    if call.is_running:
+        return f"“{command}” is running."
+    # A write that has timed out may still be stored, so we do not say that it has failed.
+    return f"“{command}” has succeeded." if call.succeeded else f"“{command}” did not report success."
+
+
+def _faults(story: Story) -> str:
+    world = story.world
+    faults = [
+        f"{names(sorted(servers))} {'is' if len(servers) == 1 else 'are'} {condition}."
+        for servers, condition in ((world.crashed, "down"), (world.paused, "paused"))
+        if servers
+    ]
+    return _sentences(*faults, "Cables are cut." if world.cuts else "") or "All servers are running."
+
+
+def _leadership(story: Story) -> str:
+    world, leader = story.world, story.leader
+    if 2 * len({*world.crashed, *world.paused}) > len(world.servers):
+        return "Raft needs a majority to commit new entries."
+    if leader is None:
+        return "Raft has no leader at the moment."
+    return f"{leader.id} is the leader of term {leader.current_term}."
+
+
+def _of_schedulers(story: Story) -> News:
+    states = ", and ".join(f"{name} {_SCHEDULER_WORDS[state]}" for name, state in story.schedulers.items())
+    return News(f"{states}.", "A scheduler must acquire the Lease before it works. Raft stores that Lease, too.")

@@ -121,7 +121,7 @@ class KubernetesPanel(Widget):
 
     def _start_kubectl(self, line: str) -> KubectlCall:
         call = KubectlCall(line.strip().removeprefix("kubectl "))
-        self._story.sale.note(call)
+        self._story.note(call)
         threading.Thread(target=self._run_kubectl, args=[call], daemon=True).start()  # it may take seconds
         return call
 
@@ -156,10 +156,11 @@ class KubernetesPanel(Widget):
             "raft": "your Raft" if is_the_readers(story.world.behaviour) else "our Raft",
             "move": story.strip(),
             "frame": frame_of(story),
-            "schedulers": [{"name": name, "state": self._plane.state_of(name)} for name in SCHEDULERS],
+            "schedulers": [{"name": name, "state": state} for name, state in story.schedulers.items()],
             "console": dataclasses.asdict(self._console) if self._console else None,
             "error": self._error(),
-            "violation": "" if story.seat.lost_by else self._plane.violation(),  # the caption explains a lost seat
+            "violation": "" if story.seat.lost_by else self._plane.violation(),  # the picture shows a lost seat
+            "has_moved_on": story.has_moved_on,
             "warning": "" if story.sale.orders else self._warning,
             "is_stopped": False,
         }

@@ -54,7 +54,7 @@ def _encode_server(story: Story, state: State) -> Json:
 
 def _vote_of(story: Story, server: str) -> str:
     campaign = story.sale.campaign
-    if campaign is None or server not in campaign.votes:
+    if campaign is None or server not in campaign.votes or story.has_moved_on:
         return ""
     if not campaign.supporters and story.world.servers[campaign.candidate].is_leader:
         return ""  # it has caught up and won a later election, so the old refusals would look false

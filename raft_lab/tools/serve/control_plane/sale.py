@@ -82,9 +82,14 @@ class Sale:
         return "exists" if '"seat-14" already exists' in order.output else "unknown"
 
     @property
+    def calls(self) -> list[KubectlCall]:
+        """The story's commands that have started."""
+        return [call for call in (*self.orders.values(), self.question, self.deletion) if call]
+
+    @property
     def is_waiting(self) -> bool:
         """Whether one of the story's commands is still running."""
-        return any(call and call.is_running for call in (*self.orders.values(), self.question, self.deletion))
+        return any(call.is_running for call in self.calls)
 
     @property
     def has_answered_cleo(self) -> bool:

@@ -6,9 +6,10 @@ A follower crashes, and Ben orders. After a power cut, that follower asks for vo
 from raft_lab import State
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.tools.serve.control_plane.advice import Move, advice_on_raft, advice_on_schedulers, restart
+from raft_lab.tools.serve.control_plane.epilogue import Conditions, Epilogue
 from raft_lab.tools.serve.control_plane.power_cut import cut_the_power
-from raft_lab.tools.serve.control_plane.running import ControlPlane
-from raft_lab.tools.serve.control_plane.sale import ASK, FREE, ORDERS, Sale
+from raft_lab.tools.serve.control_plane.running import SCHEDULERS, ControlPlane
+from raft_lab.tools.serve.control_plane.sale import ASK, FREE, ORDERS, KubectlCall, Sale
 from raft_lab.tools.serve.control_plane.seat import Seat
 from raft_lab.view.payload import Json
 
@@ -23,8 +24,10 @@ class Story:
     Attributes:
         world: the cluster at the latest `look`.
         leader: Raft's leader at that time.
+        schedulers: the state of each scheduler at that time.
         seat: what the logs say.
         sale: what kubectl and the voters have said.
+        epilogue: what has happened since the last move, or None before it.
     """
 
     def __init__(self, control_plane: ControlPlane) -> None:
@@ -32,6 +35,7 @@ class Story:
         self._usual_longest_log = control_plane.live.compact_above
         self.seat = Seat()
         self.sale = Sale()
+        self.epilogue: Epilogue | None = None
         self.look()
 
     def look(self) -> None:
@@ -44,8 +48,33 @@ class Story:
         self.seat.follow(self.world, self.leader)
         if self.seat.freed_index != freed_index:
             self.sale = Sale()
+            self.epilogue = None
+        self.schedulers = {name: self._plane.state_of(name) for name in SCHEDULERS}
+        if self.epilogue:
+            self.epilogue.follow(self._conditions())
+        elif self._number() > _MOVES:
+            self.epilogue = Epilogue(self._conditions())
         # No leader can erase an order that is in a snapshot, so a slow reader would get another story.
         self._plane.live.compact_above = _LONGEST_LOG_IN_AN_OUTAGE if self.world.crashed else self._usual_longest_log
+
+    def _conditions(self) -> Conditions:
+        return Conditions(
+            faults=(self.world.crashed, self.world.paused, self.world.cuts),
+            term=self.leader.current_term if self.leader else None,
+            stopped=frozenset(name for name, state in self.schedulers.items() if state in ("killed", "exited")),
+            killed=frozenset(name for name, state in self.schedulers.items() if state == "killed"),
+        )
+
+    def note(self, call: KubectlCall) -> None:
+        """Remember a command that has just started."""
+        self.sale.note(call)
+        if self.epilogue:
+            self.epilogue.subject = call
+
+    @property
+    def has_moved_on(self) -> bool:
+        """Whether the story has ended, and the reader has done something else since."""
+        return bool(self.epilogue and self.epilogue.subject)
 
     @property
     def sleeper(self) -> str:

@@ -28,6 +28,7 @@ import { KubectlLine } from "./kubectl_line.js";
  * @property {string} error what keeps Kubernetes from working, or ""
  * @property {string} violation a broken promise of Raft that the caption does not explain, or ""
  * @property {string} warning what to say below the caption, or ""
+ * @property {boolean} [has_moved_on] whether the caption is about what the reader has done after the story
  * @property {boolean} is_stopped
  */
 
@@ -76,7 +77,7 @@ class Panel {
     this.#paintPicture(before);
     this.kubectl.update(state.console, this.#isOff);
     fill(this.#schedulers)`${state.schedulers.map((scheduler) => this.#schedulerPart(scheduler))}`;
-    const isLoud = Boolean(state.frame && isSoldTwice(state.frame.cards));
+    const isLoud = announcesDoubleSale(state);
     this.frame.showDisaster(isLoud);
     this.frame.caption.show({ ...captionOf(state), isLoud });
     const stop = () => this.send({ do: "stop" });
@@ -160,9 +161,15 @@ class Panel {
 }
 
 /** @param {ControlPlaneState} state */
-function captionOf({ frame, error, violation, warning }) {
+function announcesDoubleSale({ frame, has_moved_on }) {
+  return Boolean(frame && isSoldTwice(frame.cards) && !has_moved_on);
+}
+
+/** @param {ControlPlaneState} state */
+function captionOf(state) {
+  const { frame, error, violation, warning } = state;
   if (!frame) return { headline: "" };
-  if (error && !isSoldTwice(frame.cards)) return { headline: "An error has stopped Kubernetes.", reason: error };
+  if (error && !announcesDoubleSale(state)) return { headline: "An error has stopped Kubernetes.", reason: error };
   const text = error || (violation ? `Raft has broken a promise. ${violation}` : warning);
   const remarks = text ? [{ kind: /** @type {const} */ ("warning"), text }] : [];
   return { headline: frame.headline, reason: frame.reason, remarks };
