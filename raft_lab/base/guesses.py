@@ -164,14 +164,17 @@ def _attribute_error(thing: object, name: str) -> AttributeError:
 
 
 def advice_on_a_plain_value(error: BaseException) -> str:
-    """Return advice for a missing attribute of a table, or of the usual name of a server or a pod. Otherwise, ''.
+    """Return advice for a missing attribute of a table, an item of a log, or a server's or pod's name, or else ''.
 
-    These are plain DataFrames and texts, which cannot explain themselves. So only a notebook adds this to the error.
+    These are plain DataFrames, tuples and texts, which cannot explain themselves. So only a notebook adds the advice.
     """
     if not isinstance(error, AttributeError):
         return ""
     if "pandas" in sys.modules and isinstance(table := cast(Any, error.obj), sys.modules["pandas"].DataFrame):
         return f"Its columns are {textwrap.shorten(str(list(table.columns)), width=300)}."
+    match error.obj:
+        case (int(), entry) if type(entry).__name__ == "Entry":
+            return "A log yields pairs of an index and an entry. Write [entry.value for index, entry in log]."
     if not isinstance(error.obj, str):
         return ""
     if re.fullmatch(r"S\d+", error.obj):

@@ -58,17 +58,18 @@ class KV:
 
     Args:
         cluster: the number of servers for a new cluster, which has a leader, and the rule "check-quorum" as etcd does.
-            Or a cluster of `KVServer`s, such as `Cluster(3, server=KVServer, seed=1)`, or another client's `cluster`.
+            Or a cluster of `KVServer`s, such as `Cluster(3, server=KVServer)`, or another client's `cluster`.
         name: the client's name, which identifies its session (dissertation 6.3). If it is taken, a number is added.
         member: talk only to this server, also for watches and renewals. It forwards requests to the leader, as etcd's
             members do. By default, the client finds the leader itself.
+        seed: chooses all timeouts and latencies of a new cluster; 0 by default. The same seed gives the same run.
 
     Attributes:
         connection: how the client reaches the store.
 
     Raises:
-        TypeError: if `cluster` is neither a number nor a `Cluster`.
-        ValueError: if a cluster cannot have that many servers.
+        TypeError: if `cluster` is neither a number nor a `Cluster`, or if you give both a `Cluster` and a seed.
+        ValueError: if a cluster cannot have that many servers, or if the seed is not a whole number.
         ActionRefused: if its servers are not `KVServer`s, if they run Paxos, or if it has no server called `member`.
 
     Example:
@@ -82,10 +83,14 @@ class KV:
 
     connection: ClusterConnection | RemoteConnection
 
-    def __init__(self, cluster: Cluster | int, *, name: str = "kv", member: str | None = None) -> None:
+    def __init__(
+        self, cluster: Cluster | int, *, name: str = "kv", member: str | None = None, seed: int | None = None
+    ) -> None:
         cluster = plain_number(cluster)
+        if isinstance(cluster, Cluster) and seed is not None:
+            raise TypeError("this cluster already has a seed. Leave out seed, or make new servers: KV(3, seed=1)")
         if isinstance(cluster, int):
-            cluster = Cluster(cluster, server=KVServer, rules=["check-quorum"])
+            cluster = Cluster(cluster, server=KVServer, rules=["check-quorum"], seed=0 if seed is None else seed)
             cluster.run_until(leader=True)
         if not isinstance(cluster, Cluster):
             raise TypeError(

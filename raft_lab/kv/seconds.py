@@ -38,7 +38,8 @@ def counts_seconds(method: Method) -> Method:
         if isinstance(number, Real) and _LOOKS_LIKE_MS <= float(number) < MAX_SECONDS and is_called_by_user():
             warn(
                 f"Here, {method.__name__} counts seconds, so {number} is about {float(number) / 60:.0f} minutes. "
-                f"Name the unit that you mean: ms={number} or seconds={number}."
+                f"Name the unit that you mean: ms={number} or seconds={number}. "
+                "If this call takes too long, press Ctrl-C or Jupyter's stop button."
             )
         return method(*by_place, **by_name)
 

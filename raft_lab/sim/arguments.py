@@ -16,6 +16,15 @@ from raft_lab.sim.traits import ServerTraits
 
 _MAX_CHARS_SHOWN = 100  # characters of a wrong argument in an error message
 _MAX_DURATION_MS = 1e9
+_LIKE_A_COMMAND = re.compile(
+    r"""
+    (set|add|get) [\s(:]+ \S                          # our verbs, in another form
+    | (put|write|store|insert|update|append|read|del|delete|remove|unset|cas|incr?|increment|decr?|decrement)
+      [\s(:]+ [^\s\d\#]                               # another store's verb and a key; "write 3" is only a label
+    | [\w/.]+ \s* ([-+:]?=|<-|←) \s* \S               # an assignment
+    """,
+    re.IGNORECASE | re.VERBOSE,
+)
 
 
 def shown(value: object) -> str:
@@ -157,7 +166,7 @@ def check_timing(timing: Timing) -> None:
 
 
 def check_command(op: object, server: object) -> None:
-    """Warn about a text that begins like a command of the standard state machine, but is none.
+    """Warn about a text that looks like a command for a store, but that the standard state machine does not know.
 
     Other texts are fine: lessons use words such as "first" to tell entries apart.
     """
@@ -168,7 +177,7 @@ def check_command(op: object, server: object) -> None:
     match op.split(maxsplit=2):
         case ["set" | "add", _, _] | ["get", _]:
             pass
-        case [verb, _, *_] if verb.lower() in ("set", "add", "get"):
+        case _ if _LIKE_A_COMMAND.match(op.strip()):
             warn(
                 f"The servers will replicate {shown(op)}, but it does nothing to their data. "
                 "The commands are 'set KEY VALUE', 'add KEY VALUE' and 'get KEY'."

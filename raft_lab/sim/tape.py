@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from raft_lab.base.errors import FailureKind
 from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.showing import print_lines
+from raft_lab.base.usage_warnings import is_called_by_user, warn
 from raft_lab.base.values import Value, is_same
 from raft_lab.raft.log import Entry
 from raft_lab.raft.switching import modifications, modified
@@ -24,6 +25,7 @@ if TYPE_CHECKING:
     from raft_lab.sim.narration.wording import Sentence
 
 UNTIL_STEP = " until step "  # in `Step.modified`, between an earlier modification and its end
+_WHERE_THE_TIME_IS = "Its time is step.time_ms, and the present time is cluster.time_ms"
 _LINE_IN_A_CELL = 88  # characters
 
 
@@ -178,11 +180,19 @@ class Step(Value, _WeaklyReferable):
 
         def __float__(self, *_other: object) -> float:
             """Refuse to be a number. In other simulators, `now` is the time."""
-            raise TypeError("a step is not a number. Its time is step.time_ms, and the present time is cluster.time_ms")
+            raise TypeError(f"a step is not a number. {_WHERE_THE_TIME_IS}")
 
         __add__ = __radd__ = __sub__ = __rsub__ = __truediv__ = __lt__ = __le__ = __gt__ = __ge__ = __float__
+        __int__ = __round__ = __mul__ = __rmul__ = __rtruediv__ = __floordiv__ = __mod__ = __float__
+
+        def __format__(self, spec: str) -> str:
+            if spec:
+                raise TypeError(f"a step is neither a number nor text, so it has no format. {_WHERE_THE_TIME_IS}")
+            return str(self)
 
     def __eq__(self, other: object) -> bool:
+        if type(other) in (int, float) and is_called_by_user():
+            warn(f"A step never equals a number. {_WHERE_THE_TIME_IS}.")
         return self is other
 
     __hash__ = object.__hash__

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from raft_lab.base.guesses import guides_guesses
+from raft_lab.base.usage_warnings import is_called_by_user, warn
 from raft_lab.histories.history import History, Operation
 from raft_lab.raft import Accepted, Log, State
 from raft_lab.sim import Cluster, Step
@@ -110,6 +111,11 @@ class Tables:
     def messages(self) -> pd.DataFrame:
         """One row per message that is in flight now: when it was sent, and when it is due. See also `all_messages`."""
         flights = self._cluster.schedule.flights
+        if not flights and is_called_by_user() and any(step.schedule.flights for step in self._cluster.history):
+            warn(
+                "This table is empty, because no message is in flight now. "
+                "For all messages that were sent so far, use cluster.tables.all_messages."
+            )
         rows = [(*_describe(flight), flight.sent_us, flight.due_us, flight.held) for flight in flights]
         return _with_milliseconds(_frame(rows, [*_ABOUT_A_MESSAGE, "sent_us", "due_us", "held"]))
 

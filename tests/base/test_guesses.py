@@ -4,10 +4,11 @@ import pickle
 import re
 
 import pytest
+from IPython.lib.pretty import pretty
 
 import raft_lab
 from raft_lab import KV, Cluster, Electors, HandlerError, Server, Timing
-from raft_lab.base.guesses import guides_guesses, tables
+from raft_lab.base.guesses import advice_on_a_plain_value, guides_guesses, tables
 
 MADE_BY = {
     "cluster": "Cluster(3); cluster.run(500)",
@@ -170,7 +171,71 @@ def test_a_handler_gets_no_advice_about_a_cluster_that_it_cannot_see():
     assert "cluster[" not in str(raised.value)
 
 
-@pytest.mark.parametrize("guess", ["float(cluster.now)", "cluster.now - cluster.now", "500 < cluster.now"])
+@pytest.mark.parametrize(
+    "guess",
+    [
+        "float(cluster.now)",
+        "round(cluster.now)",
+        "cluster.now // 1000",
+        "f'{cluster.now:.0f} ms'",
+        "cluster.now - cluster.now",
+        "500 < cluster.now",
+    ],
+)
 def test_a_step_that_is_taken_for_a_time_names_the_time(guess):
     with pytest.raises(TypeError, match=r"cluster\.time_ms"):
         run(guess)
+
+
+@pytest.mark.parametrize(
+    ("guess", "advice"),
+    [
+        ("cluster.now == 500", "cluster.time_ms"),
+        ("cluster.run_until(lambda: not cluster.messages); cluster.tables.messages", "all_messages"),
+        *((f"cluster.propose({op!r})", "set KEY") for op in ("put x 1", "delete x", "x=0", "x += 1", "set(x, 1)")),
+    ],
+)
+def test_a_guess_that_runs_gets_a_warning(guess, advice):
+    with pytest.warns(UserWarning, match=advice):
+        run(guess)
+
+
+@pytest.mark.parametrize("op", ["a", "put", "write 3", "write #3", "entry 3", "hello world", "settle up", "set x a=b"])
+def test_a_label_or_a_known_command_gets_no_warning(op):
+    run(f"cluster.propose({op!r})")  # a warning is an error here
+
+
+def test_an_empty_list_of_messages_points_to_all_messages_only_in_a_notebook():
+    cluster = Cluster(3)
+    assert "all_messages" in pretty(cluster.messages)
+    assert str(cluster.messages) == repr(cluster.messages) == "[]"
+    cluster.timeout("S1")
+    assert "all_messages" not in pretty(cluster.messages)
+
+
+def test_an_item_of_a_log_that_is_taken_for_an_entry_gets_advice():
+    with pytest.raises(AttributeError) as raised:
+        run("[entry.command for entry in cluster['S1'].log]")
+
+    assert "for index, entry in log" in advice_on_a_plain_value(raised.value)
+
+
+def test_a_new_store_takes_a_seed():
+    assert KV(3).cluster.time_ms == KV(3, seed=0).cluster.time_ms != KV(3, seed=1).cluster.time_ms
+    with pytest.raises(TypeError, match="already has a seed"):
+        KV(KV(3).cluster, seed=1)
+
+
+@pytest.mark.parametrize("arguments", [{}, {"election": "mine"}])
+def test_new_electors_on_a_saved_election_point_to_load(tmp_path, arguments):
+    path = tmp_path / "run.json"
+    Electors(1, election="mine").cluster.save(path, with_clients=True)
+    with pytest.warns(UserWarning, match=r"Electors\.load"):
+        Electors(Cluster.load(path), **arguments)
+
+    assert list(Electors.load(path).pods) == ["pod-a"]
+
+
+def test_the_network_of_the_pods_prints_a_summary():
+    network = Electors(1).network
+    assert repr(network) == f"<Network of the pods: latency 1 to 5 ms, {len(network.calls)} calls in network.calls>"

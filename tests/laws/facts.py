@@ -2,6 +2,7 @@
 
 import copy
 import pickle
+import warnings
 
 from raft_lab import Cluster
 from raft_lab.kv import Clients
@@ -75,8 +76,10 @@ def check_same_present_and_future(cluster, twins, facts, ms):
 
 
 def check_views(cluster):
-    for name in TABLES:
-        assert getattr(cluster.tables, name).to_html(), name
+    with warnings.catch_warnings():
+        warnings.filterwarnings("ignore", "This table is empty, because no message is in flight")
+        for name in TABLES:
+            assert getattr(cluster.tables, name).to_html(), name
     assert cluster._repr_mimebundle_()
     cluster.lab(show="everything").close()
 

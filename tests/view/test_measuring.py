@@ -113,7 +113,8 @@ def test_columns_of_microseconds_keep_their_positions(split_shop):
 
     assert (tables.events.columns[0], tables.branches.columns[1]) == ("time_us", "time_us")
     assert list(tables.commits)[2:4] == ["proposed_us", "committed_us"]
-    assert list(tables.messages)[5:8] == ["sent_us", "due_us", "held"]
+    with pytest.warns(UserWarning, match="no message is in flight"):
+        assert list(tables.messages)[5:8] == ["sent_us", "due_us", "held"]
 
 
 def test_a_trial_without_operations_keeps_the_waits_of_other_trials_numbers():

@@ -6,6 +6,7 @@ from enum import Enum, auto
 from typing import Any
 
 from raft_lab.base.values import Value
+from raft_lab.base.words import counted
 from raft_lab.kube.api.dispatch import perform
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.api.requests import Request
@@ -131,6 +132,11 @@ class Network:
     fails_until_us: int = 0
     _idle_callers: list[Caller] = field(default_factory=list)
     _caller_count: int = 0
+
+    def __repr__(self) -> str:
+        shortest_ms, longest_ms = (us / 1000 for us in self.latency_us)
+        calls = counted(len(self.calls), "call")
+        return f"<Network of the pods: latency {shortest_ms:g} to {longest_ms:g} ms, {calls} in network.calls>"
 
     def wall_us(self) -> int:
         """Return the time of the API server's clock, which is correct."""

@@ -13,6 +13,7 @@ from raft_lab.kube.election.settings import CLIENT_GO, SIDECAR
 from raft_lab.kube.pods.network import Faults
 from raft_lab.kv.server import KVServer
 from raft_lab.sim import Cluster, Timing
+from raft_lab.sim.actions import Instruct
 
 CALM = Timing(heartbeat_us=250_000, election_timeout_us=(1_000_000, 2_000_000))
 """Slower than etcd's own settings (heartbeats of 100 ms, election timeouts of 1 s), since these runs take minutes."""
@@ -60,6 +61,27 @@ def check_election(election: object, namespace: object, latency: object, faults:
                 f"Kubernetes refuses the name {name!r:.100}, so no pod could lead. Use at most {syntax.longest} "
                 f"lowercase letters, digits and hyphens, with no hyphen at either end: {argument}='my-app'"
             )
+
+
+def warn_of_earlier_pods(cluster: Cluster, given: Mapping[str, object]) -> None:
+    """Warn if a cluster already has pods, unless the arguments that were `given` name another lock."""
+
+    def lock_in(arguments: Mapping[str, object]) -> dict[str, object]:
+        return {name: arguments[name] for name in ("election", "namespace") if name in arguments}
+
+    instructions = [step.action for step in cluster.history if isinstance(step.action, Instruct)]
+    with_pods = {action.client for action in instructions if action.what == "start"}
+    earlier_locks = [
+        lock_in(*action.how.by_place)
+        for action in instructions
+        if action.what == "elect" and action.client in with_pods
+    ]
+    lock = lock_in(given)
+    if earlier_locks and (not lock or lock in earlier_locks):
+        warn(
+            "This cluster already has an election, but these new Electors do not get its pods. To open saved pods, "
+            "write Electors.load(path) or Electors.from_share(line). For a second election, add election='other'."
+        )
 
 
 def warn_of_unused(given: Mapping[str, object], kind: str) -> None:

@@ -65,7 +65,7 @@ class Simulation:
     """A tape of steps and the step that is shown now. `perform` adds a step; listeners are called after each change.
 
     Attributes:
-        now: the present step.
+        now: the present step. The present time is `time_ms`.
         tape: all steps, of all branches.
         origin: the Python code that creates this cluster.
         differs: how this run differs from the one that was saved or shared, if handlers have changed since; or ''.
@@ -205,7 +205,7 @@ class Simulation:
     @property
     def messages(self) -> list[Message]:
         """Every copy of a message in flight, in the order of sending. `tables.all_messages` also has the past ones."""
-        return ShownList(flight.message for flight in self.schedule.flights)
+        return _InFlight(flight.message for flight in self.schedule.flights)
 
     @property
     def modified(self) -> str:
@@ -403,6 +403,15 @@ class Simulation:
             if not self._is_changing:
                 self.tell()
         return step
+
+
+class _InFlight(ShownList[Message]):
+    """The messages in flight. If there are none, a notebook says where the past ones are."""
+
+    def _repr_pretty_(self, printer: Any, is_cycle: bool) -> None:
+        super()._repr_pretty_(printer, is_cycle)
+        if not self:
+            printer.text(" (No message is in flight. Past messages are in cluster.tables.all_messages.)")
 
 
 class _Violations(list[tuple[Step, Violation]]):
