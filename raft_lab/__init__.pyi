@@ -22,6 +22,7 @@ from .raft.membership import Configuration as Configuration
 from .raft.messages import (
     AppendEntries as AppendEntries,
     AppendEntriesReply as AppendEntriesReply,
+    Envelope as Envelope,
     InstallSnapshot as InstallSnapshot,
     InstallSnapshotReply as InstallSnapshotReply,
     Message as Message,

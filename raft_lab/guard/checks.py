@@ -12,7 +12,7 @@ from raft_lab.guard.spelling import closest
 from raft_lab.raft.core import Core
 from raft_lab.raft.log import Entry, Log
 from raft_lab.raft.machine import Machine
-from raft_lab.raft.messages import MESSAGE_TYPES
+from raft_lab.raft.messages import Envelope
 from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate
 
 FIELD_TYPES: dict[str, tuple[type, ...]] = {  # the fields of a server that handlers may set
@@ -106,7 +106,7 @@ def _fields_of(kind: Any) -> tuple[tuple[str, _Expected | None], ...]:
 
 def _check_message(server: Core, message: Any) -> None:
     class_name = type(server).__name__
-    if not isinstance(message, MESSAGE_TYPES):
+    if not isinstance(message, Envelope):
         raise HandlerError(f"{class_name} sent {message!r}, which is not a message such as RequestVoteReply(…)")
     if message.src != server.id or message.dst == server.id:
         raise HandlerError(mistake("sent for another", type(server), server=server.id, message=message))

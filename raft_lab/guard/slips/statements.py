@@ -14,7 +14,7 @@ from raft_lab.guard.slips.conditions import slips_in_test
 from raft_lab.guard.slips.loops import slips_in_loop
 from raft_lab.guard.spelling import closest
 from raft_lab.raft.log import Log
-from raft_lab.raft.messages import MESSAGE_TYPES
+from raft_lab.raft.messages import Envelope
 
 _LEAVING = {ast.Return: "return", ast.Break: "break", ast.Continue: "continue"}
 _MAY_HAVE_EFFECTS = (ast.Call, ast.Yield, ast.YieldFrom, ast.Await, ast.NamedExpr)
@@ -113,7 +113,7 @@ def _use_of(kind: type, line: Line) -> str:
     """Say what a student can do with a new value."""
     if line.can_yield:
         return "To send a request, write `yield` before it."
-    if issubclass(kind, MESSAGE_TYPES):
+    if issubclass(kind, Envelope):
         return "To send it, write `self.send(…)` around it."
     field = next((field for field, kinds in FIELD_TYPES.items() if kind in kinds), "")
     return f"Assign it to `self.{field}`." if field else "Assign it, or pass it on."
