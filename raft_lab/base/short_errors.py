@@ -18,6 +18,7 @@ from raft_lab.base.guesses import advice_on_a_plain_value
 
 _PACKAGE = __name__.partition(".")[0]
 _MAX_LINES = 3
+_UNION_AS_BASE = ("cannot create 'types.UnionType'", "Cannot subclass raft_lab.")  # the words vary with the Python
 _LIBRARIES = ("site-packages", "dist-packages")
 
 
@@ -58,8 +59,16 @@ def _is_shortened(error: BaseException, shell: Any) -> bool:
 def _advice_for_the_reader(error: BaseException) -> list[str]:
     """Return our advice on an error that Python has raised in the reader's own line, if we have any."""
     places = [place for place in _places_of(error) if place.tb_frame.f_code.co_name != "__getattr__"]
-    advice = advice_on_a_plain_value(error)
+    advice = advice_on_a_plain_value(error) or _advice_on_a_base_class(error)
     return [advice] if advice and places and _is_the_readers(places[-1]) else []
+
+
+def _advice_on_a_base_class(error: BaseException) -> str:
+    """Return advice for `class Priority(Message)`, or ''. `Message` is a union, which cannot explain itself."""
+    is_about_a_union = isinstance(error, TypeError) and str(error).startswith(_UNION_AS_BASE)
+    if is_about_a_union and any("Message" in place.tb_frame.f_code.co_names for place in _places_of(error)):
+        return "To declare a message of your own, import Envelope from raft_lab, and subclass it in place of Message."
+    return ""
 
 
 def _is_a_refusal(error: BaseException) -> bool:

@@ -58,6 +58,13 @@ class _Frozen(type):
             cls.__setattr__ = _refuse_assignment  # that of `dataclass` raises an obscure error for a property
         return cls
 
+    def __setattr__(cls, name: str, value: object) -> None:
+        # `dataclass` sets this first. On a second visit, it would go on to fail with an obscure error.
+        if name == "__dataclass_params__" and name in vars(cls):
+            header = f"class {cls.__name__}({cls.__bases__[0].__name__}):"
+            raise TypeError(f"remove @dataclass: `{header}` is already a frozen dataclass, so just list its fields")
+        super().__setattr__(name, value)
+
 
 class Value(metaclass=_Frozen):
     """An immutable value. Every subclass is a frozen dataclass with slots.

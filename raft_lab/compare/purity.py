@@ -195,13 +195,21 @@ def _check_behaviour(server: type[Server], sample: Iterable[Situation]) -> None:
         if ServerTraits(server).is_page:
             continue  # its state keeps the order of its dicts, which may harmlessly follow that of a set
         if _depends_on_names(server, situation, outcome, other_names):
-            # A class may prefer servers that it mentions. If other names matter too, the order of a set decides.
+            # A class may prefer servers that it mentions, or rank them by their numbers.
+            # If names matter beyond that, the order of a set decides.
             unmentioned = {old: new for old, new in other_names.items() if old not in mentioned}
-            if _depends_on_names(server, situation, outcome, unmentioned):
+            depends_on = functools.partial(_depends_on_names, server, situation, outcome)
+            if depends_on(unmentioned) and any(map(depends_on, _with_same_numbers(list(unmentioned)))):
                 raise ImpureHandler(mistake("other names", server))
             prefers_servers = True
     if prefers_servers:  # this is raised last, because any other finding is worse
         raise NamesServers(mistake("other names", server))
+
+
+def _with_same_numbers(servers: list[str]) -> Iterator[dict[str, str]]:
+    """Yield other names with the same numbers, such as S02 for S2. With this many, some reorder any set."""
+    for zeros in range(1, 21):
+        yield {name: "S" + "0" * zeros + name[1:] for name in servers}
 
 
 def _checked_step(server: type[Server], situation: Situation, shared: Mapping[str, object]) -> Outcome | None:

@@ -2,17 +2,22 @@
 
 import functools
 import tomllib
+from collections.abc import Collection
 from dataclasses import fields
 from pathlib import Path
+from types import FunctionType
 from typing import Any, NamedTuple
 
+from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import NEVER, freeze
 from raft_lab.guard.spelling import closest
+from raft_lab.raft.clients import Clients
 from raft_lab.raft.core import Core
 from raft_lab.raft.log import Entry, Log
 from raft_lab.raft.machine import Machine
-from raft_lab.raft.messages import Envelope
+from raft_lab.raft.messages import MESSAGE_TYPES, Envelope
+from raft_lab.raft.own_messages import USUAL_KINDS, handler_of
 from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate
 
 FIELD_TYPES: dict[str, tuple[type, ...]] = {  # the fields of a server that handlers may set
@@ -41,6 +46,7 @@ _MESSAGE_FIELD_TYPES: dict[object, _Expected] = {  # by the annotation of a mess
 }
 _BEYOND_64_BITS = 2**63
 _MISTAKES: dict[str, str] = tomllib.loads(Path(__file__).with_name("mistakes.toml").read_text(encoding="utf-8"))
+NO_OWN_TIMERS = _MISTAKES["own timer"]
 
 
 def mistake(kind: str, cls: Any, /, **gaps: object) -> str:
@@ -61,12 +67,18 @@ def check_declaration(cls: type[Core]) -> None:
             raise HandlerError(mistake("no handler", cls, method=name))
     if "__init__" in own:
         raise HandlerError(mistake("has an __init__", cls))
+    if isinstance(own.get("timers"), Collection) or _takes_self(own.get("timers")):
+        raise HandlerError(f"{cls.__name__} replaces timers, a class method that lists Raft's timers. {NO_OWN_TIMERS}")
     for name, first_value in (*own.get("durable", {}).items(), *own.get("volatile", {}).items()):
         if name in FIELDS or any(name in vars(base) for base in cls.__mro__):
             raise HandlerError(
                 f"{cls.__name__} declares {name!r}, but every server already has a {name}: choose another name"
             )
         freeze(first_value)  # raises if it is not a value
+
+
+def _takes_self(method: object) -> bool:
+    return isinstance(method, FunctionType) and method.__code__.co_varnames[:1] == ("self",)
 
 
 def check_results(server: Core, name_before: str) -> None:
@@ -104,10 +116,24 @@ def _fields_of(kind: Any) -> tuple[tuple[str, _Expected | None], ...]:
     return tuple((field.name, _MESSAGE_FIELD_TYPES.get(field.type)) for field in fields(kind))
 
 
+def _check_own_message(cls: type[Core], message: object) -> None:
+    """Check that a value of another class than Raft's messages can be sent, and will reach the right handler."""
+    kind = type(message).__name__
+    if not isinstance(message, Envelope):
+        kind = "Priority" if is_ours(type(message)) else kind
+        raise HandlerError(mistake("not a message", cls, message=message, kind=kind, handler=handler_of(kind)))
+    if hasattr(Clients, handler_of(kind)) and not isinstance(message, USUAL_KINDS.get(kind, ())):
+        raise HandlerError(mistake("name of message is taken", cls, kind=kind, handler=handler_of(kind)))
+    try:
+        hash(message)
+    except TypeError:
+        raise HandlerError(mistake("changeable field", cls, message=message)) from None
+
+
 def _check_message(server: Core, message: Any) -> None:
     class_name = type(server).__name__
-    if not isinstance(message, Envelope):
-        raise HandlerError(f"{class_name} sent {message!r}, which is not a message such as RequestVoteReply(…)")
+    if type(message) not in MESSAGE_TYPES:
+        _check_own_message(type(server), message)
     if message.src != server.id or message.dst == server.id:
         raise HandlerError(mistake("sent for another", type(server), server=server.id, message=message))
     for name, expected in _fields_of(type(message)):

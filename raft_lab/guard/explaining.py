@@ -14,13 +14,16 @@ from typing import NamedTuple, TypeVar
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.guesses import without_advice
+from raft_lab.guard.checks import NO_OWN_TIMERS
 from raft_lab.guard.reading import Line
 from raft_lab.guard.suggestions import suggestion_for
 from raft_lab.guard.work_limit import is_students_file
+from raft_lab.raft.core import Core
 
 T = TypeVar("T")
 
 _MAX_ERROR_CHARS = 300
+_NEW_TIMER = re.compile(r"(set|start|add|create|schedule)_time(r|out)|schedule|call_later")
 _PLACE = re.compile(r" \(line (?P<number>\d+) of (?P<function>[\w<>]+): (?P<code>.*?)\)(?:\.?$|\. (?=[A-Z`]))", re.M)
 
 
@@ -107,6 +110,8 @@ def _describe(error: BaseException) -> str:
 def _suggestion_for(error: BaseException) -> str:
     if isinstance(error, FrozenInstanceError):
         return "Messages, entries, roles and keys cannot be changed: create a new one with `dataclasses.replace(…)`."
+    if isinstance(error, AttributeError) and isinstance(error.obj, Core) and _NEW_TIMER.fullmatch(error.name or ""):
+        return f"{NO_OWN_TIMERS}."
     place = _last_place(error)
     if place is None or not isinstance(error, NameError | AttributeError | TypeError | LookupError | ValueError):
         return ""

@@ -26,6 +26,7 @@ from raft_lab.base.errors import HandlerError
 from raft_lab.base.usage_warnings import warn
 from raft_lab.guard.student_code import nested_code, student_code
 from raft_lab.raft.clients import Clients
+from raft_lab.raft.own_messages import handler_of, own_kinds
 
 SIMILAR = 0.8  # from this ratio of `difflib` on, two names resemble each other
 
@@ -169,6 +170,7 @@ def _suspects(server: type) -> Iterator[_Suspect]:
     inherited = _members(_our_classes(server))
     methods = frozenset(name for name, value in inherited.items() if _is_method(value))
     settings = frozenset(inherited.keys() - methods)
+    methods |= {name for name in _needed_handlers(server) if not hasattr(server, name)}
     overridden: set[str] = set()
     for cls in _own_classes(server):
         overridden |= vars(cls).keys()
@@ -264,9 +266,26 @@ def _used_names(server: type) -> set[str]:
     for cls in (server, *_subclasses(server)):
         for function in _functions(cls):
             codes += nested_code(function.__code__, "").values()
-    used = _names_in(codes)
+    used = _names_in(codes) | _own_handlers(server)
     # Code outside the class counts only if it spells out the name: every notebook has some `getattr`.
     return used | (_names_in(_code_around(server)) - _LOOKUPS)
+
+
+def _needed_handlers(server: type) -> set[str]:
+    """Return the names of the handlers for the user's messages that a class mentions."""
+    mentioned = student_code(server).names
+    return {handler_of(kind.__name__) for kind in own_kinds() if kind.__name__ in mentioned}
+
+
+def _own_handlers(server: type) -> set[str]:
+    """Return the names of the handlers for the messages that a class mentions, or that are defined next to it."""
+    code = student_code(server)
+    modules = {cls.__module__ for cls in _own_classes(server)}
+    kinds: list[type] = [kind for kind in own_kinds() if kind.__module__ in modules]
+    # Any other class with a handler is meant as a message. If it is none, sending it gives better advice.
+    used = [binding.value for binding in code.bindings if isinstance(binding.value, type)]
+    kinds += [kind for kind in used if not is_ours(kind) and hasattr(server, handler_of(kind.__name__))]
+    return {handler_of(kind.__name__) for kind in kinds} | _needed_handlers(server)
 
 
 def _names_in(codes: Iterable[CodeType]) -> set[str]:

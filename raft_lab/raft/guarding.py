@@ -25,6 +25,9 @@ class Guard(Protocol):
     def refuse_result(self, server: Core, handler: str, returned: object) -> NoReturn:
         """Refuse a handler that has returned something, such as the reply that it should have sent."""
 
+    def refuse_unhandled(self, server: Core, kind: str) -> NoReturn:
+        """Refuse a class that has no handler for a message of this kind."""
+
     def run_on_a_copy(self, server: Any, data: Any, op: Any) -> tuple[Any, Any]:
         """Call a user's `apply` with a copy of the data, which it may change."""
 

@@ -8,12 +8,22 @@ from raft_lab.raft.log import Entry, Snapshot
 
 
 class Envelope(ShownValue):
-    """What every message has.
+    """What every message has. To declare a message of your own, subclass it, without a decorator.
+
+    The name of the class chooses the handler: a `RankReply` goes to `on_rank_reply(self, m)`. Before that, a receiver
+    in an earlier term moves to the message's term, and becomes a follower. Messages of older terms reach the handler.
 
     Attributes:
         src: the sender.
         dst: the receiver.
         term: the sender's term. In a pre-vote, it is the proposed term.
+
+    Example:
+        >>> from raft_lab import Envelope
+        >>> class Priority(Envelope):
+        ...     rank: int
+        >>> Priority("S2", "S1", 1, rank=3)
+        Priority(src='S2', dst='S1', term=1, rank=3)
     """
 
     src: str
@@ -258,7 +268,7 @@ Message: TypeAlias = (
     | TimeoutNow
     | ReadIndex
 )
-"""Any message between servers."""
+"""Any of the built-in messages. To declare one of your own, subclass `Envelope`."""
 ANSWERS = (RequestVoteReply, PreVoteReply, AppendEntriesReply, InstallSnapshotReply)  # clients get an `Answer` instead
 MESSAGE_TYPES: tuple[type[Message], ...] = get_args(Message)
 

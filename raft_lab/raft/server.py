@@ -1,13 +1,12 @@
 """A complete Raft server: `state, event -> state', messages`. To replace a rule, override its method."""
 
-import functools
-import re
 from typing import Any, ClassVar
 
 from raft_lab.base.authorship import is_all_ours, is_ours, sign
 from raft_lab.raft.clients import Clients
 from raft_lab.raft.guarding import guard
 from raft_lab.raft.messages import Message
+from raft_lab.raft.own_messages import handler_of
 from raft_lab.raft.quorums import MAJORITIES, Quorums
 from raft_lab.raft.state import Event, Follower, Leader, Outcome, Receive, State
 
@@ -92,7 +91,7 @@ class Server(Clients):
     def _handle(self, event: Any) -> None:
         """Call the handler of an event. For a message, first adopt its term if that is higher."""
         if not isinstance(event, Receive):
-            handler = getattr(self, _handler_of(type(event).__name__))
+            handler = getattr(self, handler_of(type(event).__name__))
             if event.__dataclass_fields__:  # only an event with data is passed to its handler
                 handler(event)
             else:  # such as ElectionTimeout
@@ -102,8 +101,11 @@ class Server(Clients):
             self._receive(event.message)
 
     def _receive(self, m: Message) -> None:
-        name = _handler_of(type(m).__name__)
-        returned = getattr(self, name)(m)
+        name = handler_of(type(m).__name__)
+        handler = getattr(self, name, None)
+        if handler is None:
+            guard().refuse_unhandled(self, type(m).__name__)
+        returned = handler(m)
         if returned is not None:  # a common mistake: returning the reply instead of sending it
             guard().refuse_result(self, name, returned)
 
@@ -154,9 +156,3 @@ def _changes_only_the_machine(cls: type[Server]) -> bool:
         return False
     originals = (vars(parent).get("switched_from") or parent for parent in cls.__bases__)
     return all(original is Server or vars(original).get("another_machine") for original in originals)
-
-
-@functools.cache
-def _handler_of(kind: str) -> str:
-    """Return the name of the method for an event or a message of this kind: `on_request_vote` for `RequestVote`."""
-    return "on" + re.sub(r"(?=[A-Z])", "_", kind).lower()

@@ -13,6 +13,7 @@ from raft_lab.search import shoppers
 from raft_lab.sim import actions as act
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.traits import ServerTraits
+from raft_lab.sim.unsupported import checked_timers
 from raft_lab.sim.world import World
 
 
@@ -146,7 +147,7 @@ class Moves:
 
     def _of_running_server(self, state: State, left: Bounds) -> Iterator[Option]:
         name = state.id
-        timers = self.behaviour.timers(state)
+        timers = checked_timers(self.behaviour, state)
         if state.disk is not None:
             yield Option(act.WriteDisk(name))
         if isinstance(state.role, Follower) and state.role.in_touch:

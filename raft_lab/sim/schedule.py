@@ -19,6 +19,7 @@ from raft_lab.sim.flights import Flight, on_link, on_open_links, with_replaced, 
 from raft_lab.sim.regions import one_way_us
 from raft_lab.sim.saved.values import LATER
 from raft_lab.sim.timing import Timing, disk_range_us
+from raft_lab.sim.unsupported import checked_timers
 from raft_lab.sim.world import Transition, World
 
 DRAWS = 1 << 64  # how many numbers can be drawn
@@ -278,7 +279,7 @@ class _Draft(Draws):
 
     def update_timers(self, world: World, server: str, restarted: tuple[str, ...]) -> None:
         """Start the timers that a server needs now, begin the `restarted` ones again, and stop the others."""
-        needed = () if server in world.crashed else world.behaviour.timers(world.servers[server])
+        needed = () if server in world.crashed else checked_timers(world.behaviour, world.servers[server])
         for kind in _ON_TIMER:
             name = (server, kind)
             is_running = name in self.timers

@@ -14,9 +14,10 @@ from raft_lab.sim import Cluster, Step
 from raft_lab.sim.actions import Drop, Propose
 from raft_lab.sim.cluster.fates import has_entry
 from raft_lab.sim.flights import Flight
-from raft_lab.sim.narration.wording import message_text
+from raft_lab.sim.narration.wording import in_brackets, message_text
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.answers import content_by_key
+from raft_lab.view.lab.encoding.messages import further_fields
 from raft_lab.view.lab.story.proposed_again import is_committed_in
 from raft_lab.view.leaders import Period, periods_of
 from raft_lab.view.values import pieces
@@ -316,7 +317,8 @@ _ABOUT_A_MESSAGE = ("kind", "src", "dst", "term", "text")
 def _describe(flight: Flight) -> tuple[str, str, str, int, str]:
     """Return the columns `_ABOUT_A_MESSAGE`."""
     message = flight.message
-    return type(message).__name__, message.src, message.dst, message.term, message_text(message)
+    text = message_text(message) + in_brackets(further_fields(message))
+    return type(message).__name__, message.src, message.dst, message.term, text
 
 
 class _Trip(NamedTuple):

@@ -648,6 +648,11 @@ CHECKS = {
     "is_killed": lambda s, f: s.action.verb == "crash" and s.name in s.done.world.crashed,
     "receives": lambda s, f: s.m.dst == s.name if s.m else shortened(s.action.op) in f["what"],
     "is_no_voter": lambda s, f: s.old == s.new and not s.new.configuration.is_voter(s.name),
+    # A user's own messages
+    "handles_message": lambda s, f: s.m.dst == s.name and s.m.src in f["what"],
+    "runs_handler": lambda s, f: not s.m and hasattr(s.done.world.behaviour, f["handler"]),
+    "changes_fields": lambda s, f: s.old != s.new,
+    "sends_messages": lambda s, f: any(f"{type(m).__name__} to {m.dst}" in f["messages"] for m in s.done.sent),
     # A state machine's own words
     "client_asks": lambda s, f: s.action.verb == "propose" and s.action.op == f["operation"],
     "client_hears": lambda s, f: any(

@@ -136,7 +136,7 @@ def test_every_kind_of_fact_has_a_caption_unless_it_only_adds_to_another():
     only_add |= {"has_votes", "has_pre_votes", "has_joint_votes", "has_joint_pre_votes"}
     only_add |= {kind for kind in WORDS if kind.startswith(("because_", "although_", "vote_carries_"))}
     only_add |= {"owns_term", "skips_to_own_term", "takes_foreign_term", "proposes_them_again", "keeps_rest"}
-    only_add |= {"lost_quorum", "still_in_flight", "one_still_in_flight", "caveat"}
+    only_add |= {"lost_quorum", "still_in_flight", "one_still_in_flight", "caveat", "changes_fields", "sends_messages"}
     assert WORDS.keys() - HEADLINES.keys() == {*only_add, "erases"}  # its caption is that of "deletes"
 
 

@@ -14,6 +14,7 @@ from raft_lab.sim.fitting import why_no_swap
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, new_diary
 from raft_lab.sim.traits import ServerTraits
+from raft_lab.sim.unsupported import advice_on_several_classes
 from raft_lab.sim.world import Transition, World
 
 MAX_SERVERS = 25
@@ -209,7 +210,7 @@ class Swap(Action):
     def refusal(self, world: World) -> str | None:
         server = self.behaviour
         if not (isinstance(server, type) and issubclass(server, Server)):
-            return f"swap takes a subclass of Server, not {server!r}"
+            return f"swap takes a subclass of Server, not {server!r}{advice_on_several_classes(server)}"
         if has_backup(server) != has_backup(world.behaviour):
             return "a primary and its backup keep no log, so they cannot swap with other servers: start a new cluster"
         if has_backup(server) and (server.rules_on or server.rules_off):

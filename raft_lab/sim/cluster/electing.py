@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import names
 from raft_lab.raft.messages import PreVote, PreVoteReply, RequestVote, RequestVoteReply
+from raft_lab.raft.own_messages import is_own
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import server_set
 from raft_lab.sim.cluster.faults import Faults
@@ -55,6 +56,12 @@ class Electing(Faults):
             if victory is not None:
                 rehearsal.keep()
                 return victory
+            new = (flight for flight in rehearsal.now.schedule.flights if flight.serial > self.schedule.serials)
+            if own := sorted({type(flight.message).__name__ for flight in new if is_own(flight.message)}):
+                raise ActionRefused(
+                    f"{server} has not won, but elect delivers only Raft's votes, and not your {names(own)}. "
+                    f"Call timeout({server!r}) and deliver_all() instead"
+                )
             votes = sorted(getattr(rehearsal.now.world.servers[server].role, "votes", ()))
             got = f"the votes of {names(votes)}" if len(votes) > 1 else "no other vote"
             raise ActionRefused(

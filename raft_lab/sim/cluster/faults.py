@@ -5,7 +5,8 @@ from numbers import Integral
 from typing import Any
 
 from raft_lab.base.usage_warnings import warn
-from raft_lab.raft.messages import MESSAGE_TYPES, Envelope, Message, is_of_kind
+from raft_lab.raft.messages import Envelope, Message, is_of_kind
+from raft_lab.raft.own_messages import USUAL_KINDS, handler_of, is_own, own_kinds
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import microseconds, server_set, shown
 from raft_lab.sim.cluster.simulation import Simulation
@@ -62,7 +63,7 @@ class Faults(Simulation):
         """
         if isinstance(message, str):
             self.world.server(message)  # raises an error for an unknown name
-            kind = _name_of_kind(kind)
+            kind = self._name_of_kind(kind)
             matching = [m for m in self.messages if m.src == message and dst in (None, m.dst) and is_of_kind(m, kind)]
             if dst is None or len(set(matching)) > 1:  # of several copies of one message, only one is lost
                 with self.as_one_change():
@@ -420,7 +421,7 @@ class Faults(Simulation):
         if dst is None:
             example = "as two arguments such as 'S1', 'S2'"
             raise ActionRefused(f"name one of cluster.messages, or its two servers {example}, not {shown(message)}")
-        return self._only_message(message, dst, _name_of_kind(kind))
+        return self._only_message(message, dst, self._name_of_kind(kind))
 
     def _only_message(self, src: Any, dst: Any, kind: str | None) -> Message:
         """Return the one message in flight from `src` to `dst`, of this kind if one is given. Copies count once."""
@@ -436,14 +437,17 @@ class Faults(Simulation):
         listed = "; ".join(map(str, matching))
         raise ActionRefused(f"{len(matching)} different messages match {wanted}; choose one of them: {listed}")
 
-
-def _name_of_kind(kind: Any) -> str | None:
-    """Return the name of a kind of message that was given by its name or as a class. None stays None."""
-    name: str | None = getattr(kind, "__name__", kind)
-    names = [message_type.__name__ for message_type in MESSAGE_TYPES]
-    if name is not None and name not in names:
-        raise ActionRefused(f"there is no kind of message {shown(name)}; the kinds are {', '.join(names)}")
-    return name
+    def _name_of_kind(self, kind: Any) -> str | None:
+        """Return the name of a kind of message that was given by its name or as a class. None stays None."""
+        name: str | None = getattr(kind, "__name__", kind)
+        if name in (None, *USUAL_KINDS):
+            return name
+        own = {cls.__name__ for cls in own_kinds() if hasattr(self.world.behaviour, handler_of(cls.__name__))}
+        own |= {type(message).__name__ for message in self.world.network if is_own(message)}
+        names = [*USUAL_KINDS, *sorted(own)]
+        if name not in names:
+            raise ActionRefused(f"there is no kind of message {shown(name)}; the kinds are {', '.join(names)}")
+        return name
 
 
 def _is_group(value: object) -> bool:

@@ -21,6 +21,7 @@ from raft_lab.sim.narration.facts.commands import client_asks, clients_hear, wit
 from raft_lab.sim.narration.facts.environment import environment_changes
 from raft_lab.sim.narration.facts.local_events import local_event
 from raft_lab.sim.narration.facts.messages import message_arrives
+from raft_lab.sim.narration.facts.own_messages import bare_facts, is_outside_raft, own_messages_sent
 from raft_lab.sim.narration.facts.pages import true_of_page, without_kept_entries
 from raft_lab.sim.narration.facts.requests import Request, request_arrives
 from raft_lab.sim.narration.facts.server_step import ServerStep
@@ -91,7 +92,10 @@ def _explain_server_step(step: ServerStep, on_tape: "Step | None", tells_conditi
 
     Only the caption reads the standard machine's commands as orders. The text has them as they were typed.
     """
+    if is_outside_raft(step):
+        return _explain_outside_raft(step)
     facts = backup_event(step, _silence_ms(on_tape)) if has_backup(step.before.behaviour) else _facts(step)
+    facts = [*facts, *own_messages_sent(step)]
     if step.traits.is_page:
         facts = true_of_page(step, facts)
     elif step.traits.rules_off:
@@ -101,7 +105,23 @@ def _explain_server_step(step: ServerStep, on_tape: "Step | None", tells_conditi
     caption = _caption(step, [*asks, *facts, *hears], words, on_tape, tells_conditions)
     if has_own_words(step.before.behaviour):
         facts = [*asks, *with_named_entries(step, facts, words), *hears]
-    return _with_caption(with_rule_of(step.before.behaviour, tell(facts)), caption)
+    return _with_caption(with_rule_of(step.before.behaviour, tell(facts)), _with_messages(caption, facts))
+
+
+def _explain_outside_raft(step: ServerStep) -> Sentence:
+    """Explain a step that is about a user's own messages. No rule of Raft is behind it."""
+    facts = bare_facts(step)
+    caption = _with_messages(caption_of(facts[0], facts), facts)
+    if has_own_words(step.before.behaviour):
+        words = words_of(step.before.behaviour)
+        facts = [*client_asks(step, words), *facts, *clients_hear(step, words)]
+    return _with_caption(Sentence(tell(facts).text, facts=tuple(facts)), caption)
+
+
+def _with_messages(caption: Caption, facts: list[Fact]) -> Caption:
+    """Add to a caption what the server sends, if the step involves a user's own messages."""
+    sent = [fact.text for fact in facts if fact.kind == "sends_messages"]
+    return Caption(caption.headline, " ".join([caption.reason, *sent]))
 
 
 def _facts(step: ServerStep) -> list[Fact]:

@@ -12,6 +12,7 @@ from raft_lab.base.showing import Shown
 from raft_lab.base.values import Value
 from raft_lab.base.words import inflected, names
 from raft_lab.raft import messages as rpc
+from raft_lab.raft.own_messages import added_fields, is_own
 
 
 class Grammar(Enum):
@@ -58,6 +59,7 @@ WORDS: dict[str, Wording] = dict(_wordings(_TEXTS["rules"]))  # by the kind of f
 OPENING: dict[str, str] = _TEXTS["opening"]
 _MESSAGE_NAMES: dict[str, str] = _TEXTS["names"]
 _MESSAGE_LINES: dict[str, str] = _TEXTS["lines"]
+_TEXTS_OF_OWN: dict[str, str] = _TEXTS["own_message"]
 
 
 class Entries(NamedTuple):
@@ -206,6 +208,8 @@ def shortened(text: str) -> str:
 
 def message_text(m: rpc.Message) -> str:
     """Describe a message in one line. A program's message is shown as the program wrote it."""
+    if is_own(m):
+        return _TEXTS_OF_OWN["line"].format(m=m, kind=type(m).__name__, content=fields_text(m))
     if line := getattr(m, "line", ""):
         return str(line)
     entries = entries_text(len(m.entries)) if isinstance(m, rpc.AppendEntries | rpc.VoteWithEntries) else ""
@@ -214,7 +218,20 @@ def message_text(m: rpc.Message) -> str:
 
 def message_name(m: rpc.Message) -> str:
     """Name a message in a few words, for the middle of a sentence."""
+    if is_own(m):
+        return _TEXTS_OF_OWN["name"].format(m=m, kind=type(m).__name__)
     return _MESSAGE_NAMES[_message_key(m)].format(m=m)
+
+
+def fields_text(m: rpc.Message) -> str:
+    """Return the fields that a user has added to a message, such as " (rank=3)", or '' if there are none."""
+    return in_brackets({name: repr(value) for name, value in added_fields(m).items()})
+
+
+def in_brackets(fields: Mapping[str, str]) -> str:
+    """Return names and values to append to a text, such as " (rank=3)", or '' if there are none."""
+    listed = ", ".join(f"{name}={shortened(value)}" for name, value in fields.items())
+    return f" ({listed})" if listed else ""
 
 
 def _message_key(m: rpc.Message) -> str:

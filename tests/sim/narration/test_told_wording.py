@@ -96,10 +96,10 @@ def test_a_message_is_named_and_described_by_what_it_says():
 
 
 def test_a_programs_message_is_shown_as_the_program_wrote_it():
-    class Written(rpc.TimeoutNow):
+    class TimeoutNow(rpc.TimeoutNow):
         line: str
 
-    assert message_text(Written("S1", "S2", 3, '{"type": "go"}')) == '{"type": "go"}'
+    assert message_text(TimeoutNow("S1", "S2", 3, '{"type": "go"}')) == '{"type": "go"}'
 
 
 # --- Captions ---

@@ -9,6 +9,7 @@ from functools import cached_property
 
 from raft_lab.base.words import counted, names
 from raft_lab.raft import AppendEntries, Candidate, Configuration, Entry, Leader, Log, Noop, messages as rpc
+from raft_lab.raft.own_messages import is_own
 from raft_lab.sim.actions import Action, Partition, Propose
 from raft_lab.sim.copies import Copy
 from raft_lab.sim.narration.facts.commands import (
@@ -85,7 +86,7 @@ class Details:
     @property
     def message(self) -> str:
         """The message in a few words."""
-        if isinstance(self._message, AppendEntries) and self._message.entries:
+        if isinstance(self._message, AppendEntries) and self._message.entries and not is_own(self._message):
             return f"{self.sender}'s message"
         return message_name(self._message) if self._message else ""
 

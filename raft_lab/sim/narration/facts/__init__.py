@@ -16,6 +16,7 @@ that do something else, and they name every important change: term, role, log an
     paxos_state.py     what a server of Paxos remembers besides Raft's state
     rival_leaders.py   two leaders of one term, whose entries look alike
     pages.py           a class from `as_server`, which may send and save other things than Raft
+    own_messages.py    a user's own messages, whose meaning we do not know
     backup.py          a primary and its backup, which need none of Raft's words
     environment.py     steps that concern no server: the network, time and clients
 """

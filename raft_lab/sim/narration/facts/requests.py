@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 
 from raft_lab.raft import messages as rpc
+from raft_lab.raft.own_messages import is_own
 from raft_lab.raft.state import REBUILDS_UP_TO, Accepted, Leader, ReadDone, Rejected
 from raft_lab.sim.actions import Propose, Read, Reconfigure, TransferLeadership
 from raft_lab.sim.narration.facts.commits import commits
@@ -27,7 +28,7 @@ def request_arrives(step: ServerStep, request: Request) -> list[Fact]:
         case Read():
             return _read(step, request.how)
         case TransferLeadership():
-            is_ready = any(isinstance(m, rpc.TimeoutNow) for m in step.done.sent)
+            is_ready = any(isinstance(m, rpc.TimeoutNow) and not is_own(m) for m in step.done.sent)
             return [step.fact("hands_over" if is_ready else "prepares_transfer", to=request.to)]
         case Reconfigure():
             return changes(step) or [step.fact("does_nothing")]

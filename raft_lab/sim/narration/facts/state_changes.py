@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from raft_lab.base.words import counted
 from raft_lab.raft import messages as rpc
 from raft_lab.raft.log import Noop
+from raft_lab.raft.own_messages import is_own
 from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate, ReadDone
 from raft_lab.sim import actions
 from raft_lab.sim.narration.facts.commits import commits, group_without_majority
@@ -210,5 +211,5 @@ def _answered_reads(step: ServerStep) -> Iterator[Fact]:
 
 def _handovers(step: ServerStep) -> Iterator[Fact]:
     for message in step.done.sent:
-        if isinstance(message, rpc.TimeoutNow):
+        if isinstance(message, rpc.TimeoutNow) and not is_own(message):
             yield step.fact("hands_over", to=message.dst)

@@ -79,6 +79,7 @@ def _rivalry(rivals: list[State], term: int, so_far: Sequence[Step]) -> Caption 
     if any(rival.voted_for != rival.id for rival in rivals):
         return None
     timeouts = [step for step in so_far if step.timed and _starts_election(step, term)]
+    timeouts = [step for step in timeouts if isinstance(step.action, actions.Timeout)]  # a message can start one, too
     are_together = len(timeouts) == len(rivals) and timeouts[0].time_ms == timeouts[-1].time_ms
     start = "Their timers ran out at the same moment." if are_together else "Each has started an election."
     is_everyone = len(rivals) == len(so_far[-1].world.servers)

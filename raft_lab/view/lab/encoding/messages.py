@@ -6,9 +6,12 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import without_python
 from raft_lab.base.values import NEVER
 from raft_lab.one_page.freezing import in_words
+from raft_lab.one_page.messages import EXTENDED
 from raft_lab.raft import Command, Snapshot, messages as rpc
+from raft_lab.raft.own_messages import USUAL_KINDS, added_fields, is_own
 from raft_lab.sim import World
 from raft_lab.sim.flights import Flight
+from raft_lab.sim.narration.wording import fields_text
 from raft_lab.sim.recording import RecordedMessage
 from raft_lab.view.lab.encoding.slips import encode_entry
 from raft_lab.view.lab.story.proposed_again import carried_by
@@ -39,15 +42,16 @@ def encode_flight(flight: Flight, world: World) -> Json:
     """Return everything about a message in flight."""
     message = flight.message
     kind = type(message).__name__
+    is_usual = not is_own(message)  # we cannot know whether an own message is a reply, or says yes
     description = describe(message)
     return {
         "kind": kind,
         "src": message.src,
         "dst": message.dst,
         "term": message.term,
-        "reply": kind.endswith("Reply") or isinstance(message, rpc.RequestVoteReply),
-        "ok": _is_positive(message),
-        "heartbeat": isinstance(message, rpc.AppendEntries) and not message.entries,
+        "reply": is_usual and isinstance(message, rpc.ANSWERS),
+        "ok": not is_usual or _is_positive(message),
+        "heartbeat": is_usual and isinstance(message, rpc.AppendEntries) and not message.entries,
         "label": description.label,
         "text": description.text,
         "fields": {name: _field_text(value) for name, value in _fields(message).items() if name not in _HEADER},
@@ -58,7 +62,7 @@ def encode_flight(flight: Flight, world: World) -> Json:
             "deliver": without_python(world.blocked(message)),
             "delay": "this message is held; release it first" if flight.held else "",
         },
-        **_encode_cargo(message, world),
+        **(_encode_cargo(message, world) if is_usual else {}),
     }
 
 
@@ -83,13 +87,25 @@ def _is_positive(message: rpc.Message) -> bool:
 
 def _fields(message: rpc.Message) -> Json:
     """Return the fields of a message. If a program sent it, return them as the program wrote them."""
+    if is_own(message):
+        return added_fields(message)
     if line := getattr(message, "line", ""):
         body: Json = json.loads(line)["body"]
         return body
     fields = {name: getattr(message, name) for name in message.__dataclass_fields__}
-    if own_fields := fields.pop("extra", ()):
-        fields |= {name: in_words(value) for name, value in own_fields if name != "entries"}
-    return fields
+    if type(message) in EXTENDED.values():
+        del fields["extra"]
+    return fields | further_fields(message)
+
+
+def further_fields(message: rpc.Message) -> dict[str, str]:
+    """Return the fields that a page or a subclass has added to one of Raft's messages, with their values in words."""
+    if type(message).__name__ not in USUAL_KINDS or hasattr(message, "line"):
+        return {}
+    added = added_fields(message)
+    if type(message) in EXTENDED.values():
+        return {name: in_words(value) for name, value in added["extra"] if name != "entries"}
+    return {name: repr(value) for name, value in added.items()}
 
 
 def _field_text(value: Any) -> str:
@@ -109,6 +125,13 @@ def _field_text(value: Any) -> str:
 
 def describe(message: rpc.Message) -> Description:
     """Describe a message for the stage and for lists."""
+    if is_own(message):
+        kind = type(message).__name__
+        return Description(cut(kind), f"{kind}{fields_text(message)}, term {message.term}")
+    return _describe_usual(message)
+
+
+def _describe_usual(message: rpc.Message) -> Description:
     term = message.term
     match message:
         case rpc.RequestVote(last_log_index=0):

@@ -1,0 +1,75 @@
+"""Facts about a user's own messages. We cannot know what they mean, so we say only what was sent and what changed."""
+
+from collections.abc import Iterable, Iterator
+
+from raft_lab.base.words import names
+from raft_lab.raft import Message, State
+from raft_lab.raft.own_messages import handler_of, is_own
+from raft_lab.sim import actions
+from raft_lab.sim.narration.facts.server_step import ServerStep
+from raft_lab.sim.narration.wording import Fact, fields_text, message_name, shortened
+
+
+def is_outside_raft(step: ServerStep) -> bool:
+    """Return whether the server receives an own message, or sends only such messages, perhaps in place of Raft's."""
+    if is_own(step.message):
+        return True
+    if isinstance(step.action, actions.Restart | actions.WriteDisk):  # their facts hold for any handler
+        return False
+    outgoing = step.outgoing()
+    return bool(outgoing) and all(map(is_own, outgoing))
+
+
+def bare_facts(step: ServerStep) -> list[Fact]:
+    """Say what the server handles, what it changes and what it sends, without any reason from Raft."""
+    facts = [_event(step)]
+    if changed := dict(_changes(step.old, step.new)):
+        facts.append(step.fact("changes_fields", changes=names(list(changed.values())), fields=names(list(changed))))
+    if step.done.timer_reset == step.name and not step.new.is_leader:
+        facts.append(step.fact("restarts_timer"))
+    return [*facts, *_sent(step, step.done.sent)]
+
+
+def own_messages_sent(step: ServerStep) -> list[Fact]:
+    """Say which own messages the server sends besides Raft's."""
+    return _sent(step, filter(is_own, step.done.sent))
+
+
+def _event(step: ServerStep) -> Fact:
+    m = step.message
+    if m is None:
+        assert isinstance(step.action, actions.OnServer)
+        return step.fact("runs_handler", handler=handler_of(type(step.action.event).__name__))
+    return step.fact("handles_message", what=message_name(m), content=fields_text(m) if is_own(m) else "")
+
+
+def _sent(step: ServerStep, messages: Iterable[Message]) -> list[Fact]:
+    receivers: dict[str, set[str]] = {}
+    for m in messages:
+        receivers.setdefault(type(m).__name__, set()).add(m.dst)
+    parts = [f"{kind} to {names(sorted(servers))}" for kind, servers in receivers.items()]
+    return [step.fact("sends_messages", messages=", and ".join(parts))] if parts else []
+
+
+def _changes(old: State, new: State) -> Iterator[tuple[str, str]]:
+    """Yield the name of each field that has changed, and that change in words."""
+    if type(old.role) is type(new.role):
+        for name in new.role.__dataclass_fields__:
+            if getattr(old.role, name) != getattr(new.role, name):
+                yield f"role.{name}", f"the role's {name}"
+    if old.log != new.log:
+        yield "log", "its log"
+    if old.machine != new.machine:
+        yield "machine", "its state machine"
+    if type(old.role) is not type(new.role):
+        yield "role", f"role to {type(new.role).__name__}"
+    before = _small_fields(old)
+    for name, value in _small_fields(new).items():
+        if name in before and value != before[name]:  # a field is missing right after `swap`
+            yield name, f"{name} to {shortened(repr(value))}"
+
+
+def _small_fields(state: State) -> dict[str, object]:
+    """Return the fields whose values fit into a sentence."""
+    usual = ("current_term", "voted_for", "commit_index", "last_applied")
+    return {**{name: getattr(state, name) for name in usual}, **state.extra}
