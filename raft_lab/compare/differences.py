@@ -35,6 +35,7 @@ from raft_lab.compare.wording import applying_in_words, situation_in_words
 from raft_lab.guard.checks import mistake
 from raft_lab.guard.explaining import explained
 from raft_lab.raft import AppendEntries, Log, Server, Snapshot, base, with_rules
+from raft_lab.raft.own_messages import is_own
 from raft_lab.raft.state import ElectionTimeout, Event, Outcome, Receive, State
 from raft_lab.sim import Action, World
 from raft_lab.sim.shop.server import Shop
@@ -257,6 +258,8 @@ def differs_like(known: Difference, server: type[Server], situation: Situation) 
 
 
 def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -> Comparison:
+    if isinstance(situation.event, Receive) and is_own(situation.event.message):
+        return Comparison(None)  # Raft has no handler to compare with
     standard = Shop if ServerTraits(server).sells_tickets else Server
     reference = raft or plain_raft(server.rules_on, server.compact_above, standard)
     expected = _expected_outcome(reference, situation)
@@ -273,6 +276,8 @@ def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -
 
     if _are_equal_but_for_own_fields(expected, actual):
         return Comparison(None, is_exact=True)
+    if raft is not None and any(map(is_own, (*actual.messages, *actual.state.waiting))):
+        return Comparison(None)  # the message may do the work of one of Raft's, so only whole runs can judge it
     case = Case(situation, expected, actual, is_free=raft is not None, raft=reference)
     if is_allowed(case) or _takes_fewer_entries(case, actual, reference):
         return Comparison(None)

@@ -132,11 +132,12 @@ def _check_own_message(cls: type[Core], message: object) -> None:
 
 def _check_message(server: Core, message: Any) -> None:
     class_name = type(server).__name__
-    if type(message) not in MESSAGE_TYPES:
+    message_class: type = type(message)
+    if message_class not in MESSAGE_TYPES:
         _check_own_message(type(server), message)
     if message.src != server.id or message.dst == server.id:
         raise HandlerError(mistake("sent for another", type(server), server=server.id, message=message))
-    for name, expected in _fields_of(type(message)):
+    for name, expected in _fields_of(message_class):
         value = getattr(message, name)
         if isinstance(value, int) and abs(value) >= _BEYOND_64_BITS:
             raise HandlerError(f"{class_name} sent a {name} that does not fit into 64 bits")

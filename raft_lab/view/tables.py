@@ -317,7 +317,7 @@ _ABOUT_A_MESSAGE = ("kind", "src", "dst", "term", "text")
 def _describe(flight: Flight) -> tuple[str, str, str, int, str]:
     """Return the columns `_ABOUT_A_MESSAGE`."""
     message = flight.message
-    text = message_text(message) + in_brackets(further_fields(message))
+    text = f"{in_brackets(further_fields(message))} {message_text(message)}".lstrip()  # pandas cuts off the end
     return type(message).__name__, message.src, message.dst, message.term, text
 
 

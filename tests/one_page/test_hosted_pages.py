@@ -13,7 +13,7 @@ from raft_lab.one_page import Raft
 from raft_lab.one_page.declaration import HANDLERS
 from raft_lab.one_page.host import hosted
 from raft_lab.one_page.wire import plain_message
-from raft_lab.raft.server import _handler_of
+from raft_lab.raft.own_messages import handler_of
 from raft_lab.raft.state import Receive
 from raft_lab.sim.narration.narrator import narrate
 from raft_lab.view.lab.encoding.badge import badge_of
@@ -59,11 +59,11 @@ def compare_with_long_lived_objects(page, seed):
         if action.verb == "deliver":
             m = copy.deepcopy(originals[action.message])
             live.on_any_message(m)
-            getattr(live, _handler_of(type(m).__name__))(action.message.src, m)
+            getattr(live, handler_of(type(m).__name__))(action.message.src, m)
         elif action.verb == "propose":
             live.on_client_request(Command(event.op, event.client, event.seq))
         else:
-            getattr(live, _handler_of(type(event).__name__))()
+            getattr(live, handler_of(type(event).__name__))()
         sent = sorted(host.calls["send"], key=lambda arguments: arguments[0])
         assert [(m.dst, plain_message(run.server._declared, m)) for m in done.sent] == sent
         originals.update(zip(done.sent, (message for _, message in sent), strict=True))

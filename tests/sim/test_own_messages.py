@@ -116,6 +116,7 @@ def test_its_handler_has_an_effect():
 def test_searches_accuse_no_harmless_message():
     report = explore(Cluster(2, server=Ranked), term=1)
     assert not report.failure
+    assert report.difference is None
     assert report.counterexample is None
     assert fuzz(Ranked, 3).counterexample is None
 
@@ -183,7 +184,7 @@ def test_the_table_has_a_new_field_of_a_page():
 
     cluster = Cluster(3, server=as_server(Signed))
     cluster.timeout("S1")
-    assert list(cluster.tables.messages["text"].str.endswith("(rank=7)")).count(True) == 1
+    assert list(cluster.tables.messages["text"].str.startswith("(rank=7)")).count(True) == 1
 
 
 @pytest.mark.parametrize(
