@@ -89,10 +89,10 @@ def test_an_unclear_action_is_refused(text, why):
         read_action(text, {"Server": Server})(two_elections().now)
 
 
-def test_a_command_must_be_text_or_a_dataclass():
-    cluster = Cluster(1, server=type("Mine", (Server,), {"commands": (float,)}))
-    cluster.propose(0.5, "S1")
-    with pytest.raises(TraceError, match="a float cannot be saved"):
+def test_a_command_that_cannot_be_kept_is_refused():
+    cluster = Cluster(1, server=type("Mine", (Server,), {"commands": (complex,)}))
+    cluster.propose(0.5j, "S1")
+    with pytest.raises(TraceError, match="a complex cannot be saved"):
         cluster.share()
 
 

@@ -1,13 +1,14 @@
 """Read and write our own format: a `History` as JSON, with the name and the version of the format."""
 
+import contextlib
 import json
 from os import PathLike
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from raft_lab.base.files import write_whole
 from raft_lab.base.values import Value
 from raft_lab.histories.errors import WrongFile
-from raft_lab.sim.saved.values import decode, encode
+from raft_lab.sim.saved.values import Unsavable, decode, encode, encode_any
 
 FORMAT = "raft_lab history"
 VERSION = 1
@@ -16,9 +17,21 @@ _Saved = TypeVar("_Saved", bound=Value)
 
 
 def write(history: Value, path: str | PathLike[str]) -> None:
-    """Write a history to a file, completely or not at all."""
-    content = {"format": FORMAT, "version": VERSION, "history": encode(history)}
+    """Write a history to a file, completely or not at all. Raise `Unsavable` if it could not be read again."""
+    content = {"format": FORMAT, "version": VERSION, "history": encode(history, _encode_value)}
     write_whole(path, json.dumps(content, indent=1, ensure_ascii=False) + "\n")
+
+
+def _encode_value(value: object) -> object:
+    """Return a key, an argument or a result as JSON. A history is read without the user's classes."""
+    with contextlib.suppress(TypeError, ValueError):
+        data = encode_any(value)
+        again = decode(json.loads(json.dumps(data)), Any)
+        if again == value or repr(again) == repr(value):  # NaN does not equal itself
+            return data
+    raise Unsavable(
+        f"{value!r:.100}", "a history file keeps only plain values, so save the run with cluster.save(path)"
+    )
 
 
 def read(text: str, history_class: type[_Saved]) -> _Saved:

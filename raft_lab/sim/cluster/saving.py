@@ -16,12 +16,12 @@ from raft_lab.sim.cluster.history import TimeTravel
 from raft_lab.sim.cluster.long_runs import with_progress
 from raft_lab.sim.earlier_rules import TODAY, edition_of
 from raft_lab.sim.errors import ActionRefused, UnknownName
-from raft_lab.sim.saved import links, share, trace
+from raft_lab.sim.saved import links, own_values, share, trace
 from raft_lab.sim.saved.class_table import SERVERS, load_class
 from raft_lab.sim.saved.limits import OF_LINES, Limits
 from raft_lab.sim.saved.prepared_start import PreparedStart
 from raft_lab.sim.saved.recorded import Reader, perform
-from raft_lab.sim.saved.server_classes import name_without_quorums, saved_name, servers_by_name
+from raft_lab.sim.saved.server_classes import name_without_quorums, saved_name, server_classes_in, servers_by_name
 from raft_lab.sim.saved.share import Part
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.saved.violations import with_servers
@@ -60,14 +60,15 @@ class Saving(Clock, TimeTravel):
 
     @warns_on_instances
     @classmethod
-    def load(cls, path: str | PathLike[str], *servers: type[Server]) -> Self:
+    def load(cls, path: str | PathLike[str], *servers: type) -> Self:
         """Return a new cluster with the run in a file.
 
         If a handler has changed since the run was saved, the run still opens, and `differs` says what is different.
 
         Args:
             path: a file that `save` wrote, or one that contains a share line.
-            *servers: your own classes of servers, if the run needs them.
+            *servers: your own classes of servers, if the run needs them. The classes of your commands, messages and
+                other values are found through these. If one is not found, pass it here too.
 
         Raises:
             TraceError: the file is missing or damaged, was edited, has a newer version, or needs another class.
@@ -83,7 +84,7 @@ class Saving(Clock, TimeTravel):
             text = read_whole(path)
         if kind_of(text).description == SHARE_LINE:
             return cls.from_share(text, *servers)
-        with trace.explained(path):
+        with trace.explained(path), own_values.reading(servers):
             content = trace.content_of(text)
             start = trace.start_of(content, known)
             if content["version"] == 1:  # it has only the actions, like a share line
@@ -226,12 +227,13 @@ class Saving(Clock, TimeTravel):
 
     @warns_on_instances
     @classmethod
-    def from_share(cls, text: str, *servers: type[Server], limits: Limits = OF_LINES) -> Self:
+    def from_share(cls, text: str, *servers: type, limits: Limits = OF_LINES) -> Self:
         """Return the cluster whose `share()` returned a line or a link, after repeating all its actions.
 
         Args:
             text: the line or the link. It may be wrapped, in quotes or backticks, or quoted with `>` as in an e-mail.
-            *servers: your own classes of servers, if the run needs them.
+            *servers: your own classes of servers, if the run needs them. The classes of your commands, messages and
+                other values are found through these. If one is not found, pass it here too.
             limits: how large the run may be; see `raft_lab.sim.saved.limits`. With other limits than the default, the
                 text is always read as a link.
 
@@ -247,7 +249,7 @@ class Saving(Clock, TimeTravel):
         """
         known = servers_by_name(servers)
         is_link = limits is not OF_LINES or links.is_link(text)
-        with share.explained(text, is_link):
+        with share.explained(text, is_link), own_values.reading(servers):
             line = links.read(text, limits).line if is_link else text
             start, parts, end = share.read(line, known, limits)
             length = sum(move if isinstance(move, int) else 1 for _, move in parts)
@@ -296,7 +298,7 @@ class Saving(Clock, TimeTravel):
             if difference := share.difference(cluster.now, end):
                 raise TraceError(difference)
 
-        with share.explained(text):
+        with share.explained(text), own_values.reading(server_classes_in([start])):
             try:
                 follow(self)
             except (TraceError, Unreadable):

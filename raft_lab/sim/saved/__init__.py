@@ -11,6 +11,10 @@ limits.py           how large a run a line or a link may describe
 pasted.py           finds a share line in an e-mail or a chat message
 action_text.py      one action as text, for files and lines
 values.py           values as JSON
+own_values.py       a user's values as JSON
+own_reading.py      reads that JSON
+own_classes.py      finds the classes of those values
+values_of_1_7.py    reads a user's dataclasses as raft_lab 1.7 wrote them
 server_classes.py   the names of server classes
 class_table.py      the classes that a saved run can need, with their modules
 """

@@ -18,24 +18,26 @@ from raft_lab.sim.actions import ACTIONS, Action, Instruct, Swap
 from raft_lab.sim.flights import on_link
 from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.saved.limits import OF_LINES, Limits
+from raft_lab.sim.saved.own_values import Encoder
 from raft_lab.sim.saved.server_classes import ServerClasses
 from raft_lab.sim.saved.share_settings import escape, read_handlers, read_names, write_handlers, write_names
-from raft_lab.sim.saved.values import Unsavable, decode, encode
+from raft_lab.sim.saved.values import Unsavable, decode
 from raft_lab.sim.tape import Step
 
 FindAction = Callable[[Step], Action]  # returns the action that a text means, given the step before it
 
 BY_VERB: dict[str, type[Action]] = {action.verb: action for action in ACTIONS} | {Swap.verb: Swap}
 
-_JSON_VALUE = '{"is":'  # how a command begins if it is a dataclass, and not text
+_JSON_VALUE = '{"is":'  # how a command begins if it is not text
+_WRAPPER = "a value"  # JSON that begins differently is wrapped in an object of this name, which no class can have
 _MAX_DIGITS = 20
 
 
 # Writing
 
 
-def action_text(step: Step) -> str:
-    """Return the action of a step as text. The step must not be the first one."""
+def action_text(step: Step, own: Encoder | None = None) -> str:
+    """Return the action of a step as text. The step must not be the first one. `own` encodes its command."""
     action, before = step.action, step.parent
     assert action is not None
     assert before is not None
@@ -45,7 +47,20 @@ def action_text(step: Step) -> str:
     fields = list(dataclasses.fields(action))
     while fields and getattr(action, fields[-1].name) == fields[-1].default:
         fields.pop()  # leave out the last fields if they have their defaults
-    return ":".join([action.verb, *(_write_field(getattr(action, field.name), before) for field in fields)])
+    texts = [action.verb]
+    for field in fields:
+        value = getattr(action, field.name)
+        texts.append(_write_command(value, own or Encoder()) if field.type is Any else _write_field(value, before))
+    return ":".join(texts)
+
+
+def _write_command(command: object, own: Encoder) -> str:
+    data = own(command)
+    if isinstance(data, str):
+        return _write_text(data)
+    if not (isinstance(data, dict) and "is" in data):
+        data = {"is": _WRAPPER, "value": data}
+    return escape(json.dumps(data, separators=(",", ":")))
 
 
 def _write_field(value: Any, before: Step) -> str:
@@ -62,9 +77,7 @@ def _write_field(value: Any, before: Step) -> str:
             return "|".join(_write_field(group, before) for group in value)
         case Envelope():
             return _write_message(cast("Message", value), before)
-        case _ if dataclasses.is_dataclass(value):
-            return escape(json.dumps(encode(value), separators=(",", ":")))
-    raise Unsavable(f"a {type(value).__name__}", "a command must be text or a dataclass")
+    raise Unsavable(f"a {type(value).__name__}", "this part of an action must be text or a whole number")
 
 
 def _write_text(text: str) -> str:
@@ -159,7 +172,8 @@ def _read_number(text: str) -> int:
 
 def _read_command(text: str) -> object:
     if text.startswith(escape(_JSON_VALUE)):
-        return decode(json.loads(unquote_plus(text)), Any)
+        data = json.loads(unquote_plus(text))
+        return decode(data["value"] if data["is"] == _WRAPPER else data, Any)
     return unquote_plus(text)
 
 

@@ -54,6 +54,11 @@ MODULES = {
     "as_in_1_7": "raft_lab.earlier.engine",  # it gives a class the methods that old share lines may need
     "Program": "raft_lab.tools.programs.server",  # it stands for a server that was a separate program
     "EXTENDED": "raft_lab.one_page.messages",  # the classes of messages to which a page has added fields, by name
+    "OwnClasses": "raft_lab.sim.saved.own_classes",  # it finds the classes of a user's values
+    "decode_own": "raft_lab.sim.saved.own_reading",  # it reads those values
+    "_Dict": "raft_lab.guard.own_program",  # a user's values can contain these three
+    "_List": "raft_lab.guard.own_program",
+    "Decimal": "decimal",
     "KINDS": "raft_lab.tools.programs.lines.protocol",  # the classes of such a program's messages, by name
 }
 """For each name, the module that defines it."""

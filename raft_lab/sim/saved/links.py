@@ -11,6 +11,7 @@ only data. It can name our own classes of servers, but never a user's. `static/l
 
 import re
 from collections.abc import Iterable
+from enum import Enum
 from typing import NamedTuple
 from urllib.parse import unquote, unquote_plus, urlsplit
 
@@ -18,7 +19,7 @@ from raft_lab.base.errors import TraceError
 from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server, base
 from raft_lab.raft.switching import without_quorums
-from raft_lab.sim.actions import Swap
+from raft_lab.sim.actions import Propose, Swap
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.saved import prepared_start, share
 from raft_lab.sim.saved.class_table import SERVERS, load_class
@@ -101,6 +102,8 @@ def why_no_link(step: Step) -> str:
     has_new_class = step.parent is None or isinstance(step.action, Swap)
     if has_new_class and (why := _why_not_named(step.world.behaviour)):
         return why
+    if isinstance(step.action, Propose) and isinstance(step.action.op, Enum):  # our servers take a `StrEnum` as text
+        return f"This run needs the class {type(step.action.op).__name__}, and a link never contains code."
     try:
         _check_size(step)
     except (Unreadable, TraceError) as error:

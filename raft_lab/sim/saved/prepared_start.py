@@ -12,11 +12,13 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple
 
+from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.files import Unreadable
-from raft_lab.raft import Server
+from raft_lab.raft import Server, base
 from raft_lab.sim.arguments import server_names
 from raft_lab.sim.fitting import why_unfit
 from raft_lab.sim.saved.limits import Limits
+from raft_lab.sim.saved.own_values import Encoder
 from raft_lab.sim.saved.values import decode, encode
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.timing import Timing
@@ -85,14 +87,15 @@ def _compact(data: list[Any]) -> bytes:
 
 def _as_json(world: World, schedule: Schedule) -> list[Any]:
     """Return the JSON in a word. Three maps keep their order, which decides between things that are due together."""
-    data = [encode(world) | {"servers": _in_order(world.servers), "network": _in_order(world.network)}]
+    own = None if is_all_ours(base(world.behaviour)) else Encoder()  # the links of our own classes keep their spelling
+    data = [encode(world, own) | {"servers": _in_order(world.servers, own), "network": _in_order(world.network, own)}]
     if schedule != Schedule.begin(world, schedule.seed, schedule.timing):
-        data.append(encode(schedule) | {"timers": _in_order(schedule.timers)})
+        data.append(encode(schedule, own) | {"timers": _in_order(schedule.timers, own)})
     return data
 
 
-def _in_order(items: Mapping[Any, Any]) -> list[Any]:
-    return [[encode(key), encode(item)] for key, item in items.items()]
+def _in_order(items: Mapping[Any, Any], own: Encoder | None) -> list[Any]:
+    return [[encode(key, own), encode(item, own)] for key, item in items.items()]
 
 
 def unpack(word: str, server: type[Server], seed: int, timing: Timing, limits: Limits) -> PreparedStart:

@@ -9,30 +9,37 @@ from dataclasses import replace
 from typing import Any, get_origin
 
 from raft_lab.base.values import FrozenMap
-from raft_lab.raft import AppendEntries, Command, Entry, Event, Log, Machine, Outcome, State
-from raft_lab.raft.messages import VoteWithEntries
+from raft_lab.raft import AppendEntries, Command, Entry, Event, Log, Machine, Message, Outcome, State
+from raft_lab.raft.messages import Envelope, VoteWithEntries
 from raft_lab.sim.actions import Action, Swap
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.saved.outcomes import pack_outcome, unpack_outcome
-from raft_lab.sim.saved.values import decode, encode, encode_any
+from raft_lab.sim.saved.own_values import Encoder
+from raft_lab.sim.saved.values import decode, encode, is_own
 from raft_lab.sim.tape import Step
 from raft_lab.sim.world import Transition, World
 
 _WRITTEN_IN_PLACE = (int, str | None)  # fields of these types contain their value, and not its number
 _WITH_ENTRIES = (AppendEntries, VoteWithEntries)
-_NAMES_WITH_ENTRIES = tuple(kind.__name__ for kind in _WITH_ENTRIES)
 
 
 class Writer:
     """Writes values, each of them once.
 
+    Args:
+        checks_fields: whether a user's handlers made the values, so that their fields may have the wrong types.
+
     Attributes:
         values: all values so far, as JSON. A value's number is its position here.
+        own: encodes the user's values.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, checks_fields: bool = False) -> None:
         self.values: list[Any] = []
-        self._numbers: dict[object, int] = {}
+        self.own = Encoder()
+        self._checks_fields = checks_fields
+        self._by_text: dict[str, int] = {}
+        self._by_id: dict[int, tuple[int, object]] = {}  # it keeps the values alive, so that their ids stay unique
 
     def __call__(self, value: object) -> int | str | None:
         """Return the number of a value. Numbers, names and None stand for themselves."""
@@ -41,21 +48,26 @@ class Writer:
         return self._number_of(value)
 
     def _number_of(self, value: object) -> int:
-        # A map with 1 equals a map with True, but they are not the same. Their JSON tells them apart.
-        key = json.dumps(encode_any(value)) if isinstance(value, FrozenMap | Machine) else value
-        if key not in self._numbers:
+        if id(value) not in self._by_id:
             data = self._encode(value)  # this can add other values first
-            self._numbers[key] = len(self.values)
-            self.values.append(data)
-        return self._numbers[key]
+            # Equal values need not be the same: 1 equals True, and a named tuple equals a tuple. Their JSON differs.
+            number = self._by_text.setdefault(json.dumps(data), len(self.values))
+            if number == len(self.values):
+                self.values.append(data)
+            self._by_id[id(value)] = (number, value)
+        return self._by_id[id(value)][0]
 
     def _encode(self, value: object) -> Any:
-        if isinstance(value, _WITH_ENTRIES):
-            entries = _as_ranges(self._number_of(entry) for entry in value.entries)
-            return encode(replace(value, entries=())) | {"entries": entries}
+        kind: type = type(value)
         if isinstance(value, FrozenMap):
-            return encode_any(value)
-        return encode(value)
+            return self.own(value)
+        entries = {}
+        if isinstance(value, _WITH_ENTRIES) and not is_own(kind):
+            entries["entries"] = _as_ranges(self._number_of(entry) for entry in value.entries)
+            value = replace(value, entries=())
+        if self._checks_fields:
+            self.own.check_fields(value, Message if isinstance(value, Envelope) else kind)
+        return encode(value, self.own) | entries
 
 
 def _as_ranges(numbers: Iterable[int]) -> list[tuple[int, int]]:
@@ -92,7 +104,7 @@ class Reader:
     def _decode(self, data: Any, kind: Any) -> Any:
         if get_origin(kind) is FrozenMap:
             return decode(data, Any)
-        if isinstance(data, dict) and data.get("is") in _NAMES_WITH_ENTRIES:
+        if isinstance(data, dict) and "entries" in data:
             entries = self._entries(data["entries"])
             message: AppendEntries | VoteWithEntries = decode({**data, "entries": []}, kind)
             return replace(message, entries=entries)
@@ -128,10 +140,14 @@ def pack(step: Step, write: Writer) -> list[Any]:
     # Keep the new one on the left: a `Chain` in it then adopts the list of the run, so the next comparison is quick.
     if after is not before and _machine_from_log(world.behaviour, before, after) == after.machine:
         with_same_machine = replace(before, machine=after.machine)  # so that it does not appear among the changes
-        return pack_outcome(with_same_machine, outcome, write)
-    changes, *rest = pack_outcome(before, outcome, write)
-    if changes:
-        changes["machine"] = write(after.machine)  # even if it has not changed, because the log would give another one
+        changes, *rest = pack_outcome(with_same_machine, outcome, write)
+    else:
+        changes, *rest = pack_outcome(before, outcome, write)
+        if changes:  # write the machine even if it has not changed, because the log would give another one
+            changes["machine"] = write(after.machine)
+    may_only_seem_unchanged = after.extra is not before.extra and "extra" not in changes  # as from 1 to True
+    if may_only_seem_unchanged and repr(after.extra) != repr(before.extra):
+        changes["extra"] = write(after.extra)
     return [changes, *rest]
 
 

@@ -1,7 +1,7 @@
 """How a saved run names the class with its servers' handlers, and how that class is found again."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.files import Unreadable
@@ -10,6 +10,8 @@ from raft_lab.raft.switching import without_quorums
 from raft_lab.relatives.flexible import with_quorums
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.saved.class_table import SERVERS, load_class
+from raft_lab.sim.saved.own_values import is_value_class
+from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 
 ServerClasses = dict[str, type[Server]]  # the classes that a saved run may use, by name
@@ -39,15 +41,23 @@ def name_without_quorums(name: str) -> str:
     return sized["name"] if sized else name
 
 
-def servers_by_name(servers: Sequence[type[Server]]) -> ServerClasses:
+def server_classes_in(steps: Iterable[Step]) -> list[type]:
+    """Return the classes of servers that these steps use."""
+    behaviours = {id(step.world.behaviour): step.world.behaviour for step in steps}
+    return [base(behaviour) for behaviour in behaviours.values() if isinstance(behaviour, type)]
+
+
+def servers_by_name(servers: Sequence[type]) -> ServerClasses:
     """Return the classes whose handlers a saved run can use: `Server` and those that were given.
 
     Raises:
-        ValueError: one of `servers` is not a subclass of `Server`.
+        ValueError: one of `servers` is neither a subclass of `Server` nor a class of values.
     """
     known = {"Server": Server}
     for server in servers:
         if not (isinstance(server, type) and issubclass(server, Server)):
+            if is_value_class(server):
+                continue
             raise ValueError(f"only subclasses of Server can replay a run, not {server!r}"[:200])
         unsized = without_quorums(base(server))
         given = server if unsized is base(server) else unsized  # the run itself says which sizes it needs

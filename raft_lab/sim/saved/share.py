@@ -17,6 +17,7 @@ import contextlib
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, NamedTuple
+from urllib.parse import unquote_plus
 
 from raft_lab.base.errors import RaftLabError, TraceError, with_python
 from raft_lab.base.files import Unreadable
@@ -27,11 +28,12 @@ from raft_lab.sim.earlier_rules import Edition
 from raft_lab.sim.saved.action_text import FindAction, action_text, read_action
 from raft_lab.sim.saved.final_state import hashed_forms, to_hash
 from raft_lab.sim.saved.limits import OF_LINES, Limits
+from raft_lab.sim.saved.own_values import Encoder, run_fingerprint
 from raft_lab.sim.saved.pasted import line_in
 from raft_lab.sim.saved.prepared_start import PreparedStart
-from raft_lab.sim.saved.server_classes import ServerClasses
-from raft_lab.sim.saved.share_settings import is_new_cluster, read_start, write_start
-from raft_lab.sim.saved.values import fingerprint
+from raft_lab.sim.saved.server_classes import ServerClasses, server_classes_in
+from raft_lab.sim.saved.share_settings import escape, is_new_cluster, read_start, write_start
+from raft_lab.sim.saved.values import Unsavable
 from raft_lab.sim.saved.versions import edition_in, edition_needed
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
@@ -44,6 +46,7 @@ OF_WAYS = replace(OF_LINES, max_steps=100_000)  # fewer, because the grader repe
 
 _RUN = "raft-lab"  # how the line of a whole run begins
 _WAY = "raft-lab-way"
+_UNSAVABLE = "cannot-be-shared:"  # in the lab's line, this replaces an action whose command cannot be saved
 _HASH_LENGTH = 6
 _SIGNS_OF_DAMAGE = (
     Unreadable,
@@ -113,7 +116,10 @@ def part(step: Step) -> str | None:
     if isinstance(step.action, Instruct):
         return None
     if step.parent is not None:
-        return action_text(step)
+        try:
+            return action_text(step)
+        except Unsavable as error:  # the lab must still show the step
+            return _UNSAVABLE + escape(error.what)
     try:
         return "" if ServerTraits(step.world.behaviour).is_read_from_logs else beginning(step)
     except TraceError:
@@ -133,7 +139,10 @@ def ending(step: Step) -> str:
 
 def write_moves(now: Step, with_clients: bool = False) -> list[str]:
     """Return the parts for all steps after the first one, up to `now`."""
-    return [f"step:{move}" if isinstance(move, int) else action_text(move) for move in now.moves(with_clients)]
+    own = Encoder()
+    parts = [f"step:{move}" if isinstance(move, int) else action_text(move, own) for move in now.moves(with_clients)]
+    own.check_names(server_classes_in(now.path()))
+    return parts
 
 
 def _join(parts: list[str]) -> str:
@@ -242,6 +251,8 @@ def _read_moves(texts: list[str], known: ServerClasses, limits: Limits) -> list[
 def _read_move(text: str, known: ServerClasses, limits: Limits) -> Part:
     if len(text) > limits.max_action_chars:
         raise Unreadable(f"one of its actions is longer than {limits.max_action_chars} characters")
+    if text.startswith(_UNSAVABLE):
+        raise Unreadable(f"its run has {unquote_plus(text.removeprefix(_UNSAVABLE))}, which cannot be shared")
     if count := timed_steps(text):
         return Part(text, count)
     return Part(text, read_action(text, known, limits))
@@ -299,4 +310,4 @@ def _quick_hash(now: Step) -> str:
 
 
 def _hash(value: object) -> str:
-    return fingerprint(value)[:_HASH_LENGTH]
+    return run_fingerprint(value)[:_HASH_LENGTH]

@@ -63,9 +63,11 @@ def write_start(start: Step) -> list[str]:
     settings = {"seed": str(schedule.seed)}
     settings |= {name: _write_value(value) for name, value in schedule.timing.changes().items()}
     settings |= write_handlers(server)
-    if not is_new_cluster(start):
+    logs = logs_argument(world)
+    has_only_text = all(type(op) is str for entries in logs.values() for _, op in entries)
+    if not (has_only_text and is_new_cluster(start)):
         settings["from"] = prepared_start.pack(world, schedule)
-    elif logs := logs_argument(world):
+    elif logs:
         settings["logs"] = "|".join(_write_log(name, entries) for name, entries in logs.items())
     return [_write_servers(servers_argument(world)), *(f"{name}={text}" for name, text in settings.items())]
 

@@ -17,6 +17,7 @@ from dataclasses import replace
 from os import PathLike
 from typing import Any
 
+from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.errors import RaftLabError, TraceError
 from raft_lab.base.file_kinds import RUN, kind_of
 from raft_lab.base.files import Unreadable, write_whole
@@ -29,9 +30,10 @@ from raft_lab.sim.earlier_rules import Edition, with_edition
 from raft_lab.sim.fitting import why_unfit
 from raft_lab.sim.saved.action_text import BY_VERB, FindAction, action_text, read_action
 from raft_lab.sim.saved.final_state import hashed_forms, to_hash
+from raft_lab.sim.saved.own_values import run_fingerprint
 from raft_lab.sim.saved.recorded import Writer, pack
-from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_named
-from raft_lab.sim.saved.values import decode, encode, fingerprint
+from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_classes_in, server_named
+from raft_lab.sim.saved.values import decode, encode
 from raft_lab.sim.saved.versions import edition_in, edition_needed
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.tape import Step, Tape, Violation
@@ -88,21 +90,26 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
         raise TraceError("this run was read from logs; keep those, or save a web page with save_html(path) of its lab")
     kept = [step for step in tape.steps if with_clients or not isinstance(step.action, Instruct)]
     numbers = _numbers_in_file(tape, kept)
-    write = Writer()
+    servers = server_classes_in(kept)
+    has_own_handlers = not all(map(is_all_ours, servers))
+    write = Writer(checks_fields=has_own_handlers)
     content = {
         "format": FORMAT,
         **_version_fields(tape.start, with_clients),
         "origin": origin,
-        "schedule": encode(tape.start.schedule),
+        "schedule": encode(tape.start.schedule, write.own),
         "behaviour": _encode_behaviour(tape.start.world.behaviour),
-        "world": encode(tape.start.world),
+        "world": encode(tape.start.world, write.own),
         "steps": [_encode_step(step, numbers, write, with_clients) for step in kept[1:]],
         "values": write.values,
         "names": [[numbers[step.id], tape.names[step.id]] for step in tape.steps if step.id in tape.names],
         "cursor": numbers[cursor.id],
         # After steps were deleted, only some of the remaining ones have lost their old ghosts. So leave those out.
-        "outcome": fingerprint(to_hash(cursor.world.without_old_ghosts() if tape.first else cursor.world)),
+        "outcome": run_fingerprint(to_hash(cursor.world.without_old_ghosts() if tape.first else cursor.world)),
     }
+    if has_own_handlers:
+        write.own.check_fields(replace(tape.start.world, behaviour=Server), World)
+    write.own.check_names(servers)
     text = json.dumps({**content, "checksum": _checksum(content)}, separators=(",", ":"), ensure_ascii=False)
     write_whole(path, text + "\n")
 
@@ -140,7 +147,14 @@ def _encode_step(step: Step, numbers: dict[int, int], write: Writer, with_client
     assert step.parent is not None
     timed = step.timed if with_clients else step.is_by_servers
     violations = [[violation.invariant, violation.reason] for violation in step.violations]
-    return [numbers[step.parent.id], action_text(step), timed, step.schedule.now_us, pack(step, write), violations]
+    return [
+        numbers[step.parent.id],
+        action_text(step, write.own),
+        timed,
+        step.schedule.now_us,
+        pack(step, write),
+        violations,
+    ]
 
 
 def _checksum(content: dict[str, Any]) -> str:
@@ -245,7 +259,7 @@ def _decode_behaviour(data: Any, known: ServerClasses) -> type[Server]:
 
 def difference(world: World, outcome: str) -> str:
     """Say that a loaded run has not led to the world whose fingerprint `outcome` was saved. Return '' if it has."""
-    if outcome in map(fingerprint, hashed_forms(world, world.without_old_ghosts())):
+    if outcome in map(run_fingerprint, hashed_forms(world, world.without_old_ghosts())):
         return ""
     name = behaviour_name(world.behaviour)
     return f"This run no longer ends as it did when it was saved, so {name} has changed since."

@@ -2,22 +2,26 @@
 
 A dataclass becomes an object with its fields and its name: `{"is": "Entry", "term": 1, "value": …}`. Tuples, sets and
 maps all become lists, because the type of their field says what they are. In a field of type `Any`, they say it
-themselves: `{"tuple": […]}`, `{"set": […]}` or `{"map": […]}`.
+themselves: `{"tuple": […]}`, `{"set": […]}` or `{"map": […]}`. Saved runs extend this with own_values.py.
 """
 
+import contextlib
 import dataclasses
 import functools
 import hashlib
 import json
 import types
 import typing
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextvars import ContextVar
 from enum import StrEnum
 from typing import Any, NamedTuple
 
+from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import TraceError
 from raft_lab.base.values import NEVER, Chain, FrozenList, FrozenMap, FrozenSet, Value, extend
 from raft_lab.raft import AppendEntries, Entry, Log, Snapshot, State
+from raft_lab.raft.messages import Envelope
 from raft_lab.sim.saved.class_table import load_class
 
 LATER = {"later": True}
@@ -30,6 +34,9 @@ _SCALARS = frozenset({type(None), bool, int, float, str})
 _REGISTERED: dict[str, type] = {}  # classes of other folders, by name, for commands, replies and state machines
 _PLAIN: dict[type, Callable[[Any], Any]] = {}  # for a class of `register_as`, what converts it to its plain class
 _FROM_PLAIN: dict[type, Callable[[Any], Any]] = {}  # for such a plain class, what converts it back
+
+Convert = Callable[[Any], Any]
+_READ_OWN: ContextVar[Convert] = ContextVar("read_own", default=lambda _: NotImplemented)  # see `reading_with`
 
 
 class Unsavable(TraceError):
@@ -72,6 +79,26 @@ def register_as(kind: type, plain: type, write: Callable[[Any], Any], read: Call
 register_as(type(NEVER), int, write=int, read=int)  # a handler may return it, or keep it in a field of its own
 
 
+def is_registered(kind: type) -> bool:
+    """Return whether this class was passed to `register` or `register_as`."""
+    return kind in _PLAIN or _REGISTERED.get(kind.__name__) is kind
+
+
+@functools.lru_cache(maxsize=512)
+def is_own(kind: type) -> bool:
+    """Return whether a class is a user's own, which means that it is neither ours nor built into Python."""
+    return not (kind.__module__.startswith("raft_lab.") or is_ours(kind) or kind is type(None))
+
+
+def type_hints(kind: type) -> dict[str, Any]:
+    """Return the type hints of a class. If one cannot be evaluated, those in quotes stay text, except for "Any"."""
+    try:
+        return typing.get_type_hints(kind)
+    except Exception:  # a user's hint can be any expression
+        written = [hint for parent in reversed(kind.__mro__) for hint in getattr(parent, "__annotations__", {}).items()]
+        return {name: Any if hint in ("Any", "typing.Any") else hint for name, hint in written}
+
+
 def fingerprint(value: object) -> str:
     """Return a text that differs between different values and is the same on every machine."""
     text = _canonical_text(encode(value))
@@ -96,7 +123,7 @@ class _SavedField(NamedTuple):
 @functools.cache
 def _saved_fields(kind: type) -> tuple[_SavedField, ...]:
     """Return the fields of a dataclass that files contain. A world's `behaviour` is a class, which is saved by name."""
-    hints = typing.get_type_hints(kind)
+    hints = type_hints(kind)
     if kind is State:
         hints["extra"] = Any  # the fields that a student's class declares can have any type
     fields = [field for field in dataclasses.fields(kind) if field.name != "behaviour"]
@@ -106,14 +133,18 @@ def _saved_fields(kind: type) -> tuple[_SavedField, ...]:
 # Encoding
 
 
-def encode(value: Any) -> Any:
+def encode(value: Any, own: Convert | None = None) -> Any:
     """Return a value of the engine or the simulator as plain JSON. It is the same on every machine.
+
+    Args:
+        value: what to encode.
+        own: encodes a user's dataclasses, and all fields of type `Any`. Without it, they may lose their types.
 
     Raises:
         TraceError: the value, or a part of it, cannot be saved.
     """
     if isinstance(value, Value) and type(value) not in _PLAIN:  # the most frequent case comes first
-        return _encode_dataclass(value)
+        return _encode_dataclass(value, own)
     if value is NEVER:
         return int(value)
     if value is None or isinstance(value, (bool, int, float, str)):
@@ -121,16 +152,16 @@ def encode(value: Any) -> Any:
     if isinstance(value, bytes):
         return {"bytes": value.decode("latin-1")}
     if type(value) in (dict, list):
-        return {"json": value}
+        return own(value) if own else {"json": value}
     if type(value) in _PLAIN:
-        return encode(_PLAIN[type(value)](value))
+        return encode(_PLAIN[type(value)](value), own)
     if isinstance(value, (tuple, frozenset, FrozenMap, Chain)):
-        return _encode_collection(value)
+        return _encode_collection(value, own)
     if isinstance(value, Log):
-        return {"snapshot": encode(value.snapshot), "entries": [encode(entry) for _, entry in value]}
+        return {"snapshot": encode(value.snapshot, own), "entries": [encode(entry, own) for _, entry in value]}
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
-        return _encode_dataclass(value)
-    raise Unsavable(_describe(value), "a run can contain numbers, strings and similar values")
+        return _encode_dataclass(value, own)
+    raise Unsavable(describe(value), "a run can contain numbers, strings and similar values")
 
 
 def encode_any(value: Any) -> Any:
@@ -151,39 +182,56 @@ def encode_any(value: Any) -> Any:
     return encode(value)
 
 
-def _encode_collection(value: tuple[Any, ...] | frozenset[Any] | FrozenMap[Any, Any] | Chain[Any]) -> list[Any]:
+def _encode_collection(
+    value: tuple[Any, ...] | frozenset[Any] | FrozenMap[Any, Any] | Chain[Any], own: Convert | None
+) -> list[Any]:
     """Return a collection as a list. Sets and maps are sorted, so that equal values give the same text."""
     if isinstance(value, tuple):
-        return [encode(item) for item in value]
+        return [encode(item, own) for item in value]
     if isinstance(value, frozenset):
-        return sorted(map(encode, value), key=_canonical_text)
+        return sorted((encode(item, own) for item in value), key=_canonical_text)
     if isinstance(value, FrozenMap):
-        pairs = [[encode(key), encode(item)] for key, item in value.items()]
+        pairs = [[encode(key, own), encode(item, own)] for key, item in value.items()]
         return sorted(pairs, key=lambda pair: _canonical_text(pair[0]))
-    return [encode(item) for item in value.shared[: value.length]]  # a Chain
+    return [encode(item, own) for item in value.shared[: value.length]]  # a Chain
 
 
-def _encode_dataclass(value: Any) -> dict[str, Any]:
+def _encode_dataclass(value: Any, own: Convert | None) -> Any:
     kind: type = type(value)
+    if own and is_own(kind):
+        return own(value)
     data = {"is": kind.__name__}
     for name, hint, is_later in _saved_fields(kind):
         item = getattr(value, name)
         if is_later and not item:
             continue
-        if type(item) in _SCALARS:  # most fields are, and this saves two calls for each
+        if own and hint is Any:
+            data[name] = own(item)
+        elif type(item) in _SCALARS:  # most fields are, and this saves two calls for each
             data[name] = item
         else:
-            data[name] = encode_any(item) if hint is Any else encode(item)
+            data[name] = encode_any(item) if hint is Any else encode(item, own)
     return data
 
 
-def _describe(value: object) -> str:
+def describe(value: object) -> str:
     """Name a value that cannot be saved. Most often, it is a client's program."""
     function: Any = getattr(value, "func", value)  # the function inside a `partial`
-    return f"the program {function.__name__}" if callable(function) else f"a {type(value).__name__}"
+    is_program = callable(function) and hasattr(function, "__name__")
+    return f"the program {function.__name__}" if is_program else f"a {type(value).__name__}"
 
 
 # Decoding
+
+
+@contextlib.contextmanager
+def reading_with(read_own: Convert) -> Iterator[None]:
+    """Within this block, pass JSON that `decode` does not know to `read_own`, which may return `NotImplemented`."""
+    token = _READ_OWN.set(read_own)
+    try:
+        yield
+    finally:
+        _READ_OWN.reset(token)
 
 
 def decode(data: Any, hint: Any) -> Any:
@@ -197,7 +245,7 @@ def decode(data: Any, hint: Any) -> Any:
         return _decode_dataclass(data, hint)
     origin, arguments = typing.get_origin(hint), typing.get_args(hint)
     if origin in (typing.Union, types.UnionType):
-        return decode(data, _choose(data, arguments))
+        return _decode_union(data, arguments)
     if hint is Any or origin is dict:
         return _decode_any(data)
     if origin in (tuple, frozenset, FrozenMap, Mapping, Sequence, Chain):
@@ -232,6 +280,8 @@ def _decode_collection(items: list[Any], kind: object, item_hints: tuple[Any, ..
 
 
 def _decode_dataclass(data: Any, kind: type) -> object:
+    if "own" in data:
+        return _decode_subclass(data, (kind,))
     if data["is"] != kind.__name__:
         raise TypeError(f"expected {kind.__name__}, found {data['is']!r}"[:200])
     hints = {field.name: field.hint for field in _saved_fields(kind) if field.name in data or not field.is_later}
@@ -240,16 +290,25 @@ def _decode_dataclass(data: Any, kind: type) -> object:
     return kind(**{name: decode(data[name], hint) for name, hint in hints.items()})
 
 
-def _choose(data: Any, hints: Sequence[Any]) -> Any:
-    """Return the member of a union of types that `data` claims to be."""
+def _decode_union(data: Any, hints: Sequence[Any]) -> Any:
+    """Decode `data` as the member of a union of types that it claims to be."""
     # The messages of a separate program have classes of their own, with one more field: the line that it wrote.
     if isinstance(data, dict) and "line" in data and AppendEntries in hints:  # only `Message` has this member
-        return load_class("KINDS")[data["is"]]
+        return decode(data, load_class("KINDS")[data["is"]])
     if isinstance(data, dict) and "extra" in data and AppendEntries in hints:  # a page has added fields to it
-        return load_class("EXTENDED")[data["is"]]
+        return decode(data, load_class("EXTENDED")[data["is"]])
     for hint in hints:
         if _looks_like(data, hint):
-            return hint
+            return decode(data, hint)
+    return _decode_subclass(data, hints)
+
+
+def _decode_subclass(data: Any, hints: Sequence[Any]) -> Any:
+    """Return a value of a user's class that extends one of these types, such as a message or a role."""
+    parents = Envelope if AppendEntries in hints else tuple(hint for hint in hints if isinstance(hint, type))
+    value = _READ_OWN.get()(data)
+    if isinstance(value, parents):
+        return value
     raise TypeError(f"found {data!r}, which is none of the {len(hints)} things that are possible here"[:200])
 
 
@@ -285,11 +344,22 @@ def _decode_any(data: Any) -> Any:
             return plain
         case {"bytes": str()} if len(data) == 1:
             return decode(data, bytes)
-        case {"is": str(name)} if name in _REGISTERED:
+        case {"is": str(name)} if name in _REGISTERED and _has_fields_of(data, _REGISTERED[name]):
             kind = _REGISTERED[name]
             value = decode(data, kind)
             return _FROM_PLAIN[kind](value) if kind in _FROM_PLAIN else value
-    raise TypeError(f"expected a value, found {data!r}"[:200])
+    value = _READ_OWN.get()(data)
+    if value is NotImplemented:
+        raise TypeError(f"expected a value, found {data!r}"[:200])
+    return value
+
+
+def _has_fields_of(data: Any, kind: type) -> bool:
+    """Return whether `data` fits one of our classes. In a file of version 1.7, a user's class may have its name."""
+    return set(data) == {
+        "is",
+        *(field.name for field in _saved_fields(kind) if field.name in data or not field.is_later),
+    }
 
 
 def _as_list(data: object) -> list[Any]:
