@@ -57,11 +57,12 @@ def handed_in(graded: Task, written: str) -> Any:
 
 
 def cells(graded: Task) -> list[Any]:
-    """Return the cells of the lesson as `raft-lab assign` hands it out."""
-    return _cells(graded.lesson)
+    """Return the cells of the lesson as `raft-lab assign` hands it out if this task counts."""
+    return _cells(graded.lesson, graded.is_challenge)
 
 
 @cache
-def _cells(lesson: str) -> list[Any]:
+def _cells(lesson: str, has_challenge: bool) -> list[Any]:
     plain = json.loads((LESSONS / f"{lesson}.ipynb").read_text(encoding="utf-8"))
-    return nbformat.reads(json.dumps(with_nbgrader_cells(plain, lesson)), as_version=4).cells
+    tasks = {name: task for name, task in GRADED.items() if has_challenge or not task.is_challenge}
+    return nbformat.reads(json.dumps(with_nbgrader_cells(plain, lesson, tasks)), as_version=4).cells

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from course.answer_cells import SHORT_TASKS
 from dead_links import dead_links
 from grading.term_files import lines_of, raft_lab, succeed, write_assignment
 from raft_lab.base.lessons_folder import original_lessons
@@ -179,7 +180,7 @@ def empty_handed(tmp_path):
 def test_grade_takes_the_exercises_of_the_lessons_that_were_named(empty_handed, tmp_path, named):
     succeed("grade", write_assignment(tmp_path / "hw1", lessons=named.split(",")), empty_handed)
     [row] = lines_of(tmp_path / "hw1/grades.csv")
-    of_these = [graded.name for graded in GRADED.values() if graded.lesson[:2] in ("06", "07")]
+    of_these = [graded.name for graded in SHORT_TASKS.values() if graded.lesson[:2] in ("06", "07")]
     assert list(row)[1:5] == of_these == ["revisions", "increment", "may-write", "may-take-over"]
     assert row["max_points"] == "15"
 

@@ -59,7 +59,7 @@ def run(course: Path, *words: str) -> str:
 
 
 def graded_in(lesson: str) -> list[Any]:
-    return [graded for graded in GRADED.values() if graded.lesson == lesson]
+    return [graded for graded in GRADED.values() if graded.lesson == lesson and not graded.is_challenge]
 
 
 @pytest.fixture(scope="module")

@@ -69,7 +69,7 @@ def test_the_download_earns_the_points_that_the_page_shows(open_page, tmp_path):
     fence.press("Bring it back")
     expect(fence.root).to_contain_text("The result below is from before your last change.")
 
-    assert points_graded(tmp_path, "07") == shown
+    assert points_graded(tmp_path, "07", "--exercises", "handover") == shown
     assert [points["may-write"] for points in shown.values()] == [0, 3, 3, 3]
 
 
@@ -153,7 +153,7 @@ def test_work_from_an_earlier_edition_is_kept_but_its_verdict_is_not(open_page):
     expect(fence.root).to_contain_text("has been corrected since you began")
     expect(fence.outputs.locator(".output")).to_have_count(0)
     assert "MAY_TAKE_OVER.check" in Bench(page, "l7-build-answer").field.input_value()
-    assert points_shown(page) == {"may-write": 0, "may-take-over": 0}
+    assert points_shown(page) == {"may-write": 0, "may-take-over": 0, "handover": 0}
 
     fence.press("Reset")
     fence.run()

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Generator
 from contextlib import suppress
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.base.errors import HandlerError, failure_kind_of
 from raft_lab.guard.explaining import explain
@@ -13,6 +13,12 @@ Conversation = Generator[Any, tuple[Any, ...], None]
 """Receives the arguments of `Agent.respond`, and yields its results."""
 
 _TRIES_TO_CLOSE = 10
+
+
+class Contestant(NamedTuple):
+    """An answer as a run sees it, whether it is in this process or in the grader's sandbox."""
+
+    converse: Callable[[], Conversation]
 
 
 class Agent:

@@ -9,7 +9,7 @@ from typing import Any, ClassVar, NamedTuple
 
 from raft_lab.base.errors import TOO_MUCH_WORK, HandlerError
 from raft_lab.clauses.catalogue import quote
-from raft_lab.course.challenges.agents import Agent, Conversation
+from raft_lab.course.challenges.agents import Agent, Contestant, Conversation
 from raft_lab.course.challenges.slips import advice_on
 from raft_lab.course.challenges.story import Harm, Story
 from raft_lab.course.exercises.allowed import not_allowed, packages_used
@@ -31,12 +31,6 @@ class Script(NamedTuple):
 
     events: tuple[Any, ...]
     start: Any = None
-
-
-class Contestant(NamedTuple):
-    """An answer as a run sees it, whether it is in this process or in the grader's sandbox."""
-
-    converse: Callable[[], Conversation]
 
 
 class Run(ABC):

@@ -179,7 +179,7 @@ def _for_page(description: Description, sandbox: Asker) -> object:
 
 
 def _for_challenge(description: Description, sandbox: Asker) -> object:
-    from raft_lab.course.challenges.challenge import Contestant  # other checks need not load the challenges
+    from raft_lab.course.challenges.agents import Contestant  # other checks need not load the challenges
 
     return Contestant(for_function(description, sandbox))
 
