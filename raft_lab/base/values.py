@@ -326,6 +326,7 @@ def freeze(value: Any) -> Any:
     except Exception:
         raise HandlerError(
             f"a server's state must be made of values, and a {type(value).__name__} is not one: "
-            "use numbers, strings, tuples, lists, sets, dicts or frozen dataclasses"
+            "use numbers, strings, tuples, lists, sets, dicts or frozen dataclasses. "
+            "Inside a dataclass or a command, use tuples in place of lists, sets and dicts"
         ) from None
     return value

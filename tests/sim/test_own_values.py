@@ -300,6 +300,19 @@ def test_after_a_cell_has_run_again_the_run_opens_with_its_new_classes(notebook,
     assert loaded["S1"].log.entry(2).value.op == notebook.Deposit(notebook.Coin.EURO)
 
 
+def test_a_run_opens_with_a_copy_of_its_classes_in_a_module(notebook, keep, monkeypatch):
+    copy = ModuleType("bank")
+    monkeypatch.setitem(sys.modules, "bank", copy)
+    run_cell(copy, CELL)
+    loaded = Cluster.load(keep(notebook.cluster), copy.Bank)
+    assert loaded["S1"].log.entry(2).value.op == copy.Deposit(copy.Coin.EURO)
+
+
+def test_a_crash_is_not_said_to_erase_a_durable_field():
+    cluster = Cluster(3, server=type("Counter", (raft_lab.Server,), {"durable": {"count": 0}}))
+    assert "forgets" not in str(cluster.crash("S1"))
+
+
 def test_a_run_with_the_old_and_the_new_class_is_refused(notebook, keep):
     old_deposit = notebook.Deposit
     run_cell(notebook, CELL)

@@ -7,6 +7,7 @@ import nbformat
 import pytest
 
 from browser.driver import expect
+from course.answer_cells import CHALLENGES
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.progress.answers import memory
@@ -27,7 +28,7 @@ SEED = 20260901
 def live_site(tmp_path_factory):
     """A site with the students' copies of `raft-lab assign`."""
     folder = tmp_path_factory.mktemp("assigned")
-    assign(live.LESSONS, folder / "course", seed=SEED)
+    assign(live.LESSONS, folder / "course", seed=SEED, challenges=CHALLENGES)
     return live.build(folder / "site", [lesson[:2] for lesson in LESSONS], folder / "course" / "students")
 
 
@@ -72,7 +73,9 @@ def test_drafts_and_solutions_get_the_same_verdicts_everywhere(open_page, live_s
         download(page, tmp_path, student)
 
     assert shown["solutions"] == {task.name: task.points for task in tasks}
-    assert points_graded(tmp_path, lesson[:2], "--seed", str(SEED)) == shown
+    assert (
+        points_graded(tmp_path, lesson[:2], "--seed", str(SEED), "--exercises", ",".join(shown["solutions"])) == shown
+    )
 
     page.reload()  # a new Python must find all that the other cells need
     page.wait_for_selector("html[data-drawn]")

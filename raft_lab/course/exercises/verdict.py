@@ -1,17 +1,20 @@
 """The result of a check."""
 
 from dataclasses import field, replace
+from typing import TYPE_CHECKING
 
 from raft_lab.base.errors import FailureKind
 from raft_lab.base.usage_warnings import true_with_warning
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
-from raft_lab.compare.differences import Difference
 from raft_lab.course.exercises.feedback.card import card_for_lab, card_of, content_of
 from raft_lab.course.exercises.feedback.lines import CodeLine
 from raft_lab.course.exercises.feedback.listing import listing_as_html, listing_as_text
 from raft_lab.course.exercises.record import Record
 from raft_lab.guard.printing import silence
+
+if TYPE_CHECKING:  # a lab that only gives a tick need not load the comparisons
+    from raft_lab.compare.differences import Difference
 
 # The layers of a check, in order. Saved results contain these names, but no report shows them.
 SITUATIONS = "small situations"
@@ -60,7 +63,7 @@ class Verdict(Value):
 
     passed: bool
     summary: str
-    difference: Difference | None = None
+    difference: "Difference | None" = None
     counterexample: Counterexample | None = None
     looked: str = ""
     points: float = 0.0

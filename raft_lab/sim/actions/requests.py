@@ -44,7 +44,9 @@ class Propose(OnServer):
         if isinstance(self.op, command_types):
             return super().refusal(world)
         if command_types == (str,):
-            return f"a command is a string such as 'set x 1', not {self.op!r}"
+            advice = f". To allow it, add commands = ({type(self.op).__name__},) to your server's class"
+            is_own_class = type(self.op).__module__.partition(".")[0] not in ("builtins", "raft_lab")
+            return f"a command is a string such as 'set x 1', not {self.op!r}{advice if is_own_class else ''}"
         return f"a command is one of {', '.join(kind.__name__ for kind in command_types)}, not {self.op!r}"
 
     def refused_by(self, state: State) -> str | None:

@@ -44,7 +44,8 @@ class OwnClasses:
         name = path.rpartition(".")[2]
         passed = [kind for kind in self.given if label_of(kind) == label and is_value_class(kind)]
         namesakes = passed or [kind for kind in self.reachable if kind.__name__ == name]
-        candidates = [kind for kind in namesakes if label_of(kind) == label]
+        candidates = [kind for kind in namesakes if self._was_copied_with_its_server(kind, module, path)]
+        candidates += [kind for kind in namesakes if label_of(kind) == label]
         candidates += [kind for kind in namesakes if self._may_have_moved(kind, module, path)]
         if not candidates:
             raise _missing(label)
@@ -59,6 +60,15 @@ class OwnClasses:
         if earlier_label != label:  # two classes of the run must not become one
             raise _missing(earlier_label if label_of(kind) == label else label)
         return kind
+
+    def _was_copied_with_its_server(self, kind: type, module: str, path: str) -> bool:
+        """Return whether a given server comes from a copy of the saved module. It knows only the copy's classes."""
+        originals = getattr(sys.modules.get(module), "__dict__", {})
+        return kind.__qualname__ == path and any(
+            server.__module__ == kind.__module__ != module and originals.get(server.__name__, server) is not server
+            for server in self.given
+            if not is_value_class(server)
+        )
 
     def _may_have_moved(self, kind: type, module: str, path: str) -> bool:
         """Return whether a class may be the saved one, which has moved, for example from a notebook to a module."""

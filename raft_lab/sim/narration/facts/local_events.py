@@ -78,6 +78,8 @@ def _crash(step: ServerStep) -> Fact:
     lost = [words for field, words in _DURABLE_FIELDS.items() if getattr(old, field) != getattr(new, field)]
     if lost:
         return step.fact("crashes_and_loses", lost=names(lost))
+    if not step.traits.is_page and getattr(step.before.behaviour, "durable", None):
+        return step.fact("crashes_with_more")
     return step.fact("crashes_with_snapshot" if new.log.snapshot.last_included_index else "crashes")
 
 

@@ -30,11 +30,13 @@ from raft_lab.tools.website.kernel.unpacking import BOOT_ZIP, FIRST_PACK, LIBRAR
 EXERCISES = (
     "check/explore.py",
     "check/fuzz/",
-    "compare/shortcuts.py",
+    "compare/",
     "course/exercises/",
     "course/figure_8.py",
     "course/lessons/lesson_0",
     "course/log_repair.py",
+    "course/progress/closing.py",
+    "course/progress/map",
     "course/repair_picture.py",
     "guard/",
 )
@@ -42,9 +44,6 @@ EXERCISES = (
 ADVANCED = (
     "check/quorum_pairs.py",
     "check/rounds.py",
-    "clauses/lesson_03/",
-    "clauses/lesson_04/",
-    "clauses/lesson_05/",
     "clauses/twins.py",
     "course/card/",
     "course/challenges/",
