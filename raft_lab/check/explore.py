@@ -12,7 +12,7 @@ from raft_lab.base.errors import FailureKind, HandlerError, ImpureHandler, RaftL
 from raft_lab.base.usage_warnings import true_with_warning
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample, Run, as_wrapping_html
-from raft_lab.check.own_commands import check_commands
+from raft_lab.check.own_commands import HOW_TO_REACH_A_HANDLER, check_commands, untested_handlers
 from raft_lab.clauses.catalogue import reminder_of, struck_in
 from raft_lab.compare.differences import Difference, single_step_difference
 from raft_lab.compare.purity import impurity, names_servers
@@ -104,6 +104,7 @@ class Report(Value):
     missing: tuple[str, ...] = ()
     is_empty: bool = False
     _struck_clauses: tuple[str, ...] = field(default=(), repr=False)
+    _untested: tuple[str, ...] = field(default=(), repr=False)  # handlers for own messages that no run called
 
     @property
     def states_per_second(self) -> int:
@@ -129,6 +130,9 @@ class Report(Value):
             lines.append(_ALLOW_MORE)
         elif self.missing:
             lines.append(f"Never happened, and therefore not tested: {', '.join(self.missing)}.")
+        if self._untested:
+            lines.append(f"Never called, and therefore not tested: {', '.join(self._untested)}.")
+            lines.append(f"{HOW_TO_REACH_A_HANDLER} The bounds must allow commands, as in commands=2.")
         if not self.is_empty and not self.has_goal:
             lines.append(_NOT_ABOUT_PROGRESS)
         if self.promises:
@@ -466,6 +470,7 @@ class _Exploration:
         if search.stopped in (Stop.DEPTH, Stop.STATES):
             hit.add(search.stopped.value)
         missing = tuple(event for event, name in _MAIN_EVENTS.items() if not self._has_seen_new(name))
+        events = (event for _, event in self.system.behaviour.outcomes)
         return Report(
             states=search.states,
             transitions=search.transitions,
@@ -481,6 +486,7 @@ class _Exploration:
             bytes_per_state=search.memory() // max(search.states, 1),
             missing=missing if "a commit" in missing or self._has_committed_commands() else (*missing, _OF_A_COMMAND),
             is_empty=len(missing) == len(_MAIN_EVENTS) and not self._has_seen_new("reads", "customers"),
+            _untested=tuple(untested_handlers(self.system.start.behaviour, events)),
             _struck_clauses=tuple(struck_in(ServerTraits(self.system.behaviour).server)),
         )
 

@@ -1,11 +1,20 @@
-"""Make sure that a search or a random run sends a user's program commands that it understands."""
+"""Make sure that a search sends a user's program commands that it understands, and that reach its code."""
+
+from collections.abc import Iterable
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.usage_warnings import warn
 from raft_lab.guard.checks import mistake
+from raft_lab.guard.overrides import own_message_handlers
+from raft_lab.raft.own_messages import handler_of
+from raft_lab.raft.state import Receive
 from raft_lab.sim import Cluster
 from raft_lab.sim.traits import ServerTraits
 
+HOW_TO_REACH_A_HANDLER = (
+    "If a command makes a server send your message, list it in your class, as in "
+    "example_commands = ['set x 1', 'shutdown']."
+)
 _USUAL_COMMANDS = ("set x 1", "add x 1")
 
 
@@ -31,3 +40,11 @@ def check_commands(behaviour: object) -> None:
         raise RaftLabError(advice) from error
     if cluster["S1"].machine.data == traits.first_data:
         warn(f"{advice}.")
+
+
+def untested_handlers(behaviour: object, events: Iterable[object]) -> list[str]:
+    """Return the class's handlers for messages of its own that none of these events has called."""
+    handlers = own_message_handlers(ServerTraits(behaviour).server)
+    if handlers:
+        handlers -= {handler_of(type(event.message).__name__) for event in events if isinstance(event, Receive)}
+    return sorted(handlers)

@@ -21,6 +21,7 @@ def is_allowed(case: Case) -> bool:
         _saves_its_leader_as_its_vote,
         _reads_before_its_commit,
         _waits,
+        _sends_own_messages_instead,
     )
     return any(has_chosen(case) for has_chosen in choices)
 
@@ -154,6 +155,20 @@ def _waits(case: Case) -> bool:
     if _refuses_vote_in_silence(case):
         return True
     return (case.may_act_later or _sticks_to_its_leader(case)) and _does_nothing(case)
+
+
+def _sends_own_messages_instead(case: Case) -> bool:
+    """Return whether a free class sends only its own messages, and either keeps its state or reaches Raft's.
+
+    These messages may do the work of Raft's, so only whole runs can judge them.
+    """
+    expected, actual = case.expected, case.actual
+    if not case.sends_own or actual.messages:
+        return False
+    if _does_nothing(case) and not actual.answers:
+        return True
+    state = replace(actual.state, extra=expected.state.extra, waiting=expected.state.waiting)
+    return state == expected.state and actual.answers == expected.answers
 
 
 def _refuses_vote_in_silence(case: Case) -> bool:

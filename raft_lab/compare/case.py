@@ -6,6 +6,7 @@ from typing import NamedTuple
 from raft_lab.base.values import Value
 from raft_lab.compare.situations.situation import Crash, Situation
 from raft_lab.raft import Message, Server
+from raft_lab.raft.own_messages import is_own
 from raft_lab.raft.state import DiskWritten, Outcome, Receive, State
 
 
@@ -22,6 +23,7 @@ class Case(Value):
         is_free: whether the class may do anything that a single step cannot judge. That is so in `fuzz` and `explore`,
             which judge a whole design. An exercise asks for exactly what Raft does.
         raft: the class that has made Raft's step.
+        sends_own: whether a free class sends messages of its own. The outcomes' messages leave those out.
     """
 
     situation: Situation
@@ -29,10 +31,15 @@ class Case(Value):
     actual: Outcome
     is_free: bool = False
     raft: type[Server] = Server
+    sends_own: bool = False
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "expected", self._with_waiting_messages(self.expected))
-        object.__setattr__(self, "actual", self._with_waiting_messages(self.actual))
+        expected, actual = self._with_waiting_messages(self.expected), self._with_waiting_messages(self.actual)
+        if self.is_free and any(map(is_own, actual.messages)):
+            object.__setattr__(self, "sends_own", True)
+            expected, actual = _without_own_messages(expected), _without_own_messages(actual)
+        object.__setattr__(self, "expected", expected)
+        object.__setattr__(self, "actual", actual)
 
     def _with_waiting_messages(self, outcome: Outcome) -> Outcome:
         """Return the outcome with the messages that this step has produced, whether they were sent or wait.
@@ -70,6 +77,10 @@ class Case(Value):
         """Whether a free class has noted something in its own fields. It may then be postponing its reaction."""
         own_fields = self.actual.state.extra
         return self.is_free and (own_fields != self.before.extra or any(own_fields.values()))
+
+
+def _without_own_messages(outcome: Outcome) -> Outcome:
+    return replace(outcome, messages=tuple(message for message in outcome.messages if not is_own(message)))
 
 
 class Contrast(NamedTuple):

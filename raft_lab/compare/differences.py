@@ -218,9 +218,10 @@ def single_step_difference(server: Any) -> Difference | None:
 
 def is_compared(server: Any) -> bool:
     """Return whether the class `server` is a user's change to the engine's own handlers."""
-    if not _is_server_class(server) or base(server) is Server or server.another_machine or server.example_commands:
+    if not _is_server_class(server) or base(server) is Server or server.another_machine:
         return False
-    return not (ServerTraits(server).is_relative or ServerTraits(server).is_page)
+    traits = ServerTraits(server)
+    return not (traits.is_relative or traits.is_page or traits.needs_example_commands)
 
 
 def _is_server_class(behaviour: object) -> TypeGuard[type[Server]]:
@@ -276,8 +277,6 @@ def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -
 
     if _are_equal_but_for_own_fields(expected, actual):
         return Comparison(None, is_exact=True)
-    if raft is not None and any(map(is_own, (*actual.messages, *actual.state.waiting))):
-        return Comparison(None)  # the message may do the work of one of Raft's, so only whole runs can judge it
     case = Case(situation, expected, actual, is_free=raft is not None, raft=reference)
     if is_allowed(case) or _takes_fewer_entries(case, actual, reference):
         return Comparison(None)

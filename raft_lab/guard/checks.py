@@ -1,6 +1,7 @@
 """Check what a student's class declares, and what its handlers leave behind after a step."""
 
 import functools
+import re
 import tomllib
 from collections.abc import Collection
 from dataclasses import fields
@@ -47,6 +48,17 @@ _MESSAGE_FIELD_TYPES: dict[object, _Expected] = {  # by the annotation of a mess
 _BEYOND_64_BITS = 2**63
 _MISTAKES: dict[str, str] = tomllib.loads(Path(__file__).with_name("mistakes.toml").read_text(encoding="utf-8"))
 NO_OWN_TIMERS = _MISTAKES["own timer"]
+_UNSUPPORTED = {  # for each kind of mistake, the names that people try
+    "own timer": r"(set|start|add|create|schedule)_time(r|out)|schedule|call_later|on_\w+_time(r|out)",
+    "own timeout": r"(min_|max_)?(election|heartbeat)_(timeout|interval)(_ms|_us|_range)?|heartbeat_ms|timing",
+    "own crash": r"(on_)?(crash|shutdown|shut_down|stop|exit)",
+    "broadcast": r"broadcast|send_(to_)?all",
+}
+
+
+def advice_on_unsupported(name: str) -> str:
+    """Return what to do instead, if this name stands for something that a server cannot have. Otherwise, ''."""
+    return next((_MISTAKES[kind] for kind, names in _UNSUPPORTED.items() if re.fullmatch(names, name.lower())), "")
 
 
 def mistake(kind: str, cls: Any, /, **gaps: object) -> str:
@@ -96,6 +108,8 @@ def check_results(server: Core, name_before: str) -> None:
 def _explain_undeclared(cls: type[Core], field: str) -> str:
     if meant := closest(field, [*FIELD_TYPES, "send"], cutoff=0.8):
         return f"{cls.__name__} set self.{field}, which is not a server's field. Did you mean self.{meant}?"
+    if re.fullmatch(_UNSUPPORTED["own timeout"], field):
+        return f"{cls.__name__} set self.{field}, which changes no timer. {_MISTAKES['own timeout']}. {NO_OWN_TIMERS}"
     return mistake("field not declared", cls, field=field)
 
 

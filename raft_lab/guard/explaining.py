@@ -7,6 +7,7 @@ The explanation is one text, because the grader gets it from another process. `p
 
 import linecache
 import re
+import traceback
 from collections.abc import Callable
 from dataclasses import FrozenInstanceError
 from types import CodeType, TracebackType
@@ -14,16 +15,16 @@ from typing import NamedTuple, TypeVar
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.guesses import without_advice
-from raft_lab.guard.checks import NO_OWN_TIMERS
+from raft_lab.guard.checks import advice_on_unsupported, mistake
 from raft_lab.guard.reading import Line
 from raft_lab.guard.suggestions import suggestion_for
 from raft_lab.guard.work_limit import is_students_file
 from raft_lab.raft.core import Core
+from raft_lab.raft.own_messages import own_kinds
 
 T = TypeVar("T")
 
 _MAX_ERROR_CHARS = 300
-_NEW_TIMER = re.compile(r"(set|start|add|create|schedule)_time(r|out)|schedule|call_later")
 _PLACE = re.compile(r" \(line (?P<number>\d+) of (?P<function>[\w<>]+): (?P<code>.*?)\)(?:\.?$|\. (?=[A-Z`]))", re.M)
 
 
@@ -36,7 +37,7 @@ def explain(error: BaseException, suggestion: str = "") -> str:
     """
     text = _describe(error) + place_of(error)
     suggestion = suggestion or _suggestion_for(error)
-    return f"{text}. {suggestion}" if suggestion else text
+    return f"{text.removesuffix('.')}. {suggestion}" if suggestion else text
 
 
 def explained(where: str, call: Callable[..., T], *arguments: object) -> T:
@@ -107,11 +108,26 @@ def _describe(error: BaseException) -> str:
     return f"{type(error).__name__}: {message}" if message else type(error).__name__
 
 
+def _message_being_created(error: BaseException) -> type | None:
+    """Return the class of a user's message if the error comes from its `__init__`, or from a wrong call of that."""
+    if not isinstance(error, TypeError | AttributeError):
+        return None
+    functions = [frame.f_code.co_qualname for frame, _ in traceback.walk_tb(error.__traceback__)]
+    suspects = (*functions, without_advice(error).partition("()")[0])
+    for kind in own_kinds():
+        if any(suspect.split(".")[-2:] == [kind.__name__, "__init__"] for suspect in suspects):
+            return kind
+    return None
+
+
 def _suggestion_for(error: BaseException) -> str:
+    if kind := _message_being_created(error):
+        return f"{mistake('fields of a message', kind)}."
     if isinstance(error, FrozenInstanceError):
         return "Messages, entries, roles and keys cannot be changed: create a new one with `dataclasses.replace(…)`."
-    if isinstance(error, AttributeError) and isinstance(error.obj, Core) and _NEW_TIMER.fullmatch(error.name or ""):
-        return f"{NO_OWN_TIMERS}."
+    missing = error.name if isinstance(error, AttributeError) and isinstance(error.obj, Core) else None
+    if missing and (advice := advice_on_unsupported(missing)):
+        return f"{advice}."
     place = _last_place(error)
     if place is None or not isinstance(error, NameError | AttributeError | TypeError | LookupError | ValueError):
         return ""

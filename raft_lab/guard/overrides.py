@@ -24,6 +24,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.authorship import is_all_ours, is_ours
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.usage_warnings import warn
+from raft_lab.guard.checks import advice_on_unsupported
 from raft_lab.guard.student_code import nested_code, student_code
 from raft_lab.raft.clients import Clients
 from raft_lab.raft.own_messages import handler_of, own_kinds
@@ -75,8 +76,8 @@ def misspellings(server: type) -> list[str]:
     if used & _LOOKUPS:
         return []  # the class can call any method by a computed name
     return [
-        f"{_has_no_effect(cls, name)} Did you mean {meant}?"
-        for cls, name, meant in suspects
+        f"{_has_no_effect(cls, name)} {advice}"
+        for cls, name, advice in suspects
         if name not in used and not _has_another_name(cls, name)
     ]
 
@@ -162,11 +163,11 @@ def can_return_a_value(code: CodeType) -> bool:
 class _Suspect(NamedTuple):
     cls: type  # the student's class that defines the name
     name: str
-    meant: str  # the name of Raft that it resembles
+    advice: str  # a sentence on what to write instead
 
 
 def _suspects(server: type) -> Iterator[_Suspect]:
-    """Yield the new names in a class that resemble a name of Raft which the class does not override."""
+    """Yield the new names in a class that resemble an inherited one, or ask for what a server cannot have."""
     inherited = _members(_our_classes(server))
     methods = frozenset(name for name, value in inherited.items() if _is_method(value))
     settings = frozenset(inherited.keys() - methods)
@@ -178,8 +179,12 @@ def _suspects(server: type) -> Iterator[_Suspect]:
             if name in inherited or name.startswith("_"):
                 continue
             meant = _resembled(name, methods if _is_method(value) else settings)
-            if meant and meant not in overridden:
-                yield _Suspect(cls, name, meant)
+            is_like_a_hook = name.startswith("on_") or not _is_method(value)  # a helper may have any name
+            advice = advice_on_unsupported(name) if is_like_a_hook and issubclass(server, Clients) else ""
+            if advice and not _closest(name, [meant], SIMILAR):
+                yield _Suspect(cls, name, f"{advice}.")
+            elif meant and meant not in overridden:
+                yield _Suspect(cls, name, f"Did you mean {meant}?")
 
 
 def _own_classes(server: type) -> list[type]:
@@ -269,6 +274,12 @@ def _used_names(server: type) -> set[str]:
     used = _names_in(codes) | _own_handlers(server)
     # Code outside the class counts only if it spells out the name: every notebook has some `getattr`.
     return used | (_names_in(_code_around(server)) - _LOOKUPS)
+
+
+def own_message_handlers(server: type) -> set[str]:
+    """Return the names of the handlers that a class has for a user's own messages."""
+    handlers = {handler_of(kind.__name__) for kind in own_kinds()}
+    return handlers & (_members(_own_classes(server)).keys() - _members(_our_classes(server)).keys())
 
 
 def _needed_handlers(server: type) -> set[str]:

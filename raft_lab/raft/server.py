@@ -36,7 +36,8 @@ class Server(Clients):
         max_entries_per_message: how many entries one `AppendEntries` carries at most.
         compact_above: take a snapshot when the log has more applied entries than this. None means never.
         commands: the types of `Command.op` that `apply` accepts.
-        example_commands: if a subclass overrides `apply`, the commands that `fuzz`, `explore` and the lab send it.
+        example_commands: the commands that `fuzz`, `explore` and the lab send in place of the usual ones. List those
+            that your `apply` understands, or that your `on_client_request` intercepts.
         first_data: the state machine's data before the first command.
         vocabulary: how the lab words commands and answers: a `raft_lab.raft.vocabulary.Vocabulary`.
         another_machine: whether a subclass changes only the state machine, and so still counts as Raft.

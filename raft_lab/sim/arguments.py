@@ -1,7 +1,7 @@
 """Check the arguments that users pass to a cluster, and turn them into the engine's values."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from numbers import Integral, Real
 from typing import Any
 
@@ -13,6 +13,7 @@ from raft_lab.sim.shop.orders import shop_order_of
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.timing import Timing
 from raft_lab.sim.traits import ServerTraits
+from raft_lab.sim.unsupported import advice_on_several_classes
 
 _MAX_CHARS_SHOWN = 100  # characters of a wrong argument in an error message
 _MAX_DURATION_MS = 1e9
@@ -106,6 +107,9 @@ def server_names(servers: int | Iterable[str]) -> tuple[str, ...]:
         _check_size(servers)
         return tuple(f"S{number}" for number in range(1, servers + 1))
     names = _in_a_fixed_order(servers)
+    if any(isinstance(item, type) for item in (servers.values() if isinstance(servers, Mapping) else names)):
+        advice = advice_on_several_classes(names)
+        raise ValueError(f"servers takes a number or names, so give your class as in Cluster(3, server=Mine){advice}")
     _check_server_names(names)
     if isinstance(servers, str) and len(names) == 1:
         warn(

@@ -174,6 +174,15 @@ class ServerTraits:
         examples = getattr(self.server, "example_commands", ())
         return (examples,) if isinstance(examples, str) else tuple(examples)
 
+    @property
+    def needs_example_commands(self) -> bool:
+        """Whether the class has examples, and a state machine that may not understand the usual commands."""
+        return bool(self.example_commands) and not self.has_machine_of(Server)
+
+    def command_to_log(self, usual: Any, number: int) -> Any:
+        """Return a command for a run that needs a new entry. The class may intercept an example, such as "shutdown"."""
+        return self.command_like(usual, number) if self.needs_example_commands else usual
+
     def command_like(self, usual: Any, number: int) -> Any:
         """Return the `usual` command, or if the class has examples of its own, the one that `number` picks."""
         examples = self.example_commands

@@ -8,8 +8,11 @@ import pytest
 from raft_lab import ActionRefused, Cluster, Envelope, Message, Server, TimeoutNow, as_server, explore, fuzz
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.short_errors import _brief_lines
+from raft_lab.compare.designs import alike
+from raft_lab.compare.differences import differences, is_compared
 from raft_lab.guard.overrides import slips_in_overrides
 from raft_lab.one_page import Raft
+from raft_lab.raft.state import Follower, Leader
 from raft_lab.view.lab.encoding.messages import encode_flight
 from sim.told import S1, S2, in_words
 
@@ -66,7 +69,7 @@ def test_captions_say_only_what_was_sent_and_what_changed(kind, handler):
     sentence = cluster.deliver("S1", "S2", kind).sentence
     assert sentence.text == in_words(
         S2.handles_message(what=f"S1's {kind.__name__}", content=" (rank=3)"),
-        S2.changes_fields(changes="role to Candidate, current_term to 1 and voted_for to 'S2'"),
+        S2.changes_fields(changes="its role to Candidate, current_term to 1 and voted_for to 'S2'"),
         S2.restarts_timer(),
         S2.sends_messages(messages="RequestVote to S1 and S3"),
     )
@@ -207,3 +210,103 @@ def test_a_timer_of_its_own_is_refused(body):
 def test_another_class_for_one_server_is_refused(use):
     with pytest.raises((ValueError, ActionRefused), match=r"if self\.id =="):
         use({"S3": Ranked})
+
+
+class Polite(Server):
+    def on_client_request(self, request):
+        if request.op == "shutdown" and isinstance(self.role, Leader):
+            for peer in self.peers[:1]:
+                self.send(Priority(self.id, peer, self.current_term, 1))
+            self.role = Follower()
+        else:
+            super().on_client_request(request)
+
+    def on_priority(self, m):
+        if m.term == self.current_term:
+            self.on_election_timeout()
+
+
+class WithExamples(Polite):
+    example_commands = ("set x 1", "shutdown")
+
+
+def test_a_handler_that_never_ran_gets_no_all_clear():
+    assert str(fuzz(Polite, [1], progress=False)).startswith("Undecided: the runs did not test on_priority")
+    assert "not tested: on_priority" in str(explore(Cluster(2, server=Polite), term=1, single_steps=False))
+    report = explore(Cluster(2, server=WithExamples), term=1, commands=2, states=2000, single_steps=False)
+    assert "on_priority" not in str(report)
+
+
+@pytest.mark.slow
+def test_an_intercepted_command_is_no_standstill():
+    assert is_compared(WithExamples)
+    assert str(fuzz(WithExamples, 3, progress=False)).startswith("No harm found")
+
+
+@pytest.mark.parametrize("replies", [False, True])
+@pytest.mark.parametrize(("field", "value"), [("voted_for", "S3"), ("commit_index", 1)])
+def test_an_own_message_hides_no_wrong_state(field, value, replies):
+    class Wrong(Server):
+        def on_request_vote(self, m):
+            if replies:
+                super().on_request_vote(m)
+            if self.log.last_index:
+                setattr(self, field, value)
+            self.send(Priority(self.id, m.src, self.current_term, 1))
+
+    assert differences(Wrong, ["RequestVote"], raft=alike(Wrong))
+    assert differences(Wrong, ["RequestVote"])  # as in an exercise
+
+
+def test_captions_of_handlers_that_do_nothing():
+    class Quiet(Server):
+        def on_heartbeat_timeout(self):
+            pass
+
+        def on_read_request(self, request):
+            pass
+
+    cluster = Cluster(2, server=Quiet)
+    cluster.elect("S1")
+    assert cluster.heartbeat("S1").sentence.text == S1.skips_heartbeats(skipped="S2").text
+    cluster.read("S1")
+    assert cluster.now.sentence.text == in_words(S1.runs_handler(handler="on_read_request"))
+
+
+@pytest.mark.parametrize("use", [lambda: Cluster({"S1": Polite, "S2": Server}), lambda: Cluster(3).swap("S1", Polite)])
+def test_a_class_beside_a_name_is_refused(use):
+    with pytest.raises((ValueError, TypeError), match="same class"):
+        use()
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "advice"),
+    [("election_timeout", (10, 20), "Timing"), ("on_bye_timeout", campaign, "timer"), ("on_crash", campaign, "stop")],
+)
+def test_an_unsupported_setting_or_hook_gets_advice(name, value, advice):
+    with pytest.warns(UserWarning, match=advice):
+        Cluster(3, server=type("Mine", (Server,), {name: value}))
+
+
+class Untyped(Envelope):
+    rank = 0
+
+
+class WithInit(Envelope):
+    def __init__(self, rank):
+        self.rank = rank
+
+
+@pytest.mark.parametrize(
+    ("handler", "advice"),
+    [
+        (lambda self: self.crash(), "cannot stop itself"),
+        (lambda self: self.broadcast(1), "self.peers"),
+        (lambda self: setattr(self, "heartbeat_interval", 10), "Timing"),
+        (lambda self: Untyped("S1", "S2", 0, 1), "with a type"),
+        (lambda self: WithInit(1), "no __init__"),
+    ],
+)
+def test_a_wrong_guess_in_a_handler_gets_advice(handler, advice):
+    with pytest.raises(HandlerError, match=advice):
+        Cluster(3, server=type("Mine", (Server,), {"on_election_timeout": handler})).timeout("S1")

@@ -8,6 +8,7 @@ from raft_lab.base.words import counted, inflected, names, with_full_stop
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.severity import Severity
 from raft_lab.check.harm import HARMS
+from raft_lab.check.own_commands import HOW_TO_REACH_A_HANDLER
 from raft_lab.clauses.catalogue import reminder_of
 from raft_lab.sim.tape import ViolationKind
 
@@ -57,7 +58,10 @@ def answer_in_words(report: "FuzzReport") -> str:
     if is_all_clear(report):
         return "\n".join([*_all_clear(report), *report._slips, _tried(report, verdict)])
     if verdict == UNDECIDED and not _has_telling_run(report):
-        lines = [f"{UNDECIDED}: {_why_undecided(report)}.", report.lead, *report._slips, _tried(report, verdict)]
+        lines = [f"{UNDECIDED}: {_why_undecided(report)}.", report.lead]
+        if report._untested and not report.interrupted:
+            lines.append(f"{HOW_TO_REACH_A_HANDLER} If you have done that, try more seeds.")
+        lines += [*report._slips, _tried(report, verdict)]
         return "\n".join(filter(None, lines))
     assert worst is not None
     what = _why_undecided(report) if verdict == UNDECIDED else _what_happens(worst)
@@ -86,6 +90,8 @@ def _why_undecided(report: "FuzzReport") -> str:
         return "no run did harm, but one breaks an inner rule on which safety rests"
     if report.interrupted:
         return "the search was interrupted"
+    if report._untested:
+        return f"the runs did not test {names(report._untested)}, because no such message arrived"
     return report._gap
 
 

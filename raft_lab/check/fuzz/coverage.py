@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from raft_lab.raft import Command, Server, messages as rpc, with_rules
 from raft_lab.raft.clients import EXPIRED
+from raft_lab.raft.own_messages import handler_of, is_own
 from raft_lab.raft.state import Applied, Candidate, Leader, PreCandidate, ReadDone, State
 from raft_lab.sim import Action, Transition, World, actions as act
 from raft_lab.sim.state_diff import StateDiff
@@ -102,6 +103,8 @@ def _rewritten_entries(diff: StateDiff) -> Iterator[str]:
 
 def _delivered(message: rpc.Message, old: State, new: State, done: Transition) -> Iterator[str]:
     match message:
+        case _ if is_own(message):
+            yield handler_of(type(message).__name__)
         case rpc.RequestVote():
             yield from _vote_requested(message, old, new, done)
         case rpc.PreVoteReply() if isinstance(old.role, PreCandidate) and isinstance(new.role, Candidate):

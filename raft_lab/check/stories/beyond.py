@@ -252,6 +252,6 @@ def lost_request(run: HarmTrial) -> None:
 
 def _request(run: HarmTrial, name: str, seq: int) -> HarmTrial:
     """Let the client send its command with this number. Number 0 opens its session."""
-    op = ServerTraits(run.world.behaviour).command_like(f"add y {seq}" if seq else "hello", seq)
+    op = ServerTraits(run.world.behaviour).command_to_log(f"add y {seq}" if seq else "hello", seq)
     run.do(Propose(name, op, _CLIENT, seq))
     return run

@@ -213,7 +213,7 @@ class HarmTrial(Trial):
             return super().order(name, count, command)
         for _ in range(count):
             number = 0 if command else 1 + sum(isinstance(step.action, Propose) for step in self.steps)
-            self.do(Propose(name, ServerTraits(self.world.behaviour).command_like(f"add x {number}", number)))
+            self.do(Propose(name, ServerTraits(self.world.behaviour).command_to_log(f"add x {number}", number)))
         return self
 
 

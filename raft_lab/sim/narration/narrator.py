@@ -109,7 +109,7 @@ def _explain_server_step(step: ServerStep, on_tape: "Step | None", tells_conditi
 
 
 def _explain_outside_raft(step: ServerStep) -> Sentence:
-    """Explain a step that is about a user's own messages. No rule of Raft is behind it."""
+    """Explain a step with a user's own messages, or an ignored read. No rule of Raft is behind it."""
     facts = bare_facts(step)
     caption = _with_messages(caption_of(facts[0], facts), facts)
     if has_own_words(step.before.behaviour):

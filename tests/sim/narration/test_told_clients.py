@@ -271,7 +271,7 @@ def test_a_read_waits_for_the_others_and_at_first_for_a_commit_in_the_leaders_te
 
 def test_a_read_that_is_ignored_gets_no_reason():
     for before in (led("2:a 3:- 3:b", 2), world(follower("S2", 3, "3:-", commit=1))):
-        assert caption(as_if(before, Read("S2", "r1"))) == S2.untold().caption
+        assert caption(as_if(before, Read("S2", "r1"))) == S2.runs_handler(handler="on_read_request").caption
 
 
 def test_a_read_that_is_answered_at_once_says_why_that_was_possible():

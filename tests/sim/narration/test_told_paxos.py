@@ -210,7 +210,7 @@ def test_a_subclass_may_keep_anything_in_the_fields_of_paxos():
         assert kinds(as_if(before, vote("S1", "S2", 5, ""), role=Leader())) == ["vote_arrives", "leads"]
     for noop_index in ("two", None):
         before = world(leader("S2", 5, "5:a", commit=1, extra={"noop_index": noop_index}), server=Paxos)
-        assert kinds(as_if(before, Read("S2", "r1"))) == []
+        assert kinds(as_if(before, Read("S2", "r1"))) == ["runs_handler"]
 
 
 def test_a_wrong_new_leader_is_told_index_by_index():
@@ -374,4 +374,4 @@ def test_a_read_waits_for_the_no_op_only_until_that_is_committed():
 
     assert read(1).text.endswith(S2.read_waits_for_noop(index=2).text)
     assert kinds(read(2)) == ["takes_read"]
-    assert kinds(read(2, as_if)) == kinds(read(3, as_if)) == kinds(read(1, as_if, Server)) == []
+    assert kinds(read(2, as_if)) == kinds(read(3, as_if)) == kinds(read(1, as_if, Server)) == ["runs_handler"]

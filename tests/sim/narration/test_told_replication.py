@@ -180,6 +180,7 @@ def test_a_server_that_ignores_entries_is_not_said_to_have_them():
 
 def test_an_entry_of_a_rival_leader_with_the_same_term_is_mistaken_for_the_own():
     flexible = receives("1:a 3:b", "3:c", (1, 1), server=FLEXIBLE)
+    assert receives("1:a 3:b", "3:c", (1, 1)).text == flexible.text
     assert flexible.text == S2.mistakes_entry(index=2, src="S1").text
     for log, text, previous, index in [("3:b", "3:c", (0, 0), 1), ("1:a 3:b 3:c 3:d", "3:b 3:e", (1, 1), 3)]:
         assert (

@@ -356,7 +356,7 @@ class _QuietPeriod:
             name = f"after {len(self._stepper.world.ghosts.reads)}"
             reader = self._reader if self._reader and self._passes_reads_on(self._reader) else leader.id
             return self._perform(Read(reader, name), self._schedule.now_us)
-        op = ServerTraits(self._stepper.world.behaviour).command_like(command.format(step=step), step)
+        op = ServerTraits(self._stepper.world.behaviour).command_to_log(command.format(step=step), step)
         return self._perform(Propose(leader.id, op), self._schedule.now_us)
 
     def _leader(self) -> State | None:

@@ -21,7 +21,7 @@ def local_event(step: ServerStep) -> list[Fact]:
         case actions.Silence():
             return [step.fact("silence")]
         case actions.Heartbeat():
-            return [step.fact("sends_heartbeats", term=term), *changes(step)]
+            return [_heartbeats(step), *changes(step)]
         case actions.CheckQuorum():
             return [*_quorum_check(step), *changes(step)]
         case actions.WriteDisk():
@@ -38,6 +38,14 @@ def local_event(step: ServerStep) -> list[Fact]:
             return _restart_with_changes(step)
         case _:  # such as Compact: the changes say everything
             return changes(step) or [step.fact("does_nothing")]
+
+
+def _heartbeats(step: ServerStep) -> Fact:
+    """Say that the leader sends heartbeats, unless its handler leaves out a follower."""
+    skipped = frozenset(step.new.configuration.members) - {step.name} - {m.dst for m in step.outgoing()}
+    if skipped and not (step.traits.is_read_from_logs or step.traits.is_page):  # `pages.py` corrects a page's facts
+        return step.fact("skips_heartbeats", skipped=skipped)
+    return step.fact("sends_heartbeats", term=step.new.current_term)
 
 
 def _election_timeout(step: ServerStep) -> list[Fact]:

@@ -5,26 +5,35 @@ from collections.abc import Iterable, Iterator
 from raft_lab.base.words import names
 from raft_lab.raft import Message, State
 from raft_lab.raft.own_messages import handler_of, is_own
+from raft_lab.raft.state import Leader
 from raft_lab.sim import actions
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.wording import Fact, fields_text, message_name, shortened
 
 
 def is_outside_raft(step: ServerStep) -> bool:
-    """Return whether the server receives an own message, or sends only such messages, perhaps in place of Raft's."""
+    """Return whether the server receives an own message, sends only such messages, or ignores a read."""
     if is_own(step.message):
         return True
     if isinstance(step.action, actions.Restart | actions.WriteDisk):  # their facts hold for any handler
         return False
     outgoing = step.outgoing()
+    if isinstance(step.action, actions.Read) and not (outgoing or step.done.answers or step.traits.is_page):
+        return _waiting_reads(step.new) <= _waiting_reads(step.old)
     return bool(outgoing) and all(map(is_own, outgoing))
+
+
+def _waiting_reads(state: State) -> int:
+    return len(state.role.reads) if isinstance(state.role, Leader) else 0
 
 
 def bare_facts(step: ServerStep) -> list[Fact]:
     """Say what the server handles, what it changes and what it sends, without any reason from Raft."""
     facts = [_event(step)]
-    if changed := dict(_changes(step.old, step.new)):
-        facts.append(step.fact("changes_fields", changes=names(list(changed.values())), fields=names(list(changed))))
+    small, large = dict(_changes(step.old, step.new)), dict(_updates(step.old, step.new))
+    if small or large:
+        changes = ", and also changes ".join(names(list(group.values())) for group in (small, large) if group)
+        facts.append(step.fact("changes_fields", changes=changes, fields=names([*small, *large])))
     if step.done.timer_reset == step.name and not step.new.is_leader:
         facts.append(step.fact("restarts_timer"))
     return [*facts, *_sent(step, step.done.sent)]
@@ -52,7 +61,17 @@ def _sent(step: ServerStep, messages: Iterable[Message]) -> list[Fact]:
 
 
 def _changes(old: State, new: State) -> Iterator[tuple[str, str]]:
-    """Yield the name of each field that has changed, and that change in words."""
+    """Yield the name of each small field that has changed, and its new value in words."""
+    if type(old.role) is not type(new.role):
+        yield "role", f"its role to {type(new.role).__name__}"
+    before = _small_fields(old)
+    for name, value in _small_fields(new).items():
+        if name in before and value != before[name]:  # a field is missing right after `swap`
+            yield name, f"{name} to {shortened(repr(value))}"
+
+
+def _updates(old: State, new: State) -> Iterator[tuple[str, str]]:
+    """Yield the name of each changed field whose value does not fit into a sentence, and that field in words."""
     if type(old.role) is type(new.role):
         for name in new.role.__dataclass_fields__:
             if getattr(old.role, name) != getattr(new.role, name):
@@ -61,12 +80,6 @@ def _changes(old: State, new: State) -> Iterator[tuple[str, str]]:
         yield "log", "its log"
     if old.machine != new.machine:
         yield "machine", "its state machine"
-    if type(old.role) is not type(new.role):
-        yield "role", f"role to {type(new.role).__name__}"
-    before = _small_fields(old)
-    for name, value in _small_fields(new).items():
-        if name in before and value != before[name]:  # a field is missing right after `swap`
-            yield name, f"{name} to {shortened(repr(value))}"
 
 
 def _small_fields(state: State) -> dict[str, object]:

@@ -20,9 +20,8 @@ def _may_confuse_entries(step: ServerStep) -> bool:
 
 def unstored_entry(step: ServerStep, m: rpc.AppendEntries) -> Fact | None:
     """Name the first entry of an accepted or ignored message that is not in the follower's log, if there is one."""
-    # The copies of a shop without Raft have term 0, and no log. A run that is read from logs may lack a reply.
-    is_ignored = not step.outgoing() and m.term > 0 and not step.traits.is_read_from_logs
-    if not _may_confuse_entries(step) and not is_ignored:
+    # The copies of a shop without Raft have term 0, and no log. A run that is read from logs may lack entries.
+    if not _may_confuse_entries(step) and (m.term == 0 or step.traits.is_read_from_logs):
         return None
     log = step.new.log
     for index, sent in enumerate(m.entries, start=m.prev_log_index + 1):
