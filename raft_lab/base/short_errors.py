@@ -59,7 +59,7 @@ def _is_shortened(error: BaseException, shell: Any) -> bool:
 def _advice_for_the_reader(error: BaseException) -> list[str]:
     """Return our advice on an error that Python has raised in the reader's own line, if we have any."""
     places = [place for place in _places_of(error) if place.tb_frame.f_code.co_name != "__getattr__"]
-    advice = advice_on_a_plain_value(error) or _advice_on_a_base_class(error)
+    advice = next(filter(None, (advisor(error) for advisor in ADVISORS)), "")
     return [advice] if advice and places and _is_the_readers(places[-1]) else []
 
 
@@ -69,6 +69,10 @@ def _advice_on_a_base_class(error: BaseException) -> str:
     if is_about_a_union and any("Message" in place.tb_frame.f_code.co_names for place in _places_of(error)):
         return "To declare a message of your own, import Envelope from raft_lab, and subclass it in place of Message."
     return ""
+
+
+ADVISORS = [advice_on_a_plain_value, _advice_on_a_base_class]
+"""Each returns advice on an error, or ''. The course adds one that knows its lessons."""
 
 
 def _is_a_refusal(error: BaseException) -> bool:

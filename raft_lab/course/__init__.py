@@ -16,4 +16,9 @@ quiz/, homework.py   a quiz in a student's notebook, and an instructor's own tas
 
 import lazy_loader
 
+from raft_lab.base import short_errors as _short_errors
+from raft_lab.course import missing_cells as _missing_cells
+
 __getattr__, __dir__, __all__ = lazy_loader.attach_stub(__name__, __file__)
+
+_short_errors.ADVISORS.append(_missing_cells.advice_on_a_missing_name)

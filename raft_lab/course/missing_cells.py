@@ -2,7 +2,10 @@
 
 import ast
 import contextlib
+import linecache
+import re
 import sys
+import traceback
 from collections.abc import Collection, Iterator, Sequence
 
 from raft_lab.base.browser import on_a_page
@@ -47,6 +50,24 @@ def needs(*variables: str, made_in: str) -> None:
             f"This cell continues an earlier one. Run the cell under “{made_in}”, which makes `{variable}`. "
             "Then run this cell again."
         )
+
+
+def advice_on_a_missing_name(error: BaseException) -> str:
+    """If a lesson's cell lacks a name, say which cell makes it. Otherwise return ''. This works in any editor."""
+    if not (isinstance(error, NameError) and error.name):
+        return ""
+    from raft_lab.course.copies.notebook_files import source_of  # only this error needs the lessons' code
+    from raft_lab.course.copies.shipped import shipped_code, shipped_lessons
+
+    *_, (frame, _) = traceback.walk_tb(error.__traceback__)
+    failing = "".join(linecache.getlines(frame.f_code.co_filename)).strip()
+    name = re.escape(error.name)
+    definition = re.compile(rf"^(?:{name} =|(?:def|class) {name}\b|(?:from \S+ )?import .*\b{name}\b)[^#\n]*", re.M)
+    for lesson in shipped_lessons():
+        cells = [source_of(cell).strip() for cell in shipped_code(lesson).values()]
+        if failing in cells and (lines := definition.findall("\n".join(cells[: cells.index(failing)]))):
+            return f"First run the cell further up that has the line `{lines[-1].strip()}`. Then run this one again."
+    return ""
 
 
 def import_missing(words: Collection[str], imports: Sequence[str]) -> None:

@@ -106,7 +106,7 @@ def look_alike(one: Json, other: Json) -> bool:
 
 def _show_without_widget(page: Page, subject: Subject) -> None:
     if subject.cover:
-        body = f'<div class="cover"><b>{subject.cover}</b>In Jupyter, click here to run the cell.</div>'
+        body = f'<div class="cover"><b>{subject.cover}</b>To run the cell, select it, and press Shift+Enter.</div>'
     else:
         body = f'<div class="result">{"".join(map(_html_of, subject.outputs))}</div>'
     page.set_content(f"<!doctype html><style>{_STYLE}</style><body>{body}")

@@ -164,7 +164,7 @@ def test_mos_shop_always_says_what_to_do_next(copies: int, advice: str) -> None:
 
 def test_two_copies_and_their_replies_get_ben_his_ticket() -> None:
     cluster = after_bens_order()
-    assert "Double-click" in serving_ben(cluster).summary
+    assert "choose Deliver" in serving_ben(cluster).summary
     Director(cluster).ask("S1", "S2").deliver("S1", "S5")
     assert serving_ben(cluster).summary.startswith("Messages so far: 3.")
     cluster.deliver("S5", "S1")

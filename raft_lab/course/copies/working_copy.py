@@ -17,6 +17,7 @@ from raft_lab.base.lessons_folder import CONTENTS, COPY_IN_A_CHECKOUT, LEDGER, P
 from raft_lab.base.page_links import without_dead_entries, without_dead_links
 from raft_lab.course.copies.committed import committed_content, stashed_files
 from raft_lab.course.copies.earlier_work import files_in, is_lesson, work_in
+from raft_lab.course.copies.editor_settings import add_editor_settings
 from raft_lab.course.copies.fingerprints import fingerprint, fingerprint_of_file
 from raft_lab.course.copies.notebook_files import (
     DamagedNotebook,
@@ -115,6 +116,7 @@ class WorkingCopy:
                 news.without_original.append(name)
             else:
                 self._update_file(name, content, news)
+        add_editor_settings(self.folder)
         self._write_ledger()
         if self.folder.name == COPY_IN_A_CHECKOUT:
             stashed = filter(is_lesson, stashed_files(self._originals))

@@ -4,6 +4,7 @@
     OUT/students/manual/                              the pages of the manual that these lessons need
     OUT/students/checks_homework_1.py                 the checks of an instructor's own lesson; also in its source
     OUT/students/my_labs.py, ring.png                 the modules and pictures that a lesson uses; also in its source
+    OUT/students/.vscode/settings.json                keeps each question in view in VS Code
     OUT/source/01-leader-election/….ipynb             for nbgrader, with solutions and hidden seeds
     OUT/nbgrader_config.py
 
@@ -24,6 +25,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import file_named, refuse_unwritable, write_whole
 from raft_lab.base.instructors_pages import FORMER_INSTRUCTORS_PAGE, LINK
 from raft_lab.base.lessons_folder import MANUAL
+from raft_lab.course.copies.editor_settings import add_editor_settings
 from raft_lab.course.copies.notebook_files import Json, text_of
 from raft_lab.course.copies.shipped import shipped_lessons
 from raft_lab.course.copies.unused import is_named_like_a_lesson, notebook_to_hand_out, notebooks_to_hand_out
@@ -121,6 +123,7 @@ def assign(
     for path, text in texts.items():
         _write_if_missing(path, text)
     _write_if_missing(out / "nbgrader_config.py", CONFIG)
+    add_editor_settings(out / "students")
     if kept:
         say(
             f"These files differ from what `assign` would write now, and were kept as they are: {', '.join(kept)}. "

@@ -87,7 +87,7 @@ def serving_ben(cluster: Cluster) -> Progress:
         if step.world.customers.tickets("Ben"):
             return Progress(_TASK, _result(delivered), delivered <= _FEWEST_MESSAGES, asks_for="Back")
     if delivered == 0:
-        summary = "Each tile with Ben’s face is a message. Double-click one to deliver it."
+        summary = "Each tile with Ben’s face is a message. Click one, and choose Deliver."
     else:
         summary = f"Messages so far: {delivered}. Each round token is a follower’s reply."
     return Progress(_TASK, summary, False, asks_for="a message")

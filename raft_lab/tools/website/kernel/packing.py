@@ -143,6 +143,7 @@ LOADED_LATER = (
     "course/copies/committed.py",
     "course/copies/earlier_work.py",
     "course/copies/edited.py",
+    "course/copies/editor_settings.py",
     "course/copies/fingerprints.py",
     "course/copies/shipped.py",
     "course/copies/shipped.toml",
