@@ -98,8 +98,8 @@ def test_at_double_zoom_the_keyboard_alone_sells_the_seat_twice_in_plain_view(sh
 def test_screen_readers_hear_what_a_still_shows_and_how_to_wake_it(page, jupyter):
     notebook = Notebook(page, jupyter, shutil.copy(TOUR, jupyter.root / "spoken-tour.ipynb"))
     for cell, words in {
-        "start-backup-lab": "S2, backup.",
-        "start-two-lab": "The choices are: When S2",
+        "start-backup-lab": "S2, backup, no orders.",
+        "start-two-lab": "The choices are: Not until S1",
         "tour-game-run": "Goal: Sell seat 14",
     }.items():
         expect(

@@ -119,6 +119,14 @@ def test_a_click_pins_a_guess_that_can_be_changed_and_marks_nothing(lab: LabPage
     assert (asking.tags, asking.verdict) == (["Your guess"], "")
 
 
+def test_tab_passes_every_checkbox_and_then_leads_to_find_out(lab: LabPage) -> None:
+    first, *others = predicting(lab, scenarios.healed_partition(), OVERWRITTEN).panel.get_by_role("checkbox").all()
+    first.press("Space")
+    for stop in [*others, lab.button("Find out")]:
+        lab.page.keyboard.press("Tab")
+        assert stop.evaluate("stop => stop === document.activeElement")
+
+
 def test_an_open_question_has_only_its_own_button_and_the_others_return_with_the_mark(lab: LabPage) -> None:
     asking = about_ben(lab, show="network")
     assert (lab.buttons(), lab.dark_buttons()) == (["Find out", "Controls"], [])

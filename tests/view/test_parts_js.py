@@ -38,7 +38,7 @@ OVERLAPS = """() => {
 def test_a_lab_with_the_ring_only_has_at_most_ten_controls(lab: LabPage) -> None:
     lab.show(Recorded(Cluster(5, seed=7)), options={"show": chosen_parts("ring")})
     assert lab.page.evaluate(CONTROLS) == [
-        *(f"S{number}, follower" for number in range(1, 6)),
+        *(f"S{number}, follower, no command yet" for number in range(1, 6)),
         *("Step on this branch", "Back", "Play", "Step", "More", "Full screen"),
     ]
 

@@ -113,7 +113,7 @@ export function etcdPart(servers, buttons) {
 function serverCard({ id, what, term }) {
   const termWords = term > 0 && `term ${term}`;
   return markup`
-    <div class="re-server" data-state=${what}>
+    <div class="re-server" role="group" aria-label=${id} data-state=${what}>
       ${hatPicture(serverHat(what))}
       <div class="re-card" data-at=${id} data-hue=${hueOf(term)}>
         <div class="re-card-head"><strong>${id}</strong></div>

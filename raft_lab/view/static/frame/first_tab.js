@@ -1,6 +1,7 @@
 /**
  * Let Tab lead to a widget's main control. Shift+Enter leaves the focus on the next cell, so that it can run cell after
- * cell. From there, Tab would lead away from the widget that has just appeared.
+ * cell. From there, Tab would lead away from the widget that has just appeared. After a guess in a lab, it would lead
+ * through all servers before it reached "Find out".
  */
 
 import { consume } from "../common/keyboard.js";
@@ -19,10 +20,15 @@ const MAIN_CONTROLS = [
 const SWITCHED_OFF = ':disabled, [aria-disabled="true"], [tabindex="-1"]';
 /** In a low window, `low_window.js` puts the button for full screen here. */
 const ON_TOP = ":scope > .rl-sheet > .rl-full-screen";
+/** The answer from which Tab leaves a lab's choices after a guess. Every checkbox is a stop, but only one radio button. */
+const END_OF_GUESS =
+  ".rl-prediction:not([data-marked]) :is([type=radio]:checked, .rl-choices:has(:checked) > :last-child [type=checkbox])";
+const FIND_OUT = ".rl-step[data-tells]";
 
 /**
  * Send Tab to a widget's main control when its cell has just run, and when it has just filled the screen. In a low window,
- * Tab stops at the button for full screen first.
+ * Tab stops at the button for full screen first. After a guess, Tab leads to "Find out", and Shift+Tab from there to
+ * the picture.
  * @param {HTMLElement} root it must be on the page
  * @param {AbortSignal} signal ends this
  */
@@ -41,6 +47,7 @@ export function leadTabTo(root, signal) {
    */
   const stopAfter = (target) => {
     if (isOnTheWay || (target === root && root.dataset.fullScreen)) return mainControlOf(root);
+    if (target === root.querySelector(END_OF_GUESS)) return firstUsable(root, FIND_OUT);
     if (!hasJustRun || !isCursor(target) || cell?.querySelector(".raft-lab") !== root) return undefined;
     return firstUsable(root, ON_TOP) ?? mainControlOf(root);
   };

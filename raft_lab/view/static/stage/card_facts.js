@@ -1,7 +1,7 @@
 /** What a server's card says. These are plain data, so that a card is described again only when they change. */
 
 import { shortName, withNames } from "../common/short_names.js";
-import { counted } from "../common/words.js";
+import { counted, listed } from "../common/words.js";
 import {
   configurationOf,
   isCampaigning,
@@ -98,11 +98,17 @@ export function spokenCard(frame, id, { term, window, notes, region }) {
     membership,
     tally && tallyWords(tally),
   ];
-  if ("entry" in window) {
-    phrases.push(`latest: ${window.entry.text}`, window.isCommitted ? window.entry.outcome || "committed" : "pending");
-  }
+  if ("entry" in window) phrases.push(`latest: ${spokenSlip(window)}`);
+  if ("words" in window) phrases.push(window.words);
+  if ("tries" in window) phrases.push(...window.tries.map(spokenSlip));
+  if ("votes" in window && window.refusers?.length) phrases.push(`refused by ${listed(window.refusers)}`);
   if ("snapshot" in window) phrases.push(`snapshot with ${window.snapshot.contents?.[0]}`);
   return [...phrases, region, ...notes.filter((note) => note !== membership)].filter(Boolean).join(", ");
+}
+
+/** @param {{entry: Entry, isCommitted: boolean}} slip */
+function spokenSlip({ entry, isCommitted }) {
+  return `${entry.text}, ${isCommitted ? entry.outcome || "committed" : "pending"}`;
 }
 
 /** @param {Server} server */

@@ -77,6 +77,11 @@ export class Cards {
     this.mark(this.#marked);
   }
 
+  /** The servers whose cards show a stopwatch. */
+  get timed() {
+    return this.#stopwatches.map(({ id }) => id);
+  }
+
   clear() {
     fill(this.layer)``;
     this.boxes.clear();

@@ -276,10 +276,10 @@ export class Flight {
       const route = this.#routeOf(message);
       const flown = Math.min(0.9, this.#reachOf(message) * fractionFlown(message, frame.time_us));
       const heading = headingOf(pointOn(route, flown), pointOn(route, flown + 0.1));
-      const words = isAnnouncement(message, frame) ? "“I lead”" : labelOf(message);
+      const words = messageWords(message, frame);
       const label = labelled.has(words) ? null : labelPart(words, message, position, heading, roomForLabels);
       if (label) labelled.add(words);
-      return messagePart(id, message, heading, label);
+      return messagePart(id, message, words, heading, label);
     });
     fill(this.#messages)`${parts}`;
   }
@@ -288,14 +288,16 @@ export class Flight {
 /**
  * @param {string} id
  * @param {Message} message
+ * @param {string} words what its token shows
  * @param {number} heading in degrees
  * @param {Content[] | null} label
  */
-function messagePart(id, message, heading, label) {
+function messagePart(id, message, words, heading, label) {
   const { kind, src, dst, held, term } = message;
   const title = held ? `${src} → ${dst}: ${message.text} (held)` : `${src} → ${dst}: ${message.text}`;
   return markup`
     <g key=${id} class="rl-message" tabindex="-1" role="button" aria-haspopup="menu" aria-label=${title}
+      aria-description=${words}
       data-message=${id} data-kind=${kind} data-from=${src} data-to=${dst} data-held=${held} data-hue=${hueOf(term)}>
       <title>${title}</title>
       ${placedPart({ ...ORIGIN, turn: heading }, tailPart(message))}
@@ -304,6 +306,15 @@ function messagePart(id, message, heading, label) {
       <g>${held && HELD_SIGN}</g>
       <g class="rl-message-label">${label}</g>
     </g>`;
+}
+
+/**
+ * Return the words beside a message.
+ * @param {Message} message
+ * @param {Frame} frame
+ */
+export function messageWords(message, frame) {
+  return isAnnouncement(message, frame) ? "“I lead”" : labelOf(message);
 }
 
 /**

@@ -14,6 +14,7 @@ import { Flight } from "./flight.js";
 import { layoutFactsOf, layoutOf, usualPlan } from "./layout.js";
 import { animateStep, Before } from "./motion.js";
 import { sceneryOf, sceneryOfClients } from "./scenery.js";
+import { spokenStage } from "./spoken.js";
 
 /** The width that we assume until the stage is on a page. */
 const USUAL_WIDTH = 1100;
@@ -34,6 +35,7 @@ export function momentOf(tape, stepId) {
 
 export class Stage {
   #cards = new Cards();
+  #description = make("div", { class: "rl-sr", id: uniqueId("stage") });
   #flight = new Flight();
   #wash = makeSvg("rect", { class: "rl-wash", width: "100%", height: "100%" });
   #layers = {
@@ -75,12 +77,13 @@ export class Stage {
     const { ground, links, middle, clients, front } = this.#layers;
     /** @type {SVGSVGElement} */
     this.picture = create`
-      <svg class="rl-art rl-stage" role="group" aria-label="The cluster: servers, clients, messages and links">
+      <svg class="rl-art rl-stage" role="group" aria-label="The cluster: servers, clients, messages and links"
+        aria-describedby=${this.#description.id}>
         ${[this.#wash, ground, links, middle, this.#flight.layer, this.#cards.layer, clients, front]}
       </svg>`;
     this.picture.addEventListener("click", (event) => this.#activate(/** @type {Element} */ (event.target)));
     this.picture.addEventListener("keydown", (event) => this.#onKey(event));
-    this.element = make("div", { class: "rl-stage-box" }, this.picture);
+    this.element = make("div", { class: "rl-stage-box" }, this.#description, this.picture);
     // The new height changes the lab's size, which must not happen while the browser reports sizes.
     this.close = followWidth(this.element, () => requestAnimationFrame(() => this.#fitWidth()));
   }
@@ -115,6 +118,7 @@ export class Stage {
     } else {
       this.#paint(sceneryOfClients(moment, this.#width, this.#maxHeight));
     }
+    this.#describe();
     setData(this.picture, {
       layout: layout?.kind ?? "clients",
       loud: frame.disaster !== undefined,
@@ -161,6 +165,12 @@ export class Stage {
       setAttribute(layer, "aria-hidden", isClickable ? null : "true");
       setData(layer, { still: !isClickable });
     }
+    this.#describe();
+  }
+
+  #describe() {
+    const frame = this.#layout && this.#moment?.frame;
+    fill(this.#description)`${frame && spokenStage(frame, this.#cards.timed, this.#isNetworkClickable)}`;
   }
 
   /**

@@ -1,7 +1,7 @@
 /** What screen readers say for the picture. */
 
-import { entryLines } from "../../art/slips.js";
 import { listed } from "../../common/words.js";
+import { slipLines } from "./things.js";
 
 /** @import { Moment, Story, Table } from "./types.d.ts" */
 
@@ -17,7 +17,7 @@ export function inWords({ server, has_seats, shows_vote }, { memory, snapshot, s
     );
     return listed(items) || "no sold seats";
   };
-  const onDisk = slips.map((slip) => `entry ${slip.index}: ${entryLines(slip).join(" ").trim()}`);
+  const onDisk = slips.map((slip) => `entry ${slip.index}: ${slipLines(slip, memory).filter(Boolean).join(", ")}`);
   if (snapshot.index > 0) {
     onDisk.unshift(
       `a snapshot up to entry ${snapshot.index} of term ${snapshot.term}, with ${contents(snapshot.table)}`,
@@ -25,7 +25,8 @@ export function inWords({ server, has_seats, shows_vote }, { memory, snapshot, s
   }
   if (shows_vote) onDisk.unshift(`term ${term}`, voted_for ? `a vote for ${voted_for}` : "no vote");
   const inMemory = memory
-    ? `${server}’s memory has ${contents(memory.table)}. Entries applied: ${memory.last_applied}.`
+    ? `${server}’s memory has ${contents(memory.table)}. ` +
+      `It also has the number of applied entries: ${memory.last_applied}.`
     : `${server} has crashed, and its memory is empty.`;
-  return `${inMemory} Its disk has ${onDisk.join("; ")}.`;
+  return `${inMemory} Its disk has ${onDisk.join("; ")}. A crash wipes the memory, but not the disk.`;
 }

@@ -57,6 +57,17 @@ export function chipPart(words, width, term) {
 }
 
 /**
+ * Return the three lines on an entry. Some may be empty.
+ * @param {Slip} slip
+ * @param {Moment["memory"]} memory
+ */
+export function slipLines(slip, memory) {
+  const setsVariable = slip.kind === "command" && !slip.customer;
+  const [first, second] = setsVariable ? [slip.text, `term ${slip.term}`] : entryLines(slip);
+  return [first, second, memory && slip.index > memory.last_applied ? "not applied" : slip.outcome ?? ""];
+}
+
+/**
  * Describe an entry. Its tick and its outcome are not on disk, so a server that is down shows neither.
  * @param {Slip} slip
  * @param {Moment["memory"]} memory
@@ -64,15 +75,12 @@ export function chipPart(words, width, term) {
  */
 export function largeSlipPart(slip, memory, { slip: { width, height }, textSize }) {
   const isApplied = memory !== null && slip.index <= memory.last_applied;
-  const setsVariable = slip.kind === "command" && !slip.customer;
-  const [first, second] = setsVariable ? [slip.text, `term ${slip.term}`] : entryLines(slip);
-  const status = memory && !isApplied ? "not applied" : slip.outcome ?? "";
   const isFaceOnLeft = Boolean(slip.customer) && width >= WIDE_SLIP;
   const isFaceOnTop = Boolean(slip.customer) && !isFaceOnLeft;
   const facePlace = isFaceOnLeft ? { x: 28 - width / 2, y: 2, scale: 0.58 } : { x: -3, y: -23, scale: 0.42 };
   const mood = slip.outcome && !slip.fills ? "sad" : "calm";
   const baselines = isFaceOnTop ? [6, 22, 38] : [-12, 8, 28];
-  const lines = [first, second, status].map((line, row) =>
+  const lines = slipLines(slip, memory).map((line, row) =>
     textPart({ x: isFaceOnLeft ? 55 - width / 2 : 0, y: baselines[row] }, line, {
       size: row === 0 && width >= WIDE_SLIP ? 17 : textSize,
       weight: row === 0 && slip.kind !== "no-op" ? BOLD : undefined,

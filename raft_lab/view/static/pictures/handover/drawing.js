@@ -76,7 +76,7 @@ export class Drawing {
   #inWords() {
     const { facts, run } = this;
     return [
-      "At 0 s, pod-a renews the Lease in etcd for the last time.",
+      "At 0 s, pod-a renews the Lease in etcd for the last time. Then it is cut off.",
       this.showsRetry && `It prints during RetryPeriod, ${facts.retry_period} s.`,
       run.pause > 0 && `Then it is paused for ${run.pause} s.`,
       this.showsDeadline && `It prints during RenewDeadline, ${facts.renew_deadline} s, until ${run.stops_at} s.`,

@@ -52,7 +52,7 @@ class LeasePicture {
     fill(frame.picture)`
       <div class="pic-faults">${SLIDERS.map((slider) => this.#sliderPart(slider))}</div>
       <div class="pic-lease">
-        <div class="pic-lanes">
+        <div class="pic-lanes" role="img" aria-label=${this.#spokenLanes()}>
           ${isUnsafe && spanPart("pic-overlap", Math.max(beginMs, promiseEndMs), endMs, "")}
           ${rulerPart("S1’s clock, in ms", speed, this.faults.ahead)}
           <div class="pic-lane">
@@ -93,6 +93,20 @@ class LeasePicture {
             aria-valuetext=${amount} input=${move}/>
         </div>
       </div>`;
+  }
+
+  /** Tell screen readers where the bars and the customers are. */
+  #spokenLanes() {
+    const { beginMs, endMs, promiseEndMs, saleMs, exists } = this.#timing;
+    const { ahead } = this.faults;
+    const lease = `S1’s lease lasts from ${beginMs} to ${Number(endMs.toFixed(1))} ms. ` +
+      `At its end, S1’s clock shows ${ahead + this.durations.lease_ms} ms, and Noor hears “free”.`;
+    return [
+      `Real time counts from S1’s heartbeat, when S1’s clock shows ${ahead} ms.`,
+      exists ? lease : "S1 has no lease.",
+      `S2 and S3 promise not to vote from ${MESSAGE_MS} to ${promiseEndMs} ms.`,
+      `Then they elect a new leader, and Ben gets seat 14 at ${saleMs} ms.`,
+    ].join(" ");
   }
 
   #caption() {

@@ -9,6 +9,7 @@ import { rendererOf, taskPart } from "../picture.js";
 import { barPart, gapPart } from "./bars.js";
 import { Choice } from "./choice.js";
 import { replayPart, threadsPart } from "./replay.js";
+import { spokenBars } from "./spoken.js";
 
 const TASK = "Drag the points until one server would give the same replies.";
 const PROOF = "The proof: the bars allow only these sequences, and each has a reply that does not fit.";
@@ -59,7 +60,9 @@ class Moments {
     fill(frame.picture)`
       <div class="pic-history" style="--requests: ${puzzle.requests.length}">
         <div class="pic-bars">
-          <div class="pic-time"><span>earlier</span><span>later →</span></div>
+          <div class="pic-time" role="img" aria-label=${spokenBars(puzzle)}>
+            <span>earlier</span><span>later →</span>
+          </div>
           <div class="pic-behind">${obstacle && gapPart(puzzle, obstacle)}</div>
           ${puzzle.requests.map((_, number) => barPart(choice, number))}
         </div>

@@ -89,14 +89,17 @@ class IllustratedProof {
  */
 function logsPart({ servers, confirmed }, { entries, labels }, rows) {
   const indexes = Array.from({ length: rows }, (_, at) => markup`<p>${at + 1}</p>`);
-  const votes = servers.filter(({ vote }) => vote).length;
+  const votes = servers.filter(({ vote }) => vote).map(({ name }) => name);
   const copies = confirmed && markup`
-    <p class="proof-group proof-confirmed" style="grid-column: 1 / span ${confirmed.length}">S1 counted these copies</p>`;
-  const voters = votes > 0 && markup`
-    <p class="proof-group proof-asked" style="grid-column: span ${votes} / -1">the winner’s voters</p>`;
+    <p class="proof-group proof-confirmed" style="grid-column: 1 / span ${confirmed.length}" role="img"
+      aria-label="S1 counted the copies on ${confirmed.join(", ")}">S1 counted these copies</p>`;
+  const voters = votes.length > 0 && markup`
+    <p class="proof-group proof-asked" style="grid-column: span ${votes.length} / -1" role="img"
+      aria-label="The winner’s voters are ${votes.join(", ")}">the winner’s voters</p>`;
   const columns = servers.map(({ name }, position) => {
     const label = labels?.[name] && markup`
-      <p class="proof-label" data-label=${labels[name]} style="grid-column: ${position + 1}">${labels[name]}</p>`;
+      <p class="proof-label" data-label=${labels[name]} style="grid-column: ${position + 1}" role="img"
+        aria-label="${name}: ${labels[name]}">${labels[name]}</p>`;
     return markup`${label}${columnPart({ servers }, position, entries[name])}`;
   });
   return markup`

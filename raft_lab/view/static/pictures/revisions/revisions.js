@@ -157,7 +157,9 @@ class RevisionsPicture {
  */
 function inWords({ lanes }) {
   const sentences = lanes.map(({ key, versions }) => {
-    const changes = versions.map(({ value, mod_revision }) => `${value ?? "deleted"} at revision ${mod_revision}`);
+    const changes = versions.map(({ value, version, mod_revision }) =>
+      `${value === null ? "deleted" : `${value} (version ${version})`} at revision ${mod_revision}`
+    );
     return `${key}: ${changes.join(", ")}.`;
   });
   return sentences.join(" ") || "The store has no keys.";
