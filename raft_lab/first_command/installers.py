@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 from .failures import ABOUT_THE_INDEX, Cause, cause_of
-from .pip_settings import has_several_servers, options_for_uv, read_settings, uses_an_index, variables_for_uv
+from .pip_settings import needs_pip, options_for_uv, read_settings, uses_an_index, variables_for_uv
 from .pythons import python_in
 from .steps import StepFailed, Steps, say
 
@@ -70,7 +70,7 @@ class Installers:
             for python in self._pythons_with_pip():  # each can have a file of settings in its own folder
                 listing = self._steps.run("Reading pip's settings", [python, "-m", "pip", "config", "list"], _LISTING)
                 self._settings |= read_settings(listing)
-            if not has_several_servers(self._settings):  # if one of them is down, pip goes on, but uv waits and fails
+            if not needs_pip(self._settings):
                 self._uv = self._own_uv or self._fetch_uv(python)
 
     def _pythons_with_pip(self) -> list[str]:

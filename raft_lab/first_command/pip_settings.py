@@ -1,24 +1,51 @@
 """Give pip's settings to uv, which does not read them.
 
 On many campuses, packages come only through a mirror or a proxy. Without these settings, uv would wait for PyPI.
+Each setting is translated, or does not apply here. With any other, including one that pip adds later, pip installs.
 """
 
 import ast
+import contextlib
+import math
 import os
 import re
 import urllib.parse
 import urllib.request
 from collections.abc import Mapping
+from datetime import datetime
 
 _SECTIONS = ("global", "install", ":env:")  # the later one wins
-_SINGLE_VALUES = {
-    "index-url": "UV_INDEX_URL",
-    "client-cert": "SSL_CLIENT_CERT",
-    "retries": "UV_HTTP_RETRIES",
-    "timeout": "UV_HTTP_TIMEOUT",
-    "default-timeout": "UV_HTTP_TIMEOUT",
+_SYNONYMS = {"default-timeout": "timeout", "pypi-url": "index-url"}
+_VARIABLES = {
+    "index-url": ("UV_DEFAULT_INDEX", "UV_INDEX_URL"),  # the second is deprecated, but a user's uv may be old
+    "extra-index-url": ("UV_INDEX", "UV_EXTRA_INDEX_URL"),
+    "find-links": ("UV_FIND_LINKS",),
+    "trusted-host": ("UV_INSECURE_HOST",),
+    "client-cert": ("SSL_CLIENT_CERT",),
+    "retries": ("UV_HTTP_RETRIES",),
+    "timeout": ("UV_HTTP_TIMEOUT",),
+    "cache-dir": ("UV_CACHE_DIR",),
+    "no-cache-dir": ("UV_NO_CACHE",),
+    "uploaded-prior-to": ("UV_EXCLUDE_NEWER",),
 }
-_LISTS = {"extra-index-url": "UV_EXTRA_INDEX_URL", "trusted-host": "UV_INSECURE_HOST"}
+_CONSTRAINTS = ("constraint", "build-constraint")
+_TRANSLATED = {*_VARIABLES, *_CONSTRAINTS, "no-index", "cert", "proxy"}
+_NOT_APPLICABLE = {
+    # What pip prints and asks:
+    *("quiet", "verbose", "debug", "log", "log-file", "local-log", "report", "progress-bar", "no-color", "no-input"),
+    *("disable-pip-version-check", "no-python-version-warning", "no-warn-script-location", "no-warn-conflicts"),
+    *("root-user-action", "exists-action", "format"),
+    # How pip itself works:
+    *("config-file", "use-feature", "resume-retries", "no-clean", "compile", "no-compile"),
+    # We install into `.venv`, for its Python:
+    *("user", "no-user", "target", "prefix", "root", "src", "source", "source-dir", "source-directory"),
+    *("python", "python-version", "platform", "implementation", "abi", "ignore-requires-python"),
+    *("require-virtualenv", "require-venv", "break-system-packages"),
+    # We install all that the checkout needs, from wheels:
+    *("dry-run", "no-deps", "no-dependencies", "only-deps", "only-dependencies"),
+    *("upgrade", "upgrade-strategy", "force-reinstall", "ignore-installed"),
+    *("only-binary", "no-binary", "prefer-binary", "use-pep517", "no-build-isolation", "check-build-dependencies"),
+}
 
 
 def read_settings(listing: str) -> dict[str, str]:
@@ -27,7 +54,7 @@ def read_settings(listing: str) -> dict[str, str]:
     for section in _SECTIONS:
         for name, quoted in re.findall(rf"^{section}\.([\w-]+)=(['\"].*['\"])\s*$", listing, re.MULTILINE):
             if value := ast.literal_eval(quoted).strip():
-                settings[name] = value
+                settings[_SYNONYMS.get(name, name)] = value
     return settings
 
 
@@ -36,7 +63,16 @@ def uses_an_index(settings: Mapping[str, str]) -> bool:
     return settings.get("no-index", "").lower() not in ("1", "on", "t", "true", "y", "yes")
 
 
-def has_several_servers(settings: Mapping[str, str]) -> bool:
+def needs_pip(settings: Mapping[str, str]) -> bool:
+    """Return whether uv would ignore or misread one of the settings."""
+    return (
+        bool(settings.keys() - _TRANSLATED - _NOT_APPLICABLE)
+        or "," in settings.get("find-links", "")  # uv would split the path there
+        or _has_several_servers(settings)  # if one of them is down, pip goes on, but uv waits and fails
+    )
+
+
+def _has_several_servers(settings: Mapping[str, str]) -> bool:
     """Return whether pip asks other servers besides its main index."""
     other_sources = [*settings.get("extra-index-url", "").split(), *settings.get("find-links", "").split()]
     return any(source.startswith(("http:", "https:")) for source in other_sources)
@@ -44,7 +80,7 @@ def has_several_servers(settings: Mapping[str, str]) -> bool:
 
 def options_for_uv(settings: Mapping[str, str]) -> list[str]:
     """Return the settings that uv gets on its command line."""
-    options = [f"--constraint={file}" for file in settings.get("constraint", "").split()]
+    options = [f"--{name}={file}" for name in _CONSTRAINTS for file in settings.get(name, "").split()]
     if not uses_an_index(settings):
         options.append("--no-index")
     return options
@@ -52,21 +88,49 @@ def options_for_uv(settings: Mapping[str, str]) -> list[str]:
 
 def variables_for_uv(settings: Mapping[str, str]) -> dict[str, str]:
     """Return the other settings. Addresses can contain passwords, which other users could read on a command line."""
-    variables = {variable: settings[name] for name, variable in _SINGLE_VALUES.items() if name in settings}
-    variables |= {variable: " ".join(settings[name].split()) for name, variable in _LISTS.items() if name in settings}
-    if "find-links" in settings:
-        variables["UV_FIND_LINKS"] = ",".join(map(os.path.expanduser, settings["find-links"].split()))
+    variables: dict[str, str] = {}
+    for name, names_in_uv in _VARIABLES.items():
+        if name in settings and os.environ.keys().isdisjoint(names_in_uv):
+            variables |= dict.fromkeys(names_in_uv, _value_for_uv(name, settings[name]))
     if "extra-index-url" in settings:
         variables["UV_INDEX_STRATEGY"] = "unsafe-best-match"  # uv's name for what pip does: it asks all indexes
     variables["UV_SYSTEM_CERTS"] = "1"  # like pip, trust the certificates that a campus has added to the system
     variables = {name: value for name, value in variables.items() if name not in os.environ}  # uv's own come first
 
-    if certificates := settings.get("cert") or os.environ.get("REQUESTS_CA_BUNDLE"):
-        variables["SSL_CERT_FILE"] = certificates
+    bundle = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")  # pip prefers these to `cert`
+    if certificates := bundle or _expanded(settings.get("cert", "")):
+        is_folder = os.path.isdir(certificates)  # noqa: PTH112  raises no error
+        variables["SSL_CERT_DIR" if is_folder else "SSL_CERT_FILE"] = certificates
     for scheme in ("http", "https"):
         if proxy := settings.get("proxy") or _proxies_of_the_system(settings).get(scheme):
             variables[f"{scheme.upper()}_PROXY"] = proxy
     return variables
+
+
+def _value_for_uv(name: str, value: str) -> str:
+    """Return a setting's value in the form that uv reads. If it is invalid, the installers will say so."""
+    with contextlib.suppress(ValueError, OverflowError):
+        match name:
+            case "extra-index-url" | "trusted-host":
+                value = " ".join(value.split())
+            case "find-links":
+                value = ",".join(map(_expanded, value.split()))
+            case "client-cert":
+                value = _expanded(value)
+            case "cache-dir":
+                value = f"{_expanded(value)}{os.sep}uv"
+            case "no-cache-dir":
+                value = "1"  # even "false" turns pip's cache off
+            case "timeout":
+                value = str(math.ceil(float(value)))
+            case "uploaded-prior-to" if not value.startswith("P"):  # both read a duration, such as P7D
+                value = datetime.fromisoformat(value).astimezone().isoformat()  # for uv, a date is the end of that day
+    return value
+
+
+def _expanded(path: str) -> str:
+    """Replace "~" with the home folder, as pip does."""
+    return os.path.expanduser(path)  # noqa: PTH111  `Path` would damage an address
 
 
 def _proxies_of_the_system(settings: Mapping[str, str]) -> dict[str, str]:

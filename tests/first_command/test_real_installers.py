@@ -1,9 +1,11 @@
 """The real pip and uv install a tiny checkout, from a mirror on this machine. Only pip is told about that mirror."""
 
+import contextlib
 import functools
 import http.server
 import os
 import shutil
+import ssl
 import subprocess
 import sys
 import threading
@@ -64,11 +66,11 @@ class Laptop:
             (self.checkout / name).parent.mkdir(exist_ok=True)
             (self.checkout / name).write_text(text, encoding="utf-8")
 
-    def start(self, **settings):
+    def start(self, others=(), **settings):
         """Type the first command. Without these settings of pip, each request for PyPI ends at a closed port."""
         variables = {name: os.environ[name] for name in ("SYSTEMROOT", "TEMP") if name in os.environ}
         variables |= {"PATH": "", "HOME": str(self.home), "HTTPS_PROXY": self.dead_end, "UV_NO_CONFIG": "1"}
-        variables |= {"PIP_CONFIG_FILE": os.devnull, "PIP_RETRIES": "1", "UV_NO_CACHE": "1"}
+        variables |= {"PIP_CONFIG_FILE": os.devnull, "PIP_RETRIES": "1", "PIP_NO_CACHE_DIR": "1", **dict(others)}
         variables |= {f"PIP_{name.upper()}": value for name, value in settings.items()}
         command = [sys.executable, "raft_lab", "lessons"]
         return subprocess.run(command, cwd=self.checkout, env=variables, capture_output=True, text=True, check=False)
@@ -88,19 +90,88 @@ def wheels(tmp_path):
     return folder
 
 
-@pytest.fixture
-def laptop(tmp_path, wheels):
+@contextlib.contextmanager
+def mirror_of(wheels, tls=None):
     handler = functools.partial(MirrorOrProxy, directory=wheels)
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
+        if tls:
+            server.socket = tls.wrap_socket(server.socket, server_side=True)
         threading.Thread(target=server.serve_forever, args=[0.01]).start()
-        yield Laptop(tmp_path, f"http://127.0.0.1:{server.server_port}")
+        yield f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}"
         server.shutdown()
+
+
+@pytest.fixture
+def laptop(tmp_path, wheels):
+    with mirror_of(wheels) as mirror:
+        yield Laptop(tmp_path, mirror)
+
+
+@pytest.fixture
+def secure_mirror(tmp_path, wheels):
+    """A mirror whose certificate is signed by `~/ca/ca.pem`. Clients must show `~/client.pem`."""
+    new = "req -x509 -newkey rsa:2048 -nodes"
+    signed = "-CA ca/ca.pem -CAkey ca.key -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:127.0.0.1"
+    (tmp_path / "ca").mkdir()
+    for command in (
+        f"{new} -subj /CN=campus -keyout ca.key -out ca/ca.pem -addext keyUsage=keyCertSign",
+        f"{new} -subj /CN=stranger -keyout other.key -out other.pem",
+        f"{new} -subj /CN=mirror -keyout mirror.pem -out mirror.pem {signed}",
+        f"{new} -subj /CN=client -keyout client.pem -out client.pem {signed}",
+        "rehash ca",
+    ):
+        subprocess.run([needs.program("openssl"), *command.split()], cwd=tmp_path, check=True, capture_output=True)
+    tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=tmp_path / "ca" / "ca.pem")
+    tls.load_cert_chain(tmp_path / "mirror.pem")
+    tls.verify_mode = ssl.CERT_REQUIRED
+    with mirror_of(wheels, tls) as mirror:
+        yield mirror
 
 
 def test_uv_uses_the_mirror_of_pip_and_one_line_is_printed(laptop):
     done = laptop.start(index_url=laptop.mirror)
     assert done.stdout == "1 from uv\n"
     assert len(done.stderr.splitlines()) == 1
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="the certificates are made with OpenSSL 3")
+@pytest.mark.parametrize(
+    "trust",
+    [
+        {"PIP_CERT": "~/ca/ca.pem"},
+        pytest.param({"PIP_CERT": "~/ca"}, marks=pytest.mark.nightly),
+        pytest.param({"CURL_CA_BUNDLE": "../ca/ca.pem"}, marks=pytest.mark.nightly),
+        pytest.param({"REQUESTS_CA_BUNDLE": "../ca/ca.pem", "PIP_CERT": "~/other.pem"}, marks=pytest.mark.nightly),
+    ],
+)
+def test_uv_uses_the_certificates_the_timeout_and_the_cache_of_pip(laptop, secure_mirror, trust):
+    settings = {"client_cert": "~/client.pem", "timeout": "60.0", "cache_dir": "~/cache", "no_cache_dir": ""}
+    done = laptop.start(trust | {"NO_PROXY": "127.0.0.1"}, pypi_url=secure_mirror, **settings)
+    assert done.stdout == "1 from uv\n", done.stderr
+    assert (laptop.home / "cache" / "uv").is_dir()
+
+
+@pytest.mark.nightly
+def test_uv_leaves_out_what_was_uploaded_too_late_or_is_ruled_out_for_builds(laptop, wheels):
+    write_wheel(wheels / "hatchling", "hatchling", "3")
+    for wheel in list(wheels.glob("*/*.whl")):
+        day = "2020-06-01" if wheel.name.startswith("ticket-2") else "2020-01-01"
+        with (wheel.parent / "index.html").open("a", encoding="utf-8") as page:
+            page.write(f'<a href="{wheel.name}" data-upload-time="{day}T12:00:00Z">{wheel.name}</a>')
+    (laptop.checkout / TESTED_VERSIONS).write_text("", encoding="utf-8")
+    (laptop.checkout / "builds.txt").write_text("hatchling==1", encoding="utf-8")
+    (laptop.checkout / "backend.py").write_text(
+        f"from importlib.metadata import version\nassert version('hatchling') == '1'{BACKEND}", encoding="utf-8"
+    )
+    own_uv = {"PATH": str(Path(sys.executable).parent)}
+    done = laptop.start(own_uv, index_url=laptop.mirror, uploaded_prior_to="2020-06-01", build_constraint="builds.txt")
+    assert done.stdout == "1 from uv\n", done.stderr
+
+
+@pytest.mark.nightly
+def test_with_a_setting_that_is_not_translated_uv_is_not_even_fetched(laptop):
+    assert laptop.start(index_url=laptop.mirror, pre="yes").stdout == "1 from pip\n"
+    assert not list(laptop.checkout.glob(".venv/uv-*"))
 
 
 def test_uv_uses_the_proxy_of_pip(laptop):

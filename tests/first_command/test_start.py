@@ -13,7 +13,7 @@ from raft_lab.cli import main
 from raft_lab.cli.jupyterlab import jupyterlab_environment
 from raft_lab.first_command import pythons
 from raft_lab.first_command.failures import Cause, cause_of, explanation
-from raft_lab.first_command.pip_settings import read_settings, variables_for_uv
+from raft_lab.first_command.pip_settings import needs_pip, read_settings, variables_for_uv
 
 NOT_FOUND = "\nERROR: No matching distribution found for pandas"
 
@@ -71,9 +71,33 @@ def test_the_settings_have_the_same_ranks_as_in_pip():
     }
 
 
-def test_a_mirror_for_uv_is_not_replaced(monkeypatch):
-    monkeypatch.setenv("UV_INDEX_URL", "https://one/simple")
-    assert "UV_INDEX_URL" not in variables_for_uv({"index-url": "https://two/simple"})
+@pytest.mark.parametrize("variable", ["UV_INDEX_URL", "UV_DEFAULT_INDEX"])
+def test_a_mirror_for_uv_is_not_replaced(monkeypatch, variable):
+    monkeypatch.setenv(variable, "https://one/simple")
+    assert "https://two/simple" not in variables_for_uv({"index-url": "https://two/simple"}).values()
+
+
+@pytest.mark.parametrize(
+    ("listing", "variable", "value"),
+    [
+        ("global.default-timeout='9'\n:env:.timeout='0.5'", "UV_HTTP_TIMEOUT", "1"),
+        ("install.timeout='soon'", "UV_HTTP_TIMEOUT", "soon"),
+        ("global.no-cache-dir='off'", "UV_NO_CACHE", "1"),
+        ("global.uploaded-prior-to='P7D'", "UV_EXCLUDE_NEWER", "P7D"),
+    ],
+)
+def test_a_value_means_the_same_to_uv(monkeypatch, listing, variable, value):
+    monkeypatch.delenv(variable, raising=False)
+    assert variables_for_uv(read_settings(listing))[variable] == value
+
+
+@pytest.mark.parametrize("name", ["keyring-provider", "no-proxy-env", "require-hashes", "pre", "find-links", "future"])
+def test_what_uv_would_ignore_or_misread_leads_to_pip(name):
+    assert needs_pip({name: "a,b"})
+
+
+def test_settings_that_do_not_apply_keep_uv():
+    assert not needs_pip({"user": "yes", "target": "elsewhere", "quiet": "1", "break-system-packages": "yes"})
 
 
 @pytest.mark.parametrize(
