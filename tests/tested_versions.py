@@ -21,8 +21,10 @@ HEADING = """\
 # The versions with which raft_lab is tested. Binder installs them, and `python3 raft_lab` keeps to them.
 # Written by `python -m tested_versions` in the folder tests.
 """
-ONLY_ON_BINDER = "notebook; sys_platform != 'emscripten'"
-"""Binder's image has this package, and each of its versions needs its own version of JupyterLab."""
+ONLY_ON_BINDER = """
+notebook; sys_platform != 'emscripten'  # Binder's image has it, and each version needs its own version of JupyterLab
+nbgitpuller; sys_platform != 'emscripten'  # for links to homework
+"""
 HELD_BACK = """
 argon2-cffi-bindings<26  # later versions have no wheel for Intel Macs
 nbconvert<7.18  # later versions need turbohtml, which has none for Intel Macs and for Windows on ARM

@@ -27,7 +27,7 @@ from journeys.checkouts import copy_repository
 
 ROOT = Path(__file__).parents[2]
 MAMBA = shutil.which("micromamba") or shutil.which("mamba") or shutil.which("conda")
-KNOWN_FILES = {"add_notes.py", "apt.txt", "postBuild", "requirements.txt", "runtime.txt"}
+KNOWN_FILES = {"add_notes.py", "apt.txt", "postBuild", "receive_homework.py", "requirements.txt", "runtime.txt"}
 """The files of binder/ that we account for. Others, such as environment.yml, would change what repo2docker does."""
 
 _ON_PYPI = {
@@ -82,7 +82,7 @@ class Image:
     @property
     def variables(self) -> dict[str, str]:
         """The environment variables that repo2docker sets, and this machine's settings for downloads."""
-        foreign = ("JUPYTER", "IPYTHON", "PYTHON", "VIRTUAL_ENV", "XDG_", "KUBECONFIG")
+        foreign = ("JUPYTER", "IPYTHON", "PYTHON", "VIRTUAL_ENV", "XDG_", "KUBECONFIG", "GIT_CONFIG_GLOBAL")
         return {name: value for name, value in os.environ.items() if not name.startswith(foreign)} | {
             "PATH": f"{self.prefix / 'bin'}{os.pathsep}{os.environ['PATH']}",
             "NB_PYTHON_PREFIX": str(self.prefix),

@@ -59,12 +59,12 @@ class Visit(Lesson):
 
 
 @contextlib.contextmanager
-def visiting(browser, jupyter):
+def visiting(browser, jupyter, path=""):
     """Yield a `Visit`, and close its window afterwards without saving."""
     page = fast_forward(browser.new_page(viewport=LAPTOP, reduced_motion="reduce"))
     page.set_default_timeout(60_000)
     visit = Visit(page)
-    page.goto(jupyter.url)
+    page.goto(jupyter.url + path)
     yield visit
     assert visit.errors() == []
     page.close()
