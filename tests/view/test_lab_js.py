@@ -53,7 +53,7 @@ def test_a_candidate_counts_its_votes(lab: LabPage) -> None:
     toy.deliver(vote)
     lab.show(toy)
     assert lab.server("S3").locator(".rl-votes").text_content() == "2 of 5 votes"
-    assert lab.server("S3").get_attribute("aria-label").endswith("2 votes of 5, 3 needed: S2, S3")
+    assert lab.server("S3").get_attribute("aria-label").endswith("2 votes of 5, 3 needed; so far S2, S3")
 
 
 def test_forty_messages_can_each_be_hit(lab: LabPage) -> None:
@@ -494,7 +494,7 @@ def test_two_majorities_fill_separately_while_the_configuration_is_joint(lab: La
 
 def test_a_candidate_counts_by_the_configuration_in_its_own_log(lab: LabPage) -> None:
     lab.show(sample_tapes.joint_candidate())
-    votes = "old members: 1 vote of 3, 2 needed: S1; new members: 2 votes of 3, 2 needed: S4, S5"
+    votes = "old members: 1 vote of 3, 2 needed; so far S1; new members: 2 votes of 3, 2 needed: S4, S5"
     assert lab.server("S4").get_attribute("aria-label").endswith(votes)
 
 
@@ -521,7 +521,7 @@ def test_a_server_may_join_and_go_again_with_the_step(lab: LabPage) -> None:
 
 def test_a_pre_candidate_has_a_dashed_sign_and_counts_pre_votes(lab: LabPage) -> None:
     lab.show(sample_tapes.pre_vote())
-    assert lab.server("S2").get_attribute("aria-label") == "S2, pre-candidate, term 1, 1 pre-vote of 5, 3 needed: S2"
+    assert lab.server("S2").get_attribute("aria-label") == "S2, pre-candidate, term 1, 1 pre-vote of 5, 3 needed; so far S2"
     assert lab.server("S2").locator('path[stroke-dasharray="4 3.5"]').count() == 1
     assert lab.server("S2").locator(".rl-votes").text_content() == "1 of 5 pre-votes"
 

@@ -433,7 +433,7 @@ def test_the_focus_stays_in_the_picture_when_its_message_arrives(lab: LabPage) -
 def test_a_screen_reader_hears_what_a_client_waits_for(lab: LabPage) -> None:
     lab.show(Recorded(scenarios.two_leaders_one_ticket()), options=RING)
     assert lab.page.locator(client("Ben")).get_attribute("aria-label") == (
-        "Ben waits. Request to S1: buy 14 Ben. Ben’s order is on 2 of 5, 3 needed: S1, S2."
+        "Ben waits. Request to S1: buy 14 Ben. Ben’s order is on 2 of 5, 3 needed; so far S1, S2."
     )
 
 

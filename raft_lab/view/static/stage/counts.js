@@ -70,7 +70,7 @@ export function spokenCounts({ about, counts, why }) {
   const phrases = counts.map(({ name, members, have, need, plan = need }) => {
     const supporters = members.filter((member) => member.counts).map(({ id }) => id).join(", ");
     const number = `${have} of ${members.length}${name && ` in the ${name} list`}`;
-    return `${number}, ${plan} needed${supporters && `: ${supporters}`}`;
+    return `${number}, ${plan} needed${supporters && `; so far ${supporters}`}`;
   });
   return `${about} ${phrases.join("; ")}. ${why}`.trim();
 }

@@ -125,7 +125,7 @@ function spokenEvents(lanes) {
   const shown = lanes.filter((lane) => lane !== null);
   const beginnings = shown.map(({ begin, words }) => ({ at: begin, text: `Begins: ${words}.` }));
   const ends = shown.filter(({ result }) => result)
-    .map(({ end, words, result }) => ({ at: end, text: `Ends with “${result}”: ${words}.` }));
+    .map(({ end, words, result }) => ({ at: end, text: `Ends: ${words}. Its result is “${result}”.` }));
   const events = [...ends, ...beginnings].sort((one, other) => one.at - other.at);
   return events.map(({ text }) => text).join(" ");
 }
