@@ -1,6 +1,7 @@
 // For fit.py: a function that lists all that a reader cannot see of a widget at once. `view` is the visible area.
 (widget, view, smallestText) => {
   const TOLERANCE = 2;
+  const zoom = Number(getComputedStyle(widget).getPropertyValue("--rl-zoom")) || 1;
   const problems = new Set();
   const nameOf = (element) => `${element.localName}.${element.classList[0] ?? ""}`;
   const excess = (box, bounds) =>
@@ -15,7 +16,7 @@
   }
 
   function sizeOfText(element) {
-    const { a, b } = element.getScreenCTM?.() ?? { a: element.currentCSSZoom, b: 0 };
+    const { a, b } = element.getScreenCTM?.() ?? { a: zoom * (element.currentCSSZoom ?? 1), b: 0 };
     return parseFloat(getComputedStyle(element).fontSize) * Math.hypot(a, b);
   }
 
@@ -41,7 +42,7 @@
     const isOnlySpoken = clippers.some((clipper) => clipper.clientWidth === 1);
     if (!box.width || isOnlySpoken) continue;
     if (sizeOfText(element) < smallestText) problems.add(`"${words}" has ${sizeOfText(element).toFixed(1)} px`);
-    const cutter = clippers.find((clipper) => excess(box, clipper.getBoundingClientRect()) > TOLERANCE * widget.currentCSSZoom);
+    const cutter = clippers.find((clipper) => excess(box, clipper.getBoundingClientRect()) > TOLERANCE * zoom);
     if (cutter) problems.add(`"${words}" is cut off by ${nameOf(cutter)}`);
   }
   return [...problems];

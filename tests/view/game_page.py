@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
+from browser.finger import swipe_between
 from raft_lab.game import Level
 from raft_lab.game.moves import Move, names_in
 from raft_lab.view.game.session import GameSession
@@ -118,22 +119,13 @@ class GamePage:
     def drag(self, start: tuple[float, float], end: tuple[float, float]) -> None:
         """Drag with the mouse or with a finger."""
         if self.has_touch:
-            self._swipe(start, end)
+            swipe_between(self.page, start, end)
         else:
             self.page.mouse.move(*start)
             self.page.mouse.down()
             self.page.mouse.move(*end, steps=5)
             self.page.mouse.up()
         self.settle()
-
-    def _swipe(self, start: tuple[float, float], end: tuple[float, float]) -> None:
-        tools = self.page.context.new_cdp_session(self.page)
-        for tenth in range(11):
-            x, y = (one + (other - one) * tenth / 10 for one, other in zip(start, end, strict=True))
-            kind = "touchMove" if tenth else "touchStart"
-            tools.send("Input.dispatchTouchEvent", {"type": kind, "touchPoints": [{"x": x, "y": y}]})
-        tools.send("Input.dispatchTouchEvent", {"type": "touchEnd", "touchPoints": []})
-        tools.detach()
 
     @property
     def caption(self) -> str:

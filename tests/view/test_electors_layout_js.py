@@ -118,7 +118,7 @@ def test_wires_clicks_and_the_remote_work_in_full_screen(lab_apart: LabPage) -> 
     picture = Picture(lab_apart, paused()[0])
     root = page.locator(".rl-electors")
     lab_apart.button("Full screen").click()
-    expect(root).not_to_have_css("zoom", "1")
+    expect(root).not_to_have_css("--rl-screen-zoom", "1")
     assert fit_problems(root) == []
 
     wire_end = page.locator(".re-wire:not([data-state])").first.evaluate("wire => wire.getBoundingClientRect().right")

@@ -100,7 +100,9 @@ def test_in_full_screen_a_drag_sends_a_customer_and_the_remote_takes_it_back(new
     game = new_game(1400)
     game.open(3, "tear S2")
     game.tap(".rl-full-screen")
-    game.page.wait_for_function("document.querySelector('.rl-game').currentCSSZoom > 1")
+    game.page.wait_for_function(
+        "getComputedStyle(document.querySelector('.rl-game')).getPropertyValue('--rl-zoom') > 1"
+    )
     check_layout(game, 1400)
     game.drag(game.centre("[data-customer=Ben]"), game.centre("[data-place=S1]"))
     lines = []

@@ -60,7 +60,7 @@ def test_in_full_screen_the_timeline_follows_the_pointer(fresh_page: Page) -> No
     shown.click(fresh_page.get_by_role("button", name="Full screen"))
     expect(shown.root).to_have_attribute("data-full-screen", "true")
     shown.settle()
-    assert shown.root.evaluate("(root) => root.currentCSSZoom") > 1.2
+    assert shown.root.evaluate("(root) => root.getBoundingClientRect().width / root.offsetWidth") > 1.2
     track = shown.root.locator(".rl-track").bounding_box()
     y = track["y"] + track["height"] * 0.7
 

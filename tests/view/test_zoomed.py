@@ -48,4 +48,4 @@ def test_each_widget_fits_at_each_moment(zoomed_page, lesson):
 def test_a_phone_that_lies_on_its_side_keeps_the_size_of_its_text(browser):
     with browser.new_page(viewport={"width": 844, "height": 390}, device_scale_factor=3, has_touch=True) as page:
         root = in_full_screen(page, start.shop()).root
-        assert root.evaluate("(root) => root.currentCSSZoom") == 1
+        assert root.evaluate("(root) => root.getBoundingClientRect().width / root.offsetWidth") == 1

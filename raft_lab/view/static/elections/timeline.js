@@ -4,7 +4,7 @@ import { create, fill, followWidth, make, markup, setAttribute } from "../common
 import { clamp, integersBetween, US_PER_SECOND } from "../common/numbers.js";
 import { hueOf } from "../common/theme.js";
 import { secondsText } from "../common/words.js";
-import { pointerXIn } from "../frame/zoom.js";
+import { pointerIn } from "../frame/zoom.js";
 import { podHue } from "./hues.js";
 import { centredBaseline, MEASURES_HEIGHT, ROW_GAP, rowNameOf, Scale, textThatFits } from "./layout.js";
 import { legendItem, Marks } from "./marks.js";
@@ -117,7 +117,7 @@ export class Timeline {
   #seek(event, scale) {
     const chart = /** @type {Element} */ (event.currentTarget);
     if (event.type === "pointerdown") chart.setPointerCapture(event.pointerId); // so that dragging works outside, too
-    if (event.buttons) this.onSeek(scale.timeAt(pointerXIn(chart, event)));
+    if (event.buttons) this.onSeek(scale.timeAt(pointerIn(chart, event).x));
   }
 }
 

@@ -1,6 +1,6 @@
 /** Fit the contents of the frame's aside into a height. */
 
-import { zoomOf } from "./room.js";
+import { zoomOf } from "./zoom.js";
 
 /** The aside gets these attributes one after the other. For each, the style sheets of its contents save more room. */
 const DENSITIES = ["data-compact", "data-tight", "data-tightest"];

@@ -131,7 +131,7 @@ export class WidgetFrame {
     placeFullScreenButton(this, this.#fullScreen);
     const zoom = this.#fullScreen.isOn ? fullScreenZoom(this) : 1;
     this.height = this.#fullScreen.isOn ? Math.floor(innerHeight / zoom) : this.#heightOnPage();
-    this.root.style.zoom = String(zoom);
+    this.#screen.style.setProperty("--rl-screen-zoom", String(zoom));
     this.root.style.setProperty("--rl-room", `${this.height}px`);
 
     const aroundAside = this.head.offsetHeight + this.band.offsetHeight + this.notice.offsetHeight + BORDERS;

@@ -36,7 +36,7 @@ export function fullScreenZoom({ root, sheet, options }) {
   const followsRoom = options.onRoom || root.querySelector(".raft-lab");
   if (followsRoom) return safeZoom;
   for (let zoom = 1; zoom > safeZoom; zoom -= ZOOM_STEP) {
-    root.style.zoom = String(zoom);
+    root.parentElement?.style.setProperty("--rl-screen-zoom", String(zoom));
     if (sheet.getBoundingClientRect().height < innerHeight) return zoom;
   }
   return safeZoom;

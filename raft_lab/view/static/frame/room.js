@@ -48,15 +48,6 @@ export function lectureZoom({ width, height }, least = 1) {
 }
 
 /**
- * Return how many pixels of the screen one of an element's own pixels takes. This is 1, except in full screen. Divide by
- * it whatever comes from `getBoundingClientRect` or from a pointer.
- * @param {Element} element
- */
-export function zoomOf(element) {
-  return element.currentCSSZoom ?? 1;
-}
-
-/**
  * Give a widget the column in which JupyterLab repeats the number of its cell.
  * @param {HTMLElement} container
  */

@@ -1,6 +1,13 @@
-/** Positions in a widget's own pixels, which are larger than the screen's in full screen. */
+/** Convert positions on the screen to a widget's own pixels, which have another size in full screen. */
 
-import { zoomOf } from "./room.js";
+/**
+ * Return how many pixels of the screen one of an element's own pixels takes. The page may add a zoom to ours.
+ * @param {Element} element
+ */
+export function zoomOf(element) {
+  const ours = Number(getComputedStyle(element).getPropertyValue("--rl-zoom")) || 1;
+  return ours * (element.currentCSSZoom ?? 1);
+}
 
 /**
  * Return what `getBoundingClientRect` would return without the zoom.
@@ -14,10 +21,13 @@ export function unzoomedBoxOf(thing, zoomed = /** @type {Element} */ (thing)) {
 }
 
 /**
- * Return how far the pointer is from an element's left edge.
+ * Return how far a pointer is from an element's upper left corner. No other code reads a pointer's position.
  * @param {Element} element
- * @param {{clientX: number}} event
+ * @param {{clientX: number, clientY: number}} event
+ * @param {number} [ownWidth] the element's width in the unit of the result, if that is not its own pixel
  */
-export function pointerXIn(element, { clientX }) {
-  return (clientX - element.getBoundingClientRect().left) / zoomOf(element);
+export function pointerIn(element, { clientX, clientY }, ownWidth) {
+  const { left, top, width } = element.getBoundingClientRect();
+  const unit = ownWidth === undefined ? zoomOf(element) : width / ownWidth;
+  return { x: (clientX - left) / unit, y: (clientY - top) / unit };
 }

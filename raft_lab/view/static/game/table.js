@@ -6,9 +6,10 @@ import { isSecondClick } from "../common/clicks.js";
 import { fill, make, markup, uniqueId } from "../common/dom.js";
 import { consume, horizontalDirection, verticalDirection } from "../common/keyboard.js";
 import { wrappingAt } from "../common/numbers.js";
+import { followDrag } from "../frame/dragging.js";
+import { pointerIn } from "../frame/zoom.js";
 import { centreOf, contains, distance, grown, intersect, pathThrough, unionOf } from "../stage/geometry.js";
 import { Stage } from "../stage/stage.js";
-import { followDrag } from "./dragging.js";
 import { choiceWords, handlesOf, sidesOf } from "./handles.js";
 import { diskPart, logPart } from "./logs.js";
 import {
@@ -392,10 +393,8 @@ export class Table {
   // Drags
 
   /** @param {MouseEvent | Touch} event */
-  #pointOf({ clientX, clientY }) {
-    const { left, top, width } = this.#overlay.getBoundingClientRect();
-    const scale = (this.stage.arrangement?.layout.width ?? width) / width;
-    return { x: (clientX - left) * scale, y: (clientY - top) * scale };
+  #pointOf(event) {
+    return pointerIn(this.#overlay, event, this.stage.arrangement?.layout.width);
   }
 
   /**

@@ -1,7 +1,7 @@
 /** Decide which tear a drag across the floor makes. */
 
 import { distance, nearestIn } from "../stage/geometry.js";
-import { sideOfFirstServer } from "./dragging.js";
+import { sideOfFirstServer } from "./path_sides.js";
 import { sidesOf } from "./handles.js";
 import { seamsOf, tearBetween } from "./marks.js";
 

@@ -4,7 +4,7 @@
  */
 
 import { make, setData, setVisible } from "../common/dom.js";
-import { zoomOf } from "../frame/room.js";
+import { zoomOf } from "../frame/zoom.js";
 import { TAB_NAMES } from "../tabs/tabs.js";
 import { arrangementFor, largeLogsArrangementFor, LOGS_MARGINS, NARROWEST_WITH_COLUMNS } from "./arrangement.js";
 

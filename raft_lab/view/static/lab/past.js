@@ -88,7 +88,6 @@ export class Past {
     const pictures = show.filter((/** @type {string} */ part) => !TOOLS.includes(part));
     const options = { show: pictures, names, entry, past, height: widgetFrame.height };
     const holder = make("div", { class: "rl-prologue", hidden: "" });
-    holder.style.zoom = root.style.zoom;
     holder.addEventListener("lab-painted", (event) => event.stopPropagation()); // the page follows only the lab itself
     root.after(holder);
     const prologue = this.makeLab(recordedLabModel({ ...tape, title: session.title }, options), holder);

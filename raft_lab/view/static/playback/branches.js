@@ -7,7 +7,7 @@ import { fill, make, markup } from "../common/dom.js";
 import { consume, horizontalDirection } from "../common/keyboard.js";
 import { clamp } from "../common/numbers.js";
 import { shortened } from "../common/words.js";
-import { pointerXIn } from "../frame/zoom.js";
+import { pointerIn } from "../frame/zoom.js";
 import { NO_STEP } from "../run/tape.js";
 import { miniaturePart } from "./miniature.js";
 
@@ -134,7 +134,7 @@ export class Branches {
    */
   #stepUnderPointer({ steps, tip }, event) {
     const { tape } = this.session;
-    const x = pointerXIn(event.currentTarget.ownerSVGElement, event);
+    const x = pointerIn(event.currentTarget.ownerSVGElement, event).x;
     return steps.find((id) => this.#x(tape.depth(id) + 0.5) >= x) ?? tip; // a step reaches halfway to the next one
   }
 

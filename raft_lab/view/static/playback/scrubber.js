@@ -10,7 +10,7 @@ import { clamp } from "../common/numbers.js";
 import { withNames } from "../common/short_names.js";
 import { hueOf } from "../common/theme.js";
 import { clockText } from "../common/words.js";
-import { pointerXIn } from "../frame/zoom.js";
+import { pointerIn } from "../frame/zoom.js";
 import { NO_STEP } from "../run/tape.js";
 import { stretchesOf } from "./lanes.js";
 import { marksPart, SIGNS, signsLegend } from "./timeline_marks.js";
@@ -135,7 +135,7 @@ export class Scrubber {
    */
   #showTooltip(event) {
     const { tape, cursor } = this.session;
-    const x = pointerXIn(this.element, event);
+    const x = pointerIn(this.element, event).x;
     const depth = Math.max(0, Math.round(this.#span * (x - MARGIN) / (this.width - 2 * MARGIN)));
     setText(
       this.#tooltip,

@@ -99,8 +99,12 @@ function slipStateIn(card) {
  * @param {Element} target
  */
 function shiftTo(element, target) {
-  const toLocal = /** @type {SVGGraphicsElement} */ (element).getScreenCTM()?.inverse();
-  const { x, y } = DOMPoint.fromPoint(centreOf(target.getBoundingClientRect())).matrixTransform(toLocal);
+  const [from, to] = /** @type {SVGGraphicsElement[]} */ ([element, target]);
+  // Some browsers leave the zoom out of these matrices. With one for each direction, that does not matter.
+  const middle = DOMPoint.fromPoint(centreOf(DOMRect.fromRect(to.getBBox())));
+  const { x, y } = middle.matrixTransform(to.getScreenCTM() ?? undefined).matrixTransform(
+    from.getScreenCTM()?.inverse(),
+  );
   return `translate(${x}px, ${y}px)`;
 }
 

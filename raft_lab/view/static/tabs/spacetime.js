@@ -7,7 +7,7 @@ import { create, fill, make, markup } from "../common/dom.js";
 import { shortName } from "../common/short_names.js";
 import { hueOf } from "../common/theme.js";
 import { clockText } from "../common/words.js";
-import { pointerXIn } from "../frame/zoom.js";
+import { pointerIn } from "../frame/zoom.js";
 import { NO_STEP } from "../run/tape.js";
 import { Causality, NOT_YET } from "./causality.js";
 import { arrowPart, AXIS_HEIGHT, BAR_ROW_HEIGHT, barPart, spotPart, STEP_WIDTH } from "./spacetime_parts.js";
@@ -316,7 +316,7 @@ export class SpaceTime {
     const messageId = event.target.closest("[data-arrow]")?.getAttribute("data-arrow");
     const arrow = this.#causality.arrows.get(messageId);
     if (arrow) return arrow.to === NOT_YET ? arrow.from : arrow.to;
-    const x = pointerXIn(event.currentTarget, event);
+    const x = pointerIn(event.currentTarget, event).x;
     return this.#depthAt(x - this.#stepWidth / 2);
   }
 }

@@ -3,6 +3,7 @@
 import { facePart } from "../../art/people.js";
 import { markup } from "../../common/dom.js";
 import { consume, horizontalDirection, verticalDirection } from "../../common/keyboard.js";
+import { pointerIn } from "../../frame/zoom.js";
 
 /** @typedef {import("./choice.js").Choice} Choice */
 
@@ -48,10 +49,10 @@ export function barPart(choice, number) {
   const { fits } = choice.turnOf(number);
 
   /** @param {any} event */
-  const follow = ({ currentTarget: bar, pointerId, clientX }) => {
-    if (!bar.hasPointerCapture(pointerId)) return;
-    const { left, width } = bar.getBoundingClientRect();
-    choice.move(number, begin + (clientX - left) / width * (end - begin));
+  const follow = (event) => {
+    const bar = event.currentTarget;
+    if (!bar.hasPointerCapture(event.pointerId)) return;
+    choice.move(number, begin + pointerIn(bar, event, end - begin).x);
   };
   /** @param {any} event */
   const takeHold = (event) => {

@@ -9,6 +9,8 @@ import { smallServerPart } from "../../art/small_server.js";
 import { BOLD, MEDIUM, textPart } from "../../art/text.js";
 import { markup } from "../../common/dom.js";
 import { pressedByKey } from "../../frame/buttons.js";
+import { followDrag } from "../../frame/dragging.js";
+import { pointerIn } from "../../frame/zoom.js";
 import { pathThrough, rectangleOf, spread } from "../../stage/geometry.js";
 import { layoutOf } from "./split_layout.js";
 import { DIRECTIONS, listPart, sharedMarkPart } from "./split_lists.js";
@@ -33,6 +35,8 @@ import { DIRECTIONS, listPart, sharedMarkPart } from "./split_lists.js";
  * @property {boolean} marksSharedList whether a list that both sides need gets a frame
  */
 
+/** A browser may take a finger's shorter drag for a tap, which would move the server back. */
+const SHORTEST_MOVE = 20;
 const CORNERS_OF_THE_TEAR = 12;
 const TICKET_SCALE = 0.95;
 
@@ -93,7 +97,7 @@ function serverPart({ name, uses, role, is_behind }, side, { split, movable, mov
     <g class="pic-server" role="button" tabindex="0" data-hue=${side} data-stays=${!movable.includes(name)}
       aria-label="${name}, ${role} on ${split.sides[side].customer}’s side, uses ${uses}"
       style="transform: translate(${xOf[name]}px, ${cardY}px)" click=${press} keydown=${pressedByKey(press)}
-      pointerdown=${takeDragAsClick}>
+      pointerdown=${(event) => followServer(event, side, press)}>
       <path class="pic-halo" d=${centredPath(width + 9, height + 9, 15)} />
       ${smallServerPart({ name, width, height }, content)}
       ${placedPart({ x: 0, y: -height / 2 }, is_behind ? plainHatPart("shorter log", width, "") : hatPart(role, width))}
@@ -101,11 +105,19 @@ function serverPart({ name, uses, role, is_behind }, side, { split, movable, mov
 }
 
 /**
- * Let a server get the click wherever the pointer is released, so that dragging moves it, too.
- * @param {PointerEvent} event
+ * Move a server if it is dragged towards the other side.
+ * @param {PointerEvent} press
+ * @param {number} side where the server is
+ * @param {() => void} move
  */
-function takeDragAsClick({ currentTarget, pointerId }) {
-  /** @type {Element} */ (currentTarget).setPointerCapture(pointerId);
+function followServer(press, side, move) {
+  const drawing = /** @type {Element} */ (/** @type {SVGElement} */ (press.currentTarget).ownerSVGElement);
+  followDrag(press, {
+    pointOf: (event) => pointerIn(drawing, event),
+    onEnd: (path) => {
+      if (path && (path[0].x - path[path.length - 1].x) * DIRECTIONS[side] >= SHORTEST_MOVE) move();
+    },
+  });
 }
 
 /**

@@ -1,0 +1,40 @@
+"""Positions and drags. `browser/test_engines.py` tries them in WebKit and Firefox."""
+
+import re
+
+import pytest
+
+from browser.driver import expect
+from browser.finger import TABLET, swipe
+from raft_lab.course.scenes import kubernetes, membership, tour
+from raft_lab.view.assets import STATIC
+from view.gallery import Shown
+
+
+@pytest.fixture
+def tablet(shared_browser):
+    with shared_browser.new_context(**TABLET, reduced_motion="reduce") as context:
+        yield context.new_page()
+
+
+def test_only_one_script_reads_the_position_of_a_pointer():
+    position = re.compile(r"\b(client|offset|screen|movement)[XY]\b")
+    readers = [path.name for path in STATIC.rglob("*.js") if position.search(path.read_text(encoding="utf-8"))]
+    assert readers == ["zoom.js"]
+
+
+@pytest.mark.browser
+@pytest.mark.parametrize(("distance", "customer"), [(300, "Cleo"), (-60, "Ben")])
+def test_a_finger_drags_a_server_only_towards_the_other_side(tablet, distance, customer):
+    server = Shown(tablet, membership.jonas_switches_directly()).root.get_by_role("button", name="S2,")
+    swipe(server, distance)
+    expect(server).to_have_accessible_name(re.compile(f"{customer}’s side"))
+
+
+@pytest.mark.browser
+@pytest.mark.parametrize("scene", [tour.memory_and_disk, kubernetes.a_pause_uses_up_the_gap])
+def test_a_finger_drags_a_handle(tablet, scene):
+    root = Shown(tablet, scene()).root
+    before = root.get_by_role("slider").input_value()
+    swipe(root.locator(".pic-cut circle, .pic-handle circle").first, 250)
+    expect(root.get_by_role("slider")).not_to_have_value(before)
