@@ -22,6 +22,8 @@ from suites import suite_of
 HOW_TO_GET = {
     "etcd": "apt install etcd-server",
     "etcdctl": "apt install etcd-client",
+    "firefox": "apt install firefox-esr",
+    "geckodriver": "conda-forge's geckodriver",
     "go": "apt install golang-go",
     "jar": "apt install default-jdk-headless",
     "javac": "apt install default-jdk-headless",
@@ -29,6 +31,8 @@ HOW_TO_GET = {
     "kube-controller-manager": "conda-forge's kubernetes-server",
     "kubectl": "version 1.29 or newer, from https://kubernetes.io/docs/tasks/tools/",
     "pwsh": "PowerShell",
+    "WebKitWebDriver": "apt install webkit2gtk-driver",
+    "Xvfb": "apt install xvfb",
 }
 """Hints for the programs that are not in a Debian package of the same name."""
 

@@ -16,6 +16,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: mamba-org/setup-micromamba@v3
+      # The runner has Firefox, and the script installs geckodriver, WebKitGTK and a virtual screen.
       - run: bash .ci/run all # not under sudo, which would hide the runner's Rust
 
   each-python:
