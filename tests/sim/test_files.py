@@ -90,7 +90,7 @@ def test_a_run_of_our_own_server_classes_opens_by_itself(name, tmp_path):
 
 
 def test_a_class_of_yours_is_not_taken_for_one_of_ours_with_the_same_name(tmp_path):
-    yours = type("KVServer", (KVServer,), {"election_timeout": 1})
+    yours = type("KVServer", (KVServer,), {"volatile": {"visits": 0}})
     cluster = Cluster(3, server=yours)
     cluster.save(tmp_path / "run.json")
     for load, saved in ((Cluster.load, tmp_path / "run.json"), (Cluster.from_share, cluster.share())):

@@ -146,7 +146,7 @@ def pack(step: Step, write: Writer) -> list[Any]:
         if changes:  # write the machine even if it has not changed, because the log would give another one
             changes["machine"] = write(after.machine)
     may_only_seem_unchanged = after.extra is not before.extra and "extra" not in changes  # as from 1 to True
-    if may_only_seem_unchanged and repr(after.extra) != repr(before.extra):
+    if may_only_seem_unchanged and json.dumps(write.own(after.extra)) != json.dumps(write.own(before.extra)):
         changes["extra"] = write(after.extra)
     return [changes, *rest]
 
