@@ -14,8 +14,8 @@ from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
 from raft_lab.view.replaced_outputs import note_shown
 
-_PREVIEW = """<p><small>This is only a preview. To use it, run the notebook’s first code cell, and then this one. If the
-preview stays, see “If labs have no buttons” in raft_lab’s manual.</small></p>"""
+_PREVIEW = """<p><small>This is only a preview. To use it, run the notebook’s first code cell, and then this one, with
+Shift+Enter. If the preview stays, see “If labs have no buttons” in raft_lab’s manual.</small></p>"""
 
 
 class Widget(anywidget.AnyWidget):

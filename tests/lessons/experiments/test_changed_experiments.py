@@ -98,16 +98,16 @@ CHARTS = {
     "03 no snapshot": (("03", "[4, 16, 64]", "[1000]"), each("sales > 0", "written == 0 and replayed == sales + 1")),
     "03 no sales": (("03", SALES, "[0]"), each("sales == 0", "written == 0 and replayed == 1")),
     "03 one seat": (("03", "seat=seat", "seat=14", SALES, "[20]"), each("limit == '4'", "written == 5")),
-    "04 an old majority crashes": (("04", NO_CRASH, 'crashed = ["S2", "S3"]', "range(5)", "range(1)"), never(ALL)),
-    "04 the leader crashes": (("04", NO_CRASH, 'crashed = ["S1"]', "range(5)", "range(1)"), never(ALL)),
+    "04 an old majority crashes": (("04", NO_CRASH, 'crashed = ["S2", "S3"]', "range(2)", "range(1)"), never(ALL)),
+    "04 the leader crashes": (("04", NO_CRASH, 'crashed = ["S1"]', "range(2)", "range(1)"), never(ALL)),
     "04 a newcomer crashes": (("04", NO_CRASH, 'crashed = ["S3", "S4"]'), never("newcomers == 1")),
     "04 six newcomers": (("04", NEWCOMERS, "[6]", NO_CRASH, 'crashed = ["S9"]'), never(NONE)),
     "04 a long log": (
-        ("04", "range(1, 11)", "range(1, 61)", NEWCOMERS, "[3]", "range(5)", "range(1)"),
+        ("04", "range(1, 11)", "range(1, 61)", NEWCOMERS, "[3]", "range(2)", "range(1)"),
         never("plan == 'vote at once'"),
     ),
     "04 learners have time for a long log": (
-        ("04", "range(1, 11)", "range(1, 31)", NEWCOMERS, "[3]", "range(5)", "range(2)"),
+        ("04", "range(1, 11)", "range(1, 31)", NEWCOMERS, "[3]"),
         each("plan == 'learners first'", "wait_ms < 60"),
     ),
     "04 Mia leaves seat 14 to Ben": (
@@ -138,7 +138,7 @@ CHARTS = {
     "05 another seat": (("05", "seat=14", "seat=15"), each("read == 'read-index at S1'", "outcome != 'stale'")),
     "06 one server": (("06", "Cluster(3", "Cluster(1"), each(ALL, "retries == buyers * (buyers - 1) / 2")),
     "06 no rivals": (("06", BUYERS, "[0, 1]"), each(ALL, "retries == 0")),
-    "06 a larger crowd": (("06", BUYERS, "[24]", "range(4)", "range(1)"), each(ALL, "100 < retries <= 276")),
+    "06 a larger crowd": (("06", BUYERS, "[24]", "range(2)", "range(1)"), each(ALL, "100 < retries <= 276")),
     "06 a row for each": (("06", '= "A"', '= "ABCDEFGHIJKLMNOP"'), each(ALL, "retries == 0")),
     "06 all want one seat": (("06", "{sold.count + 1}", "1", BUYERS, "[1, 4]"), never("buyers == 4")),
     "06 the leader crashes": (

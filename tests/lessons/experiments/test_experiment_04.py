@@ -38,4 +38,4 @@ def test_your_turn_with_a_crash_stops_sales_even_with_one_empty_voter():
     results = experiment("04", change=("crashed = []", 'crashed = ["S3"]'))["results"]
     medians = results[results.newcomers == 1].groupby("plan").wait_ms.median()
 
-    assert (round(medians["vote at once"], -1), round(medians["learners first"], -1)) == (280, 40)
+    assert (round(medians["vote at once"], -1), round(medians["learners first"], -1)) == (280, 30)

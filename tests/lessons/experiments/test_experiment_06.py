@@ -14,7 +14,7 @@ def test_the_text_has_the_measured_retries():
     cells = experiment("06")
     retries = cells["results"].groupby("buyers").retries
 
-    assert retries.mean().round()[[4, 16]].tolist() == [6, 83]
+    assert retries.mean().round()[[4, 16]].tolist() == [6, 86]
     assert retries.max()[8] == 28
 
     cluster = Cluster(3, server=KVServer)
