@@ -41,6 +41,7 @@ def test_the_first_command_and_the_tests_are_those_that_ci_runs() -> None:
         assert "\n    python3 raft_lab test ||" in script.read_text(encoding="utf-8")
 
 
+@pytest.mark.slow
 def test_the_example_gives_what_its_picture_and_caption_say() -> None:
     shown = []
     exec(block_after("## Drive a cluster from Python"), {"display": lambda *values: shown.extend(values)})
@@ -67,6 +68,7 @@ def lines_in(*patterns: str) -> int:
     return sum(file.read_bytes().count(b"\n") for pattern in patterns for file in ROOT.glob(f"raft_lab/{pattern}"))
 
 
+@pytest.mark.slow
 def test_the_sizes_are_true() -> None:
     six_files = re.findall(r"(?m)^\d\. \[`(\w+\.py)`\]", ENGINES_PAGE)
     assert len(six_files) == 6

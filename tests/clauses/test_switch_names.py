@@ -150,6 +150,7 @@ def test_a_clause_goes_with_its_optional_rule():
     assert cluster.world.behaviour is Server
 
 
+@pytest.mark.slow
 def test_two_switches_both_take_effect_or_refuse_each_other():
     needed = [switch.rule for switch in switches() if not switch.rule.optional]
     for one, other in itertools.permutations(needed, 2):
@@ -233,6 +234,7 @@ def test_an_all_clear_of_explore_names_it_too():
     assert 'course.rule("ReadIndex: a new round")' in str(report)
 
 
+@pytest.mark.slow
 def test_a_clause_whose_strip_only_closes_the_shop_may_still_be_needed_for_safety():
     name = "The latest list counts: going back"
 
@@ -240,6 +242,7 @@ def test_a_clause_whose_strip_only_closes_the_shop_may_still_be_needed_for_safet
     assert rule(name).protects == "Leader Completeness"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", sorted(SAVED_NAMES))
 def test_explore_takes_every_clause(name):
     needed_in_the_first_term = {

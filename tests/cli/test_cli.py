@@ -63,6 +63,7 @@ def checkout(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
     return folder
 
 
+@pytest.mark.slow
 def test_a_checkout_opens_its_copy_from_anywhere(opened, checkout):
     assert cli.main(["lessons"]) == 0
     assert opened == [[sys.executable, "-m", "jupyterlab", str(checkout / "my-lessons"), FIRST_LESSON, *QUIET]]
@@ -81,12 +82,14 @@ def test_an_author_opens_the_originals_and_nothing_is_written(opened, checkout):
     assert set(checkout.rglob("*")) == before
 
 
+@pytest.mark.slow
 def test_work_in_the_originals_comes_along_and_opens(opened, checkout):
     solve(checkout / "lessons" / "01-leader-election.ipynb", "tally", run=False)
     assert cli.main(["lessons"]) == 0
     assert opened[0][4].endswith("/01-leader-election.ipynb")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("called", ["1", "01", "01-leader-election", "my-lessons/01-Leader-Election.ipynb"])
 def test_one_command_opens_a_fresh_lesson(opened, checkout, called):
     cli.main(["lessons"])

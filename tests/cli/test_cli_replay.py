@@ -117,6 +117,7 @@ def test_a_closed_pipe_is_quiet_and_keeps_the_exit_code(option, code, tmp_path):
     assert (done.returncode, done.stderr) == (code, b"")
 
 
+@pytest.mark.slow
 def test_export_reads_a_share_line_and_sends_a_log_to_replay(tmp_path, capsys):
     saved(tmp_path, HEALTHY | {"line.txt": Cluster(3).share().encode()})
     assert cli.main(["export", str(tmp_path / "line.txt")]) == 0

@@ -7,6 +7,7 @@ from raft_lab.cli.dispatch import main
 from raft_lab.cli.fuzz import load_server
 
 
+@pytest.mark.slow
 def test_the_command_line_takes_paxos(capsys):
     assert main(["fuzz", "--server", "raft_lab:Paxos", "--seed", "0", "--mix", "half done", "--details"]) == 0
     assert "Checked:" in capsys.readouterr().out

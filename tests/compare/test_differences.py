@@ -246,6 +246,7 @@ def test_the_smallest_situation_comes_first_and_is_told_in_words():
     )
 
 
+@pytest.mark.slow
 def test_a_follower_that_commits_what_may_be_anothers_is_told_so():
     found = differences(broken.CommitsItsWholeLog)
     assert (found.kind, found.about) == ("AppendEntries", "commit")
@@ -457,5 +458,6 @@ class RepeatsWhatWasRefused(Server):
             self.answer_reads()
 
 
+@pytest.mark.slow
 def test_sending_a_refused_request_again_does_not_count_as_going_back():
     assert differences(RepeatsWhatWasRefused, ["AppendEntriesReply"]).expected.startswith("next_index for ")

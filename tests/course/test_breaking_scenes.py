@@ -34,6 +34,7 @@ def test_a_sale_is_not_taken_for_a_mistake() -> None:
     assert "all steps before it follow the rules" in FIND_THE_STEP.check(cluster).summary
 
 
+@pytest.mark.slow
 def test_the_verdict_does_not_blame_the_reader_for_a_suspects_mistake() -> None:
     cluster = breaking.suspect(1).cluster
     cluster.goto(3)

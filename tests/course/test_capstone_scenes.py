@@ -50,6 +50,7 @@ def test_the_listing_shows_code_values_and_prints_as_text():
     assert all(escape(text) in listing for text in ("if a <b> c:", "a = '<i>'", "<u>"))
 
 
+@pytest.mark.slow
 def test_the_draft_fails_stage_1_with_a_run_but_its_shop_sells():
     draft = next(cell for cell in code_cells(LESSONS[14]) if cell.id == "l14-raft-answer")
     verdict = run_alone(draft.source)
@@ -107,6 +108,7 @@ def test_only_a_page_that_has_passed_plays_the_night_and_opens_ours():
     assert "class Raft" in capstone.both_pages().ours
 
 
+@pytest.mark.slow
 def test_a_mistake_that_the_check_has_missed_gets_no_happy_ending():
     page = page_of(PLAIN)
     page.persistent = ("current_term", "voted_for")

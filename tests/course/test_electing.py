@@ -26,6 +26,7 @@ def test_a_decision_can_be_put_to_work():
     assert electors.overlaps("believes")
 
 
+@pytest.mark.slow
 def test_clocks_that_are_slow_enough_make_two_workers():
     table = overlap_by_clock((1.0, 0.5), runs=1)
     right, slow = table.loc["1×"], table.loc["0.5×"]

@@ -28,6 +28,7 @@ def test_a_stored_run_is_won_in_term_1_exactly_if_a_candidate_has_three_votes() 
         assert (votes >= 3) == (run["leader"] == favourite and len(run["terms_ms"]) == 1), run
 
 
+@pytest.mark.slow
 def test_a_replay_opens_at_the_start_of_the_stored_run() -> None:
     run = next(run for run in timeouts.stored_runs() if (run["longest_ms"], run["seed"]) == (160, 1))
     cluster = election.replay(160, seed=1).cluster

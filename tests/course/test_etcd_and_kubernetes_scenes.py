@@ -12,6 +12,7 @@ def members_with_the_seat(cluster):
     return [name for name in running if "seat14" in cluster[name].machine.data.shown()]
 
 
+@pytest.mark.slow
 def test_the_storyboard_of_a_forwarded_put_ends_like_the_simulation():
     cluster = etcd.three_members()
     KV(cluster, member="S2").put("seat14", "Ben")

@@ -213,6 +213,7 @@ def test_a_cluster_warns_about_logs_that_its_servers_cannot_get():
 # Against a model that shares no code, and against real runs
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("servers", "terms", "longest"),
     [

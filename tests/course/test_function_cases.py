@@ -87,6 +87,7 @@ def test_etcd_accepts_every_transaction():
         check(Txn(success=question.transaction))
 
 
+@pytest.mark.slow
 def test_a_mistake_is_shown_without_the_keys_that_it_does_not_need():
     assert verdict_after(*SLIPS[0]).summary.count("create_revision") == 2
 
@@ -185,6 +186,7 @@ def suspicious_facts(one, other):
     return {fact for fact, is_true in facts.items() if is_true}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_correct_runs_contain_what_looks_suspicious(seed):
     pairs = (pair for world, _ in legal_worlds(seed) for pair in permutations(world.servers.values(), 2))

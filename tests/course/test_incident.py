@@ -85,6 +85,7 @@ def test_the_lanes_end_in_the_terms_that_a_replay_finds(name):
     assert not replayed.violations
 
 
+@pytest.mark.slow
 def test_the_mailers_storyboard_agrees_with_a_simulated_store():
     backed_up, *sales = incident.the_mailer_reconnects().storyboard["plain"]["sales"]
     cluster = Cluster(3, server=KVServer)

@@ -78,6 +78,7 @@ def test_the_grid_agrees_with_the_reasons_that_it_gives():
         assert pair["raft_loses"] == (pair["paxos_loses"] or 2 * pair["elect"] <= 4)
 
 
+@pytest.mark.slow
 def test_an_attack_opens_before_the_harm_and_a_failed_one_claims_no_proof():
     assert not relatives.attack("Raft", elect=2, commit=3).cluster.violations
     assert "not a proof" in str(relatives.attack("Paxos", elect=2, commit=3))
@@ -106,6 +107,7 @@ def test_only_raft_settles_over_a_cut_link(seed):
     assert set(paxos) == {"S1", "S3"}
 
 
+@pytest.mark.slow
 def test_raft_loses_a_few_sales_while_it_settles_and_paxos_keeps_selling():
     assert [len(ticket_holders(one_cut_link(shop))) for shop in (Shop, PaxosShop)] == [17, 20]
 

@@ -50,6 +50,7 @@ def test_every_lesson_can_be_finished():
     assert [stop.number for stop in outline.stops() if not (stop.items or stop.is_optional)] == []
 
 
+@pytest.mark.slow
 def test_every_exercise_and_puzzle_is_in_its_lesson():
     items = [item for stop in outline.stops() for item in stop.items if item.task or item.name.isupper()]
     assert [item.name for item in items if not places.heading_of(item)] == []
@@ -62,27 +63,32 @@ def test_every_tick_has_a_file_of_its_own():
 
 @pytest.mark.usefixtures("_student")
 class TestWhereToContinue:
+    @pytest.mark.slow
     def test_a_new_student_begins_with_the_first_lesson(self):
         assert course_map().summary.current.stop.number == "00"
         assert "✓" not in course_map()._repr_html_()
 
+    @pytest.mark.slow
     def test_after_a_finished_lesson_comes_the_next(self):
         finish("00", "01")
         assert links()[-1] == "02-log-replication.ipynb"
         assert "12 of 116 points" in course_map().summary.totals
 
+    @pytest.mark.slow
     def test_an_open_exercise_is_linked_and_so_is_the_next_lesson(self):
         finish("01", but=["tally"])
         assert GRADED["tally"].title in course_map().summary.headline
         assert links()[-2].startswith("01-leader-election.ipynb#")
         assert links()[-1] == "02-log-replication.ipynb"
 
+    @pytest.mark.slow
     def test_a_skipped_exercise_waits_until_the_end(self):
         finish("00", "01", "02", but=["tally"])
         assert course_map().summary.current.stop.number == "03"
         finish(*(stop.number for stop in outline.stops()), but=["tally"])
         assert course_map().summary.current.stop.number == "01"
 
+    @pytest.mark.slow
     def test_a_reader_without_ticks_is_not_sent_back_to_the_start(self, monkeypatch):
         monkeypatch.setenv("JPY_SESSION_NAME", "lessons/03-log-compaction.ipynb")
         assert links()[-1] == "04-membership-changes.ipynb"
@@ -96,17 +102,20 @@ class TestWhereToContinue:
         finish("00", "01", "02", "03", "04", "05", "06", "07", but=["back-up"])
         assert course_map().summary.headline == "You have finished the course."
 
+    @pytest.mark.slow
     def test_optional_work_keeps_its_ticks_and_points(self):
         finish("02", "08")
         assert "26 of 116 points" in course_map().summary.totals
         assert course_map()._repr_html_().count("✓") == 6
         assert course_map().summary.current.stop.number == "03"
 
+    @pytest.mark.slow
     def test_practice_in_an_early_lesson_does_not_skip_to_the_proof(self):
         finish("00", "01")
         tick(13, "practice-win")
         assert course_map().summary.current.stop.number == "02"
 
+    @pytest.mark.slow
     def test_the_game_is_linked_but_is_never_the_place_to_continue(self, monkeypatch):
         finish("00", "01", "02", but=["tally"])
         monkeypatch.setenv("JPY_SESSION_NAME", "lessons/12-sell-seat-14-twice.ipynb")
@@ -121,6 +130,7 @@ def test_the_course_can_be_finished_in_a_folder_without_the_optional_lessons(tmp
         assert course_map().summary.headline == "You have finished the course."
 
 
+@pytest.mark.slow
 def test_lessons_that_were_not_assigned_have_no_link_and_do_not_count(tmp_path):
     with new_kernel(copy_lessons(tmp_path, "01", "04")):
         finish("01")
@@ -129,6 +139,7 @@ def test_lessons_that_were_not_assigned_have_no_link_and_do_not_count(tmp_path):
         assert "12 of 25 points" in course_map().summary.totals
 
 
+@pytest.mark.slow
 def test_an_optional_lesson_that_was_assigned_is_not_called_finished(tmp_path):
     with new_kernel(copy_lessons(tmp_path, "08")):
         assert course_map().summary.current.stop.number == "08"
@@ -146,6 +157,7 @@ def test_it_is_light_and_says_when_it_was_made():
 
 @pytest.mark.usefixtures("_student")
 class TestTheEndOfALesson:
+    @pytest.mark.slow
     def test_it_has_the_lessons_ticks_in_the_order_of_its_cells(self):
         finish("01", but=["up-to-date"])
         assert repr(course_map("01")).splitlines() == [
@@ -156,12 +168,14 @@ class TestTheEndOfALesson:
             "Next: 02 Log replication",
         ]
 
+    @pytest.mark.slow
     def test_it_links_an_open_task_and_names_the_levels_of_the_game(self):
         finish("02", but=["commit-rule"])
         above_the_map = course_map(2)._repr_html_().partition("<details")[0]
         assert above_the_map.count("02-log-replication.ipynb#") == 1
         assert "levels 9, 13, 14" in above_the_map
 
+    @pytest.mark.slow
     @pytest.mark.parametrize(("lesson", "following"), [(6, "Next: 07"), (7, "The capstone: 14"), (14, "· Your own")])
     def test_after_the_course_it_points_to_the_capstone(self, lesson, following):
         assert repr(course_map(lesson)).splitlines()[-1].startswith(following)
@@ -171,6 +185,7 @@ class TestTheEndOfALesson:
             course_map(99)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("_student")
 def test_a_goal_of_an_earlier_edition_is_shown_only_with_its_tick():
     finish("10")

@@ -46,6 +46,7 @@ def test_every_task_has_its_solution_and_another_answer_mutated():
     assert all("solution" in answers and len(answers) > 1 for answers in SURVIVORS.values())
 
 
+@pytest.mark.slow
 @pytest.mark.tools
 def test_only_the_code_between_the_marks_is_changed():
     from raft_lab.tools.grading.own.mutants import mutants_of

@@ -13,6 +13,7 @@ def chart_after(old, new):
     return str(run_alone(changed(source_of("l7-elector-loop"), old, new)))
 
 
+@pytest.mark.slow
 def test_one_pod_wins_and_stops_before_its_successor_starts():
     chart = str(run_alone(source_of("l7-elector-loop")))
 
@@ -21,6 +22,7 @@ def test_one_pod_wins_and_stops_before_its_successor_starts():
     assert "pod-b works from 32.3 to 45.0 s" in chart
 
 
+@pytest.mark.slow
 def test_without_compare_and_swap_both_pods_work_although_etcd_names_one():
     chart = chart_after("[unchanged]", "[]")
 
@@ -28,6 +30,7 @@ def test_without_compare_and_swap_both_pods_work_although_etcd_names_one():
     assert "The Lease names pod-b from 0.0 to 45.0 s" in chart
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "verdict"),
     [
@@ -41,6 +44,7 @@ def test_the_verdict_follows_the_code(old, new, verdict):
     assert chart_after(old, new).startswith(verdict)
 
 
+@pytest.mark.slow
 def test_a_leader_whose_renewal_succeeds_too_late_exits():
     read = 'lease = (yield Range("lease"))'
     freeze_once = "yield Pause(10_500_000 if 1 < pod.clock() < 3 else 1)"
@@ -51,6 +55,7 @@ def test_a_leader_whose_renewal_succeeds_too_late_exits():
     assert chart.count("pod-a works") == 1
 
 
+@pytest.mark.slow
 def test_the_work_ends_when_the_elector_returns():
     assert "pod-a works from 0.0 to 2.0 s" in chart_after(WAIT, f"{WAIT}; return")
 

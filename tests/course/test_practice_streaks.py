@@ -52,6 +52,7 @@ def test_only_three_in_a_row_earn_the_tick_and_it_stays():
     assert kind_of(opened())["is_finished"]
 
 
+@pytest.mark.slow
 def test_a_question_whose_answer_was_shown_does_not_count_again():
     widget = opened()
     question = answer(widget, is_right=False)
@@ -77,6 +78,7 @@ def test_a_seed_repeats_its_questions_and_so_earns_no_tick():
     assert not has_tick()
 
 
+@pytest.mark.slow
 def test_without_a_seed_only_the_tests_get_the_same_questions_again(monkeypatch):
     assert opened().data == opened().data
     monkeypatch.delenv("_RAFT_LAB_PRACTICE_SEED")

@@ -210,6 +210,7 @@ def test_the_verdict_draws_how_the_readers_leader_goes_back(answer: type[Server]
     assert f"With your code, next_index is {walk}." in card_of(verdict)
 
 
+@pytest.mark.slow
 def test_the_verdict_on_a_careless_follower_shows_the_logs_in_place_of_the_ring() -> None:
     class Careless(APPEND_ENTRIES.base):  # type: ignore[name-defined,misc]
         def on_append_entries(self, m: AppendEntries) -> None:

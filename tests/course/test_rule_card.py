@@ -1,5 +1,7 @@
 """The card agrees with the engine, and a student's ticks turn its questions into rules."""
 
+import pytest
+
 from course.student import copy_lessons, new_kernel
 from raft_lab import INVARIANTS, RULES
 from raft_lab.course import TALLY, Verdict, rule_card
@@ -31,6 +33,7 @@ def test_a_switch_has_the_section_and_the_promise_of_its_rule():
         assert (rule.section, rule.keeps) == (switch.section, promise)
 
 
+@pytest.mark.slow
 def test_a_passed_task_earns_its_rules_for_good(tmp_path):
     with new_kernel(copy_lessons(tmp_path, "01")):
         assert "6. When has it won?" in rule_card().text

@@ -51,6 +51,7 @@ def test_a_crash_is_another_way_to_sell_the_seat_twice(ticks):
     assert ticks == ["sold twice"]
 
 
+@pytest.mark.slow
 def test_with_three_servers_two_leaders_must_have_taken_an_order(ticks):
     lab = start.three_servers()
     for number in (0, 1):  # S1 is cut off, and S2 leads
@@ -77,6 +78,7 @@ def test_an_ordinary_takeover_is_no_attempt_at_the_trick(ticks):
     assert (lab.cluster.leader, ticks) == ("S2", [])
 
 
+@pytest.mark.slow
 def test_all_servers_still_vote_while_an_order_waits():
     lab = tour.both_lists()
     for number in range(3):

@@ -83,6 +83,7 @@ def test_a_random_run_has_orders_too(name):
     assert all(order_of(command) for command in commands)
 
 
+@pytest.mark.slow
 def test_a_lost_order_names_its_customer():
     assert harms.harm_of(on_the_draft("commit-rule").counterexample.violation).startswith("Ben may already have")
     assert "Ben's order for seat 14" in on_the_draft("commit-rule").summary
@@ -121,6 +122,7 @@ def test_the_grader_finds_exactly_the_praise_in_a_card():
     assert result_shown("", card_of(Verdict(True, praise, points=5))) == f"✓ {praise}"
 
 
+@pytest.mark.slow
 def test_what_the_code_did_is_in_the_open_and_its_lines_follow():
     verdict = on_the_draft("compact")
 

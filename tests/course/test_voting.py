@@ -115,6 +115,7 @@ def returns(self, m):
     raise ValueError("no idea")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("rule", "said"), [(draws, "uses random in draws"), (waits, "takes too long"), (returns, "ValueError: no idea")]
 )

@@ -88,6 +88,7 @@ def test_a_wrong_step_without_a_message_is_found_in_the_run():
     assert found.difference.situation.startswith("Step ")
 
 
+@pytest.mark.slow
 def test_a_snapshot_with_the_latest_configuration_is_explained_without_the_words_of_lesson_04():
     written = answer_cells.source(GRADED["compact"]).replace(
         "self.log.last_index, self.current_term)", "self.last_applied, self.log.term(self.last_applied), self.machine)"
@@ -133,6 +134,7 @@ def test_a_forgotten_return_is_named_instead_of_the_message_that_it_spoiled():
     )
 
 
+@pytest.mark.slow
 def test_a_return_that_is_missing_in_one_case_only_counts_as_no():
     found = verdict("up-to-date", "if last_log_term > self.log.last_term:\n    return True\n")
     assert found.difference.what_the_code_does() == "Your code refuses the vote."

@@ -60,6 +60,7 @@ def test_a_lesson_that_was_only_opened_is_renewed(start, original, mine):
     assert json.loads(mine.read_bytes()) == json.loads(original.read_bytes())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("work", [run_a_cell, type_an_answer, take_a_note])
 @pytest.mark.parametrize("loses_the_ledger", [False, True])
 def test_a_changed_lesson_stays_and_is_named_once_it_has_a_new_version(start, original, mine, work, loses_the_ledger):
@@ -84,6 +85,7 @@ def test_an_assigned_notebook_is_neither_called_outdated_nor_replaced(start, ori
         start().start_over(LESSON)
 
 
+@pytest.mark.slow
 def test_each_fresh_start_keeps_the_version_before_it(start, mine):
     fresh = mine.read_bytes()
     versions = {}

@@ -81,6 +81,7 @@ def test_no_short_line_with_all_tools_beats_the_whole_of_raft(within):
     assert solve(WHOLE_RAFT, within) is None
 
 
+@pytest.mark.slow
 def test_a_search_that_is_too_large_says_how_far_it_got(monkeypatch):
     monkeypatch.setattr("raft_lab.game.search.MAX_POSITIONS", 3000)
     with pytest.raises(RaftLabError, match="no line of up to 2 moves wins"):

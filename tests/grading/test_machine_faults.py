@@ -35,6 +35,7 @@ def written(folder: Path) -> list[Path]:
     return [*folder.rglob("*.json"), *folder.rglob("*.csv")]
 
 
+@pytest.mark.slow
 def test_a_disk_that_fills_up_while_a_program_runs_stops_the_command(grade_program, tmp_path, monkeypatch, capsys):
     def fills_the_disk(self, line):
         monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=4096))

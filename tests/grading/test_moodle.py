@@ -51,6 +51,7 @@ DAYS_LATE = {
 }
 
 
+@pytest.mark.slow
 def test_late_days_begin_where_moodle_says():
     assert {name: lateness_of(name).days_late for name in DAYS_LATE} == DAYS_LATE
     assert not any(lateness_of(name).unclear_date for name in DAYS_LATE)

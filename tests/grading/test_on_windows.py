@@ -24,6 +24,7 @@ def test_grading_code_is_refused_with_advice(
     assert "grading needs Linux or macOS; on Windows, use WSL" in capsys.readouterr().err
 
 
+@pytest.mark.slow
 def test_no_file_of_a_quiz_has_a_forbidden_character(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(names, "os", WINDOWS)
     monkeypatch.chdir(tmp_path)

@@ -46,6 +46,7 @@ def names_in(folder: Path) -> set[str]:
     return {file.name for file in folder.iterdir()}
 
 
+@pytest.mark.slow
 def test_the_page_under_a_students_former_name_is_removed(capsys):
     grade_and_rename_bens_folder()
     assert "earlier run" not in capsys.readouterr().out
@@ -54,6 +55,7 @@ def test_the_page_under_a_students_former_name_is_removed(capsys):
     assert f"Removed from {PAGES}, because they were left from an earlier run: benny.html." in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_files_that_a_user_wrote_edited_or_copied_stay(capsys):
     grade_and_rename_bens_folder()
     page = (PAGES / "benny.html").read_bytes()
@@ -70,6 +72,7 @@ def test_files_that_a_user_wrote_edited_or_copied_stay(capsys):
     assert "points may be outdated: benny.html, copy.html, unsealed.html.\n" in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_an_interrupted_run_changes_nothing_and_the_next_one_tidies_up(monkeypatch):
     def interrupt(*_, **__):
         raise KeyboardInterrupt
@@ -86,6 +89,7 @@ def test_an_interrupted_run_changes_nothing_and_the_next_one_tidies_up(monkeypat
     assert names_in(PAGES) == {"index.html", "Ada.html", "Ben.html"}
 
 
+@pytest.mark.slow
 def test_moodles_feedback_loses_outdated_pages_and_gradescopes_results_are_named(capsys):
     outputs = ("--gradescope", "scope")
     grade_and_rename_bens_folder(*outputs)

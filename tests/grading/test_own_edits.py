@@ -50,6 +50,7 @@ def test_a_letter_means_the_option_that_the_student_saw(tmp_path, options, lette
     assert bool(mark.shown) == ("That is" not in summary)
 
 
+@pytest.mark.slow
 def test_an_answer_counts_without_the_line_about_its_options(tmp_path):
     submission = answered(tmp_path, "B", without="Keep this line")
     assert grade_answer(submission, "four-servers", course=course_of(tmp_path / "my_tasks.py")).passed
@@ -72,12 +73,14 @@ def test_a_check_that_an_edit_has_broken_gives_no_grades(tmp_path, capsys, old, 
     assert not (hw1 / "grades.csv").exists()
 
 
+@pytest.mark.slow
 def test_a_wrong_answer_must_also_fail_with_the_secret_seed(tmp_path):
     code = EXAMPLE.replace("range(1, 8)", "(range(1, 8, 2) if seed else range(1, 8))")
     with pytest.raises(RaftLabError, match="wrong answer 1 passes with the seed 7"):
         assign(LESSONS, tmp_path / "course", ["homework-1"], seed=7, tasks=write_example(tmp_path, code))
 
 
+@pytest.mark.slow
 def test_students_get_no_docstrings(tmp_path):
     notes = 'def cases(seed):\n    """SECRET"""\n    class Empty:\n        "SECRET"\n    "SECRET"'
     course = course_of(write_example(tmp_path, EXAMPLE.replace("def cases(seed):", notes)))
@@ -85,6 +88,7 @@ def test_students_get_no_docstrings(tmp_path):
     assert "SECRET" not in course.handouts["homework-1"].checks
 
 
+@pytest.mark.slow
 def test_a_table_of_points_that_the_file_uses_may_have_any_name(tmp_path):
     code = "points = {'majority': 7}\n" + EXAMPLE.replace("points=3", "points=points['majority']")
     assert course_of(write_example(tmp_path, code.replace("POINTS =", "# "))).points["majority"] == 7

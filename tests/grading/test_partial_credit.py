@@ -62,6 +62,7 @@ def read(name):
     return Path(name).read_text(encoding="utf-8")
 
 
+@pytest.mark.slow
 @needs_a_sandbox
 def test_partial_credit_is_an_option_that_needs_no_new_runs(judged):
     assert grade() == {"ada": "5", "bob": "0", "cy": "0"}

@@ -11,6 +11,7 @@ from raft_lab.course.problems.still import slide_svg
 from raft_lab.tools.grading.quiz.printed import sheet_problems, write_sheet
 
 
+@pytest.mark.slow
 def test_only_the_key_has_the_answers_and_the_seed(tmp_path: Path) -> None:
     assert main(["assign", str(tmp_path), "--sheet", "5", "--seed", "987654"]) == 0
     (sheet,) = (file.read_text(encoding="utf-8") for file in tmp_path.glob("students/*"))

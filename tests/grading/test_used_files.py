@@ -18,6 +18,8 @@ from raft_lab.tools.grading.submissions.folders import Folders
 from raft_lab.tools.website import publishing
 from systems import needs_a_sandbox
 
+pytestmark = pytest.mark.slow
+
 SOLUTION = "return number_of_servers // 2 + 1"
 TASKS = f"""
 from raft_lab import Cluster
@@ -106,7 +108,6 @@ def test_a_module_with_a_solution_stays_private_even_if_another_imports_it(modul
     assert (list(used.given), list(used.left_out)) == (["labs.py"], [f"{module}.py"])
 
 
-@pytest.mark.slow
 def test_all_that_is_left_out_is_named():
     tasks = 'from raft_lab.course import Homework\nWEEK = Homework("week", notebook="mine.ipynb")'
     files = {"my_tasks.py": tasks, "times.csv": "", "broken.py": "def"}
@@ -124,7 +125,6 @@ def test_a_cell_of_her_notebook_that_has_a_solution_is_named(kind):
     assert [number for number, _ in revealing_cells("week", read_tasks("my_tasks.py"))] == [2]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("wanted", [[], ["01"]])
 def test_her_markdown_file_is_handed_out_with_its_picture_only_if_a_lesson_links_to_it(wanted):
     lessons = Path(shutil.copytree(LESSONS, "mine"))
@@ -141,7 +141,6 @@ def test_her_markdown_file_is_handed_out_with_its_picture_only_if_a_lesson_links
     assert not Path("hw/students/answers.md").exists()
 
 
-@pytest.mark.slow
 def test_neither_a_data_file_nor_an_edited_copy_is_ignored_in_silence():
     write_lesson({"labs.py": "TITLE = 'old'", "times.csv": ""}, "import labs\nopen('times.csv')")
     command = ("assign", "hw", "--tasks", "my_tasks.py", "--lessons", "week")
@@ -152,7 +151,6 @@ def test_neither_a_data_file_nor_an_edited_copy_is_ignored_in_silence():
     assert "labs.py, but this command has not used it" in succeed(*command)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", ["grades.csv", "Lecture.html", "class.csv", "reports/ring.png"])
 def test_her_originals_are_used_if_grading_needs_the_name_of_a_file(name):
     write_lesson({name: "hers"}, text=f"[Look]({name})")
@@ -162,7 +160,6 @@ def test_her_originals_are_used_if_grading_needs_the_name_of_a_file(name):
     assert 'own_tasks = "../my_tasks.py"' in Path("hw/assignment.toml").read_text(encoding="utf-8")
 
 
-@pytest.mark.slow
 def test_she_is_warned_if_she_later_adds_such_a_file_to_the_copy():
     write_lesson({}, text="[Look](grades.csv)")
     assert "Warning" not in succeed("assign", "hw", "--tasks", "my_tasks.py", "--lessons", "week")
@@ -171,7 +168,6 @@ def test_she_is_warned_if_she_later_adds_such_a_file_to_the_copy():
     assert "grades.csv, but grading needs that place" in succeed("assign", "hw")
 
 
-@pytest.mark.slow
 def test_our_lessons_lack_nothing_and_do_not_mention_nbgrader():
     remarks = []
     assign(LESSONS, Path("hw"), say=remarks.append)
@@ -194,7 +190,6 @@ def test_the_site_gets_only_modules_that_were_handed_out():
     assert [file.name for file in Path("site").glob("*.py")] == ["labs.py"]
 
 
-@pytest.mark.slow
 @needs_a_sandbox
 def test_a_lesson_with_a_module_is_handed_out_solved_and_graded():
     files = {"labs.py": "TWO = 2\ndef show():\n    print('What is a quorum?')", "ring.png": ""}

@@ -60,6 +60,7 @@ def test_no_use_leaves_a_trace(originals, use):
     assert notebook_to_hand_out(originals / LESSON, print) == as_shipped
 
 
+@pytest.mark.slow
 def test_her_text_and_her_tagged_code_are_handed_out_and_she_hears_of_the_rest(originals, tmp_path):
     reword(originals / LESSON, "Welcome.")
     with editing(originals / LESSON) as notebook:
@@ -127,6 +128,7 @@ def test_the_tour_keeps_its_other_stills_and_gets_its_line_to_repair_back(origin
     assert (cell_in(tour, "tour-rule-lab")["outputs"], cell_in(tour, "tour-sale-lab")["outputs"]) == ([], [still])
 
 
+@pytest.mark.slow
 def test_duplicates_and_scratch_notebooks_stay_behind(originals, tmp_path):
     for name in ("01-leader-election-Copy1", "01-solutions", "Untitled", "15-gossip"):
         shutil.copy(originals / LESSON, originals / f"{name}.ipynb")
@@ -135,6 +137,7 @@ def test_duplicates_and_scratch_notebooks_stay_behind(originals, tmp_path):
     assert {file.name for file in assign(originals, tmp_path / "hw", ["01"])} == {LESSON}
 
 
+@pytest.mark.slow
 def test_her_picture_goes_with_her_text(originals, tmp_path):
     reword(originals / LESSON, "![Our campus](images/campus.png)")
     (originals / "images").mkdir()

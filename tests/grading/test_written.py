@@ -113,6 +113,7 @@ def imported(folder):
     return {line["Student"]: line["hw (5501)"] for line in lines_of(folder / "gradebook.csv")[1:]}
 
 
+@pytest.mark.slow
 @needs_a_sandbox
 def test_a_total_is_incomplete_until_the_answer_has_points(homework):
     code = GRADED["may-write"].points
@@ -133,6 +134,7 @@ def test_a_total_is_incomplete_until_the_answer_has_points(homework):
     assert raft_lab("correct", homework, "ada", "why-07", 4).exit_code == 1
 
 
+@pytest.mark.slow
 @needs_a_sandbox
 def test_nobody_gets_a_silent_zero_and_canvas_gets_all_pages(homework):
     received = f"No task is answered in what we received: cleo_103_9003_{LESSON}."
@@ -150,6 +152,7 @@ def test_nobody_gets_a_silent_zero_and_canvas_gets_all_pages(homework):
     assert "Ben" not in for_ada.cells[0].source
 
 
+@pytest.mark.slow
 def test_a_second_assign_keeps_the_lessons_and_their_question(tmp_path):
     succeed("assign", tmp_path, "--lessons", "07", "--written", "Why *this* fence?")
     (tmp_path / "students" / LESSON).unlink()
@@ -162,12 +165,14 @@ def test_a_second_assign_keeps_the_lessons_and_their_question(tmp_path):
     assert not (tmp_path / "students/manual/grading-programs.md").exists()
 
 
+@pytest.mark.slow
 def test_a_question_for_a_lesson_that_is_not_assigned_is_refused(tmp_path):
     with pytest.raises(RaftLabError, match="no assigned notebook has that name"):
         assign(original_lessons(), tmp_path, ["07"], written={"01-leader-election": {"why": "Why?"}})
     assert list(tmp_path.iterdir()) == []
 
 
+@pytest.mark.slow
 def test_a_question_that_is_not_in_the_notebook_is_reported(tmp_path):
     assert "ends with the question" in succeed("assign", tmp_path, "--lessons", "07", "--written", 'Why "Zäune"?')
     lesson = tmp_path / "students" / LESSON
@@ -179,6 +184,7 @@ def test_a_question_that_is_not_in_the_notebook_is_reported(tmp_path):
     assert "lacks the question written-1" in succeed("assign", tmp_path)
 
 
+@pytest.mark.slow
 @needs_a_sandbox
 def test_the_best_answer_of_a_group_counts_and_no_member_gets_the_page_of_another(tmp_path):
     folder, roster, download = tmp_path / "hw", tmp_path / "class.csv", tmp_path / "submissions.zip"
@@ -202,6 +208,7 @@ def test_the_best_answer_of_a_group_counts_and_no_member_gets_the_page_of_anothe
         assert feedback.namelist() == [f"cleo_103_9003_{LESSON}"]
 
 
+@pytest.mark.slow
 @needs_a_sandbox
 def test_an_answer_that_came_too_late_is_called_so_and_waits_for_nothing(tmp_path):
     folder, roster, download = tmp_path / "hw", tmp_path / "class.csv", tmp_path / f"ada_LATE_101_9001_{LESSON}"

@@ -208,6 +208,7 @@ def test_a_planted_lie_among_a_thousand_operations_is_found(clients, keys):
         assert verdict.impossible.returned <= lie.returned
 
 
+@pytest.mark.slow
 def test_what_is_known_of_an_object_with_one_value_changes_no_verdict():
     """If a model knows the effects of operations, the search looks ahead. It finds the same without them."""
     rng = random.Random("effects")

@@ -30,6 +30,7 @@ def test_a_report_fits_a_narrow_terminal(monkeypatch, columns):
     assert in_a_terminal.split() == in_a_file.split()
 
 
+@pytest.mark.slow
 def test_a_text_goes_below_its_label_if_there_is_little_room_beside_it(monkeypatch):
     monkeypatch.setenv("COLUMNS", "60")
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
@@ -39,6 +40,7 @@ def test_a_text_goes_below_its_label_if_there_is_little_room_beside_it(monkeypat
     assert re.search(r"a long pause +Yes\n      After", report)
 
 
+@pytest.mark.slow
 def test_the_card_has_the_words_and_signs_of_the_text():
     run = replay(WIPED)
     card = html.unescape(re.sub("<[^>]+>", " ", run._repr_html_()))
@@ -56,6 +58,7 @@ def test_the_card_shows_markup_in_a_log_as_text(tmp_path):
     assert "a&b.log" not in card
 
 
+@pytest.mark.slow
 def test_the_page_shows_the_card_until_the_user_replaces_the_account(tmp_path):
     run = replay(WIPED)
     lab = run.lab()

@@ -12,6 +12,8 @@ import pytest
 
 from raft_lab.kube import lease_report
 
+pytestmark = pytest.mark.slow
+
 TOOK = "successfully acquired lease {lease}"
 GAVE_UP = "failed to renew lease {lease}: context deadline exceeded"
 OF_THE_ELECTOR = [

@@ -120,6 +120,7 @@ def test_a_verdict_holds_for_other_values_of_the_assumed_settings(known):
         assert answer.possible is (verdict == "Yes")
 
 
+@pytest.mark.slow
 def test_a_given_duration_wins_and_the_other_one_is_named():
     assert "uses 20 s for LeaseDuration, not 15 s (from the Lease)" in words(lease_report(20, lease(15)))
 
@@ -246,6 +247,7 @@ def test_the_text_says_how_much_time_is_left(time_to_stop, margin):
     )
 
 
+@pytest.mark.slow
 def test_both_together_need_no_fault():
     report = lease_report(15, 10, 2, release_on_cancel=True, time_to_stop=4)
     assert report.after_stop == (0, 4.4)
@@ -275,8 +277,11 @@ def test_an_empty_log_is_named_and_the_rest_is_used(tmp_path):
     assert any(log.name in remark for remark in sources.remarks)
 
 
-@pytest.mark.parametrize("lines", [1, 20_000], ids=["short", "too long for a manifest"])
-@pytest.mark.parametrize("other", [LOCK, json.dumps(LOCK), 30], ids=["dict", "text", "duration"])
+@pytest.mark.parametrize(
+    ("other", "lines"),
+    [(LOCK, 1), (json.dumps(LOCK), 1), (30, 1), pytest.param(LOCK, 20_000, marks=pytest.mark.slow)],
+    ids=["dict", "text", "duration", "too long for a manifest"],
+)
 def test_a_log_without_known_lines_is_named_and_the_rest_is_used(tmp_path, other, lines):
     log = tmp_path / "old-elector.log"
     log.write_text(OLD_ELECTOR * lines, encoding="utf-8")

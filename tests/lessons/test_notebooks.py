@@ -24,6 +24,7 @@ LESSONS_TO_RUN = [
 GRADED = {"schema_version": int, "grade": bool, "solution": bool, "locked": bool, "grade_id": str}
 
 
+@pytest.mark.slow
 def test_there_are_lessons_each_with_a_number_of_its_own() -> None:
     numbers = [path.stem[:2] for path in LESSONS]
     assert len(set(numbers)) == len(numbers) > 0

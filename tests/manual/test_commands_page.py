@@ -30,6 +30,7 @@ def test_lease_is_told_that_a_leader_releases_its_lease(capsys: pytest.CaptureFi
     assert "Given: ReleaseOnCancel is on." in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_lease_is_told_the_timeout_of_a_request(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["lease", "137/107/26", "--release-on-cancel", "--request-timeout", "13s"]) == 0
     given = [line for line in capsys.readouterr().out.splitlines() if "Given:" in line]

@@ -40,6 +40,7 @@ def test_a_program_that_hangs_costs_one_wait(script, tmp_path, monkeypatch):
     assert len(waits.read_text(encoding="utf-8").splitlines()) == 1
 
 
+@pytest.mark.slow
 def test_a_program_that_writes_forever_is_tried_once(script):
     note = "json.dumps({'dest': 'lab', 'body': {'type': 'note', 'text': 'x' * 100_000}})"
     done = attempt(program(script(f"{AFTER_INIT}while True: print({note})")), LEVELS[0])

@@ -96,6 +96,7 @@ def test_what_a_program_prints_belongs_to_its_step(changed):
     assert repr(cluster["S1"].extra["program"]) == "printed: got election_timeout"
 
 
+@pytest.mark.slow
 def test_a_server_restarts_however_long_it_was_down(python, monkeypatch):
     monkeypatch.setattr("raft_lab.tools.programs.processes.input_history.MAX_CACHED_RESPONSES", 40)
     cluster = with_a_value(program(*python))

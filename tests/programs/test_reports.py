@@ -40,6 +40,7 @@ def test_the_last_step_is_followed_by_its_lines(python):
     ]
 
 
+@pytest.mark.slow
 def test_the_lines_are_bounded_and_printable(script):
     junk = 'json.dumps({"dest": "S2", "body": {"type": "\\x1b[2J", "a": "x" * 10**5, "b": [1] * 10**4, "z": 7}})'
     code = 'print("\\x1b" * 999, file=sys.stderr); '
@@ -53,6 +54,7 @@ def test_the_lines_are_bounded_and_printable(script):
     assert "… and 46 more lines" in "\n".join(lines)
 
 
+@pytest.mark.slow
 def test_the_step_at_which_a_program_fails_is_told(script):
     cluster = Cluster(3, server=program(script('assert "timeout" not in line; print(done, flush=True)')))
     [timeout] = [action for action in cluster.enabled() if action.verb == "timeout" and action.actor == "S1"]

@@ -54,6 +54,7 @@ def test_later_copies_do_not_cover_up_a_second_write(go, name):
     assert play(SCENARIOS[name], program(*go, "no-client-table"), shorten=False).counterexample
 
 
+@pytest.mark.slow
 def test_a_request_must_not_get_the_answer_to_an_older_one(changed):
     answers_latest_address = (
         'others = [src for index, (_, src) in self.waiting.items() if self.entry(index)["command"].get("client_id")]\n'

@@ -65,6 +65,7 @@ def test_a_pretender_does_not_escape_by_using_up_the_steps(changed, monkeypatch)
     assert run.violation.invariant == "Members Change"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("kept", "rule"), [(10, None), (1000, "Snapshots Are Installed")])
 def test_a_program_may_keep_only_a_few_compacted_entries(changed, kept, rule):
     sends_kept_entries = f"""
@@ -89,6 +90,7 @@ raft = KeepsEntries()"""
     assert result.passed if rule is None else result.counterexample.violation.invariant == rule
 
 
+@pytest.mark.slow
 def test_only_leaders_get_requests_before_level_4(changed):
     server = changed('elif self.role != "leader" or (', "elif (")
     assert play(SCENARIOS["A leader restarts"], server, shorten=False).passed

@@ -62,6 +62,7 @@ def test_a_paxos_follower_that_deletes_like_rafts_loses_bens_order(server, holde
     assert ticket_holders(relatives.half_proposed_again(server)) == holders
 
 
+@pytest.mark.slow
 def test_with_one_cut_link_only_raft_calms_down():
     raft, paxos = (relatives.one_cut_link(server).world.ghosts.leader_of for server in (Shop, PaxosShop))
     assert list(raft.values()) == ["S3", "S2"]

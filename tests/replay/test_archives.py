@@ -169,6 +169,7 @@ def test_a_long_line_costs_little_memory_and_the_other_lines_are_read(beside_s3)
     assert peak_bytes < 40 * MIB
 
 
+@pytest.mark.slow
 def test_too_many_lines_are_refused(beside_s3):
     bomb = gzip.compress(b"a\n" * MIB) * 1000
     assert beside_s3(bomb) == ({}, {"packed": "with it, the logs have more than 5,000,000 lines"})

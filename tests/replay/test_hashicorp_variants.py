@@ -69,6 +69,7 @@ def test_no_variant_invents_a_leader_or_an_outage(tmp_path: Path):
     assert not wrong, "\n".join(wrong)
 
 
+@pytest.mark.slow
 def test_a_stray_part_of_a_rotated_log_does_not_turn_a_shutdown_into_an_outage(tmp_path: Path):
     assert wrong_answers(1852, tmp_path) == []
 

@@ -39,6 +39,7 @@ def test_a_leader_that_chooses_wrongly_is_found(mistake, invariants):
     assert report.counterexample.cluster().violations
 
 
+@pytest.mark.slow
 def test_raft_can_be_asked_for_the_invariants_of_consensus():
     assert explore(rivals(Server), term=4, messages=3, invariants=NOTHING_LOST).counterexample is None
     careless = without(Server, "election restriction")

@@ -69,6 +69,7 @@ def test_a_read_that_nobody_answers_waits_at_the_stale_leader_only_once():
         assert live.run(get("x"), PATIENT, member=stale) == [b"1"]
 
 
+@pytest.mark.slow
 def test_a_write_that_a_follower_sends_to_a_crashed_leader_is_lost():
     cluster = three()
     cluster.run_until(leader=True)
@@ -169,6 +170,7 @@ def test_paused_a_person_steps_by_hand_and_the_client_gets_its_answer():
         assert waiting.result(PATIENT).revision == 3
 
 
+@pytest.mark.slow
 def test_a_member_that_is_cut_off_answers_only_what_may_be_stale():
     cluster = three()
     with Live(cluster, speed=20) as live:

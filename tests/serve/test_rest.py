@@ -424,6 +424,7 @@ def test_many_watchers_are_all_told(k8s: Kubernetes) -> None:
     assert received == ["ADDED"] * 100
 
 
+@pytest.mark.slow
 def test_a_watcher_sees_every_change_once_though_raft_s_leader_crashes() -> None:
     cluster = Cluster(3, server=KVServer)
     with serve.kubernetes(cluster) as k8s, Watching(k8s, "") as watching:
@@ -474,6 +475,7 @@ def test_the_store_is_compacted_as_by_kubernetes() -> None:
         wait_until(lambda: ask(k8s, "GET", f"{LEASES}?resourceVersion=1&resourceVersionMatch=Exact")[0] == 410)
 
 
+@pytest.mark.slow
 def test_two_servers_of_one_cluster_show_the_same() -> None:
     cluster = Cluster(3, server=KVServer)
     with serve.kubernetes(cluster) as one, serve.kubernetes(cluster) as other:
@@ -492,6 +494,7 @@ def test_others_than_this_machine_are_warned_of() -> None:
     k8s.close()
 
 
+@pytest.mark.slow
 def test_a_watch_that_the_store_does_not_let_begin_ends_with_an_error(
     k8s: Kubernetes, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -508,6 +511,7 @@ def test_a_watch_that_the_store_does_not_let_begin_ends_with_an_error(
     assert "no answer from any member" in str(event["object"])
 
 
+@pytest.mark.slow
 def test_connections_that_it_has_made_to_an_etcd_end_with_it() -> None:
     with serve.etcd(Cluster(1, server=KVServer)) as endpoints, pytest.MonkeyPatch.context() as patch:
         made = []

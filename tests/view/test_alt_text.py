@@ -3,6 +3,8 @@
 import html
 import re
 
+import pytest
+
 from raft_lab import Cluster
 from raft_lab.course.scenes import kubernetes
 from raft_lab.kube.scenarios import three_pods
@@ -29,6 +31,7 @@ def test_pods_are_described_in_words_and_not_in_rows_of_signs():
         assert "|" not in alt
 
 
+@pytest.mark.slow
 def test_the_text_of_a_question_about_pods_leaves_out_how_the_run_ends():
     lab = kubernetes.the_leader_freezes()
     preview, _ = lab._repr_mimebundle_()

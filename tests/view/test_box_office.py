@@ -49,6 +49,7 @@ def test_no_order_sells_the_seat_twice(sell, fault):
     assert box_office_picture(sell, fault=fault).solution is None
 
 
+@pytest.mark.slow
 def test_a_lock_fails_only_after_its_lease_has_run_out():
     kinds = [move["kind"] for move in solving_moves(box_office_picture(with_a_lock, fault="freeze"))]
 

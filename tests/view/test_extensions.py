@@ -84,6 +84,7 @@ def test_a_missing_extension_is_named_with_its_package(own_folder: Path, monkeyp
         copy_extensions()
 
 
+@pytest.mark.slow
 def test_every_chart_has_a_text_for_pages_that_cannot_draw_it(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(plotly.io.renderers, "default", "plotly_mimetype")
     cluster = Cluster(3)

@@ -127,6 +127,7 @@ def test_a_ticket_check_is_not_called_an_order():
 # clients of etcd
 
 
+@pytest.mark.slow
 def test_a_client_of_one_member_keeps_its_name_and_stays_at_that_member():
     cluster = led(server=KVServer)
     first = len(cluster.history)
@@ -143,6 +144,7 @@ def test_a_client_of_one_member_keeps_its_name_and_stays_at_that_member():
         assert not any("answer" in gaps for gaps in readings(step.sentence, "reason", "commits"))
 
 
+@pytest.mark.slow
 def test_a_client_of_etcd_does_not_wait_after_its_deadline():
     cluster = led(server=KVServer)
     cluster.partition({"S2"})

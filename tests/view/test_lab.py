@@ -69,6 +69,7 @@ def eventful() -> Cluster:
 # frames
 
 
+@pytest.mark.slow
 def test_patches_lead_to_the_same_frames_as_looking_at_each_situation_anew():
     cluster = eventful()
     unfolded: dict[int, Any] = {}
@@ -221,6 +222,7 @@ def test_a_handler_that_fails_is_not_foretold_and_fails_when_it_is_asked_for():
 # out of the notebook
 
 
+@pytest.mark.slow
 def test_a_page_holds_everything_and_asks_for_nothing(tmp_path):
     cluster = eventful()
     path = cluster.lab(title="</script><b>").save_html(tmp_path / "run.html")
@@ -270,6 +272,7 @@ def test_a_page_that_cannot_be_written_is_one_error_and_no_half_file(tmp_path):
 # clients
 
 
+@pytest.mark.slow
 def test_while_the_lab_plays_clients_go_on_too():
     cluster = Cluster(3, server=KVServer, seed=4)
     store = KV(cluster)

@@ -521,7 +521,10 @@ def test_a_server_may_join_and_go_again_with_the_step(lab: LabPage) -> None:
 
 def test_a_pre_candidate_has_a_dashed_sign_and_counts_pre_votes(lab: LabPage) -> None:
     lab.show(sample_tapes.pre_vote())
-    assert lab.server("S2").get_attribute("aria-label") == "S2, pre-candidate, term 1, 1 pre-vote of 5, 3 needed; so far S2"
+    assert (
+        lab.server("S2").get_attribute("aria-label")
+        == "S2, pre-candidate, term 1, 1 pre-vote of 5, 3 needed; so far S2"
+    )
     assert lab.server("S2").locator('path[stroke-dasharray="4 3.5"]').count() == 1
     assert lab.server("S2").locator(".rl-votes").text_content() == "1 of 5 pre-votes"
 

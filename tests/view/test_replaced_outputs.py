@@ -23,6 +23,7 @@ def run():
         yield run_cell
 
 
+@pytest.mark.slow
 def test_only_the_results_that_ipython_names_with_underscores_stay(run):
     for _ in range(8):
         names = run("cluster = Cluster(3)\nclusters.append(weakref.ref(cluster))\ncluster.lab()", "lab")

@@ -43,6 +43,7 @@ def test_after_a_change_to_a_source_it_bundles_again(name, tmp_path, monkeypatch
     assert script_made_from("second", monkeypatch) != first
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("damage", [lambda data: data[:-20], lambda data: b"", lambda data: b"\xff" + data])
 def test_a_damaged_file_is_replaced(damage, cache, monkeypatch):
     whole = script_made_from("first", monkeypatch)
@@ -58,6 +59,7 @@ def test_a_user_without_a_home_folder_gets_the_script(monkeypatch):
     assert assets.entry_of(script_made_from("first", monkeypatch)) == ENTRY
 
 
+@pytest.mark.slow
 def test_a_folder_that_cannot_be_written_does_no_harm(cache, monkeypatch):
     cache.write_text("a file in its place", encoding="utf-8")
     assert script_made_from("first", monkeypatch) != script_made_from("second", monkeypatch)

@@ -68,6 +68,7 @@ def reached_by_tab(variables: Mapping[str, object]) -> Iterator[tuple[str, objec
                 waiting.append((code + name, part))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "server", [Shop, *(pytest.param(other, marks=pytest.mark.slow) for other in (KVServer, PaxosShop))]
 )

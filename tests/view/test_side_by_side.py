@@ -111,6 +111,7 @@ def test_both_logs_frame_the_entry_to_compare(page: Any) -> None:
     expect(page.locator('.rl-ledger-frame[data-index="2"]')).to_have_count(2)
 
 
+@pytest.mark.slow
 def test_moments_can_be_given_by_their_steps(runs: dict[str, Cluster]) -> None:
     moments = {"Before": (0, 1), "After": [cluster.now for cluster in runs.values()]}
     assert side_by_side(runs, moments=moments).picture["moments"][0] == {"words": "Before", "steps": [0, 1]}

@@ -1,5 +1,7 @@
 """What a lab tells the browser about key steps, and about how its situation came about."""
 
+import pytest
+
 from raft_lab import Cluster, Server, explore, without
 from raft_lab.course import FIGURE_8_RUN
 from raft_lab.course.scenes import clients, membership, replication
@@ -48,6 +50,7 @@ def test_a_scene_explains_the_steps_on_its_own_tape():
     assert past["key_steps"][0]["after"] == 0
 
 
+@pytest.mark.slow
 def test_a_scene_that_begins_at_step_0_brings_the_run_that_set_it_up():
     for lab in (clients.mia_asks_first(), FIGURE_8_RUN.play()):
         prologue = lab.options["prologue"]
@@ -72,6 +75,7 @@ def test_a_broken_promise_is_explained_on_a_saved_page_too(tmp_path):
     assert lab.options["past"]["key_steps"][-1]["reason"] in page
 
 
+@pytest.mark.slow
 def test_later_commands_do_not_push_out_the_cause_of_a_disaster():
     cluster = Cluster(3, server=without(Server, "one vote per term"))
     Director(cluster).elect("S1", "S2").elect("S3", "S2").lose_all()

@@ -52,6 +52,7 @@ def test_a_cell_of_an_earlier_edition_names_what_it_continues_and_knows_whose_va
     assert cells["l6-kill-run"].overwrites == ("l6-first-page",)
 
 
+@pytest.mark.slow
 def test_every_scene_that_uses_the_readers_work_is_listed():
     modules = [
         ast.parse(path.read_text(encoding="utf-8"))
@@ -67,6 +68,7 @@ def test_every_scene_that_uses_the_readers_work_is_listed():
     assert readers | {"course_map", "rule_card"} == READ_PROGRESS.keys()
 
 
+@pytest.mark.slow
 def test_a_students_copy_hides_the_cells_for_nbgrader_and_has_one_anchor_for_each_task():
     copy = nbformat.from_dict(with_nbgrader_cells(lesson("02"), "02-log-replication"))
     for cell in copy.cells:
@@ -83,6 +85,7 @@ def test_a_students_copy_hides_the_cells_for_nbgrader_and_has_one_anchor_for_eac
     assert not re.search("cell|notebook", worded_for_page(instruction, "02"))
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("on_a_page")
 def test_a_sweep_shows_its_table_and_its_chart_without_pandas_and_plotly():
     results = sweep({"<usual>": Timing(), "equal": Timing(election_timeout_ms=(150, 150))}, trials=3)

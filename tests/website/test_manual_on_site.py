@@ -54,6 +54,7 @@ def test_a_link_to_something_that_the_site_lacks_is_not_dead(tmp_path, monkeypat
     assert (tmp_path / "files/manual/README.md").read_text() == expected
 
 
+@pytest.mark.slow
 def test_an_instructors_own_pages_keep_their_addresses(tmp_path):
     for name in ("teach.md", "grading.md"):
         (tmp_path / name).touch()

@@ -36,11 +36,13 @@ def test_a_doubt_about_typed_logs_is_a_refusal_because_the_page_shows_no_warning
         open_link("logs:S1:+1/S2:+1/backup:+1")
 
 
+@pytest.mark.slow
 def test_the_state_of_the_pods_does_not_depend_on_how_often_it_was_read():
     lab = open_link("pods")  # otherwise it would differ from its recording, and a visitor's first click would be lost
     assert lab.get_state()["picture"] == lab.get_state()["picture"]
 
 
+@pytest.mark.slow
 def test_in_figure_8_the_invitation_can_be_followed():
     cluster = open_link("figure-8").cluster
     cluster.switch("current-term commit", on=False)

@@ -7,6 +7,8 @@ from browser.talk import MOST_PRESSES, WORDS_AT_REST
 from raft_lab import course
 from raft_lab.clauses.catalogue import course_rules
 
+pytestmark = pytest.mark.slow
+
 PAGE = "manual-course-rules.html"
 LAPTOP = {"width": 1366, "height": 650}
 RULES = course_rules()

@@ -20,6 +20,7 @@ from raft_lab.view.assets import bundle
 from website.live import LESSONS
 
 
+@pytest.mark.slow
 def test_the_readers_files_have_the_lessons_checks_but_nothing_for_instructors(tmp_path):
     notebook = (LESSONS / "00-start-here.ipynb").read_bytes().replace(b"import raft_lab", b"import checks_homework")
     (tmp_path / "homework.ipynb").write_bytes(notebook)

@@ -47,6 +47,7 @@ def test_which_splits_sell_twice_and_that_the_drawn_counts_explain_each_ticket(s
             assert side["has_ticket"] == (ticks == {True})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("stage", [stages.ENTERING_JOINT, stages.LEAVING_JOINT, stages.AS_REPAIRED])
 def test_no_other_candidate_would_have_got_cleo_a_ticket(stage):
     start = Director(stage.start()).lose_all().cluster

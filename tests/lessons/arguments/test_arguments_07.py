@@ -42,6 +42,7 @@ def test_the_last_surviving_pod_leads():
     assert electors.leader == "pod-c"
 
 
+@pytest.mark.slow
 def test_the_annotation_names_a_dead_pod_until_a_successor_changes_four_of_its_five_fields():
     source = source_of("l7-drive-pods")
     early, late = run_alone(source), run_alone(changed(source, "run(10)", "run(25)"))
@@ -51,6 +52,7 @@ def test_the_annotation_names_a_dead_pod_until_a_successor_changes_four_of_its_f
     assert [field for field in early if early[field] == late[field]] == ["leaseDurationSeconds"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("jitter", [0, None, 1])
 def test_a_cut_off_leader_stops_at_12_s_and_its_successor_starts_between_15_and_24_s(jitter):
     electors, renewed_s = just_renewed(jitter=jitter)
@@ -72,6 +74,7 @@ def test_a_new_pod_waits_15_s_however_old_the_record_is():
     assert not electors.workers
 
 
+@pytest.mark.slow
 def test_client_go_checks_the_order_of_the_durations_but_not_the_sum():
     for refused in (2.4, 15):
         with pytest.raises(BadConfig):
@@ -83,6 +86,7 @@ def test_client_go_checks_the_order_of_the_durations_but_not_the_sum():
     assert round(stop_s) == 16
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("speed", "expected_s"), [(0.5, 24), (1 / 1.25, 15)])
 def test_a_leader_with_a_slow_clock_stops_late(speed, expected_s):
     electors, renewed_s = just_renewed()
@@ -93,6 +97,7 @@ def test_a_leader_with_a_slow_clock_stops_late(speed, expected_s):
     assert round(stop_s) == expected_s
 
 
+@pytest.mark.slow
 def test_two_pods_with_one_name_both_work():
     electors, _ = just_renewed()
     electors.start("twin", identity="pod-a")
@@ -101,6 +106,7 @@ def test_two_pods_with_one_name_both_work():
     assert set(electors.workers) == {"pod-a", "twin"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name", ["Giving up: leaving a gap", "Exiting: ending the process", "Releasing: a release that hangs"]
 )
@@ -116,6 +122,7 @@ def test_a_reader_who_types_in_a_cards_line_gets_its_harm(name):
     assert both_work == [False, True]
 
 
+@pytest.mark.slow
 def test_a_cut_off_leader_works_on_while_it_tries_to_release_the_lease():
     electors, renewed_s = just_renewed(release_on_cancel=True)
     electors.cut("pod-a")
@@ -124,6 +131,7 @@ def test_a_cut_off_leader_works_on_while_it_tries_to_release_the_lease():
     assert round(stop_s) == 12 + 5  # a request times out after 5 s
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("lease", "pause"), [(15, 8), (30, 28)])
 def test_a_pause_uses_up_the_gap_of_any_lease(lease, pause):
     electors, renewed_s = just_renewed(lease_duration=lease)
@@ -136,6 +144,7 @@ def test_a_pause_uses_up_the_gap_of_any_lease(lease, pause):
     assert start_s < stop_s
 
 
+@pytest.mark.slow
 def test_a_leader_that_wakes_up_works_for_10_s_but_the_fence_refuses_it():
     electors, _ = just_renewed(work_every=1, fencing="resourceVersion")
     electors.pause("pod-a", 30)
@@ -161,6 +170,7 @@ def test_a_fence_accepts_the_old_token_until_it_has_seen_the_new_one():
     assert [token for token in (2, 2, 23, 2, 23) if not fence.refusal(token)] == [2, 2, 23, 23]
 
 
+@pytest.mark.slow
 def test_the_text_has_the_tokens_of_the_picture_and_a_fence_that_forgets_accepts_the_older_one():
     tokens = []
 
@@ -186,6 +196,7 @@ def test_deleting_the_lease_lets_two_pods_work_but_the_fence_holds():
     assert {write.who for write in electors.guarded.rejected} == {"pod-a"}
 
 
+@pytest.mark.slow
 def test_a_renew_deadline_of_14_s_lets_both_pods_work_in_some_runs_but_not_in_most():
     overlaps = 0
     for seed in range(8):
@@ -198,6 +209,7 @@ def test_a_renew_deadline_of_14_s_lets_both_pods_work_in_some_runs_but_not_in_mo
     assert 0 < overlaps < 4
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("renew_deadline", "both_work"), [(14, False), (17, True)])
 def test_the_lessons_own_loop_stays_safe_with_14_s_but_not_with_17(renew_deadline, both_work):
     chart = run_alone(changed(source_of("l7-elector-loop"), "2, 10, 15", f"2, {renew_deadline}, 15"))
@@ -205,6 +217,7 @@ def test_the_lessons_own_loop_stays_safe_with_14_s_but_not_with_17(renew_deadlin
     assert str(chart).startswith("Two pods lead") == both_work
 
 
+@pytest.mark.slow
 def test_a_late_release_erases_the_successor_so_that_two_pods_without_a_fault_work_for_10_s():
     electors = Electors(3, release_on_cancel=True, request_timeout=0)
     electors.run(4)
