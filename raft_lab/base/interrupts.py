@@ -10,12 +10,56 @@ STUCK_AFTER_S = 1.0
 """Work that has made no progress for this long is interrupted at once. It may be a user's endless loop."""
 
 
-class DelayedInterrupts:
-    """A `with` block that an interrupt does not cut short. The interrupt takes effect when the block ends."""
+class InterruptHandler:
+    """Takes the place of the usual handler of Ctrl-C. Outside `DelayedInterrupts`, it only calls that one.
+
+    Swapping handlers twice costs a sixth of a pod's step. So a loop installs one handler for all its steps.
+
+    Attributes:
+        usual: the handler that this one has replaced, or None if it is not installed.
+        delayed_by: the block for whose end an interrupt must wait, or None.
+    """
 
     def __init__(self) -> None:
-        self._usual_handler: Any = None
-        self._interrupt_waits = False
+        self.usual: Any = None
+        self.delayed_by: DelayedInterrupts | None = None
+
+    def install(self) -> None:
+        """Begin to handle interrupts, if this thread can get any."""
+        if _is_main_thread():
+            handler = signal.getsignal(signal.SIGINT)
+            if callable(handler):  # otherwise, the signal is ignored, or it ends the whole process
+                self.usual = handler
+                signal.signal(signal.SIGINT, self)
+
+    def remove(self) -> None:
+        """Put the usual handler back, unless the user has installed another one in the meantime."""
+        if self.usual is not None and signal.getsignal(signal.SIGINT) is self:
+            signal.signal(signal.SIGINT, self.usual)
+
+    def __call__(self, number: int, frame: FrameType | None) -> None:
+        block = self.delayed_by
+        if block is not None:
+            block.interrupt_waits = not block.is_stuck
+        if block is None or not block.interrupt_waits:
+            self.usual(number, frame)
+
+
+class DelayedInterrupts:
+    """A `with` block that an interrupt does not cut short. The interrupt takes effect when the block ends.
+
+    Args:
+        installed: the handler of a loop around this block. Without one, the block installs its own.
+
+    Attributes:
+        interrupt_waits: whether an interrupt has arrived.
+    """
+
+    def __init__(self, installed: InterruptHandler | None = None) -> None:
+        self._handler = installed if installed is not None and _is_main_thread() else InterruptHandler()
+        self._owns_handler = self._handler is not installed
+        self._outer_block = self._handler.delayed_by
+        self.interrupt_waits = False
         self.note_progress()
 
     def note_progress(self) -> None:
@@ -28,20 +72,19 @@ class DelayedInterrupts:
         return time.monotonic() - self._progress_at > STUCK_AFTER_S
 
     def __enter__(self) -> Self:
-        if threading.current_thread() is threading.main_thread():  # Python interrupts no other thread
-            handler = signal.getsignal(signal.SIGINT)
-            if callable(handler):  # otherwise, the signal is ignored, or it ends the whole process
-                self._usual_handler = handler
-                signal.signal(signal.SIGINT, self._on_interrupt)
+        self._handler.delayed_by = self
+        if self._owns_handler:
+            self._handler.install()
         return self
 
-    def _on_interrupt(self, number: int, frame: FrameType | None) -> None:
-        self._interrupt_waits = not self.is_stuck
-        if not self._interrupt_waits:
-            self._usual_handler(number, frame)
-
     def __exit__(self, *_: object) -> None:
-        if self._usual_handler is not None:
-            signal.signal(signal.SIGINT, self._usual_handler)
-            if self._interrupt_waits:
-                self._usual_handler(signal.SIGINT, None)
+        if self._owns_handler:
+            self._handler.remove()
+        self._handler.delayed_by = self._outer_block
+        if self.interrupt_waits:
+            self._handler(signal.SIGINT, None)
+
+
+def _is_main_thread() -> bool:
+    """Return whether this is the only thread that Python interrupts."""
+    return threading.current_thread() is threading.main_thread()

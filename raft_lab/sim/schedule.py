@@ -12,9 +12,12 @@ from dataclasses import field, replace
 from operator import attrgetter
 from typing import Any, NamedTuple
 
+from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.values import FrozenMap, ShownValue, Value
 from raft_lab.raft.messages import ANSWERS, Message
+from raft_lab.raft.state import State
 from raft_lab.sim import actions as act
+from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.flights import Flight, on_link, on_open_links, with_replaced, with_sent
 from raft_lab.sim.regions import one_way_us
 from raft_lab.sim.saved.values import LATER
@@ -189,6 +192,20 @@ def _fate(flight: Flight, world: World) -> act.Action:
     return act.Deliver(flight.message)
 
 
+def _needed_timers(behaviour: Behaviour, state: State) -> tuple[str, ...]:
+    """Return the timers that a server needs. A heartbeat leaves most servers as they were, so remember the answer."""
+    asked_class, asked_state, timers = _latest_answers.get(state.id, (None, None, ()))
+    if asked_class is behaviour and asked_state is state:
+        return timers
+    timers = checked_timers(behaviour, state)
+    if isinstance(behaviour, type) and is_all_ours(behaviour):  # users change their classes, even between two steps
+        _latest_answers[state.id] = behaviour, state, timers
+    return timers
+
+
+_latest_answers: dict[str, tuple[Behaviour, State, tuple[str, ...]]] = {}  # by the name of the server
+
+
 def _restarted_timers(server: str, action: act.Action, done: Transition) -> tuple[str, ...]:
     """Return the kinds of this server's timers that begin again: those that it reset, and the one that ran out."""
     reset = _RESET_WITH_ELECTION_TIMER if server == done.timer_reset else ()
@@ -279,7 +296,7 @@ class _Draft(Draws):
 
     def update_timers(self, world: World, server: str, restarted: tuple[str, ...]) -> None:
         """Start the timers that a server needs now, begin the `restarted` ones again, and stop the others."""
-        needed = () if server in world.crashed else checked_timers(world.behaviour, world.servers[server])
+        needed = () if server in world.crashed else _needed_timers(world.behaviour, world.servers[server])
         for kind in _ON_TIMER:
             name = (server, kind)
             is_running = name in self.timers

@@ -240,7 +240,7 @@ class Replaying(Processes):
         An interrupt would end the program that it hits, such as a pod's elector, while the pod works on. So Ctrl-C
         waits until the work is done. If an interrupt gets through anyway, the clients are rebuilt from the tape.
         """
-        with DelayedInterrupts() as self._interrupts:
+        with DelayedInterrupts(self.cluster._interrupt_handler) as self._interrupts:
             try:
                 result = work()
             except KeyboardInterrupt:

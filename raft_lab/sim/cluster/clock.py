@@ -212,7 +212,10 @@ class Clock(Simulation):
             return False
         self._check_limit(1)
         # After a stall or a pause, something can be overdue. It happens now, because the clock never goes back.
-        self._do(due.action, timed=True, now_us=max(due.at_us, self.schedule.now_us))
+        now_us = max(due.at_us, self.schedule.now_us)
+        # The schedule delivers only what can arrive. A run from logs takes no new steps at all.
+        is_possible = type(due.action) is actions.Deliver and not ServerTraits(self.world.behaviour).is_read_from_logs
+        self._do(due.action, timed=True, now_us=now_us, is_possible=is_possible)
         return True
 
     def next_due(self) -> Due | None:

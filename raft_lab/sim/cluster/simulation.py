@@ -10,6 +10,7 @@ from typing import Any, Protocol, Self
 from raft_lab.base.cell_progress import note_work
 from raft_lab.base.errors import with_python
 from raft_lab.base.garbage import collect_seldom_in_a_notebook
+from raft_lab.base.interrupts import InterruptHandler
 from raft_lab.base.showing import ShownList, print_lines
 from raft_lab.base.usage_warnings import is_called_by_user
 from raft_lab.base.values import T
@@ -79,6 +80,7 @@ class Simulation:
     checks_invariants: bool = True
     differs: str = ""
     _acts_as_in_1_7: bool = False  # only while an old share line is repeated; see saving.py
+    _interrupt_handler: InterruptHandler | None = None  # only during a change with clients
 
     def __init__(self, world: World, schedule: Schedule, origin: str) -> None:
         collect_seldom_in_a_notebook()
@@ -319,14 +321,19 @@ class Simulation:
                 yield
                 return
             before = self.now
+            handler = None if self.clients is None else InterruptHandler()  # clients delay interrupts in every step
             try:
-                self._is_changing = True
+                self._is_changing, self._interrupt_handler = True, handler
+                if handler is not None:
+                    handler.install()
                 yield
-                self._is_changing = False
+                self._is_changing, self._interrupt_handler = False, None
             except BaseException:  # an interrupt; in a `finally`, it could hit this very assignment
-                self._is_changing = False
+                self._is_changing, self._interrupt_handler = False, None
                 raise
             finally:
+                if handler is not None:
+                    handler.remove()
                 if told and self.now is not before:
                     self.tell()
 
@@ -335,10 +342,13 @@ class Simulation:
         for listener in list(self._listeners):
             listener()
 
-    def _do(self, action: Action, timed: bool, now_us: int) -> Step:
-        """Do `action` at `now_us`. If it was done from here before, go to that step instead of adding another one."""
+    def _do(self, action: Action, timed: bool, now_us: int, is_possible: bool = False) -> Step:
+        """Do `action` at `now_us`. If it was done from here before, go to that step instead of adding another one.
+
+        With `is_possible`, the caller already knows that nothing refuses the action.
+        """
         with self.lock:
-            if refusal := self._refusal(action, self.world):
+            if not is_possible and (refusal := self._refusal(action, self.world)):
                 raise ActionRefused(refusal)
             if isinstance(action, actions.Instruct) and self.clients is None:
                 load_class("Clients")(self)  # they attach themselves to the cluster
