@@ -12,6 +12,8 @@ import pytest
 from course.answer_cells import CHALLENGES, answer, handed_in, solved, source
 from raft_lab import Cluster, Shop
 from raft_lab.course import CHUNKS, HANDOVER, NEXT_STEP, WEB_PAGE
+from raft_lab.course.challenges.handover.run import HandoverRun
+from raft_lab.course.records.dry_run import rehearse
 from raft_lab.kv import KV, Clients, Pause
 
 pytestmark = pytest.mark.slow
@@ -109,6 +111,19 @@ def test_a_page_may_read_the_hall_in_parts_at_one_revision():
 )
 def test_a_slip_in_python_is_explained(right, slip, advice):
     assert advice in str(verdict_on("handover", CHALLENGES["handover"].solution.replace(right, slip)))
+
+
+def test_the_trial_of_the_grader_repeats_only_some_of_the_long_runs(monkeypatch):
+    task = CHALLENGES["handover"]
+    played = []
+    monkeypatch.setattr(HandoverRun, "play", lambda run: played.append(run.script))
+
+    def count_runs(is_costly):
+        played.clear()
+        assert rehearse.__wrapped__(task, "def seller(pod): yield\nseller", 0, is_costly).passed
+        return len(played)
+
+    assert 10 <= count_runs(is_costly=False) <= count_runs(is_costly=True) / 4
 
 
 def test_what_an_answer_returns_stays_text_in_the_picture():

@@ -1,6 +1,7 @@
 """Judge an answer by playing runs with it."""
 
 import functools
+import itertools
 import re
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator
@@ -13,6 +14,7 @@ from raft_lab.course.challenges.agents import Agent, Contestant, Conversation
 from raft_lab.course.challenges.slips import advice_on
 from raft_lab.course.challenges.story import Harm, Story
 from raft_lab.course.exercises.allowed import not_allowed, packages_used
+from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.feedback.shrinking import shrunk
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, evidence
@@ -39,6 +41,7 @@ class Run(ABC):
     Attributes:
         agent: runs the student's code.
         heading: what the story shows beside each step.
+        brief_step: a brief check plays only every n-th script. A notebook's trial of the grader is such a check.
         script: what the world does.
         story: what has happened so far.
         failure: what has ended the run early, if anything.
@@ -46,6 +49,7 @@ class Run(ABC):
 
     agent: ClassVar[type[Agent]] = Agent
     heading: ClassVar[str]
+    brief_step: ClassVar[int] = 1
 
     def __init__(self, contestant: Contestant, script: Script) -> None:
         self.script = script
@@ -131,7 +135,9 @@ class Challenge:
 
     def _judge(self, answer: Contestant, seed: int) -> Verdict:
         tried = 0
-        for tried, script in enumerate(self._run.scripts(Choices(self._expected, seed)), start=1):
+        scripts = self._run.scripts(Choices(self._expected, seed))
+        step = self._run.brief_step if is_brief() else 1
+        for tried, script in enumerate(itertools.islice(scripts, 0, None, step), start=1):
             with silence():
                 run = self._run(answer, script).finished()
                 if run.failure is None:

@@ -22,7 +22,7 @@ def without_records() -> Iterator[None]:
 
 @contextlib.contextmanager
 def briefly() -> Iterator[None]:
-    """Let checks of handlers leave out their searches and some situations. A ✗ is still certain then, but no ✓."""
+    """Let checks leave out their searches, and some situations or runs. A ✗ is still certain then, but no ✓."""
     token = _is_brief.set(True)
     try:
         yield

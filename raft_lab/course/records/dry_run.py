@@ -3,6 +3,7 @@
 Only the process boundary is missing. The answer gets the same requests, its replies are converted to JSON and back,
 and the same limits on its work apply. The kernel's rights and its version of Python stay as they are.
 A handler has just passed its whole check, so it only repeats some of the situations, and none of the searches.
+A challenge with long runs repeats only some of them.
 """
 
 import builtins

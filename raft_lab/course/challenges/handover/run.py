@@ -72,6 +72,7 @@ class HandoverRun(Run):
 
     agent = ElectorAgent
     heading = "time"
+    brief_step = 5  # its runs are long, and the grader's encoding makes each of them several times as slow
     scripts = staticmethod(faults.scripts)
 
     def play(self) -> None:
