@@ -17,6 +17,8 @@ from raft_lab.tools.grading.grader import known_names
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.marks.uncounted import remarks_on_uncounted
 from raft_lab.tools.grading.register import OURS
+from raft_lab.tools.grading.reporting.reports import student_page
+from raft_lab.tools.grading.results import Result
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
@@ -40,6 +42,14 @@ def test_the_notebook_and_the_grader_agree(name, is_right):
     assert verdict.points == mark.points == (10 if is_right else 0)
     assert mark.summary.startswith(verdict.summary)
     assert not (verdict.record and verdict.record.warning)
+
+
+def test_a_report_shows_the_run_once():
+    task = CHALLENGES["next-step"]
+    cell = between(source(task), task.solution.replace(*MISTAKES["next-step"]))
+    mark = grade_answer(submission("next-step", cell), "next-step")
+    first_step = mark.found.splitlines()[0]
+    assert student_page(Result("Ada", "", marks=(mark,))).count(first_step) == 1
 
 
 @pytest.mark.parametrize(

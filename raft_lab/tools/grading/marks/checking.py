@@ -288,7 +288,7 @@ def mark_of(exercise: Task | str, verdict: Verdict, course: Course = OURS) -> Ma
             run=playable(run),
         )
     if isinstance(exercise, Task) and exercise.is_challenge and not verdict.passed:
-        mark = replace(mark, found=verdict.looked)  # the steps of its run
+        mark = replace(mark, found=verdict.looked, looked="")  # the steps of its run
     if isinstance(verdict, CapstoneVerdict):
         mark = replace(mark, found=f"{verdict.where}\n\n{verdict.harm}".strip())
     return mark
