@@ -6,6 +6,7 @@ case.py            one situation, with both outcomes
 claims.py          what must be true of an outcome; the checks are in state_claims.py and message_claims.py
 allowances.py      steps that differ from Raft's and are still right
 shortcuts.py       steps in which a class dares more than Raft
+baseline.py        which steps of a class are still Raft's own, so that `fuzz` need not compare them
 designs.py         Raft with the choices of the class
 reasons.py         the rule behind a difference
 wording.py         situations in words

@@ -16,6 +16,7 @@ from raft_lab.base.errors import FailureKind, HandlerError
 from raft_lab.base.values import Value
 from raft_lab.base.words import with_full_stop
 from raft_lab.compare.allowances import is_allowed
+from raft_lab.compare.baseline import Baseline, are_equal_but_for_own_fields
 from raft_lab.compare.case import Case, Contrast
 from raft_lab.compare.claims import CLAIMS, LATE
 from raft_lab.compare.designs import alike, plain_raft, uses_committed_configuration
@@ -170,10 +171,15 @@ def compare_in(
 ) -> Comparison:
     """Compare a pure class with Raft in these situations, in their order. See `differences` for the other arguments."""
     is_exact = True
+    is_usual_raft = raft is not None and raft is plain_raft(server.rules_on, None, Server)
+    baseline = Baseline.of(server) if is_usual_raft else None
+    has_own_states = baseline is not None and needs_own_runs(server)
 
     first_minor: Difference | None = None  # reported only if nothing more important follows
     for tried, situation in enumerate(_announced(server, iter(situations)), start=1):
         note_work("situations")
+        if baseline is not None and _needs_only_raft(baseline, situation, has_own_states):
+            continue
         mismatch, is_exact_here = _compare_step(server, situation, raft)
         is_exact = is_exact and is_exact_here
         if mismatch is None or _only_ignores_optional_rules(server, situation, mismatch, or_as):
@@ -183,6 +189,12 @@ def compare_in(
         if first_minor is None or (first_minor.is_habit and not mismatch.is_habit):
             first_minor = replace(mismatch, tried=tried)
     return Comparison(first_minor, is_exact)
+
+
+def _needs_only_raft(baseline: Baseline, situation: Situation, has_own_states: bool) -> bool:
+    if isinstance(situation.event, Crash):
+        return True  # a class with a baseline crashes as Raft does
+    return baseline.needs_only_raft(situation.state, situation.event, situation.now, has_departed=has_own_states)
 
 
 def _only_ignores_optional_rules(
@@ -275,7 +287,7 @@ def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -
         _forget_situations()
         return Comparison(_impure(mistake("changed message", server), kind_of(situation)))
 
-    if _are_equal_but_for_own_fields(expected, actual):
+    if are_equal_but_for_own_fields(expected, actual):
         return Comparison(None, is_exact=True)
     case = Case(situation, expected, actual, is_free=raft is not None, raft=reference)
     if is_allowed(case) or _takes_fewer_entries(case, actual, reference):
@@ -314,12 +326,6 @@ def _describe(server: type[Server], situation: Situation, contrast: Contrast, re
     return Difference(
         words, expected, found, reason, about, kind, step=situation, rules_on=server.rules_on, is_habit=is_habit
     )
-
-
-def _are_equal_but_for_own_fields(expected: Outcome, actual: Outcome) -> bool:
-    if actual == expected:  # by far the most frequent case
-        return True
-    return actual == replace(expected, state=replace(expected.state, extra=actual.state.extra))
 
 
 def _takes_fewer_entries(case: Case, actual: Outcome, raft: type[Server]) -> bool:

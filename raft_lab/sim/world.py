@@ -181,6 +181,10 @@ class World(ShownValue):
         ghosts = self.ghosts.observe(after, self.behaviour, logs_before)
         return self._with(self.servers.with_item(after.id, after), ghosts, self._stored_network)
 
+    def _with_behaviour(self, behaviour: Behaviour) -> World:
+        """Do the same as `replace`, but without copying the messages."""
+        return World(self.servers, self.ghosts, self._stored_network, self.crashed, self.cuts, behaviour, self.paused)  # type: ignore[arg-type]
+
     def _with(self, servers: FrozenMap[str, State], ghosts: Ghosts, network: StoredMap[Message, int]) -> World:
         """Do the same as `replace` in one third of the time. Every step needs this once or twice."""
         return World(servers, ghosts, network, self.crashed, self.cuts, self.behaviour, self.paused)  # type: ignore[arg-type]

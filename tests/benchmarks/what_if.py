@@ -1,23 +1,22 @@
 """How well and how soon `fuzz` answers "Is it still safe?", here and in another checkout.
 
     python -m benchmarks.what_if                     # the answers to all changes of check/changes.toml
-    git worktree add ../before 1a327280
+    git worktree add ../before 7a8997b6
     python -m benchmarks.what_if ../../before        # the processor time of an answer without harm, in both
 
-Each question is asked in a new process, and the two checkouts take turns. The comparison has every tenth safe change.
+Each question is asked in a new process, and the two checkouts take turns. The comparison has ten safe
+subclasses and three safe pages.
 """
 
 import argparse
-import os
-import subprocess
-import sys
 from collections import Counter
 from pathlib import Path
 from statistics import median
+from typing import NamedTuple
 
+from benchmarks.turns import HERE, in_turns
 from check.changes import CHANGES, RIGHT_ANSWERS
 
-HERE = Path(__file__).parents[2]
 PROGRAM = """\
 import sys, time
 from check.changes import changed
@@ -31,15 +30,18 @@ print(str(report).splitlines()[0])
 """
 
 
-def ask(checkout: Path, name: str) -> tuple[float, int, str]:
-    """Return the processor time, the length of the run, and the answer."""
-    command = [sys.executable, "-c", PROGRAM, name]
-    environment = os.environ | {"PYTHONPATH": os.pathsep.join([str(checkout), str(HERE / "tests")]), "PYTHONUTF8": "1"}
-    done = subprocess.run(command, cwd=checkout, env=environment, capture_output=True, encoding="utf-8", check=False)
-    if done.returncode:
-        return float("inf"), 0, "crashed"
-    seconds, length, answer = done.stdout.splitlines()
-    return float(seconds), int(length), answer
+class Answer(NamedTuple):
+    """The processor time, the length of the run, and the first line of the report."""
+
+    seconds: float
+    length: int
+    line: str
+
+
+def ask(name: str, *checkouts: Path) -> list[Answer]:
+    """Ask about one change in each checkout."""
+    outputs = (output.splitlines() for output in in_turns(checkouts, PROGRAM, name))
+    return [Answer(float(seconds), int(length), line) for seconds, length, line in outputs]
 
 
 def answers(part: slice) -> None:
@@ -47,7 +49,7 @@ def answers(part: slice) -> None:
     right: Counter[str] = Counter()
     times: dict[str, list[float]] = {}
     for name, change in list(CHANGES.items())[part]:
-        seconds, length, answer = ask(HERE, name)
+        [(seconds, length, answer)] = ask(name, HERE)
         is_right = answer.startswith(RIGHT_ANSWERS[change["label"]])
         right[change["label"]] += is_right
         times.setdefault(change["label"], []).append(seconds)
@@ -61,14 +63,15 @@ def answers(part: slice) -> None:
 
 
 def compare(other: Path, part: slice) -> None:
-    """Print the times of both checkouts, and their medians."""
-    safe = [name for name, change in CHANGES.items() if change["label"] == "safe"]
-    pairs = []
-    for name in safe[::10][part]:
-        pairs.append((ask(other, name), ask(HERE, name)))
-        print(*(f"{seconds:5.1f} s {answer[:8]:8}" for seconds, _, answer in pairs[-1]), name, flush=True)
-    for title, results in zip(("other", "this"), zip(*pairs, strict=True), strict=True):
-        print(f"{title}: median {median(result[0] for result in results):.1f} s")
+    """Print the times of both checkouts, and for subclasses and pages the median of their ratios."""
+    for kind, key, every in (("subclasses", "code", 6), ("pages", "edits", 11)):
+        safe = [name for name, change in CHANGES.items() if change["label"] == "safe" and key in change]
+        pairs = []
+        for name in safe[::every][part]:
+            pairs.append(ask(name, other, HERE))
+            print(*(f"{answer.seconds:5.1f} s {answer.line[:8]:8}" for answer in pairs[-1]), name, flush=True)
+        ratio = median(here.seconds / there.seconds for there, here in pairs)
+        print(f"{kind}: median {median(here.seconds for _, here in pairs):.1f} s here, median ratio {ratio:.2f}")
 
 
 if __name__ == "__main__":

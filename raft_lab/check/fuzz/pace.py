@@ -12,6 +12,7 @@ from raft_lab.check.fuzz.replaying import after_trouble
 from raft_lab.check.stories.continuation import Harmed
 from raft_lab.check.stories.harm_trial import HarmTrial
 from raft_lab.check.stories.trial import Broken
+from raft_lab.compare.baseline import Baseline
 from raft_lab.raft import Server, with_rules
 from raft_lab.sim.traits import ServerTraits
 
@@ -66,7 +67,7 @@ def _unchanged(server: type[Server]) -> type[Server]:
 @functools.lru_cache(maxsize=128)
 def _average_ms(story: Performance, tries: int) -> float | None:
     """Return how long a recovery takes on average, or None if one of them does not succeed."""
-    run = HarmTrial(story.server, story.size)
+    run = HarmTrial(story.server, story.size, Baseline.of(story.server))
     start = run.world
     with suppress(Harmed, Broken):  # the story itself has reported that
         story.play(run)

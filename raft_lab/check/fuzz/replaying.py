@@ -83,6 +83,7 @@ def _entry_without_time(entry: Entry) -> Entry:
 def after_trouble(start: World, run: HarmTrial, group: Sequence[str]) -> Replay:
     """Repeat a run in the lab. Then lose the messages that it has given up, and crash the servers outside the group."""
     replay = Replay.for_story(start, run.steps)
+    replay.stepper.compare_with(run.baseline)
     replay.perform(as_actions(run.steps))
     pending = set(map(_without_times, run.pending))
     for message, copies in replay.stepper.world.network.items():

@@ -27,6 +27,7 @@ class RunResult(Value):
     found: Counterexample | None = None
     severity: Severity | None = None
     _shortcuts: Mapping[Shortcut, Situation] = FrozenMap()  # where the class has dared more than Raft
+    _flood: str = ""  # sentences about a flood of messages at the end of the run
 
     @property
     def violation(self) -> Violation | None:

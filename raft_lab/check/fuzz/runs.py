@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable
 from concurrent.futures import Executor
 from dataclasses import replace
 
+from raft_lab.base.garbage import seldom_collecting
 from raft_lab.base.values import FrozenMap
 from raft_lab.check.fuzz.arguments import (
     DEFAULT_ACTIONS,
@@ -110,8 +111,9 @@ def fuzz(
         runs = None if seeds is DEFAULT_SEEDS else len(numbers)
         return server.try_levels(level, seed, runs, progress)
     refuse_level(server, level, seed)
-    if not plan.is_program and (why := impurity(server)):
-        return replace(_NO_RUNS, failure=why)
+    with seldom_collecting():
+        if not plan.is_program and (why := impurity(server)):
+            return replace(_NO_RUNS, failure=why)
 
     if plan.mix is None or plan.mix.commands == USUAL_COMMANDS:
         check_commands(server)

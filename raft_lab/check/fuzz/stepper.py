@@ -1,11 +1,13 @@
 """Perform one action after another in a world, and check everything after each."""
 
 from collections.abc import Collection, Iterable
+from copy import copy
 from dataclasses import fields, replace
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.check.harm import HarmCheck
+from raft_lab.compare.baseline import Baseline, ComparedRun
 from raft_lab.histories.linearizability import check_linearizable
 from raft_lab.histories.models import machine
 from raft_lab.histories.recorder import recorder_for
@@ -29,6 +31,7 @@ class Stepper:
         clients: the record of what clients asked, and of their answers.
         also: names of invariants of consensus, to check even if the class does not list them.
         harm: if only harm counts, what finds it. With None, all invariants are checked.
+        last_was_rafts: whether Raft is known to do the same as the class in the last action. See `compare_with`.
     """
 
     def __init__(
@@ -36,6 +39,8 @@ class Stepper:
     ) -> None:
         self.also = also
         self.harm = HarmCheck(world.behaviour) if only_harm else None
+        self.last_was_rafts = False
+        self._compared: ComparedRun | None = None
         self.world = world
         self.timing = timing
         self.now_us = 0
@@ -46,9 +51,19 @@ class Stepper:
         """Return a stepper that goes on from the present world and time. It has no record of earlier clients."""
         other = Stepper(self.world, self.timing, self.also)
         other.harm = self.harm
+        other._compared = copy(self._compared)
         other.now_us = self.now_us
         other._timer_started_us = dict(self._timer_started_us)
         return other
+
+    def compare_with(self, baseline: Baseline | None) -> None:
+        """Let the class take only those steps that may differ from Raft's. The cluster must still be new."""
+        self._compared = None if baseline is None else ComparedRun(baseline)
+
+    @property
+    def has_departed(self) -> bool:
+        """Whether any step so far may differ from Raft's."""
+        return self._compared is None or self._compared.departures > 0
 
     def clock_of(self, server: str) -> int:
         """Return the time that the clock of `server` shows."""
@@ -75,13 +90,18 @@ class Stepper:
 
     def perform(self, action: Action) -> Transition:
         """Perform `action`, without checking invariants."""
-        if self.timing is None:
-            done = action.perform(self.world)
+        if self._compared is None:
+            done = action.perform(self.world, self.clock_of(action.actor))
         else:
-            now_us = self.now_us + action.us if isinstance(action, act.Stall) else self.now_us
-            done = action.perform(self.world, self.timing.local(action.actor, now_us))
+            done = self._perform_beside_raft(action, self._compared)
         self.follow(action, done)
         return done
+
+    def _perform_beside_raft(self, action: Action, compared: ComparedRun) -> Transition:
+        departures = compared.departures
+        done = action.perform(self.world._with_behaviour(compared), self.clock_of(action.actor))
+        self.last_was_rafts = compared.departures == departures
+        return Transition(done.world._with_behaviour(compared.behaviour), done.sent, done.timer_reset, done.answers)
 
     def follow(self, action: Action, done: Transition) -> None:
         """Move on by an action whose effect on the present world is already known."""

@@ -16,10 +16,12 @@ from raft_lab.check.fuzz.severity import Severity, severity_of_lead
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.check.fuzz.variants import lacks_no_op_of
 from raft_lab.check.stories.continuation import Harmed, harm_after
-from raft_lab.check.stories.harm_trial import IN_DANGER, HarmTrial, as_actions
+from raft_lab.check.stories.floods import Allowance, OutOfSteps
+from raft_lab.check.stories.harm_trial import IN_DANGER, EndlessLoop, HarmTrial, as_actions
 from raft_lab.check.stories.moves import press_on
 from raft_lab.check.stories.server_step import ServerStep
 from raft_lab.check.stories.trial import Broken, event_of
+from raft_lab.compare.baseline import Baseline
 from raft_lab.compare.situations import situation
 from raft_lab.raft import Outcome, Server
 from raft_lab.sim import World
@@ -39,11 +41,13 @@ class StoryPlayer:
 
     Attributes:
         seeds: the seeds of all stories.
+        allowance: the steps that are left if the servers flood each other.
     """
 
     def __init__(self, plan: Plan) -> None:
         self._performances = performances(plan.server, plan.size)  # type: ignore[arg-type]  # classes are hashable
         self.seeds = range(-1, -1 - len(self._performances), -1)
+        self.allowance = Allowance()
         self._server = plan.server
         self._starts: dict[tuple[type[Server], int], HarmTrial] = {}
         self._known_leads: set[tuple[str, HarmTrial]] = set()
@@ -55,11 +59,13 @@ class StoryPlayer:
         return sum(len(start.taken) for start in self._starts.values())
 
     def steps(self) -> Iterator[tuple[type[Server], situation.Situation, Outcome]]:
-        """Yield each different step of the stories, to compare it with Raft's."""
+        """Yield each different step of the stories that may not be Raft's, to compare it with Raft's."""
         for (server, _), start in self._starts.items():
             if lacks_no_op_of(server, self._server):  # that alone makes steps differ
                 continue
             for (state, action, now_us), outcome in start.taken.items():
+                if start.is_rafts(outcome):
+                    continue
                 event = situation.Crash() if isinstance(action, Crash) else event_of(action)
                 yield server, situation.Situation(state, event, now_us), outcome
 
@@ -69,15 +75,25 @@ class StoryPlayer:
         performance = self._performances[self.seeds.index(seed)]
         key = (performance.server, performance.size)
         if key not in self._starts:
-            self._starts[key] = HarmTrial(*key)
+            has_no_op = not lacks_no_op_of(performance.server, self._server)
+            self._starts[key] = HarmTrial(*key, Baseline.of(performance.server, has_no_op), self.allowance)
         worst = None
-        for run, severity in self._findings(performance, self._starts[key]):
+        for run, severity in self._findings_within_limits(performance, self._starts[key]):
             if worst is None or severity < worst[1]:
                 worst = run, severity
             if severity is Severity.HARM:
                 break
         new_steps = self._different_steps - steps_before
         return RunResult(seed, new_steps, {}, *(worst or (None, None)))
+
+    def _findings_within_limits(self, performance: Performance, start: HarmTrial) -> Found:
+        try:
+            yield from self._findings(performance, start)
+        except OutOfSteps:
+            return
+        except EndlessLoop as loop:
+            if not lacks_no_op_of(performance.server, self._server):
+                yield from _replayed(start.world, loop.steps)
 
     def _findings(self, performance: Performance, start: HarmTrial) -> Found:
         # A change may rely on the no-op. Without it, only harm counts, and neither an error nor a standstill.
@@ -120,8 +136,12 @@ class StoryPlayer:
         """Yield what goes wrong if only this group goes on from the end of a run, by its own timers."""
         if self._is_stuck:  # waiting in vain takes long, and a second standstill would say nothing new
             return
+        if self.allowance.is_spent:
+            raise OutOfSteps
         replay = after_trouble(start, run, group)
         recovery = recover(replay.stepper, ANSWERS)
+        self.allowance.flood = self.allowance.flood or recovery.flood
+        self.allowance.spend(len(recovery.actions))
         if recovery.violation is None:
             return
         self._is_stuck = recovery.missed_its_goal

@@ -11,6 +11,7 @@ The capstone's check judges each of their steps. `fuzz` plays them first, and co
     troubles.py       short ones, after which a cluster must recover by its own timers
     trial.py          the run that a story directs
     harm_trial.py     the same for `fuzz`, in which only harm counts
+    floods.py         its limit for servers that never fall silent
     server_step.py    one step of it
     ledger.py         what the servers have promised so far
     promises/         what each step must keep

@@ -8,12 +8,15 @@ from dataclasses import replace
 from functools import partial
 from typing import Self
 
+from raft_lab.base.errors import TOO_MUCH_WORK
 from raft_lab.base.values import FrozenMap
 from raft_lab.check.harm import HarmCheck
 from raft_lab.check.stories.continuation import Harmed
+from raft_lab.check.stories.floods import Allowance, OutOfSteps, flood_among
 from raft_lab.check.stories.promises.every_step import mistakes_in
 from raft_lab.check.stories.server_step import ServerStep, useful_actions
 from raft_lab.check.stories.trial import Broken, Trial, event_of
+from raft_lab.compare.baseline import Baseline
 from raft_lab.raft import Message, Noop, Outcome, Server, State
 from raft_lab.raft.messages import PreVote, RequestVote
 from raft_lab.raft.state import Follower
@@ -37,6 +40,7 @@ from raft_lab.sim.violations import broken_by
 _DELIVERIES = 4  # that Raft needs at most for each entry and server, with some to spare
 _OWN_ENTRIES = 12  # that leaders add unasked. More earn no deliveries, or a log that feeds itself would explode.
 IN_DANGER = "a commit is in danger"  # the name of a lead
+SMALL_MESSAGES = "one entry a message"
 
 Steps = tuple[ServerStep, ...]
 LeadsIn = Callable[[ServerStep], Iterator[str]]  # yields the names of the rules that a step breaks
@@ -69,6 +73,17 @@ def _endangers_a_commit(step: ServerStep) -> bool:
     )
 
 
+class EndlessLoop(Exception):
+    """A handler never ends. Unlike `Broken`, this ends the story with all its forks, because each such step is slow.
+
+    Attributes:
+        steps: the run. Its last step has the loop.
+    """
+
+    def __init__(self, steps: Steps) -> None:
+        self.steps = steps
+
+
 class HarmTrial(Trial):
     """Directs a run, and raises `Harmed` when it does harm. It raises `Broken` only if a handler fails.
 
@@ -84,10 +99,17 @@ class HarmTrial(Trial):
         stalls: the runs in which a leader got no further, each with the servers that it could reach. Forks share them.
         suspects: the runs that have done harm or failed in an `aside`. Forks share them.
         taken: the different steps that the servers have taken, by state, action and time. Forks share them.
+        baseline: takes the steps in place of the class, and tells which ones are Raft's; or None.
+        allowance: the steps that the whole search may still take, or None. With one, the trial also raises
+            `OutOfSteps` and `EndlessLoop`.
     """
 
-    def __init__(self, server: type[Server], size: int) -> None:
+    def __init__(
+        self, server: type[Server], size: int, baseline: Baseline | None = None, allowance: Allowance | None = None
+    ) -> None:
         super().__init__(server, size)
+        self.baseline = baseline
+        self.allowance = allowance
         self.compacts_after: tuple[type[Action], ...] = ()
         self.now_us = 0
         self.writes_disk = True
@@ -98,6 +120,8 @@ class HarmTrial(Trial):
         self.taken: dict[tuple[State, Action, int], Outcome] = {}
         self.watch = self.watch_for_harm
         self._harm = HarmCheck(server)
+        self._of_raft: set[int] = set()  # the ids of those outcomes in `taken` that are Raft's. Forks share them.
+        self._has_departed = baseline is None  # whether any step of this run may differ from Raft's
 
     @classmethod
     def at(cls, world: World) -> Self:
@@ -113,6 +137,9 @@ class HarmTrial(Trial):
         run = self.fork()
         run.leads, run.stalls, run.suspects = {}, [], []
         run.watch = partial(run._watch_for_harm_and_leads, leads_in)
+        # The promises know only Figure 2. With other rules, Raft's own steps break them, and so give leads.
+        if leads_in is broken_promises and set(ServerTraits(run.world.behaviour).rules_on) - {SMALL_MESSAGES}:
+            run._has_departed = True
         return run
 
     @contextmanager
@@ -135,6 +162,8 @@ class HarmTrial(Trial):
 
     def _watch_for_harm_and_leads(self, leads_in: LeadsIn, steps: Sequence[ServerStep]) -> None:
         self.watch_for_harm(steps)
+        if not self._has_departed:
+            return
         in_danger = [IN_DANGER] if IN_DANGER not in self.leads and _endangers_a_commit(steps[-1]) else []
         for name in (*in_danger, *leads_in(steps[-1])):
             if name not in self.leads:
@@ -144,6 +173,19 @@ class HarmTrial(Trial):
         self.stalls.append((self.fork(), (leader, *followers)))
 
     # Steps
+
+    def do(self, action: Action) -> tuple[Message, ...]:
+        if self.allowance is None:
+            return super().do(action)
+        self.allowance.spend(1)
+        if self.allowance.is_spent:
+            raise OutOfSteps
+        try:
+            return super().do(action)
+        except Broken as broken:
+            if broken.mistake.details["error"].kind in TOO_MUCH_WORK:
+                raise EndlessLoop(broken.steps) from None
+            raise
 
     def _take(self, action: Action) -> tuple[Message, ...]:
         """Perform an action, with the steps that optional rules add. Return the messages that the server sends."""
@@ -178,13 +220,32 @@ class HarmTrial(Trial):
         return action.refusal(self.world) is None
 
     def _outcome(self, state: State, action: Action) -> Outcome:
-        key, server = (state, action, self.now_us), self.world.behaviour
+        key = (state, action, self.now_us)
         outcome = self.taken.get(key)
         if outcome is None:
-            is_crash = isinstance(action, Crash)
-            outcome = Outcome(server.crashed(state)) if is_crash else server.step(state, event_of(action), self.now_us)
-            self.taken[key] = outcome
+            outcome = self.taken[key] = self._new_outcome(state, action)
         return outcome
+
+    def _new_outcome(self, state: State, action: Action) -> Outcome:
+        server = self.world.behaviour
+        if isinstance(action, Crash):  # a class with a baseline crashes as Raft does
+            outcome, is_rafts = Outcome(server.crashed(state)), self.baseline is not None
+        elif self.baseline is None:
+            outcome, is_rafts = server.step(state, event_of(action), self.now_us), False
+        else:
+            outcome, is_rafts = self.baseline.take(state, event_of(action), self.now_us, self._has_departed)
+        if is_rafts:
+            self._of_raft.add(id(outcome))
+        return outcome
+
+    def is_rafts(self, outcome: Outcome) -> bool:
+        """Return whether one of the outcomes in `taken` is known to be Raft's, too."""
+        return id(outcome) in self._of_raft
+
+    def follow(self, step: ServerStep) -> None:
+        super().follow(step)
+        if step.action.actor and not self._has_departed:
+            self._has_departed = not self.is_rafts(step.outcome)
 
     def settle(self, group: Collection[str], copies: int = 1) -> Self:
         """Deliver the messages within a group. If servers keep answering each other, lose the rest after a while."""
@@ -197,6 +258,8 @@ class HarmTrial(Trial):
                 return self
             for _ in range(copies if len(self.pending) < _DELIVERIES * len(group) else 1):
                 self.do(Deliver(message))
+        if self.allowance is not None and not self.allowance.flood:
+            self.allowance.flood = flood_among(sorted(running), self.world, self.pending, self.now_us)
         return self.lose()
 
     def wait(self, us: int) -> None:

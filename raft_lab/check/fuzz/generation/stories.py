@@ -10,14 +10,13 @@ from typing import NamedTuple
 from raft_lab.check.fuzz.generation.relatives import applicable
 from raft_lab.check.fuzz.variants import without_no_op
 from raft_lab.check.stories import beyond, directed, restarts, troubles
-from raft_lab.check.stories.harm_trial import HarmTrial, LeadsIn, broken_invariants, broken_promises
+from raft_lab.check.stories.harm_trial import SMALL_MESSAGES, HarmTrial, LeadsIn, broken_invariants, broken_promises
 from raft_lab.check.stories.story import MANY, Story
 from raft_lab.check.stories.wandering import random_stories
 from raft_lab.raft import Server, with_rules
 from raft_lab.sim.actions import Action, Propose, Reconfigure, Timeout
 from raft_lab.sim.traits import ServerTraits
 
-SMALL_MESSAGES = "one entry a message"
 _CALM_ELECTIONS = ("pre-vote", "leader stickiness", "check-quorum")
 _FIRST_STORIES = 6  # those of Figure 2 that come before the others. They show most mistakes.
 _COMPACTING_STORIES = 18  # those that are played again with snapshots

@@ -11,13 +11,14 @@ from typing import NamedTuple, cast
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import inflected, names
 from raft_lab.check.fuzz.stepper import Stepper
+from raft_lab.check.stories.floods import flood_in_words
 from raft_lab.guard.explaining import explained
 from raft_lab.raft import Accepted, Candidate, Configuration, Leader, Server, State
 from raft_lab.raft.messages import AppendEntries, InstallSnapshot
 from raft_lab.raft.omissions import STRONG_READS
 from raft_lab.raft.state import Rejected
 from raft_lab.sim import Violation, World
-from raft_lab.sim.actions import Action, Crash, Heal, Heartbeat, Partition, Propose, Read, Restart, Stall, Timeout
+from raft_lab.sim.actions import Action, Crash, Deliver, Heal, Heartbeat, Partition, Propose, Read, Restart, Stall, Timeout
 from raft_lab.sim.schedule import Schedule, draw
 from raft_lab.sim.tape import ViolationKind
 from raft_lab.sim.timing import Timing
@@ -172,12 +173,14 @@ class Recovery(NamedTuple):
         actions: what happened.
         missed_its_goal: whether no invariant broke, but the time ran out before the goal was reached.
         took_us: how much time has passed.
+        flood: if a flood of messages has used up the steps before time could pass, sentences that say so; otherwise ''.
     """
 
     violation: Violation | None
     actions: list[Action]
     missed_its_goal: bool
     took_us: int
+    flood: str = ""
 
 
 def recover(stepper: Stepper, goal: str, patience: int = STEPS, seed: int = 0) -> Recovery:
@@ -188,7 +191,7 @@ def recover(stepper: Stepper, goal: str, patience: int = STEPS, seed: int = 0) -
     """
     period = _QuietPeriod(stepper, patience, seed)
     violation = period.reach(goal) if period.healthy else None
-    return Recovery(violation, period.actions, period.has_run_out, period.took_us)
+    return Recovery(violation, period.actions, period.has_run_out, period.took_us, period.flood)
 
 
 class _QuietPeriod:
@@ -198,12 +201,14 @@ class _QuietPeriod:
         healthy: the servers that must make progress.
         actions: what has happened so far.
         has_run_out: whether the time ran out before a goal was reached.
+        flood: see `Recovery`.
     """
 
     def __init__(self, stepper: Stepper, patience: int, seed: int) -> None:
         self.healthy = servers_that_owe_progress(stepper)
         self.actions: list[Action] = []
         self.has_run_out = False
+        self.flood = ""
         self._stepper = stepper
         self._patience = patience
         self._schedule = Schedule.begin(stepper.world, seed, stepper.timing or Timing(), now_us=stepper.now_us)
@@ -281,6 +286,8 @@ class _QuietPeriod:
             if self._is_reached(goal):
                 return None
         if self._is_flooded():
+            arrived = [action.message for action in self.actions if isinstance(action, Deliver)]
+            self.flood = self.flood or flood_in_words(arrived, f"within {self.took_us / 1000:.0f} ms")
             return None
         self.has_run_out = True
         return self._missed(goal, command)
