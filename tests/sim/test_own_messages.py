@@ -273,6 +273,30 @@ def test_captions_of_handlers_that_do_nothing():
     assert cluster.now.sentence.text == in_words(S1.runs_handler(handler="on_read_request"))
 
 
+class Counting(Server):
+    """It counts in a field, as the manual advises in place of a timer, and does nothing else."""
+
+    volatile = {"calls": 0}
+
+    def on_election_timeout(self):
+        self.calls += 1
+
+    def on_client_request(self, request):
+        self.calls += 1
+
+
+def test_a_server_that_changes_only_its_own_field_is_not_said_to_stay_as_it_is():
+    cluster = Cluster(3, server=Counting)
+    assert cluster.timeout("S1").sentence.text == in_words(S1.timer_ran_out(), S1.changes_fields(changes="calls to 1"))
+
+    cluster.propose("shutdown", server="S1")
+    sentence = cluster.now.sentence
+    assert sentence.text == in_words(
+        S1.runs_handler(handler="on_client_request"), S1.changes_fields(changes="calls to 2")
+    )
+    assert "calls to 2" in sentence.reason
+
+
 @pytest.mark.parametrize("use", [lambda: Cluster({"S1": Polite, "S2": Server}), lambda: Cluster(3).swap("S1", Polite)])
 def test_a_class_beside_a_name_is_refused(use):
     with pytest.raises((ValueError, TypeError), match="same class"):

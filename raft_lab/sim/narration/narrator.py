@@ -21,7 +21,7 @@ from raft_lab.sim.narration.facts.commands import client_asks, clients_hear, wit
 from raft_lab.sim.narration.facts.environment import environment_changes
 from raft_lab.sim.narration.facts.local_events import local_event
 from raft_lab.sim.narration.facts.messages import message_arrives
-from raft_lab.sim.narration.facts.own_messages import bare_facts, is_outside_raft, own_messages_sent
+from raft_lab.sim.narration.facts.own_messages import bare_facts, is_outside_raft, own_messages_sent, with_own_fields
 from raft_lab.sim.narration.facts.pages import true_of_page, without_kept_entries
 from raft_lab.sim.narration.facts.requests import Request, request_arrives
 from raft_lab.sim.narration.facts.server_step import ServerStep
@@ -95,7 +95,7 @@ def _explain_server_step(step: ServerStep, on_tape: "Step | None", tells_conditi
     if is_outside_raft(step):
         return _explain_outside_raft(step)
     facts = backup_event(step, _silence_ms(on_tape)) if has_backup(step.before.behaviour) else _facts(step)
-    facts = [*facts, *own_messages_sent(step)]
+    facts = with_own_fields(step, [*facts, *own_messages_sent(step)])
     if step.traits.is_page:
         facts = true_of_page(step, facts)
     elif step.traits.rules_off:

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
+from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.words import names
 from raft_lab.raft import Message, State
 from raft_lab.raft.own_messages import handler_of, is_own
@@ -29,19 +30,32 @@ def _waiting_reads(state: State) -> int:
 
 def bare_facts(step: ServerStep) -> list[Fact]:
     """Say what the server handles, what it changes and what it sends, without any reason from Raft."""
-    facts = [_event(step)]
-    small, large = dict(_changes(step.old, step.new)), dict(_updates(step.old, step.new))
-    if small or large:
-        changes = ", and also changes ".join(names(list(group.values())) for group in (small, large) if group)
-        facts.append(step.fact("changes_fields", changes=changes, fields=names([*small, *large])))
+    facts = [_event(step), *_changed_fields(step)]
     if step.done.timer_reset == step.name and not step.new.is_leader:
         facts.append(step.fact("restarts_timer"))
     return [*facts, *_sent(step, step.done.sent)]
 
 
+def with_own_fields(step: ServerStep, facts: list[Fact]) -> list[Fact]:
+    """Correct the claim that a server stays as it is, if a user's handler has changed a field that it declares."""
+    if step.old.extra == step.new.extra or step.traits.is_page or is_all_ours(step.traits.server):
+        return facts
+    if [fact.kind for fact in facts] in (["does_nothing"], ["unchanged"]):
+        return bare_facts(step)
+    if facts and facts[-1].kind == "does_nothing":  # after "its election timer runs out"
+        return [*facts[:-1], *_changed_fields(step)]
+    return facts
+
+
 def own_messages_sent(step: ServerStep) -> list[Fact]:
     """Say which own messages the server sends besides Raft's."""
     return _sent(step, filter(is_own, step.done.sent))
+
+
+def _changed_fields(step: ServerStep) -> list[Fact]:
+    small, large = dict(_changes(step.old, step.new)), dict(_updates(step.old, step.new))
+    changes = ", and also changes ".join(names(list(group.values())) for group in (small, large) if group)
+    return [step.fact("changes_fields", changes=changes, fields=names([*small, *large]))] if changes else []
 
 
 def _event(step: ServerStep) -> Fact:
