@@ -18,6 +18,7 @@ from raft_lab.sim.shop.orders import order_of
 from raft_lab.view.lab.encoding.marks import EVENTS, marks
 from raft_lab.view.lab.encoding.messages import flight_id
 from raft_lab.view.lab.encoding.servers import role_of
+from raft_lab.view.lab.typed_commands import example_named, takes_no_text
 
 MAX_STEPS = 2000  # how many steps "run until" looks ahead
 MAX_TIMEOUTS = 10  # and how many of the longest election timeouts; for five servers, this takes about 0.1 seconds
@@ -43,6 +44,8 @@ def action(step: Step, verb: str, args: list[Any]) -> actions.Action:
             return actions.Swap(turned(behaviour, rule, on))
         case "order", [str(customer), str(seat), str(server)]:
             return _order(step.world, customer.strip(), seat.strip(), server)
+        case "propose", [str(server), str(text)] if takes_no_text(step.world):
+            return actions.Propose(server, example_named(text, step.world))
     try:
         built = _build(_ACTION_BY_VERB[verb], _in_order_of_fields(step, verb, args), step)
     except (KeyError, TypeError, ValueError):

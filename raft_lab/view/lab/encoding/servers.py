@@ -17,6 +17,7 @@ from raft_lab.view.lab.encoding.answers import content_by_key, content_in_one_li
 from raft_lab.view.lab.encoding.slips import SOLD, encode_entry, encode_snapshot, is_retry
 from raft_lab.view.lab.encoding.stores import MAX_KEYS, holds_store
 from raft_lab.view.lab.story.story import story_of
+from raft_lab.view.lab.typed_commands import ONLY_EXAMPLES, takes_no_text
 from raft_lab.view.payload import Json, cut
 
 _ON_SERVER = [kind for kind in actions.ACTIONS if issubclass(kind, actions.OnServer) and len(fields(kind)) == 1]
@@ -153,7 +154,12 @@ def _refusals(server: str, world: World) -> dict[str, str]:
     """Return why each action that the lab offers for a server is impossible now, or "" if it is possible."""
     lacking = world.lacks if ServerTraits(world.behaviour).has_snapshots else {*world.lacks, actions.Compact.verb}
     supported = (action for action in _offered(server) if action.verb not in lacking)
-    return {action.verb: without_python(action.refusal(world)) for action in supported}
+    refusals = {action.verb: without_python(action.refusal(world)) for action in supported}
+    if takes_no_text(world):
+        examples = ServerTraits(world.behaviour).example_commands
+        why_not = actions.Propose(server, examples[0]).refusal(world) if examples else ONLY_EXAMPLES
+        refusals[actions.Propose.verb] = without_python(why_not)
+    return refusals
 
 
 def encode_log(state: raft.State, step: Step, first_index: int) -> Json:
