@@ -13,6 +13,7 @@ from enum import Enum, Flag, IntEnum, StrEnum
 from types import ModuleType
 from typing import Any, ClassVar
 
+import numpy as np
 import pytest
 
 import raft_lab
@@ -193,6 +194,7 @@ def test_the_first_logs_can_have_own_commands(keep):
         (Entry(1, DATE), "a date in Entry.value"),
         (Entry(1, Unique(1)), "a Unique .* eq=False"),
         (len, "the program len"),
+        (np.True_, "a numpy.bool"),
     ],
 )
 def test_a_refusal_names_the_value_and_leaves_the_old_file(value, words, keep):

@@ -218,7 +218,11 @@ def describe(value: object) -> str:
     """Name a value that cannot be saved. Most often, it is a client's program."""
     function: Any = getattr(value, "func", value)  # the function inside a `partial`
     is_program = callable(function) and hasattr(function, "__name__")
-    return f"the program {function.__name__}" if is_program else f"a {type(value).__name__}"
+    if is_program:
+        return f"the program {function.__name__}"
+    kind = type(value)
+    # Without its library, NumPy's bool or int64 would sound like something that can be saved.
+    return f"a numpy.{kind.__name__}" if kind.__module__ == "numpy" else f"a {kind.__name__}"
 
 
 # Decoding
