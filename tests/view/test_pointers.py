@@ -6,7 +6,7 @@ import pytest
 
 from browser.driver import expect
 from browser.finger import TABLET, swipe
-from raft_lab.course.scenes import kubernetes, membership, tour
+from raft_lab.course.scenes import kubernetes, membership, replication, tour
 from raft_lab.view.assets import STATIC
 from view.gallery import Shown
 
@@ -38,3 +38,12 @@ def test_a_finger_drags_a_handle(tablet, scene):
     before = root.get_by_role("slider").input_value()
     swipe(root.locator(".pic-cut circle, .pic-handle circle").first, 250)
     expect(root.get_by_role("slider")).not_to_have_value(before)
+
+
+@pytest.mark.browser
+def test_a_menu_suggests_a_double_click_only_to_a_reader_with_a_mouse(tablet, lab):
+    for page, has_hint in ((lab.page, True), (tablet, False)):
+        root = Shown(page, replication.you_deliver_the_messages()).root
+        root.get_by_role("button", name="S1 → S2").press("Enter")
+        deliver = root.get_by_role("menuitem", name="Deliver").first
+        assert deliver.evaluate("(item) => getComputedStyle(item, '::after').content !== 'none'") == has_hint
