@@ -108,6 +108,7 @@ class HarmTrial(Trial):
         self, server: type[Server], size: int, baseline: Baseline | None = None, allowance: Allowance | None = None
     ) -> None:
         super().__init__(server, size)
+        self.keeps_ledger = False
         self.baseline = baseline
         self.allowance = allowance
         self.compacts_after: tuple[type[Action], ...] = ()
@@ -137,6 +138,7 @@ class HarmTrial(Trial):
         run = self.fork()
         run.leads, run.stalls, run.suspects = {}, [], []
         run.watch = partial(run._watch_for_harm_and_leads, leads_in)
+        run.keeps_ledger = leads_in is broken_promises
         # The promises know only Figure 2. With other rules, Raft's own steps break them, and so give leads.
         if leads_in is broken_promises and set(ServerTraits(run.world.behaviour).rules_on) - {SMALL_MESSAGES}:
             run._has_departed = True

@@ -77,6 +77,7 @@ class Trial:
         sent: all messages so far, in order.
         pending: those that have neither arrived nor been lost.
         watch: gets the `steps` after each step, and may return remarks on it.
+        keeps_ledger: whether the steps' ledgers are kept up to date. Only the promises need them.
         remarks: the first remark of each kind, with its step. All forks share them.
     """
 
@@ -87,6 +88,7 @@ class Trial:
         self.sent: dict[Message, None] = {}
         self.pending: dict[Message, None] = {}
         self.watch: Callable[[Sequence[ServerStep]], list[Mistake] | None] = judge
+        self.keeps_ledger = True
         self.remarks: dict[str, tuple[Mistake, ServerStep]] = {}
         self._outcomes: dict[tuple[State, Action], Outcome] = {}  # all forks share them
 
@@ -133,9 +135,9 @@ class Trial:
         after = before if outcome.state is old else before.with_state(outcome.state)
         if isinstance(action, Crash | Restart):
             after = replace(after, crashed=after.crashed ^ {old.id})
-        self.follow(
-            ServerStep(action, message, old, outcome.state, outcome, before, after, ledger.after(action, outcome))
-        )
+        if self.keeps_ledger:
+            ledger = ledger.after(action, outcome)
+        self.follow(ServerStep(action, message, old, outcome.state, outcome, before, after, ledger))
         for remark in self.watch(self.steps) or ():
             self.remarks.setdefault(remark.name, (remark, self.steps[-1]))
         return outcome.messages

@@ -117,6 +117,8 @@ def not_promised_by(behaviour: Behaviour) -> list[str]:
 
 def is_users_own(invariant: Invariant) -> bool:
     """Return whether a user has added this invariant to `INVARIANTS`, whatever its scope."""
+    if id(invariant) in _IDS_OF_RAFTS:  # as usual; comparing it with each of the others takes long
+        return False
     return invariant in INVARIANTS and invariant not in RAFT_INVARIANTS
 
 
@@ -163,6 +165,7 @@ def _names(invariants: Iterable[Invariant]) -> frozenset[str]:
 
 
 _OUR_NAMES = _names((*RAFT_INVARIANTS, *CONSENSUS_INVARIANTS, *SHOP_INVARIANTS, *PROGRAM_INVARIANTS))
+_IDS_OF_RAFTS = frozenset(map(id, RAFT_INVARIANTS))
 _cached_invariants: list[Invariant] = []  # what `INVARIANTS` contained when `_chosen_by_scope` filled its cache
 
 

@@ -18,7 +18,19 @@ from raft_lab.raft.messages import AppendEntries, InstallSnapshot
 from raft_lab.raft.omissions import STRONG_READS
 from raft_lab.raft.state import Rejected
 from raft_lab.sim import Violation, World
-from raft_lab.sim.actions import Action, Crash, Deliver, Heal, Heartbeat, Partition, Propose, Read, Restart, Stall, Timeout
+from raft_lab.sim.actions import (
+    Action,
+    Crash,
+    Deliver,
+    Heal,
+    Heartbeat,
+    Partition,
+    Propose,
+    Read,
+    Restart,
+    Stall,
+    Timeout,
+)
 from raft_lab.sim.schedule import Schedule, draw
 from raft_lab.sim.tape import ViolationKind
 from raft_lab.sim.timing import Timing
