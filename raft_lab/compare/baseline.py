@@ -41,7 +41,7 @@ _is_allowed = True
 @contextmanager
 def without_baselines() -> Iterator[None]:
     """Let every class take all its steps itself, under every check. Tests compare the results with the usual ones."""
-    global _is_allowed  # noqa: PLW0603  a switch for the whole process, because only tests use it
+    global _is_allowed
     before, _is_allowed = _is_allowed, False
     try:
         yield

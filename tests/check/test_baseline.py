@@ -7,7 +7,6 @@ import pytest
 from check.changes import CHANGES, changed
 from raft_lab import INVARIANTS, Cluster, HandlerError, Paxos, Server, Shop, as_server, fuzz, with_rules, without
 from raft_lab.check.fuzz import pace, report, what_if
-from raft_lab.check.fuzz.generation import stories
 from raft_lab.check.stories import beyond, directed, restarts, troubles
 from raft_lab.clauses.catalogue import switches
 from raft_lab.compare import differences
