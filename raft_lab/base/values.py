@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Iterable, Mapping
+from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import FrozenInstanceError, dataclass, field, fields, is_dataclass
 from operator import attrgetter
 from typing import Any, ClassVar, Generic, NoReturn, TypeVar, dataclass_transform
@@ -325,8 +325,23 @@ def freeze(value: Any) -> Any:
         raise
     except Exception:
         raise HandlerError(
-            f"a server's state must be made of values, and a {type(value).__name__} is not one: "
+            f"a server's state must be made of values, and a {type(_culprit_in(value)).__name__} is not one: "
             "use numbers, strings, tuples, lists, sets, dicts or frozen dataclasses. "
             "Inside a dataclass or a command, use tuples in place of lists, sets and dicts"
         ) from None
+    return value
+
+
+def _culprit_in(value: Any) -> Any:
+    """Return the innermost part of a value that cannot be hashed, such as the list in a command in a message."""
+    parts = []
+    if isinstance(value, tuple):
+        parts = list(value)
+    elif is_dataclass(value) and isinstance(value, Hashable):
+        parts = [getattr(value, declared.name) for declared in fields(value)]
+    for part in parts:
+        try:
+            hash(part)
+        except TypeError:
+            return _culprit_in(part)
     return value

@@ -142,7 +142,8 @@ def _add_settings_and_outputs(parser: argparse._ArgumentGroup) -> None:
         "--lessons",
         type=lesson_numbers,
         metavar="01,04",
-        help="the lessons to grade (default: all but 14); if --exercises names some tasks of a lesson, only those",
+        help="the lessons to grade (default: all but 14); if --exercises names some tasks of a lesson, only those. "
+        "A challenge in --exercises only adds to its lesson",
     )
     parser.add_argument(
         "--program",

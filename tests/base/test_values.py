@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from raft_lab import Cluster, Entry, HandlerError, Noop, Server
+from raft_lab import Cluster, Command, Entry, HandlerError, Noop, Server
 from raft_lab.base.values import Chain, FrozenMap, Value, extend, freeze
 
 # --- FrozenMap ---------------------------------------------------------------------------------------------
@@ -157,6 +157,11 @@ def test_what_is_a_value_already_stays_what_it_is():
 def test_what_is_no_value_is_refused_with_a_sentence(value):
     with pytest.raises(HandlerError, match=r"a bytearray is not one: use numbers, strings"):
         freeze(value)
+
+
+def test_the_refusal_names_the_list_in_a_command_and_not_the_entry_around_it():
+    with pytest.raises(HandlerError, match=r"a list is not one: .* use tuples in place of lists"):
+        freeze((Entry(1, Command(["Ben", "Cleo"])),))
 
 
 # --- Equal, but not the same -------------------------------------------------------------------------------

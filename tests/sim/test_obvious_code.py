@@ -7,7 +7,7 @@ from dataclasses import FrozenInstanceError, replace
 
 import pytest
 
-from raft_lab import RULES, ActionRefused, Bounds, Cluster, Server, explore, fuzz, with_rules
+from raft_lab import RULES, ActionRefused, Bounds, Cluster, Server, UnknownName, explore, fuzz, with_rules
 from raft_lab.compare.differences import single_step_difference
 from raft_lab.kv import KV, KVServer
 from raft_lab.sim.scenarios import Director
@@ -82,6 +82,13 @@ def test_a_crash_says_that_messages_are_on_their_way_and_one_call_loses_them():
     assert cluster.messages == []
     assert cluster.drop("S1") is cluster.now
     assert "still_in_flight" not in kinds(cluster.crash("S2").sentence)
+
+
+def test_dropping_by_kind_alone_leads_to_the_right_call():
+    cluster = Cluster(3)
+    cluster.timeout("S2")
+    with pytest.raises(UnknownName, match=r"cluster\.drop\('S2', kind='RequestVote'\)"):
+        cluster.drop("RequestVote")
 
 
 def test_dropping_the_messages_of_one_server_keeps_the_others():

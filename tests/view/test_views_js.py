@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from browser.moments import tape_of
-from raft_lab import INVARIANTS, Cluster
+from raft_lab import INVARIANTS, Cluster, Server
 from raft_lab.sim import scenarios
 from view import sample_tapes
 from view.lab_page import PAGE, LabPage, Recorded
@@ -43,6 +43,19 @@ def test_what_changed_is_listed_in_words(lab: LabPage) -> None:
     assert lab.text(".rl-changes") == "Changed: S2: term 0 → 1, voted for S1 · 1 message sent"
     lab.button("Forward").click()
     assert lab.text(".rl-changes") == "Changed: 1 message is no longer in flight"
+
+
+def test_a_field_of_the_users_own_is_listed_if_nothing_else_has_changed(lab: LabPage) -> None:
+    class Patient(Server):
+        volatile = {"timeouts": 0}
+
+        def on_election_timeout(self):
+            self.timeouts += 1
+
+    cluster = Cluster(3, server=Patient)
+    cluster.timeout("S1")
+    lab.show(Recorded(cluster), cursor=1)
+    assert lab.text(".rl-changes") == "Changed: S1: timeouts"
 
 
 def test_a_step_that_carries_its_whole_frame_has_not_changed_all_logs(lab: LabPage) -> None:

@@ -10,7 +10,7 @@ from raft_lab.raft.own_messages import USUAL_KINDS, handler_of, is_own, own_kind
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import microseconds, server_set, shown
 from raft_lab.sim.cluster.simulation import Simulation
-from raft_lab.sim.errors import ActionRefused
+from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.flights import on_link, on_open_links
 from raft_lab.sim.tape import Step
 
@@ -62,7 +62,7 @@ class Faults(Simulation):
             []
         """
         if isinstance(message, str):
-            self.world.server(message)  # raises an error for an unknown name
+            self._check_sender(message)
             kind = self._name_of_kind(kind)
             matching = [m for m in self.messages if m.src == message and dst in (None, m.dst) and is_of_kind(m, kind)]
             if dst is None or len(set(matching)) > 1:  # of several copies of one message, only one is lost
@@ -436,6 +436,13 @@ class Faults(Simulation):
             raise ActionRefused(f"no {wanted} is in flight; cluster.messages lists those that are")
         listed = "; ".join(map(str, matching))
         raise ActionRefused(f"{len(matching)} different messages match {wanted}; choose one of them: {listed}")
+
+    def _check_sender(self, name: str) -> None:
+        """Raise `UnknownName` unless this is a server. For the kind of a message, say how to drop that."""
+        senders = [m.src for m in self.messages if type(m).__name__ == name]
+        if senders and name not in self.world.servers:
+            raise UnknownName(f"name the sender first, as in cluster.drop({senders[0]!r}, kind={name!r})")
+        self.world.server(name)
 
     def _name_of_kind(self, kind: Any) -> str | None:
         """Return the name of a kind of message that was given by its name or as a class. None stays None."""

@@ -113,7 +113,7 @@ function countNewKeys(first, second) {
  * @returns {Change[]}
  */
 function serverChanges(old, now) {
-  return [
+  const changes = [
     ...roleChanges(old, now),
     ...electionChanges(old, now),
     ...logChanges(old, now),
@@ -121,6 +121,19 @@ function serverChanges(old, now) {
     ...leaderChanges(old, now),
     ...progressChanges(old, now),
   ];
+  // A page keeps its whole state in fields of its own, so listing them would repeat the changes above.
+  return changes.length ? changes : ownFieldChanges(old, now);
+}
+
+/**
+ * Name the changed fields among those that the server's class has added.
+ * @param {Server} old
+ * @param {Server} now
+ * @returns {Change[]}
+ */
+function ownFieldChanges(old, now) {
+  const names = Object.keys(now.extra ?? {}).filter((name) => old.extra?.[name] !== now.extra?.[name]);
+  return names.map((name) => ({ field: "extra", words: name }));
 }
 
 /**
