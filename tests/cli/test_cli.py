@@ -139,7 +139,7 @@ def test_the_file_browser_is_closed_until_the_user_opens_it(
 @pytest.mark.slow
 def test_the_copied_lessons_have_no_pages_for_instructors(opened: list[list[str]], tmp_path: Path) -> None:
     assert cli.main(["lessons", str(tmp_path / "mine")]) == 0
-    copies = {path.name: path.read_text(encoding="utf-8") for path in (tmp_path / "mine").glob("*.*")}
+    copies = {path.name: path.read_text(encoding="utf-8") for path in (tmp_path / "mine").glob("[!.]*.*")}
     assert "glossary.md" in copies
     assert not {"for-instructors.md", "your-own-tasks.md"} & set(copies)
     assert [name for name, text in copies.items() if "for-instructors.md" in text] == []

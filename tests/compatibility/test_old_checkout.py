@@ -13,7 +13,7 @@ from course.student import copy_lessons, new_kernel
 from journeys.checkouts import commit, git
 from lessons.using import cell_in, editing, reword, solve
 from raft_lab.course import course_map
-from raft_lab.course.copies import working_copy
+from raft_lab.course.copies import editor_settings, working_copy
 from raft_lab.course.copies.committed import how_to_restore
 from raft_lab.course.copies.working_copy import WorkingCopy
 
@@ -163,5 +163,6 @@ def interrupted_after(files, monkeypatch):
 
     with monkeypatch.context() as patch:
         patch.setattr(working_copy, "write_whole", write)
+        patch.setattr(editor_settings, "write_whole", write)
         with pytest.raises(KeyboardInterrupt):
             yield

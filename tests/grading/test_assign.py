@@ -160,7 +160,7 @@ def test_a_lesson_is_not_assigned_again_with_another_seed(tmp_path, capsys, firs
 def test_a_single_lesson_comes_with_all_pages_that_links_lead_to(tmp_path, lesson):
     assert main(["assign", str(tmp_path), "--lessons", lesson]) == 0
     students = tmp_path / "students"
-    texts = [path.read_text(encoding="utf-8") for path in students.glob("*.*")]
+    texts = [path.read_text(encoding="utf-8") for path in students.glob("[!.]*.*")]
     links = {link for text in texts for link in re.findall(r"\]\(([^):#]+)[#)]", text)}
     assert [link for link in links if not link.endswith(".ipynb") and not (students / link).is_file()] == []
 
@@ -203,13 +203,14 @@ def test_students_get_neither_the_page_for_instructors_nor_a_link_to_it(tmp_path
     assert main(["assign", str(tmp_path), *flags]) == 0
     students = tmp_path / "students"
     assert not (students / "for-instructors.md").exists()
-    assert not any("for-instructors" in path.read_text(encoding="utf-8") for path in students.glob("*.*"))
+    assert not any("for-instructors" in path.read_text(encoding="utf-8") for path in students.glob("[!.]*.*"))
 
 
 def test_students_get_only_the_pages_that_their_lessons_need(tmp_path):
     assert main(["assign", str(tmp_path), "--lessons", "02"]) == 0
     students = tmp_path / "students"
-    assert sorted(file.relative_to(students).as_posix() for file in students.rglob("*.*")) == [
+    assert sorted(file.relative_to(students).as_posix() for file in students.rglob("[!.]*.*")) == [
+        ".vscode/settings.json",
         "02-log-replication.ipynb",
         "figure-2.md",
         "glossary.md",
