@@ -34,7 +34,8 @@ class InterruptHandler:
 
     def remove(self) -> None:
         """Put the usual handler back, unless the user has installed another one in the meantime."""
-        if self.usual is not None and signal.getsignal(signal.SIGINT) is self:
+        is_installed = self.usual is not None and signal.getsignal(signal.SIGINT) is self
+        if is_installed:
             signal.signal(signal.SIGINT, self.usual)
 
     def __call__(self, number: int, frame: FrameType | None) -> None:
