@@ -16,12 +16,14 @@ class InterruptHandler:
     Swapping handlers twice costs a sixth of a pod's step. So a loop installs one handler for all its steps.
 
     Attributes:
-        usual: the handler that this one has replaced, or None if it is not installed.
+        usual: the handler that this one has replaced, or None.
+        is_installed: whether this one still takes its place.
         delayed_by: the block for whose end an interrupt must wait, or None.
     """
 
     def __init__(self) -> None:
         self.usual: Any = None
+        self.is_installed = False
         self.delayed_by: DelayedInterrupts | None = None
 
     def install(self) -> None:
@@ -29,20 +31,22 @@ class InterruptHandler:
         if _is_main_thread():
             handler = signal.getsignal(signal.SIGINT)
             if callable(handler):  # otherwise, the signal is ignored, or it ends the whole process
-                self.usual = handler
+                self.usual, self.is_installed = handler, True
                 signal.signal(signal.SIGINT, self)
 
     def remove(self) -> None:
         """Put the usual handler back, unless the user has installed another one in the meantime."""
-        is_installed = self.usual is not None and signal.getsignal(signal.SIGINT) is self
-        if is_installed:
+        is_in_use = self.is_installed and signal.getsignal(signal.SIGINT) is self
+        if is_in_use:
             signal.signal(signal.SIGINT, self.usual)
+        self.is_installed = False
 
     def __call__(self, number: int, frame: FrameType | None) -> None:
         block = self.delayed_by
         if block is not None:
             block.interrupt_waits = not block.is_stuck
         if block is None or not block.interrupt_waits:
+            self.remove()  # the interrupt may hit the very code that would do this
             self.usual(number, frame)
 
 
@@ -57,7 +61,10 @@ class DelayedInterrupts:
     """
 
     def __init__(self, installed: InterruptHandler | None = None) -> None:
-        self._handler = installed if installed is not None and _is_main_thread() else InterruptHandler()
+        if installed is not None and installed.is_installed and _is_main_thread():
+            self._handler = installed
+        else:
+            self._handler = InterruptHandler()
         self._owns_handler = self._handler is not installed
         self._outer_block = self._handler.delayed_by
         self.interrupt_waits = False

@@ -7,7 +7,8 @@ Why this is sound: up to its first look at a replaced attribute, the class runs 
 So a step without such a look is Raft's step, and calls nothing that the guard would have to limit. Any other step is
 taken by both, and compared. While all steps of a run are Raft's, it is a run of Raft, and breaks none of Raft's inner
 rules. So `fuzz` skips only these rules, and the comparisons with Raft. It still checks every step for harm, and every
-run for progress. `Baseline.of` refuses each class for which a part of this argument fails.
+run for progress. `Baseline.of` refuses each class for which a part of this argument fails. It assumes that nobody has
+edited Raft's own classes. If someone has, the check for harm still covers those edits.
 """
 
 import inspect

@@ -188,6 +188,11 @@ def test_some_runs_without_a_rule_are_the_same_without_a_baseline(name, search, 
     assert_same_search(search, without(Server, name), seeds=2, actions=200)
 
 
+@pytest.mark.slow
+def test_a_step_that_differs_only_in_a_fork_of_a_directed_run_is_checked(search):
+    assert_same_search(search, changed("a restart loses the last entry of the log"))
+
+
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", SUBCLASSES)
 def test_all_runs_of_a_change_are_the_same_without_a_baseline(name, search):

@@ -2,8 +2,8 @@
 
 import pytest
 
-from raft_lab import Cluster, Entry, Leader, Server, fuzz, with_rules, without
-from raft_lab.check.stories import beyond, floods, troubles
+from raft_lab import Cluster, Entry, Envelope, Leader, Server, fuzz, with_rules, without
+from raft_lab.check.stories import beyond, directed, floods, troubles
 from raft_lab.raft import Noop
 
 
@@ -67,8 +67,41 @@ def test_a_search_that_a_flood_cuts_short_is_undecided(server):
 
     verdict, flood, *_ = str(report).splitlines()
     assert verdict == "Undecided: a flood of messages made the search stop early."
-    assert "AppendEntriesReply" in flood
-    assert (report.runs, report.stopped) == (0, True)
+    assert "on_append_entries_reply" in flood
+    assert (report.runs, report.stopped, report.is_wrong) == (0, True, True)
+    assert flood in report.summary()
+
+
+class Ping(Envelope):
+    until: int
+
+
+class MeasuresRoundTrips(Server):
+    def become_leader(self):
+        super().become_leader()
+        self.send(Ping(self.id, self.peers[0], self.current_term, until=self.now + 20_000))
+
+    def on_ping(self, m):
+        if self.now < m.until:
+            self.send(Ping(self.id, m.src, m.term, m.until))
+
+
+def test_messages_that_end_at_a_deadline_are_no_flood():
+    assert flood_after_an_election(MeasuresRoundTrips) == ""
+
+
+@pytest.mark.slow
+def test_a_flood_does_not_count_if_only_taking_away_the_no_op_causes_it(only_stories):
+    class Insistent(Server):
+        def on_append_entries_reply(self, m):
+            super().on_append_entries_reply(m)
+            if isinstance(self.role, Leader) and self.log.last_term != self.current_term:
+                self.send_append_entries(m.src)
+
+    only_stories(directed.ordinary_day)
+
+    assert flood_after_an_election(without(Insistent, "no-op")) != ""
+    assert "flood" not in str(fuzz(Insistent, 1, 0, progress=False))
 
 
 @pytest.mark.slow

@@ -133,6 +133,17 @@ def test_ctrl_c_waits_for_the_end_of_the_step_so_that_no_program_runs_twice(monk
     assert signal.getsignal(signal.SIGINT) is signal.default_int_handler
 
 
+@pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
+def test_the_usual_handler_is_back_wherever_ctrl_c_hits_the_end_of_a_run():
+    cluster = Cluster(1, server=KVServer)
+    Clients(cluster)
+    calls = traced(lambda: cluster.run(0.001))
+
+    for at_call in range(calls):
+        traced(lambda: cluster.run(0.001), at_call)
+        assert signal.getsignal(signal.SIGINT) is signal.default_int_handler, at_call
+
+
 def test_ctrl_c_ends_a_program_that_is_stuck_in_a_loop(monkeypatch):
     monkeypatch.setattr(interrupts, "STUCK_AFTER_S", -1)
 

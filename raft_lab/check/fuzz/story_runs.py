@@ -77,6 +77,7 @@ class StoryPlayer:
         if key not in self._starts:
             has_no_op = not lacks_no_op_of(performance.server, self._server)
             self._starts[key] = HarmTrial(*key, Baseline.of(performance.server, has_no_op), self.allowance)
+            self._starts[key].notes_floods = has_no_op  # a change may rely on the no-op
         worst = None
         for run, severity in self._findings_within_limits(performance, self._starts[key]):
             if worst is None or severity < worst[1]:
@@ -141,7 +142,7 @@ class StoryPlayer:
         replay = after_trouble(start, run, group)
         recovery = recover(replay.stepper, ANSWERS)
         self.allowance.flood = self.allowance.flood or recovery.flood
-        self.allowance.spend(len(recovery.actions))
+        self.allowance.spend(len(recovery.actions), entries=max(len(run[name].log) for name in group))
         if recovery.violation is None:
             return
         self._is_stuck = recovery.missed_its_goal

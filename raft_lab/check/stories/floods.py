@@ -10,12 +10,16 @@ from collections.abc import Collection, Iterable
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import counted, names
 from raft_lab.raft import Message
+from raft_lab.raft.own_messages import handler_of
 from raft_lab.raft.state import DiskWritten, Receive
 from raft_lab.sim import World
+from raft_lab.sim.traits import ServerTraits
 
-FLOOD = 2_000  # messages in a row. In the directed runs, Raft needs fewer than 200.
+FLOOD = 1_000  # messages in a row
 STEPS_AFTER_A_FLOOD = 30_000
-_USUAL_KINDS = 2  # a request and its reply
+ENTRIES_PER_STEP = 25  # a page copies its log in each step, so a step with a longer log counts as several
+_USUAL_HANDLERS = 2  # those of a request and of its reply
+_US_PER_MESSAGE = 1_000  # time must pass, because a class may send only until a deadline
 
 
 class OutOfSteps(Exception):
@@ -33,10 +37,10 @@ class Allowance:
         self.flood = ""
         self._steps_left = STEPS_AFTER_A_FLOOD
 
-    def spend(self, steps: int) -> None:
-        """Count some steps."""
+    def spend(self, steps: int, entries: int = 0) -> None:
+        """Count some steps of servers whose logs have this many entries."""
         if self.flood:
-            self._steps_left -= steps
+            self._steps_left -= steps * (1 + entries // ENTRIES_PER_STEP)
 
     @property
     def is_spent(self) -> bool:
@@ -53,6 +57,7 @@ def flood_among(group: Collection[str], world: World, in_flight: Iterable[Messag
         message = next(iter(pending))
         del pending[message]
         arrived.append(message)
+        now_us += _US_PER_MESSAGE
         try:
             outcome = world.behaviour.step(states[message.dst], Receive(message), now_us)
             sent = outcome.messages
@@ -66,15 +71,18 @@ def flood_among(group: Collection[str], world: World, in_flight: Iterable[Messag
     if not pending:
         return ""
     new_entries = max(states[name].log.last_index - world.servers[name].log.last_index for name in group)
-    return flood_in_words(arrived, "without any timer or request", new_entries)
+    return flood_in_words(world, arrived, "without any timer or request", new_entries)
 
 
-def flood_in_words(arrived: Collection[Message], when: str, new_entries: int = 0) -> str:
-    """Describe a flood by the messages that have arrived, and by how much the longest log has grown meanwhile."""
-    kinds = Counter(type(message).__name__ for message in arrived)
-    most = names([kind for kind, _ in kinds.most_common(_USUAL_KINDS)])
+def flood_in_words(world: World, arrived: Collection[Message], when: str, new_entries: int = 0) -> str:
+    """Describe a flood by its cluster, by the messages that have arrived, and by how much a log has grown meanwhile."""
+    cluster = counted(len(world.servers), "server")
+    if rules := [f"“{rule}”" for rule in ServerTraits(world.behaviour).rules_on]:
+        cluster += f" and {names(rules)}"
+    handlers = Counter(handler_of(type(message).__name__) for message in arrived)
+    busiest = names([handler for handler, _ in handlers.most_common(_USUAL_HANDLERS)])
     growth = f" Meanwhile, a log grew by {counted(new_entries, 'entry', 'entries')}." if new_entries else ""
     return (
-        f"The servers flood each other. In one run, {len(arrived):,} messages arrived {when}, "
-        f"and more were still on their way. The most frequent were {most}.{growth}"
+        f"The servers flood each other. In a run with {cluster}, {len(arrived):,} messages arrived {when}, "
+        f"and more were on their way. They went most often to {busiest}.{growth}"
     )

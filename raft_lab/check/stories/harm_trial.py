@@ -102,6 +102,7 @@ class HarmTrial(Trial):
         baseline: takes the steps in place of the class, and tells which ones are Raft's; or None.
         allowance: the steps that the whole search may still take, or None. With one, the trial also raises
             `OutOfSteps` and `EndlessLoop`.
+        notes_floods: whether a flood in this run counts against the allowance.
     """
 
     def __init__(
@@ -111,6 +112,7 @@ class HarmTrial(Trial):
         self.keeps_ledger = False
         self.baseline = baseline
         self.allowance = allowance
+        self.notes_floods = True
         self.compacts_after: tuple[type[Action], ...] = ()
         self.now_us = 0
         self.writes_disk = True
@@ -122,7 +124,6 @@ class HarmTrial(Trial):
         self.watch = self.watch_for_harm
         self._harm = HarmCheck(server)
         self._of_raft: set[int] = set()  # the ids of those outcomes in `taken` that are Raft's. Forks share them.
-        self._has_departed = baseline is None  # whether any step of this run may differ from Raft's
 
     @classmethod
     def at(cls, world: World) -> Self:
@@ -137,11 +138,11 @@ class HarmTrial(Trial):
         """Return a fork for a new story, which reuses the steps that earlier stories have computed."""
         run = self.fork()
         run.leads, run.stalls, run.suspects = {}, [], []
-        run.watch = partial(run._watch_for_harm_and_leads, leads_in)
         run.keeps_ledger = leads_in is broken_promises
         # The promises know only Figure 2. With other rules, Raft's own steps break them, and so give leads.
-        if leads_in is broken_promises and set(ServerTraits(run.world.behaviour).rules_on) - {SMALL_MESSAGES}:
-            run._has_departed = True
+        is_in_figure_2 = set(ServerTraits(run.world.behaviour).rules_on) <= {SMALL_MESSAGES}
+        trusts_raft = is_in_figure_2 or leads_in is not broken_promises
+        run.watch = partial(run._watch_for_harm_and_leads, leads_in, trusts_raft)
         return run
 
     @contextmanager
@@ -162,9 +163,9 @@ class HarmTrial(Trial):
         if harm := self._harm.of_step(step.before, step.after, step.new.id, step.outcome.answers):
             raise Harmed(steps, harm)
 
-    def _watch_for_harm_and_leads(self, leads_in: LeadsIn, steps: Sequence[ServerStep]) -> None:
+    def _watch_for_harm_and_leads(self, leads_in: LeadsIn, trusts_raft: bool, steps: Sequence[ServerStep]) -> None:
         self.watch_for_harm(steps)
-        if not self._has_departed:
+        if trusts_raft and not steps[-1].has_departed:
             return
         in_danger = [IN_DANGER] if IN_DANGER not in self.leads and _endangers_a_commit(steps[-1]) else []
         for name in (*in_danger, *leads_in(steps[-1])):
@@ -179,7 +180,7 @@ class HarmTrial(Trial):
     def do(self, action: Action) -> tuple[Message, ...]:
         if self.allowance is None:
             return super().do(action)
-        self.allowance.spend(1)
+        self.allowance.spend(steps=1, entries=len(self[action.actor].log))
         if self.allowance.is_spent:
             raise OutOfSteps
         try:
@@ -244,10 +245,14 @@ class HarmTrial(Trial):
         """Return whether one of the outcomes in `taken` is known to be Raft's, too."""
         return id(outcome) in self._of_raft
 
+    @property
+    def _has_departed(self) -> bool:
+        return self.steps[-1].has_departed if self.steps else self.baseline is None
+
     def follow(self, step: ServerStep) -> None:
+        is_by_a_server = bool(step.action.actor)
+        step.has_departed = self._has_departed or (is_by_a_server and not self.is_rafts(step.outcome))
         super().follow(step)
-        if step.action.actor and not self._has_departed:
-            self._has_departed = not self.is_rafts(step.outcome)
 
     def settle(self, group: Collection[str], copies: int = 1) -> Self:
         """Deliver the messages within a group. If servers keep answering each other, lose the rest after a while."""
@@ -260,7 +265,7 @@ class HarmTrial(Trial):
                 return self
             for _ in range(copies if len(self.pending) < _DELIVERIES * len(group) else 1):
                 self.do(Deliver(message))
-        if self.allowance is not None and not self.allowance.flood:
+        if self.allowance is not None and self.notes_floods and not self.allowance.flood:
             self.allowance.flood = flood_among(sorted(running), self.world, self.pending, self.now_us)
         return self.lose()
 

@@ -28,6 +28,7 @@ class ServerStep:
         before: the world before the step, without messages.
         after: the world after it, without messages.
         ledger: what has been promised, including this step.
+        has_departed: whether this step or an earlier one may differ from Raft's. Only `HarmTrial` finds that out.
     """
 
     action: Action
@@ -38,6 +39,7 @@ class ServerStep:
     before: World
     after: World
     ledger: Ledger
+    has_departed: bool = True
 
     @property
     def key(self) -> InTerm:

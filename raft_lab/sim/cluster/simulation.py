@@ -332,10 +332,12 @@ class Simulation:
                 self._is_changing, self._interrupt_handler = False, None
                 raise
             finally:
-                if handler is not None:
-                    handler.remove()
-                if told and self.now is not before:
-                    self.tell()
+                try:
+                    if handler is not None:
+                        handler.remove()
+                finally:
+                    if told and self.now is not before:
+                        self.tell()
 
     def tell(self) -> None:
         """Call the listeners: the present step has changed."""

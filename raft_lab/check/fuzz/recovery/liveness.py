@@ -299,7 +299,8 @@ class _QuietPeriod:
                 return None
         if self._is_flooded():
             arrived = [action.message for action in self.actions if isinstance(action, Deliver)]
-            self.flood = self.flood or flood_in_words(arrived, f"within {self.took_us / 1000:.0f} ms")
+            when = f"within {self.took_us / 1000:.0f} ms"
+            self.flood = self.flood or flood_in_words(self._stepper.world, arrived, when)
             return None
         self.has_run_out = True
         return self._missed(goal, command)
