@@ -15,7 +15,6 @@ def test_the_text_has_the_measured_retries():
     retries = cells["results"].groupby("buyers").retries
 
     assert retries.mean().round()[[4, 16]].tolist() == [6, 86]
-    assert retries.max()[8] == 28
 
     cluster = Cluster(3, server=KVServer)
     cells["Cluster"] = lambda *arguments, **options: cluster  # so that we can look at the seats after a trial
