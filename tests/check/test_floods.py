@@ -129,3 +129,29 @@ def test_the_first_endless_loop_ends_the_search(only_stories, monkeypatch):
     assert str(report).startswith("Undecided: the code fails")
     assert "on_install_snapshot" in report.counterexample.violation.reason
     assert (report.search.beginnings, report.runs) == (1, 0)
+
+
+@pytest.mark.slow
+def test_a_loop_that_needs_clocks_which_stand_still_also_ends_the_search(monkeypatch):
+    class Doubling(Server):
+        def become_leader(self):
+            time = self.now
+            while time < 1000:
+                time *= 2
+            super().become_leader()
+
+    monkeypatch.setattr("raft_lab.guard.work_limit.MAX_WORK", 2_000)
+
+    report = fuzz(Doubling, progress=False)
+
+    assert str(report).startswith("Undecided: an endless loop made the search stop early. Doubling takes too long")
+    assert (report.search.beginnings, report.runs) == (1, 0)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("short_floods")
+def test_repeating_a_directed_run_by_its_seed_reports_its_flood():
+    report = fuzz(Restless, [-4], mix="lead", progress=False)
+
+    assert str(report).startswith("Undecided: a flood of messages")
+    assert report.is_wrong

@@ -58,7 +58,7 @@ def answer_in_words(report: "FuzzReport") -> str:
     if is_all_clear(report):
         return "\n".join([*_all_clear(report), *report._slips, _tried(report, verdict)])
     if verdict == UNDECIDED and not _has_telling_run(report):
-        lines = [f"{UNDECIDED}: {_why_undecided(report)}.", report.lead]
+        lines = [f"{UNDECIDED}: {with_full_stop(_why_undecided(report))}", report.lead]
         if report._untested and not report.interrupted:
             lines.append(f"{HOW_TO_REACH_A_HANDLER} If you have done that, try more seeds.")
         lines += [*report._slips, _tried(report, verdict)]

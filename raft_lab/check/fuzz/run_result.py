@@ -27,7 +27,8 @@ class RunResult(Value):
     found: Counterexample | None = None
     severity: Severity | None = None
     _shortcuts: Mapping[Shortcut, Situation] = FrozenMap()  # where the class has dared more than Raft
-    _flood: str = ""  # sentences about a flood of messages at the end of the run
+    _flood: str = ""  # sentences about a flood of messages, if one is known
+    _cut_short: str = ""  # why the run, or the search that it belongs to, could not go on
 
     @property
     def violation(self) -> Violation | None:

@@ -16,7 +16,7 @@ from raft_lab.check.fuzz.severity import Severity, severity_of_lead
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.check.fuzz.variants import lacks_no_op_of
 from raft_lab.check.stories.continuation import Harmed, harm_after
-from raft_lab.check.stories.floods import Allowance, OutOfSteps
+from raft_lab.check.stories.floods import CUT_SHORT, Allowance, OutOfSteps
 from raft_lab.check.stories.harm_trial import IN_DANGER, EndlessLoop, HarmTrial, as_actions
 from raft_lab.check.stories.moves import press_on
 from raft_lab.check.stories.server_step import ServerStep
@@ -53,6 +53,7 @@ class StoryPlayer:
         self._known_leads: set[tuple[str, HarmTrial]] = set()
         self._searches: Counter[tuple[object, bool]] = Counter()
         self._is_stuck = False
+        self._endless_loop = ""
 
     @property
     def _different_steps(self) -> int:
@@ -79,22 +80,15 @@ class StoryPlayer:
             self._starts[key] = HarmTrial(*key, Baseline.of(performance.server, has_no_op), self.allowance)
             self._starts[key].notes_floods = has_no_op  # a change may rely on the no-op
         worst = None
-        for run, severity in self._findings_within_limits(performance, self._starts[key]):
+        for run, severity in self._findings(performance, self._starts[key]):
             if worst is None or severity < worst[1]:
                 worst = run, severity
             if severity is Severity.HARM:
                 break
         new_steps = self._different_steps - steps_before
-        return RunResult(seed, new_steps, {}, *(worst or (None, None)))
-
-    def _findings_within_limits(self, performance: Performance, start: HarmTrial) -> Found:
-        try:
-            yield from self._findings(performance, start)
-        except OutOfSteps:
-            return
-        except EndlessLoop as loop:
-            if not lacks_no_op_of(performance.server, self._server):
-                yield from _replayed(start.world, loop.steps)
+        found, severity_found = worst or (None, None)
+        cut_short = CUT_SHORT if self.allowance.is_spent else self._endless_loop
+        return RunResult(seed, new_steps, {}, found, severity_found, _flood=self.allowance.flood, _cut_short=cut_short)
 
     def _findings(self, performance: Performance, start: HarmTrial) -> Found:
         # A change may rely on the no-op. Without it, only harm counts, and neither an error nor a standstill.
@@ -102,15 +96,25 @@ class StoryPlayer:
         run = start.begin(performance.leads_in)
         run.compacts_after = performance.compacts_after
         try:
-            with suppress(*_OFF_SCRIPT):
+            with suppress(*_OFF_SCRIPT, OutOfSteps):
                 performance.play(run)
         except Harmed as harmed:
             yield from _replayed(start.world, harmed.steps)
         except Broken as broken:
             if is_as_given:
                 yield from _replayed(start.world, broken.steps)
+        except EndlessLoop as loop:
+            if is_as_given:  # this ends the search even if the lab's clocks prevent the loop
+                self._endless_loop = f"an endless loop made the search stop early. {loop.reason}"
+                yield from _replayed(start.world, loop.steps)
         for steps in _spread(run.suspects, SUSPECTS):
             yield from _replayed(start.world, steps)
+        if not self._endless_loop:
+            with suppress(OutOfSteps):
+                yield from self._further_findings(performance, start, run, is_as_given)
+
+    def _further_findings(self, performance: Performance, start: HarmTrial, run: HarmTrial, is_as_given: bool) -> Found:
+        """Yield what follows from the leads of a story that has ended, and from its stalls."""
         for rule, steps in run.leads.items():
             yield from self._after_lead(rule, start, steps)
         if performance.is_trouble:
@@ -158,7 +162,7 @@ def _spread(items: list[T], count: int) -> list[T]:
 
 def _harm_after(lead: HarmTrial) -> Harmed | None:
     """Search for harm as the capstone does, and then also with reads."""
-    with suppress(*_OFF_SCRIPT):
+    with suppress(*_OFF_SCRIPT, EndlessLoop):  # after a broken rule, a handler may fail, too
         return harm_after(lead, lead.watch_for_harm) or press_on(lead)
     return None
 

@@ -18,6 +18,7 @@ from raft_lab.sim.traits import ServerTraits
 FLOOD = 1_000  # messages in a row
 STEPS_AFTER_A_FLOOD = 30_000
 ENTRIES_PER_STEP = 25  # a page copies its log in each step, so a step with a longer log counts as several
+CUT_SHORT = "a flood of messages made the search stop early"
 _USUAL_HANDLERS = 2  # those of a request and of its reply
 _US_PER_MESSAGE = 1_000  # time must pass, because a class may send only until a deadline
 
@@ -84,5 +85,6 @@ def flood_in_words(world: World, arrived: Collection[Message], when: str, new_en
     growth = f" Meanwhile, a log grew by {counted(new_entries, 'entry', 'entries')}." if new_entries else ""
     return (
         f"The servers flood each other. In a run with {cluster}, {len(arrived):,} messages arrived {when}, "
-        f"and more were on their way. They went most often to {busiest}.{growth}"
+        f"and more were on their way. They went most often to {busiest}.{growth} "
+        "Does your code answer every message with another one?"
     )

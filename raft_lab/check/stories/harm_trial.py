@@ -78,10 +78,12 @@ class EndlessLoop(Exception):
 
     Attributes:
         steps: the run. Its last step has the loop.
+        reason: the guard's sentences about it.
     """
 
-    def __init__(self, steps: Steps) -> None:
+    def __init__(self, steps: Steps, reason: str) -> None:
         self.steps = steps
+        self.reason = reason
 
 
 class HarmTrial(Trial):
@@ -186,8 +188,9 @@ class HarmTrial(Trial):
         try:
             return super().do(action)
         except Broken as broken:
-            if broken.mistake.details["error"].kind in TOO_MUCH_WORK:
-                raise EndlessLoop(broken.steps) from None
+            error = broken.mistake.details["error"]
+            if error.kind in TOO_MUCH_WORK:
+                raise EndlessLoop(broken.steps, str(error)) from None
             raise
 
     def _take(self, action: Action) -> tuple[Message, ...]:
