@@ -27,6 +27,10 @@ TASKS = {
     "import raft_lab": ("", "import raft_lab"),
     "import, and a first leader": ("", "from raft_lab import Cluster; Cluster(3).run_until(leader=True)"),
     "10 s of five servers": (IMPORTS, "Cluster(5).run(10_000)"),
+    "a minute of three pods": (
+        f"{IMPORTS}, Electors, KVServer; pods = Electors(Cluster(3, server=KVServer)); list(map(pods.start, 'abc'))",
+        "pods.run(seconds=60)",
+    ),
     "300 clicks on Step": (
         f"{IMPORTS}; lab = Cluster(5).lab(); lab.send = lambda *_: None",
         "for n in range(300): lab._handle_custom_msg({'do': 'step', 'count': 1, 'n': n}, [])",
