@@ -494,7 +494,7 @@ def test_two_majorities_fill_separately_while_the_configuration_is_joint(lab: La
 
 def test_a_candidate_counts_by_the_configuration_in_its_own_log(lab: LabPage) -> None:
     lab.show(sample_tapes.joint_candidate())
-    votes = "old members: 1 vote of 3, 2 needed; so far S1; new members: 2 votes of 3, 2 needed: S4, S5"
+    votes = "old members: 1 vote of 3, 2 needed; so far S1; new members: 2 votes of 3, 2 needed; so far S4, S5"
     assert lab.server("S4").get_attribute("aria-label").endswith(votes)
 
 

@@ -29,7 +29,7 @@ export function tallyOf(frame, id) {
 }
 
 /**
- * Describe a tally in words: "2 votes of 5, 3 needed: S1, S3".
+ * Describe a tally in words: "2 votes of 5, 3 needed; so far S1, S3".
  * @param {Tally} tally
  */
 export function tallyWords(tally) {
@@ -46,7 +46,7 @@ function countWords({ name, members, have, need }, { unit, anonymous }) {
   let words = `${counted(have, unit, PLURALS[unit])} of ${members.length}, ${need} needed`;
   if (name) words = `${name} members: ${words}`;
   const supporters = members.filter((member) => member.counts).map(({ id }) => id);
-  if (supporters.length && !anonymous) words += `: ${supporters.join(", ")}`;
+  if (supporters.length && !anonymous) words += `; so far ${supporters.join(", ")}`;
   return words;
 }
 
