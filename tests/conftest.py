@@ -118,14 +118,14 @@ def browser(shared_browser: Browser) -> Iterator[Browser]:
 
 
 @pytest.fixture
-def only_stories(monkeypatch):
-    """Return a function that lets `fuzz` play only some stories. To play them all takes seconds."""
-    from raft_lab.check.fuzz.generation import stories
+def only_directed_runs(monkeypatch):
+    """Return a function that lets `fuzz` play only some performances. To play them all takes seconds."""
+    from raft_lab.check.fuzz.generation import performances
 
     def keep(*plays):
-        every_story = stories._all_performances
-        monkeypatch.setattr(stories, "_all_performances", lambda of: (s for s in every_story(of) if s.play in plays))
-        stories.performances.cache_clear()
+        every_one = performances._all_performances
+        monkeypatch.setattr(performances, "_all_performances", lambda of: (s for s in every_one(of) if s.play in plays))
+        performances.performances.cache_clear()
 
     yield keep
-    stories.performances.cache_clear()
+    performances.performances.cache_clear()

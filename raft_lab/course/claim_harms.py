@@ -12,7 +12,7 @@ from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.sim import World
 from raft_lab.sim.shop.customers import Status, Visit
 from raft_lab.sim.shop.orders import FREE, SOLD, owners
-from raft_lab.view.lab.story.disasters import Disaster, Gravity
+from raft_lab.view.lab.client_requests.disasters import Disaster, Gravity
 
 CITIES = {"S1": "Frankfurt", "S2": "Frankfurt", "S3": "Frankfurt", "S4": "London", "S5": "London"}
 _BENS_INDEX, _BENS_TERM = 2, 1  # entry 1 is the first leader's no-op

@@ -11,7 +11,7 @@ from raft_lab.course.questions import question
 from raft_lab.sim import Cluster, Timing, World, scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.server import Shop
-from raft_lab.view.lab.story.disasters import Disaster
+from raft_lab.view.lab.client_requests.disasters import Disaster
 from raft_lab.view.questions import Progress
 
 if TYPE_CHECKING:

@@ -20,6 +20,7 @@ MOVED = {
     "raft_lab.check.linearizability.histories": "raft_lab.histories.history",
     "raft_lab.check.linearizability.models": "raft_lab.histories.models",
     "raft_lab.check.linearizability.recorder": "raft_lab.histories.recorder",
+    "raft_lab.check.stories": "raft_lab.check.directed_runs",
     "raft_lab.check.violations": "raft_lab.sim.violations",
     "raft_lab.course.breaking": "raft_lab.course.lessons.lesson_08",
     "raft_lab.course.grading": "raft_lab.tools.grading.grader",
@@ -29,6 +30,7 @@ MOVED = {
     "raft_lab.course.tasks": "raft_lab.course",
     "raft_lab.course.timeouts": "raft_lab.earlier.timeouts",
     "raft_lab.grading": "raft_lab.tools.grading",
+    "raft_lab.guard.slips": "raft_lab.guard.python_mistakes",
     "raft_lab.kube.lease": "raft_lab.tools.lease",
     "raft_lab.kube.stages": "raft_lab.kube.scenarios",
     "raft_lab.programs": "raft_lab.tools.programs",
@@ -40,6 +42,7 @@ MOVED = {
     "raft_lab.sim.stages": "raft_lab.sim.scenarios",
     # `from raft_lab.recordings import incidents` leads here.
     "raft_lab.tools.replay.incidents": "raft_lab.tools.replay.trouble.incidents",
+    "raft_lab.view.lab.story": "raft_lab.view.lab.client_requests",
     "raft_lab.website": "raft_lab.tools.website",
 }
 """Each old path, and where its module is now. The modules below an old path have moved with it."""

@@ -17,7 +17,7 @@ Checking
 Explaining
     explaining.py     the one explanation of an error: what, where, and a suggestion
     suggestions.py    how to repair an error
-    slips/            lines that raise no error, but cannot do what they seem to do
+    python_mistakes/  lines that raise no error, but cannot do what they seem to do
     reading.py        the syntax and the values of a running line
     spelling.py       the name that was meant
 """

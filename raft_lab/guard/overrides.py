@@ -82,14 +82,14 @@ def misspellings(server: type) -> list[str]:
     ]
 
 
-def slips_in_overrides(server: type) -> list[str]:
+def mistakes_in_overrides(server: type) -> list[str]:
     """Return a sentence for each sign that a class does not make the change that its author had in mind."""
     if is_all_ours(server) or _our_classes(server) == [object]:  # a page from scratch has nothing to override
         return []
-    slips = misspellings(server) or _unused_methods(server)
-    if not slips and not _overrides_anything(server):
-        slips = [f"{server.__name__} overrides no method or setting of {_our_classes(server)[0].__name__}."]
-    return [*slips, *_rules_listed_by_hand(server), *_missing_returns(server)]
+    mistakes = misspellings(server) or _unused_methods(server)
+    if not mistakes and not _overrides_anything(server):
+        mistakes = [f"{server.__name__} overrides no method or setting of {_our_classes(server)[0].__name__}."]
+    return [*mistakes, *_rules_listed_by_hand(server), *_missing_returns(server)]
 
 
 def _unused_methods(server: type) -> list[str]:

@@ -9,11 +9,11 @@ from typing import Any
 
 import raft_lab
 from raft_lab.base.words import names
+from raft_lab.guard.python_mistakes.arguments import parameters_of
+from raft_lab.guard.python_mistakes.conditions import call_of
+from raft_lab.guard.python_mistakes.finding import mistake_in
+from raft_lab.guard.python_mistakes.statements import is_request
 from raft_lab.guard.reading import UNKNOWN, Line, attribute_of, attributes_of, in_words, is_method, is_plain, quoted
-from raft_lab.guard.slips.arguments import parameters_of
-from raft_lab.guard.slips.conditions import call_of
-from raft_lab.guard.slips.finding import slip_in
-from raft_lab.guard.slips.statements import is_request
 from raft_lab.guard.spelling import closest, respelled, words_of
 from raft_lab.raft.log import Log
 
@@ -49,7 +49,7 @@ def suggestion_for(error: BaseException, line: Line, part: ast.AST | None) -> st
     is_inside_a_call = isinstance(part, ast.Call)
     if isinstance(error, AttributeError) and error.name and not is_inside_a_call:
         return next(_for_an_attribute(error.obj, error.name, line, part), "")
-    return slip_in(line) or next(_for_a_loop(error, line, part), "") or next(_for_a_part(error, line, part), "")
+    return mistake_in(line) or next(_for_a_loop(error, line, part), "") or next(_for_a_part(error, line, part), "")
 
 
 def _for_a_name(error: NameError, line: Line, part: ast.AST | None) -> Iterator[str]:

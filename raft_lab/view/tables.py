@@ -16,9 +16,9 @@ from raft_lab.sim.cluster.fates import has_entry
 from raft_lab.sim.flights import Flight
 from raft_lab.sim.narration.wording import in_brackets, message_text
 from raft_lab.sim.traits import ServerTraits
+from raft_lab.view.lab.client_requests.proposed_again import is_committed_in
 from raft_lab.view.lab.encoding.answers import content_by_key
 from raft_lab.view.lab.encoding.messages import further_fields
-from raft_lab.view.lab.story.proposed_again import is_committed_in
 from raft_lab.view.leaders import Period, periods_of
 from raft_lab.view.values import pieces
 

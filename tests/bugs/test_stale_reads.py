@@ -3,7 +3,7 @@
 import pytest
 
 from raft_lab import Server, fuzz, with_rules
-from raft_lab.check.stories import beyond
+from raft_lab.check.directed_runs import beyond
 from raft_lab.compare.differences import differences
 from raft_lab.raft.state import Leader
 

@@ -6,8 +6,8 @@ import pytest
 
 from check.changes import CHANGES, changed
 from raft_lab import INVARIANTS, Cluster, HandlerError, Paxos, Server, Shop, as_server, fuzz, with_rules, without
+from raft_lab.check.directed_runs import beyond, directed, restarts, troubles
 from raft_lab.check.fuzz import pace, report, what_if
-from raft_lab.check.stories import beyond, directed, restarts, troubles
 from raft_lab.clauses.catalogue import switches
 from raft_lab.compare import differences
 from raft_lab.compare.baseline import Baseline, without_baselines
@@ -170,21 +170,27 @@ def struck(name):
 
 SUBCLASSES = [name for name, change in CHANGES.items() if "code" in change]  # a page has no baseline
 CLAUSES = [switch.title for switch in switches() if not switch.rule.optional]
-SOME_STORIES = (directed.rivals, directed.stray_tail, beyond.new_reader, beyond.hasty_changes, troubles.leader_down)
+SOME_DIRECTED_RUNS = (
+    directed.rivals,
+    directed.stray_tail,
+    beyond.new_reader,
+    beyond.hasty_changes,
+    troubles.leader_down,
+)
 
 
 @pytest.mark.slow
 @pytest.mark.sample(3)
 @pytest.mark.parametrize("name", SUBCLASSES[::20])
-def test_some_runs_of_a_change_are_the_same_without_a_baseline(name, search, only_stories):
-    only_stories(*SOME_STORIES)
+def test_some_runs_of_a_change_are_the_same_without_a_baseline(name, search, only_directed_runs):
+    only_directed_runs(*SOME_DIRECTED_RUNS)
     assert_same_search(search, changed(name), seeds=2, actions=200)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["election restriction", "no-op"])
-def test_some_runs_without_a_rule_are_the_same_without_a_baseline(name, search, only_stories):
-    only_stories(*SOME_STORIES, restarts.takeover)
+def test_some_runs_without_a_rule_are_the_same_without_a_baseline(name, search, only_directed_runs):
+    only_directed_runs(*SOME_DIRECTED_RUNS, restarts.takeover)
     assert_same_search(search, without(Server, name), seeds=2, actions=200)
 
 

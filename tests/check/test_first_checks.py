@@ -3,7 +3,7 @@
 import pytest
 
 from raft_lab import Candidate, Cluster, Follower, Server, explore, fuzz, without
-from raft_lab.check.stories import directed
+from raft_lab.check.directed_runs import directed
 from raft_lab.compare.differences import differences
 from raft_lab.raft.state import PreCandidate
 from raft_lab.sim.scenarios import led
@@ -73,8 +73,8 @@ class CountsPreVotes(Server):
         self.tally()
 
 
-def test_stories_also_try_optional_rules(only_stories):
-    only_stories(directed.rivals)
+def test_stories_also_try_optional_rules(only_directed_runs):
+    only_directed_runs(directed.rivals)
     report = fuzz(CountsPreVotes, 1, 10, progress=False)
     assert str(report).startswith("Not safe: one term has two leaders, in a run with the optional rule “pre-vote”.")
 

@@ -3,7 +3,7 @@
 import pytest
 
 from raft_lab import Cluster, Entry, Envelope, Leader, Server, fuzz, with_rules, without
-from raft_lab.check.stories import beyond, directed, floods, troubles
+from raft_lab.check.directed_runs import beyond, directed, floods, troubles
 from raft_lab.raft import Noop
 
 
@@ -91,14 +91,14 @@ def test_messages_that_end_at_a_deadline_are_no_flood():
 
 
 @pytest.mark.slow
-def test_a_flood_does_not_count_if_only_taking_away_the_no_op_causes_it(only_stories):
+def test_a_flood_does_not_count_if_only_taking_away_the_no_op_causes_it(only_directed_runs):
     class Insistent(Server):
         def on_append_entries_reply(self, m):
             super().on_append_entries_reply(m)
             if isinstance(self.role, Leader) and self.log.last_term != self.current_term:
                 self.send_append_entries(m.src)
 
-    only_stories(directed.ordinary_day)
+    only_directed_runs(directed.ordinary_day)
 
     assert flood_after_an_election(without(Insistent, "no-op")) != ""
     assert "flood" not in str(fuzz(Insistent, 1, 0, progress=False))
@@ -110,8 +110,8 @@ def test_a_flood_does_not_hide_harm():
 
 
 @pytest.mark.slow
-def test_an_all_clear_after_a_whole_search_still_reports_the_flood(only_stories):
-    only_stories(troubles.leader_down)
+def test_an_all_clear_after_a_whole_search_still_reports_the_flood(only_directed_runs):
+    only_directed_runs(troubles.leader_down)
 
     verdict, *lines = str(fuzz(Echo, 1, 0, progress=False)).splitlines()
 
@@ -120,9 +120,9 @@ def test_an_all_clear_after_a_whole_search_still_reports_the_flood(only_stories)
 
 
 @pytest.mark.slow
-def test_the_first_endless_loop_ends_the_search(only_stories, monkeypatch):
+def test_the_first_endless_loop_ends_the_search(only_directed_runs, monkeypatch):
     monkeypatch.setattr("raft_lab.guard.work_limit.MAX_WORK", 2_000)
-    only_stories(beyond.snapshot_overtaken, beyond.snapshot_over_a_stray_tail)
+    only_directed_runs(beyond.snapshot_overtaken, beyond.snapshot_over_a_stray_tail)
 
     report = fuzz(NeverEnds, progress=False)
 

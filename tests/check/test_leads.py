@@ -5,10 +5,10 @@ from concurrent.futures import ProcessPoolExecutor
 import pytest
 
 from raft_lab import Server, fuzz
+from raft_lab.check.directed_runs import troubles
 from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.mixes import MIXES
 from raft_lab.check.fuzz.recovery.continuation import continue_aside
-from raft_lab.check.stories import troubles
 
 pytestmark = pytest.mark.slow
 
@@ -18,24 +18,24 @@ class NeverCompacts(Server):
         pass
 
 
-def test_without_a_run_that_takes_the_differing_step_the_answer_is_undecided(only_stories):
-    only_stories(troubles.at_work)
+def test_without_a_run_that_takes_the_differing_step_the_answer_is_undecided(only_directed_runs):
+    only_directed_runs(troubles.at_work)
     report = fuzz(NeverCompacts, 1, 0, progress=False)
 
     assert str(report).startswith("Undecided: the class differs from Raft in a step that no run took.")
     assert str(report.difference) in report.lead in str(report)
 
 
-def test_a_story_can_take_that_step(only_stories):
-    only_stories(troubles.all_compacted)
+def test_a_story_can_take_that_step(only_directed_runs):
+    only_directed_runs(troubles.all_compacted)
     report = fuzz(NeverCompacts, 1, 0, progress=False)
 
     assert str(report).startswith("No harm found.")
     assert not report.lead
 
 
-def test_a_random_run_can_take_it_with_any_number_of_workers(only_stories):
-    only_stories()
+def test_a_random_run_can_take_it_with_any_number_of_workers(only_directed_runs):
+    only_directed_runs()
     report = fuzz(NeverCompacts, 6, progress=False)
 
     assert str(report).startswith("No harm found.")

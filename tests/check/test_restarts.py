@@ -5,21 +5,21 @@ import pytest
 from bugs import libraries
 from check.changes import changed
 from raft_lab import Leader, Server, fuzz
+from raft_lab.check.directed_runs import beyond, restarts, troubles
+from raft_lab.check.directed_runs.harm_trial import HarmTrial
 from raft_lab.check.fuzz import what_if
-from raft_lab.check.stories import beyond, restarts, troubles
-from raft_lab.check.stories.harm_trial import HarmTrial
 from raft_lab.raft.state import Rejected
 
 pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
-def answer(only_stories, monkeypatch):
+def answer(only_directed_runs, monkeypatch):
     """Return a function that gives the report of one story."""
     monkeypatch.setattr(what_if, "single_step_difference", lambda _server: None)  # it takes seconds
 
     def of_story(server, story):
-        only_stories(story)
+        only_directed_runs(story)
         return str(fuzz(server, 1, 0, progress=False))
 
     return of_story
@@ -60,7 +60,7 @@ def test_a_log_that_feeds_itself_grows_by_a_limited_number_of_entries_in_each_mo
 
     run = HarmTrial(Restless, 2).elect("S1", "S2")
     for _ in range(4):
-        run.heartbeat("S1").settle(run.names)
+        run.send_heartbeats("S1").exchange(run.names)
 
     assert 10 < run["S1"].log.last_index < 300
 

@@ -4,8 +4,8 @@ import pytest
 
 from check.changes import changed
 from raft_lab import Cluster, Server, fuzz, with_rules
+from raft_lab.check.directed_runs import beyond, restarts, troubles
 from raft_lab.check.fuzz import what_if
-from raft_lab.check.stories import beyond, restarts, troubles
 from raft_lab.compare.shortcuts import shortcuts_in
 from raft_lab.compare.situations.situation import Situation, make_state
 from raft_lab.raft.messages import InstallSnapshot, TimeoutNow
@@ -19,8 +19,8 @@ def _without_single_steps(monkeypatch):
     monkeypatch.setattr(what_if, "single_step_difference", lambda _server: None)  # it takes seconds
 
 
-def test_the_report_describes_the_step(only_stories):
-    only_stories(beyond.new_members_take_over, beyond.inherited_change)
+def test_the_report_describes_the_step(only_directed_runs):
+    only_directed_runs(beyond.new_members_take_over, beyond.inherited_change)
     report = fuzz(changed("a learner grants votes without recording them"), 1, 0, progress=False)
 
     assert str(report).startswith("Undecided: no run did harm, but the class takes a shortcut.")
@@ -28,7 +28,7 @@ def test_the_report_describes_the_step(only_stories):
     assert report.is_wrong
 
 
-def test_a_class_that_only_waits_longer_is_cleared(only_stories):
+def test_a_class_that_only_waits_longer_is_cleared(only_directed_runs):
     class Patient(Server):
         def waits_for_disk(self, message):
             return True
@@ -36,19 +36,19 @@ def test_a_class_that_only_waits_longer_is_cleared(only_stories):
         def may_use_lease(self):
             return False
 
-    only_stories(restarts.takeover, restarts.busy_readers)
+    only_directed_runs(restarts.takeover, restarts.busy_readers)
 
     assert str(fuzz(Patient, 2, progress=False)).startswith("No harm found")
 
 
-def test_a_shortcut_within_figure_2_is_left_to_the_search(only_stories):
+def test_a_shortcut_within_figure_2_is_left_to_the_search(only_directed_runs):
     class CountsTheLeadersCopy(Server):
         def store_entries(self, m):
             super().store_entries(m)
             if m.entries and m.entries[-1].term == m.term and self.has_quorum({self.id, m.src}):
                 self.commit_index = max(self.commit_index, self.known_match(m))
 
-    only_stories(troubles.at_work, troubles.all_compacted)
+    only_directed_runs(troubles.at_work, troubles.all_compacted)
 
     assert str(fuzz(CountsTheLeadersCopy, 1, 0, progress=False)).startswith("No harm found")
 

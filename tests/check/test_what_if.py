@@ -24,13 +24,13 @@ from raft_lab import (
     without,
 )
 from raft_lab.base.values import FrozenMap
-from raft_lab.check.fuzz import story_runs, what_if
+from raft_lab.check.directed_runs import beyond, directed, restarts, troubles
+from raft_lab.check.fuzz import performing, what_if
 from raft_lab.check.fuzz.arguments import make_plan
-from raft_lab.check.fuzz.generation import stories
+from raft_lab.check.fuzz.generation import performances
 from raft_lab.check.fuzz.generation.random_run import scenario
 from raft_lab.check.fuzz.pace import worst_delay
 from raft_lab.check.harm import HARMS, HarmCheck
-from raft_lab.check.stories import beyond, directed, restarts, troubles
 from raft_lab.one_page import Raft
 from raft_lab.raft.state import Rejected
 
@@ -41,7 +41,7 @@ NO_KNOWN_HARM = "a tail must fit the snapshot"  # see raft_lab/check/README.md
 
 @cache
 def ask(server, seeds=1):
-    """Ask with only one random run, so that the stories must find the answer."""
+    """Ask with only one random run, so that the directed runs must find the answer."""
     return fuzz(server, seeds, progress=False)
 
 
@@ -69,8 +69,8 @@ def test_not_safe_comes_with_a_short_run_that_ends_in_the_harm():
 
 
 @pytest.mark.slow
-def test_waiting_for_all_servers_gets_stuck(only_stories):
-    only_stories(troubles.one_down)
+def test_waiting_for_all_servers_gets_stuck(only_directed_runs):
+    only_directed_runs(troubles.one_down)
     report = fuzz(edited_page((MAJORITY, "return len(servers) == cluster_size")), 1, 20, progress=False)
     assert first_line(report) == "Gets stuck: enough servers are running, but they elect no leader."
     assert report.counterexample.cluster().world.crashed == {"S3"}
@@ -78,12 +78,12 @@ def test_waiting_for_all_servers_gets_stuck(only_stories):
 
 
 @pytest.mark.slow
-def test_waiting_for_the_heartbeat_is_slower(only_stories):
+def test_waiting_for_the_heartbeat_is_slower(only_directed_runs):
     class Unhurried(Server):
         def sends_at_once(self, peer):
             return False
 
-    only_stories(troubles.at_work)
+    only_directed_runs(troubles.at_work)
     delay = worst_delay(make_plan(Unhurried, 0, None, None))
     assert delay.trouble == "A leader is at work, and nothing fails."
     assert delay.ms - delay.usual_ms > 20  # about half of a heartbeat interval, or more
@@ -91,8 +91,8 @@ def test_waiting_for_the_heartbeat_is_slower(only_stories):
 
 
 @pytest.mark.slow
-def test_a_broken_inner_rule_is_no_verdict(only_stories):
-    only_stories(directed.second_campaign)
+def test_a_broken_inner_rule_is_no_verdict(only_directed_runs):
+    only_directed_runs(directed.second_campaign)
     follows = "self.leader_id = leader"
     clears = fuzz(edited_page((follows, f"{follows}; self.voted_for = None")), 1, 20, progress=False)
     notes = fuzz(edited_page((follows, f"{follows}; self.voted_for = leader")), 1, 20, progress=False)
@@ -102,15 +102,15 @@ def test_a_broken_inner_rule_is_no_verdict(only_stories):
 
 
 @pytest.mark.slow
-def test_a_broken_rule_without_harm_is_undecided_if_safety_rests_on_it(only_stories):
-    only_stories(beyond.snapshot_over_a_stray_tail)
+def test_a_broken_rule_without_harm_is_undecided_if_safety_rests_on_it(only_directed_runs):
+    only_directed_runs(beyond.snapshot_over_a_stray_tail)
     report = fuzz(without(Server, NO_KNOWN_HARM), 1, 0, progress=False)
     assert first_line(report).startswith("Undecided: no run did harm")
     assert report.counterexample.violation.invariant == "Log Terms"
 
 
-def test_code_that_fails_is_undecided(only_stories):
-    only_stories(troubles.calm)
+def test_code_that_fails_is_undecided(only_directed_runs):
+    only_directed_runs(troubles.calm)
     report = fuzz(edited_page((MAJORITY, "return len(servers) > size / 2")), 1, 20, progress=False)
     assert first_line(report) == "Undecided: the code fails before anyone can tell."
     assert "size" in report.counterexample.violation.reason
@@ -202,11 +202,11 @@ def test_a_forgotten_return_is_named_below_the_verdict():
 
 
 @pytest.mark.slow
-def test_a_lease_that_is_too_long_gets_a_run_that_shows_the_harm(only_stories):
+def test_a_lease_that_is_too_long_gets_a_run_that_shows_the_harm(only_directed_runs):
     class LongLease(Server):
         lease_us = 900_000
 
-    only_stories(restarts.busy_readers)
+    only_directed_runs(restarts.busy_readers)
     report = fuzz(LongLease, progress=False)
 
     assert first_line(report).startswith("Not safe")
@@ -217,7 +217,7 @@ def test_an_interrupted_search_gives_no_all_clear(monkeypatch):
     def interrupt(*_arguments):
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(story_runs.StoryPlayer, "play", interrupt)
+    monkeypatch.setattr(performing.DirectedRunPlayer, "play", interrupt)
     report = fuzz(without(Server, "no-op"), progress=False)
     assert (first_line(report), report.interrupted) == ("Undecided: the search was interrupted.", True)
 
@@ -245,28 +245,28 @@ def test_each_necessary_rule_gets_a_run_with_real_harm(rule):
 
 
 @pytest.mark.slow
-def test_a_mistake_that_our_no_op_hides_is_found_without_it(only_stories):
-    only_stories(*(story.play for story in directed.STORIES[:5]))
+def test_a_mistake_that_our_no_op_hides_is_found_without_it(only_directed_runs):
+    only_directed_runs(*(story.play for story in directed.DIRECTED_RUNS[:5]))
     report = fuzz(edited_page((LOG_CHECK, f"m.entries and {LOG_CHECK}")), 1, progress=False)
     assert first_line(report).endswith("in a run without the no-op.")
     assert "does not show whether your code is safe with the no-op" in str(report).splitlines()[1]
 
 
 @pytest.mark.slow
-def test_a_run_keeps_only_the_optional_rules_that_it_needs(only_stories):
-    only_stories(restarts.takeover)
+def test_a_run_keeps_only_the_optional_rules_that_it_needs(only_directed_runs):
+    only_directed_runs(restarts.takeover)
     report = fuzz(without(Server, "disk before answer"), progress=False)
     assert first_line(report) == "Not safe: one term has two leaders, in a run with the optional rule “slow disk”."
     assert "safe with the no-op" not in str(report)
 
 
 @pytest.mark.slow
-def test_a_read_by_the_clock_is_not_blamed_for_clocks_that_stand_still(only_stories):
+def test_a_read_by_the_clock_is_not_blamed_for_clocks_that_stand_still(only_directed_runs):
     class ReadsByLease(with_rules(Server, "leader stickiness")):
         def is_confirmed(self, read, confirmed):
             return (self.now >= 0 and self.has_lease()) or super().is_confirmed(read, confirmed)
 
-    only_stories(restarts.busy_readers)
+    only_directed_runs(restarts.busy_readers)
     answer = first_line(fuzz(ReadsByLease, 1, 20, progress=False))
     assert answer == "Undecided: no run did harm, but the class takes a shortcut."
 
@@ -312,9 +312,9 @@ class StickyByTheClock(Server):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("server", [SameShop, WaitsForItsNoOp, StickyByTheClock])
-def test_another_correct_design_is_not_accused(server, only_stories, monkeypatch):
+def test_another_correct_design_is_not_accused(server, only_directed_runs, monkeypatch):
     monkeypatch.setattr(what_if, "single_step_difference", lambda _server: None)  # it takes seconds
-    only_stories(troubles.leader_down, troubles.leader_leaves)
+    only_directed_runs(troubles.leader_down, troubles.leader_leaves)
     assert first_line(fuzz(server, 1, 50, progress=False)) == "No harm found."
 
 
@@ -329,8 +329,8 @@ def test_ending_a_session_sooner_than_raft_is_no_harm():
 
 
 @pytest.mark.slow
-def test_a_page_is_not_blamed_for_an_error_that_it_has_only_without_its_no_op(only_stories):
-    only_stories(directed.rivals)
+def test_a_page_is_not_blamed_for_an_error_that_it_has_only_without_its_no_op(only_directed_runs):
+    only_directed_runs(directed.rivals)
     heartbeat = 'what they have not confirmed (§5.2)."""'
     assert (
         first_line(fuzz(edited_page((heartbeat, f"{heartbeat}\n        self.append(None)")), 1, 20, progress=False))
@@ -369,7 +369,7 @@ def test_a_known_bug_of_safety_gets_no_all_clear(bug):
 
 @pytest.mark.slow
 def test_no_story_accuses_raft(monkeypatch):
-    monkeypatch.setattr(stories, "can_play_stories", lambda _server: True)
+    monkeypatch.setattr(performances, "can_play_directed_runs", lambda _server: True)
     report = what_if.what_if(make_plan(with_rules(Server, "commit notice"), 0, None, None), [0], 1, None, False)
     assert report.search.beginnings > 100
     assert (first_line(report), report.findings) == ("No harm found.", ())

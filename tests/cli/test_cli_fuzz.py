@@ -5,7 +5,7 @@ import shlex
 import pytest
 
 from raft_lab import Cluster, Server
-from raft_lab.check.stories import troubles
+from raft_lab.check.directed_runs import troubles
 from raft_lab.cli import dispatch as cli
 from raft_lab.cli.fuzz import load_server
 
@@ -97,8 +97,8 @@ def test_a_server_is_found_by_its_place():
     assert load_server("raft_lab:Server") is Server
 
 
-def test_a_difference_that_does_no_harm_is_told_but_has_its_own_exit_code(tmp_path, capsys, only_stories):
-    only_stories(troubles.high_term)
+def test_a_difference_that_does_no_harm_is_told_but_has_its_own_exit_code(tmp_path, capsys, only_directed_runs):
+    only_directed_runs(troubles.high_term)
     file = tmp_path / "restless.py"
     file.write_text(RESTLESS, encoding="utf-8")
     assert cli.main(["fuzz", "--seeds", "3", "--server", f"{file}:Restless", "--details"]) == 3
@@ -108,7 +108,8 @@ def test_a_difference_that_does_no_harm_is_told_but_has_its_own_exit_code(tmp_pa
 
 
 @pytest.mark.parametrize(
-    "step", ["check.fuzz.what_if.single_step_difference", "check.stories.trial.Trial.do", "check.fuzz.campaign.play"]
+    "step",
+    ["check.fuzz.what_if.single_step_difference", "check.directed_runs.trial.Trial.do", "check.fuzz.campaign.play"],
 )
 def test_after_ctrl_c_there_is_no_verdict_and_the_exit_code_is_130(step, tmp_path, monkeypatch, capsys):
     def ctrl_c(*_):

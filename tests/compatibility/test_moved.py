@@ -16,9 +16,20 @@ from raft_lab.sim import scenarios
 pytestmark = pytest.mark.slow
 
 PACKAGE = Path(__file__).parents[2] / "raft_lab"
+# These folders offer no names of their own. One file of each stands for its files.
+PLAIN_FOLDERS = {
+    "raft_lab.check.stories": "trial",
+    "raft_lab.guard.slips": "finding",
+    "raft_lab.view.lab.story": "tickets",
+}
 
 
-@pytest.mark.parametrize("old", MOVED)
+@pytest.mark.parametrize(("old", "file"), PLAIN_FOLDERS.items())
+def test_the_files_of_a_renamed_folder_keep_their_old_paths(old, file):
+    assert importlib.import_module(f"{old}.{file}") is importlib.import_module(f"{MOVED[old]}.{file}")
+
+
+@pytest.mark.parametrize("old", [old for old in MOVED if old not in PLAIN_FOLDERS])
 def test_an_old_path_offers_the_very_things_of_the_new_one(old):
     names = {}
     exec(f"from {old} import *", names)

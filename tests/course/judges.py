@@ -7,8 +7,8 @@ from pathlib import Path
 from check.changes import CHANGES
 from course.pages import page_of
 from raft_lab import Server
-from raft_lab.check.stories.story import CRASH, LEADER
-from raft_lab.course.capstone.exercise import all_stories
+from raft_lab.check.directed_runs.directed_run import CRASH, LEADER
+from raft_lab.course.capstone.exercise import all_directed_runs
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.partner import Partner
 from raft_lab.course.capstone.search import MistakeSearch
@@ -47,6 +47,6 @@ class _Subclass(PageAnswer):
 
 def mistake_in_stories(server: type[Server]) -> str:
     """Return the kind of the first mistake that the capstone's runs show in a subclass of `Server`, or ''."""
-    search = MistakeSearch(_Subclass(server), all_stories(0))
+    search = MistakeSearch(_Subclass(server), all_directed_runs(0))
     found = search._any_mistake(CRASH, CRASH) or search._unsafe_with_engine()
     return found.broken.mistake.name if found else ""

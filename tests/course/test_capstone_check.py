@@ -5,7 +5,7 @@ from string import Formatter
 import pytest
 
 from course.pages import DESIGNS, FINISHED, HABITS, PLAIN, WRONG, edited, page_of
-from raft_lab.check.stories.promises.mistake import kinds
+from raft_lab.check.directed_runs.promises.mistake import kinds
 from raft_lab.course import YOUR_RAFT
 from raft_lab.course.capstone.card import content_of, reminder_of
 from raft_lab.course.exercises.check_modes import awaited, briefly

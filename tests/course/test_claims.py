@@ -7,7 +7,7 @@ from raft_lab.course import question, review
 from raft_lab.course.claims import CLAIMS
 from raft_lab.course.scenes import design
 from raft_lab.view.lab import requests
-from raft_lab.view.lab.story.story import story_of
+from raft_lab.view.lab.client_requests.client_record import record_of
 
 TRUE = [name for name in CLAIMS if question(name).options[0].right]
 VICTIMS = {"09-backup": "Ben", "09-again": "Mia", "09-cities": "Ben", "09-health": "Ben", "09-refund": "Ben"}
@@ -34,14 +34,14 @@ def test_half_of_the_claims_are_true():
 def test_the_attack_on_a_false_claim_ends_with_a_harmed_customer(name):
     cluster = attacked(name)
     assert CLAIMS[name].progress(cluster).solved
-    assert story_of(cluster.now).disaster.victims == (VICTIMS[name],)
+    assert record_of(cluster.now).disaster.victims == (VICTIMS[name],)
 
 
 @pytest.mark.parametrize("name", TRUE)
 def test_the_attack_on_a_true_claim_harms_nobody(name):
     cluster = attacked(name)
     assert summary(name, cluster) == "Not refuted so far."
-    assert story_of(cluster.now).disaster is None
+    assert record_of(cluster.now).disaster is None
 
 
 @pytest.mark.sample(2)

@@ -10,8 +10,8 @@ from raft_lab.course.disputes import disputes
 from raft_lab.course.scenes import relatives
 from raft_lab.raft import switched
 from raft_lab.sim.scenarios.relatives import one_cut_link
+from raft_lab.view.lab.client_requests.client_record import record_of
 from raft_lab.view.lab.encoding.badge import badge_of
-from raft_lab.view.lab.story.story import story_of
 
 
 def ticket_holders(cluster):
@@ -91,8 +91,8 @@ def test_an_attack_opens_before_the_harm_and_a_failed_one_claims_no_proof():
 def test_the_alarm_of_an_attack_waits_until_ben_is_harmed_in_its_last_step(algorithm, elect, commit):
     *before, last = relatives.attack(algorithm, elect=elect, commit=commit).cluster.tape
 
-    assert not any(story_of(step).disaster for step in before)
-    assert "Ben" in story_of(last).disaster.victims
+    assert not any(record_of(step).disaster for step in before)
+    assert "Ben" in record_of(last).disaster.victims
     assert badge_of(last) == ""
 
 

@@ -6,7 +6,7 @@ import functools
 import pytest
 
 from raft_lab import Cluster, HandlerError, Server, explore, fuzz, without
-from raft_lab.guard.overrides import misspellings, slips_in_overrides
+from raft_lab.guard.overrides import misspellings, mistakes_in_overrides
 
 
 def defined(source):
@@ -123,7 +123,7 @@ def test_a_class_that_only_declares_fields_has_changed_a_setting():
     class Counting(Server):
         durable = {"elections": 0}
 
-    assert slips_in_overrides(Counting) == []
+    assert mistakes_in_overrides(Counting) == []
 
 
 def test_a_misspelled_method_is_not_excused_by_its_own_call_of_super():
@@ -141,7 +141,7 @@ def test_a_rule_is_not_switched_by_listing_it():
     class Switched(without(Server, "durable vote")):
         max_entries_per_message = 1
 
-    assert slips_in_overrides(Listed) == [
+    assert mistakes_in_overrides(Listed) == [
         "Listed.rules_off is only a record. Delete that line, and call without() instead."
     ]
-    assert slips_in_overrides(Switched) == []
+    assert mistakes_in_overrides(Switched) == []

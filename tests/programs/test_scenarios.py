@@ -7,7 +7,7 @@ from raft_lab import program
 from raft_lab.check.fuzz.recovery.liveness import PROGRESS
 from raft_lab.tools.programs.level_mixes import LEVELS
 from raft_lab.tools.programs.scenarios.catalog import Scenario, play, scenarios_of
-from raft_lab.tools.programs.scenarios.stage import S1, S2, S3
+from raft_lab.tools.programs.scenarios.directed_cluster import S1, S2, S3
 
 SCENARIOS = {scenario.name: scenario for level in LEVELS for scenario in scenarios_of(level)}
 
@@ -60,7 +60,7 @@ def test_a_leader_may_refuse_to_remove_itself(changed):
 
 @pytest.mark.slow
 def test_a_pretender_does_not_escape_by_using_up_the_steps(changed, monkeypatch):
-    monkeypatch.setattr("raft_lab.tools.programs.scenarios.stage.MAX_ACTIONS", 200)
+    monkeypatch.setattr("raft_lab.tools.programs.scenarios.directed_cluster.MAX_ACTIONS", 200)
     run = play(SCENARIOS["A server is added"], changed(*ignoring("on_change_members")), shorten=False).counterexample
     assert run.violation.invariant == "Members Change"
 
@@ -154,7 +154,7 @@ def test_a_run_that_goes_wrong_is_shortened_and_can_be_replayed(go):
 def test_a_situation_that_does_not_arise_is_no_failure(go):
     def outdated_server_wins(director):
         director.elect(S1, by=[S2])
-        director.write(S1)
+        director.append_writes(S1)
         director.commit(S1, on=[S2])
         director.elect(S3, by=[S2])
 

@@ -10,7 +10,7 @@ from raft_lab.base.errors import HandlerError
 from raft_lab.base.short_errors import _brief_lines
 from raft_lab.compare.designs import alike
 from raft_lab.compare.differences import differences, is_compared
-from raft_lab.guard.overrides import slips_in_overrides
+from raft_lab.guard.overrides import mistakes_in_overrides
 from raft_lab.one_page import Raft
 from raft_lab.raft.state import Follower, Leader
 from raft_lab.view.lab.encoding.messages import encode_flight
@@ -112,7 +112,7 @@ def test_elect_does_not_claim_that_the_server_cannot_win():
 
 
 def test_its_handler_has_an_effect():
-    assert slips_in_overrides(Ranked) == []
+    assert mistakes_in_overrides(Ranked) == []
 
 
 @pytest.mark.slow

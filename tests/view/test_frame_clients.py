@@ -19,9 +19,9 @@ from raft_lab.raft import with_rules
 from raft_lab.sim import ActionRefused, UnknownName, scenarios
 from raft_lab.sim.copies import Copy
 from raft_lab.view.lab import requests
+from raft_lab.view.lab.client_requests.client_record import record_of
+from raft_lab.view.lab.client_requests.leaving import LINGER_STEPS, MAX_ENDED_CLIENTS
 from raft_lab.view.lab.encoding import frames
-from raft_lab.view.lab.story.leaving import LINGER_STEPS, MAX_ENDED_CLIENTS
-from raft_lab.view.lab.story.story import story_of
 
 pytestmark = pytest.mark.slow
 
@@ -315,7 +315,7 @@ def test_a_story_forgets_old_clients():
     cluster = led(1)
     for number in range(3 * MAX_ENDED_CLIENTS):
         cluster.propose("open", client=f"user {number}", seq=0)
-    story = story_of(cluster.now)
+    story = record_of(cluster.now)
     assert len(story.requests) == len(story.ranks) == MAX_ENDED_CLIENTS
 
 

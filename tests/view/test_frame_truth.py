@@ -15,8 +15,8 @@ from raft_lab.sim import scenarios
 from raft_lab.sim.invariants import of_consensus, of_own_programs, of_the_shop  # noqa: F401  # they declare alarms
 from raft_lab.sim.invariants.alarms import ALARMS
 from raft_lab.sim.tape import Violation
+from raft_lab.view.lab.client_requests.disasters import _TEXTS, _of_violation
 from raft_lab.view.lab.encoding import frames
-from raft_lab.view.lab.story.disasters import _TEXTS, _of_violation
 from sim.caption_reading import readings
 from view.test_frame_clients import RAFT_PROGRAM, led, shown
 from view.test_lab import merged

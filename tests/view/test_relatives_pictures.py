@@ -13,8 +13,8 @@ from raft_lab.sim.invariants.promised import promised_by
 from raft_lab.sim.scenarios import relatives
 from raft_lab.sim.tape import Violation
 from raft_lab.view import picture
+from raft_lab.view.lab.client_requests.disasters import _of_violation
 from raft_lab.view.lab.encoding import frames
-from raft_lab.view.lab.story.disasters import _of_violation
 from raft_lab.view.tables import commit_times
 from view.lab_page import LabPage, Recorded
 from view.test_frame_truth import unfolded

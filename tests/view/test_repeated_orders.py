@@ -4,16 +4,16 @@ import pytest
 
 from raft_lab import Shop, without
 from raft_lab.sim import scenarios
+from raft_lab.view.lab.client_requests.client_record import record_of
 from raft_lab.view.lab.encoding.badge import badge_of
 from raft_lab.view.lab.encoding.clients import encode_layer
 from raft_lab.view.lab.encoding.servers import encode_log
-from raft_lab.view.lab.story.story import story_of
 
 pytestmark = pytest.mark.slow
 
 
 def _outcomes(server) -> list[str]:
-    return list(story_of(scenarios.duplicate_command(server).now).work_of("S1").outcomes.values())
+    return list(record_of(scenarios.duplicate_command(server).now).work_of("S1").outcomes.values())
 
 
 def test_an_order_that_its_session_recognizes_is_not_shown_as_a_second_sale() -> None:

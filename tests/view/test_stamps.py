@@ -18,8 +18,8 @@ from raft_lab.kv.protocol.requests import LeaseTimeToLive
 from raft_lab.raft import Applied, ReadDone
 from raft_lab.sim import Step
 from raft_lab.sim.tape import Violation, ViolationKind
-from raft_lab.view.lab.story.disasters import _TEXTS, _of_violation
-from raft_lab.view.lab.story.story import story_of
+from raft_lab.view.lab.client_requests.client_record import record_of
+from raft_lab.view.lab.client_requests.disasters import _TEXTS, _of_violation
 from repetitions import batches
 from view.test_frame_clients import led
 
@@ -30,7 +30,7 @@ STALE = ("STALE READ", "STALE ANSWER")  # the second is the shop's, if the seat'
 
 
 def stamp_at(step: Step) -> str:
-    disaster = story_of(step).disaster
+    disaster = record_of(step).disaster
     return disaster.stamp if disaster else ""
 
 
@@ -63,8 +63,8 @@ def test_mias_answer_is_not_stale_while_ben_waits():
     assert not order.is_answered
     assert check_linearizable(cluster)
     assert [violation.invariant for _, violation in cluster.violations] == ["Fresh Reads"]
-    assert (stamp_at(cluster.now), story_of(cluster.now).disaster.victims) == ("UNSAFE READ", ())
-    assert story_of(cluster.now).disaster.headline == _TEXTS["lucky_read"]["headline"]
+    assert (stamp_at(cluster.now), record_of(cluster.now).disaster.victims) == ("UNSAFE READ", ())
+    assert record_of(cluster.now).disaster.headline == _TEXTS["lucky_read"]["headline"]
     cluster.deliver_all()
     cluster.ask("Mia", seat=14, server="S1")
     assert stamp_at(cluster.now) == "STALE ANSWER"
@@ -119,7 +119,7 @@ def test_a_leader_that_answers_everything_at_once_is_not_said_to_trust_a_lease()
     cluster.order("Ben", seat=14, server="S2")
     cluster.deliver_all()
     cluster.ask("Mia", seat=14, server="S1", how="lease")
-    disaster = story_of(cluster.now).disaster
+    disaster = record_of(cluster.now).disaster
     assert disaster.stamp == "STALE ANSWER"
     assert "lease" not in disaster.headline + disaster.reason
 

@@ -1,6 +1,6 @@
 """Fuzz a class of servers: make many runs with many faults. The seed of a run reproduces it.
 
-    fuzz(Mine)                                  # is it still safe? The stories, and then random runs
+    fuzz(Mine)                                  # is it still safe? The directed runs, and then random runs
     fuzz(Mine, seeds=10_000, executor=ProcessPoolExecutor())
     fuzz(Server, seeds=[4711])                  # just that random run
 
@@ -12,12 +12,12 @@ made as small as possible. FoundationDB and TigerBeetle test in the same way.
     arguments.py       the checks of its arguments
     plan.py            the settings of a campaign
     what_if.py         the search for the worst that a changed Raft can do; see ../README.md
-    story_runs.py      its first stage, the stories; replaying.py repeats one on the lab's own network
+    performing.py      its first part, the directed runs; replaying.py repeats one on the lab's own network
     variants.py        the class with optional rules, or without its no-op
     pace.py            its last stage: is the class slower than Raft?
     severity.py        which finding is worse
     mixes.py           the families of random runs
-    generation/        the choice of each action, of the stories, and the families for leads and relatives
+    generation/        the choice of each action, of the directed runs, and the families for leads and relatives
     campaign.py        many random runs, the progress bar and the executor
     playing.py         one of them from start to end, with all its checks; run_result.py has what it leads to
     stepper.py         performing an action and checking the invariants

@@ -5,13 +5,13 @@ from contextlib import suppress
 from statistics import mean
 
 from raft_lab.base.values import Value
-from raft_lab.check.fuzz.generation.stories import Performance, performances
+from raft_lab.check.directed_runs.continuation import Harmed
+from raft_lab.check.directed_runs.harm_trial import HarmTrial
+from raft_lab.check.directed_runs.trial import Broken
+from raft_lab.check.fuzz.generation.performances import Performance, performances
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.recovery.liveness import PROGRESS, recover
 from raft_lab.check.fuzz.replaying import after_trouble
-from raft_lab.check.stories.continuation import Harmed
-from raft_lab.check.stories.harm_trial import HarmTrial
-from raft_lab.check.stories.trial import Broken
 from raft_lab.compare.baseline import Baseline
 from raft_lab.raft import Server, with_rules
 from raft_lab.sim.traits import ServerTraits
@@ -40,19 +40,21 @@ class Delay(Value):
 
 def worst_delay(plan: Plan) -> Delay | None:
     """Return the trouble that slows the class down the most, or None if it is nowhere clearly slower than Raft."""
-    stories = performances(plan.server, plan.size)  # type: ignore[arg-type]  # classes are hashable
+    directed_runs = performances(plan.server, plan.size)  # type: ignore[arg-type]  # classes are hashable
     raft = _unchanged(plan.server)
-    troubles = [story for story in stories if story.is_trouble and story.server is plan.server]
-    suspects = [story for story in troubles if _delay(story, raft, FIRST_TRIES)]
-    delays = [delay for story in suspects if (delay := _delay(story, raft, TRIES))]
+    troubles = [
+        directed_run for directed_run in directed_runs if directed_run.is_trouble and directed_run.server is plan.server
+    ]
+    suspects = [directed_run for directed_run in troubles if _delay(directed_run, raft, FIRST_TRIES)]
+    delays = [delay for directed_run in suspects if (delay := _delay(directed_run, raft, TRIES))]
     return max(delays, key=lambda delay: delay.ms / delay.usual_ms, default=None)
 
 
-def _delay(story: Performance, raft: type[Server], tries: int) -> Delay | None:
-    ms, usual_ms = _average_ms(story, tries), _average_ms(story._replace(server=raft), tries)
+def _delay(directed_run: Performance, raft: type[Server], tries: int) -> Delay | None:
+    ms, usual_ms = _average_ms(directed_run, tries), _average_ms(directed_run._replace(server=raft), tries)
     if ms is None or not usual_ms or ms < SLOWER * usual_ms:
         return None
-    return Delay(story.play.__doc__ or "", ms, usual_ms, tries)
+    return Delay(directed_run.play.__doc__ or "", ms, usual_ms, tries)
 
 
 def _unchanged(server: type[Server]) -> type[Server]:
@@ -65,12 +67,12 @@ def _unchanged(server: type[Server]) -> type[Server]:
 
 
 @functools.lru_cache(maxsize=128)
-def _average_ms(story: Performance, tries: int) -> float | None:
+def _average_ms(directed_run: Performance, tries: int) -> float | None:
     """Return how long a recovery takes on average, or None if one of them does not succeed."""
-    run = HarmTrial(story.server, story.size, Baseline.of(story.server))
+    run = HarmTrial(directed_run.server, directed_run.size, Baseline.of(directed_run.server))
     start = run.world
-    with suppress(Harmed, Broken):  # the story itself has reported that
-        story.play(run)
+    with suppress(Harmed, Broken):  # the directed run itself has reported that
+        directed_run.play(run)
     stepper = after_trouble(start, run, run.names).stepper
     times_us = []
     for seed in range(tries):

@@ -1,4 +1,4 @@
-"""Repeat a story on the lab's own network. What a story seems to show counts only if it happens there, too."""
+"""Repeat a directed run on the lab's own network. What it seems to show counts only if it happens there, too."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
@@ -6,10 +6,10 @@ from typing import Self
 
 from raft_lab.base.values import NEVER
 from raft_lab.check.counterexample import Counterexample
+from raft_lab.check.directed_runs.harm_trial import HarmTrial, as_actions
+from raft_lab.check.directed_runs.server_step import ServerStep
 from raft_lab.check.fuzz.severity import severity_of_lead
 from raft_lab.check.fuzz.stepper import Stepper
-from raft_lab.check.stories.harm_trial import HarmTrial, as_actions
-from raft_lab.check.stories.server_step import ServerStep
 from raft_lab.raft import Command, Entry, Message
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply
 from raft_lab.sim import Action, Timing, Violation, World
@@ -18,7 +18,7 @@ from raft_lab.sim.traits import ServerTraits
 
 
 class Replay:
-    """A story's steps, repeated on the lab's own network. With clocks, time passes before each timeout.
+    """A directed run's steps, repeated on the lab's own network. With clocks, time passes before each timeout.
 
     Attributes:
         stepper: the present world.
@@ -29,11 +29,13 @@ class Replay:
         self.stepper = stepper
         self.actions: list[Action] = []
         self._start = stepper.world
-        self._after_waits: dict[int, int] = {}  # the lab's time after each wait of the story, by the story's time
+        self._after_waits: dict[
+            int, int
+        ] = {}  # the lab's time after each wait of the directed run, by the directed run's time
 
     @classmethod
-    def for_story(cls, start: World, steps: Sequence[ServerStep], only_harm: bool = True) -> Self:
-        """Return a replay that begins with a new cluster. It has clocks if the class or the story needs them."""
+    def for_directed_run(cls, start: World, steps: Sequence[ServerStep], only_harm: bool = True) -> Self:
+        """Return a replay that begins with a new cluster. It has clocks if the class or the directed run needs them."""
         needs_clocks = any(_needs_clocks(step.action) for step in steps)
         timing = Timing() if needs_clocks or ServerTraits(start.behaviour).reads_its_clock else None
         return cls(Stepper(start, timing, only_harm=only_harm))
@@ -52,7 +54,7 @@ class Replay:
         return None
 
     def _with_times(self, action: Action) -> Action:
-        """Return the action with its message as it is in flight here. The clocks of a story show other times."""
+        """Return the action with its message as it is in flight here. The clocks of a directed run show other times."""
         if self.stepper.timing is None or not isinstance(action, OnMessage):
             return action
         wanted = _without_times(action.message)
@@ -82,7 +84,7 @@ def _entry_without_time(entry: Entry) -> Entry:
 
 def after_trouble(start: World, run: HarmTrial, group: Sequence[str]) -> Replay:
     """Repeat a run in the lab. Then lose the messages that it has given up, and crash the servers outside the group."""
-    replay = Replay.for_story(start, run.steps)
+    replay = Replay.for_directed_run(start, run.steps)
     replay.stepper.compare_with(run.baseline)
     replay.perform(as_actions(run.steps))
     pending = set(map(_without_times, run.pending))

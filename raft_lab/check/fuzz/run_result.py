@@ -1,4 +1,4 @@
-"""The result of one story or random run."""
+"""The result of one directed run or random run."""
 
 from collections.abc import Mapping
 

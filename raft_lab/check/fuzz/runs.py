@@ -120,7 +120,7 @@ def fuzz(
 
     is_open_question = isinstance(seeds, int) and mix is None and invariants is None
     if is_open_question and not plan.is_program and (base(server) is not Server or server.rules_off):
-        from raft_lab.check.fuzz.what_if import what_if  # the lessons' checks need no stories
+        from raft_lab.check.fuzz.what_if import what_if  # the lessons' checks need no directed runs
 
         return what_if(plan, None if seeds is DEFAULT_SEEDS else numbers, findings, executor, progress)
     return random_runs(plan, numbers, findings, executor, progress)

@@ -15,7 +15,7 @@ _HABITS = frozenset({
     "Commit Rule", "Elected by a Majority", "A Quorum Has It", "Crash Keeps the Disk", "Leader Owns Its Term",
     "One Change at a Time", "Own Commit Before Change", "State Is the Fold",
 })  # fmt: skip
-"""The inner rules that only say how Raft goes about its work. The stories test directly what each is good for."""
+"""The inner rules that only say how Raft goes about its work. The directed runs test directly what each is good for."""
 
 
 class Severity(IntEnum):

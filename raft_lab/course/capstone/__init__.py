@@ -14,5 +14,5 @@ remarks.py       what a safe page could do better
 notes.py         what the wrong step does not show, such as the engine's part in it
 verdict.py       the result; card.py draws it
 
-The runs, and what each of their steps must keep, are in check/stories/, because `fuzz` plays them, too.
+The runs, and what each of their steps must keep, are in check/directed_runs/, because `fuzz` plays them, too.
 """

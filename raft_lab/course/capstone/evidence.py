@@ -9,11 +9,11 @@ from typing import NamedTuple
 from raft_lab.base.errors import FailureKind
 from raft_lab.base.values import FrozenMap
 from raft_lab.check.counterexample import Counterexample
+from raft_lab.check.directed_runs.continuation import Harmed, harm_after
+from raft_lab.check.directed_runs.promises.stalls import match_indexes
+from raft_lab.check.directed_runs.server_step import ServerStep, sending_step, useful_actions
+from raft_lab.check.directed_runs.trial import Broken, Trial
 from raft_lab.check.fuzz.stepper import most_similar
-from raft_lab.check.stories.continuation import Harmed, harm_after
-from raft_lab.check.stories.promises.stalls import match_indexes
-from raft_lab.check.stories.server_step import ServerStep, sending_step, useful_actions
-from raft_lab.check.stories.trial import Broken, Trial
 from raft_lab.course.capstone.harm import watch_for_harm
 from raft_lab.course.exercises.feedback.shrinking import shrunk
 from raft_lab.raft import Message

@@ -5,9 +5,9 @@ from typing import Any
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import names
-from raft_lab.check.stories.directed import LONG_STORIES, STORIES, WITH_A_BACKLOG
-from raft_lab.check.stories.story import CANDIDATE, Story
-from raft_lab.check.stories.wandering import random_stories
+from raft_lab.check.directed_runs.directed import DIRECTED_RUNS, LONG_DIRECTED_RUNS, WITH_A_BACKLOG
+from raft_lab.check.directed_runs.directed_run import CANDIDATE, DirectedRun
+from raft_lab.check.directed_runs.wandering import random_directed_runs
 from raft_lab.course.capstone.evidence import Evidence, evidence_for
 from raft_lab.course.capstone.explanation import explained, failed_at
 from raft_lab.course.capstone.further_runs import further_runs
@@ -66,12 +66,12 @@ class Capstone:
     def _judge(self, page: PageAnswer, seed: int, is_at_once: bool) -> CapstoneVerdict:
         defined = page.defines()
         written, obstacle = _runnable_stages(page, stages_written(defined))
-        stories = all_stories(seed)
+        directed_runs = all_directed_runs(seed)
         if without_term_test := list(missing_term_test(page, written)):
-            stories.append(WITH_A_BACKLOG)
+            directed_runs.append(WITH_A_BACKLOG)
         if written == len(STAGES) and page.own_fields():
-            stories += further_runs()
-        search = MistakeSearch(page, stories[:1] if is_brief() else stories)
+            directed_runs += further_runs()
+        search = MistakeSearch(page, directed_runs[:1] if is_brief() else directed_runs)
         if is_at_once and (slip := _slip(page, search, written, obstacle)):
             return replace(slip, points=0.0, stages_passed=0, looked=_UNCHECKED if slip.stages_passed else "")
         if finding := search.first_mistake(written):
@@ -96,11 +96,15 @@ class Capstone:
         return replace(verdict, summary=summary, unwritten=unwritten, is_reminder=True)
 
 
-def all_stories(seed: int) -> list[Story]:
+def all_directed_runs(seed: int) -> list[DirectedRun]:
     """Return the runs of a check. The seed's own run comes last, so that it changes none of the surprises."""
-    common = random_stories(0)
-    plain = [*STORIES, *LONG_STORIES, *common]
-    return [*plain, *(story._replace(with_surprises=True) for story in plain), *random_stories(seed)[len(common) :]]
+    common = random_directed_runs(0)
+    plain = [*DIRECTED_RUNS, *LONG_DIRECTED_RUNS, *common]
+    return [
+        *plain,
+        *(directed_run._replace(with_surprises=True) for directed_run in plain),
+        *random_directed_runs(seed)[len(common) :],
+    ]
 
 
 def _slip(page: PageAnswer, search: MistakeSearch, written: int, obstacle: str) -> CapstoneVerdict | None:
@@ -112,7 +116,7 @@ def _slip(page: PageAnswer, search: MistakeSearch, written: int, obstacle: str) 
 
 
 def _explained(page: PageAnswer, search: MistakeSearch, finding: FoundMistake) -> CapstoneVerdict:
-    start = search.start_of(finding.story, finding.playing)
+    start = search.start_of(finding.directed_run, finding.playing)
     return explained(page, finding, Evidence(finding.broken) if is_brief() else evidence_for(finding.broken, start))
 
 

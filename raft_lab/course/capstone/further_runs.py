@@ -3,19 +3,24 @@
 from functools import partial
 from typing import Self
 
-from raft_lab.check.stories.directed import STORIES
-from raft_lab.check.stories.story import S1, S2, S3, S4, S5, Story
-from raft_lab.check.stories.trial import Trial
-from raft_lab.check.stories.wandering import short_reigns
+from raft_lab.check.directed_runs.directed import DIRECTED_RUNS
+from raft_lab.check.directed_runs.directed_run import S1, S2, S3, S4, S5, DirectedRun
+from raft_lab.check.directed_runs.trial import Trial
+from raft_lab.check.directed_runs.wandering import short_reigns
 
 _SEEDS = range(2, 26)  # every page plays the lower ones
 
 
-def further_runs() -> list[Story]:
-    """Return random runs with many leaders, and the usual stories with another past."""
-    with_many_leaders = [Story(partial(short_reigns, seed), 3, entries_per_message=1 + seed % 3) for seed in _SEEDS]
-    slower = [story._replace(play=partial(_with_second_attempts, story), also_with_engine=False) for story in STORIES]
-    return [*with_many_leaders, *slower, Story(_figure_8_with_an_heir, 5, entries_per_message=1)]
+def further_runs() -> list[DirectedRun]:
+    """Return random runs with many leaders, and the usual directed runs with another past."""
+    with_many_leaders = [
+        DirectedRun(partial(short_reigns, seed), 3, entries_per_message=1 + seed % 3) for seed in _SEEDS
+    ]
+    slower = [
+        directed_run._replace(play=partial(_with_second_attempts, directed_run), also_with_engine=False)
+        for directed_run in DIRECTED_RUNS
+    ]
+    return [*with_many_leaders, *slower, DirectedRun(_figure_8_with_an_heir, 5, entries_per_message=1)]
 
 
 def _figure_8_with_an_heir(run: Trial) -> None:
@@ -25,8 +30,8 @@ def _figure_8_with_an_heir(run: Trial) -> None:
         heir.elect(S2, S3, S4).sell(S2, S3, S4)
 
 
-def _with_second_attempts(story: Story, run: Trial) -> None:
-    story.play(_SecondAttempts(run))
+def _with_second_attempts(directed_run: DirectedRun, run: Trial) -> None:
+    directed_run.play(_SecondAttempts(run))
 
 
 class _SecondAttempts(Trial):

@@ -2,8 +2,8 @@
 
 from collections.abc import Sequence
 
-from raft_lab.check.stories.continuation import Harmed
-from raft_lab.check.stories.server_step import ServerStep
+from raft_lab.check.directed_runs.continuation import Harmed
+from raft_lab.check.directed_runs.server_step import ServerStep
 from raft_lab.raft import State
 from raft_lab.sim import Violation
 from raft_lab.sim.ghosts import Ghosts

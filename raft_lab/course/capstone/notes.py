@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from raft_lab.base.words import names
-from raft_lab.check.stories.server_step import sending_step
-from raft_lab.check.stories.story import CANDIDATE, CRASH, LEADER
+from raft_lab.check.directed_runs.directed_run import CANDIDATE, CRASH, LEADER
+from raft_lab.check.directed_runs.server_step import sending_step
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.search import FoundMistake
 from raft_lab.sim.actions import Crash

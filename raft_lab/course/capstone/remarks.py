@@ -3,11 +3,11 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from raft_lab.check.stories.directed import figure_8
-from raft_lab.check.stories.promises.mistake import Mistake
-from raft_lab.check.stories.server_step import ServerStep
-from raft_lab.check.stories.story import LEADER
-from raft_lab.check.stories.trial import Broken, Trial
+from raft_lab.check.directed_runs.directed import figure_8
+from raft_lab.check.directed_runs.directed_run import LEADER
+from raft_lab.check.directed_runs.promises.mistake import Mistake
+from raft_lab.check.directed_runs.server_step import ServerStep
+from raft_lab.check.directed_runs.trial import Broken, Trial
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.card.contents import contents
 from raft_lab.raft import AppendEntries, Outcome, State

@@ -11,10 +11,10 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from raft_lab.base.cell_progress import note_work
-from raft_lab.check.stories.promises.mistake import Mistake
-from raft_lab.check.stories.server_step import ServerStep, sending_step
-from raft_lab.check.stories.story import CANDIDATE, CRASH, FOLLOWER, LEADER, VOTER, Story
-from raft_lab.check.stories.trial import Broken, Trial, event_of
+from raft_lab.check.directed_runs.directed_run import CANDIDATE, CRASH, FOLLOWER, LEADER, VOTER, DirectedRun
+from raft_lab.check.directed_runs.promises.mistake import Mistake
+from raft_lab.check.directed_runs.server_step import ServerStep, sending_step
+from raft_lab.check.directed_runs.trial import Broken, Trial, event_of
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.surprises import Surprises
 from raft_lab.course.exercises.feedback.lines import CodeLine
@@ -40,12 +40,12 @@ class FoundMistake(NamedTuple):
 
     Attributes:
         broken: the mistake and its run.
-        story: the story of that run.
+        directed_run: the script that it followed.
         playing: how many of the student's stages ran in it. The engine played the others.
     """
 
     broken: Broken
-    story: Story
+    directed_run: DirectedRun
     playing: int
 
     @property
@@ -70,7 +70,7 @@ class FoundMistake(NamedTuple):
         if isinstance(step.action, Crash):
             lines = page.lines_of_persistent() if self.playing == CRASH else ()
         else:
-            lines = page.lines(self.playing, self.story.entries_per_message, step.old, event_of(step.action))
+            lines = page.lines(self.playing, self.directed_run.entries_per_message, step.old, event_of(step.action))
         return tuple(CodeLine(*line) for line in lines)
 
     def own_fields(self, page: PageAnswer) -> tuple[str, ...]:
@@ -94,19 +94,19 @@ class MistakeSearch:
 
     Args:
         page: the student's page.
-        stories: the runs for all of its stages.
+        directed_runs: the runs for all of its stages.
 
     Attributes:
         runs: how many runs were played.
     """
 
-    def __init__(self, page: PageAnswer, stories: Sequence[Story]) -> None:
+    def __init__(self, page: PageAnswer, directed_runs: Sequence[DirectedRun]) -> None:
         self.runs = 0
         self._page = page
-        self._stories = stories
+        self._directed_runs = directed_runs
         self._starts: dict[tuple[int, int, int], Trial] = {}
-        self._findings: dict[tuple[Story, int], FoundMistake | None] = {}
-        self._passed: dict[tuple[Story, int], Sequence[ServerStep]] = {}
+        self._findings: dict[tuple[DirectedRun, int], FoundMistake | None] = {}
+        self._passed: dict[tuple[DirectedRun, int], Sequence[ServerStep]] = {}
         self._surprises = {
             playing: Surprises({kind for kind, stage in _STAGE_OF.items() if stage <= playing})
             for playing in range(VOTER, CRASH + 1)
@@ -117,11 +117,11 @@ class MistakeSearch:
         """How many different steps were judged."""
         return sum(start.different_steps for start in self._starts.values())
 
-    def start_of(self, story: Story, playing: int) -> Trial:
-        """Return a new cluster for a story, in which this many of the student's stages run."""
-        key = (playing, story.entries_per_message, story.size)
+    def start_of(self, directed_run: DirectedRun, playing: int) -> Trial:
+        """Return a new cluster for a directed run, in which this many of the student's stages run."""
+        key = (playing, directed_run.entries_per_message, directed_run.size)
         if key not in self._starts:
-            self._starts[key] = Trial(self._page.server(playing, story.entries_per_message), story.size)
+            self._starts[key] = Trial(self._page.server(playing, directed_run.entries_per_message), directed_run.size)
         return self._starts[key].fork()
 
     def remarks(self, written: int) -> list[tuple[Mistake, ServerStep]]:
@@ -146,12 +146,12 @@ class MistakeSearch:
         return earliest
 
     def needs_later_stages(self, finding: FoundMistake) -> bool:
-        """Return whether a mistake's story shows nothing when the engine plays the stages after the one that fails."""
-        return self._play(finding.story, finding.stage) is None
+        """Return whether a mistake's run shows nothing when the engine plays the stages after the one that fails."""
+        return self._play(finding.directed_run, finding.stage) is None
 
     def _any_mistake(self, playing: int, written: int) -> FoundMistake | None:
-        for story in self._stories:
-            finding = self._play(story, playing) if story.first_stage <= playing else None
+        for directed_run in self._directed_runs:
+            finding = self._play(directed_run, playing) if directed_run.first_stage <= playing else None
             if finding and playing < written:
                 finding = self._confirmed(finding, written)
             if finding:
@@ -160,8 +160,12 @@ class MistakeSearch:
 
     def _unsafe_with_engine(self) -> FoundMistake | None:
         """Return an unsafe answer to one of the engine's requests, unless an added field may be the cause."""
-        for story in self._stories:
-            finding = self._play(story, FOLLOWER) if story.also_with_engine and not story.with_surprises else None
+        for directed_run in self._directed_runs:
+            finding = (
+                self._play(directed_run, FOLLOWER)
+                if directed_run.also_with_engine and not directed_run.with_surprises
+                else None
+            )
             if finding is None or not finding.broken.mistake.kind.is_unsafe:
                 continue
             is_request = isinstance(finding.broken.steps[-1].message, RequestVote | AppendEntries)
@@ -170,34 +174,36 @@ class MistakeSearch:
         return None
 
     def _confirmed(self, mixed: FoundMistake, written: int) -> FoundMistake | None:
-        """Play a story again with all written stages. Return None if the engine may have caused its mistake."""
-        own = self._play(mixed.story, written)
+        """Play a directed run again with all written stages. Return None if the engine may have caused its mistake."""
+        own = self._play(mixed.directed_run, written)
         if own is None or own.stage <= mixed.playing:
             return own
         if not mixed.own_fields(self._page):
             return mixed
         # If a later stage breaks every run, nothing shows that the earlier ones deserve their points.
-        ever_works = any(self._play(story, written) is None for story in self._stories if story.size > 1)
+        ever_works = any(
+            self._play(directed_run, written) is None for directed_run in self._directed_runs if directed_run.size > 1
+        )
         return None if ever_works else mixed
 
-    def _play(self, story: Story, playing: int) -> FoundMistake | None:
-        if (story, playing) not in self._findings:
+    def _play(self, directed_run: DirectedRun, playing: int) -> FoundMistake | None:
+        if (directed_run, playing) not in self._findings:
             note_work("runs")
             self.runs += 1
-            self._findings[story, playing] = None
+            self._findings[directed_run, playing] = None
             try:
-                self._direct(story, playing)
+                self._direct(directed_run, playing)
             except Broken as broken:
-                self._findings[story, playing] = FoundMistake(broken, story, playing)
-        return self._findings[story, playing]
+                self._findings[directed_run, playing] = FoundMistake(broken, directed_run, playing)
+        return self._findings[directed_run, playing]
 
-    def _direct(self, story: Story, playing: int) -> None:
-        """Play a story, and raise `Broken` at a mistake. Surprises reuse the steps of the plain run."""
-        plain = (story._replace(with_surprises=False), playing)
+    def _direct(self, directed_run: DirectedRun, playing: int) -> None:
+        """Play a directed run, and raise `Broken` at a mistake. Surprises reuse the steps of the plain run."""
+        plain = (directed_run._replace(with_surprises=False), playing)
         if plain not in self._passed:
-            run = self.start_of(story, playing)
-            story.play(run)
+            run = self.start_of(directed_run, playing)
+            directed_run.play(run)
             self._passed[plain] = run.steps
             self._surprises[playing].note(run.steps)
-        if story.with_surprises:
-            self._surprises[playing].try_along(self.start_of(story, playing), self._passed[plain])
+        if directed_run.with_surprises:
+            self._surprises[playing].try_along(self.start_of(directed_run, playing), self._passed[plain])

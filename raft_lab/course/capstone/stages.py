@@ -3,7 +3,7 @@
 from collections.abc import Collection
 
 from raft_lab.base.values import Value
-from raft_lab.check.stories.story import CANDIDATE, CRASH, FOLLOWER, LEADER, VOTER
+from raft_lab.check.directed_runs.directed_run import CANDIDATE, CRASH, FOLLOWER, LEADER, VOTER
 
 POINTS_PER_STAGE = 4.0
 

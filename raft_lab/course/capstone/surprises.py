@@ -9,9 +9,9 @@ could make, and a server by a few traits. A surprise is skipped if its like has 
 
 from collections.abc import Collection, Hashable, Iterator, Sequence
 
-from raft_lab.check.stories.ledger import Ledger
-from raft_lab.check.stories.server_step import ServerStep
-from raft_lab.check.stories.trial import Trial
+from raft_lab.check.directed_runs.ledger import Ledger
+from raft_lab.check.directed_runs.server_step import ServerStep
+from raft_lab.check.directed_runs.trial import Trial
 from raft_lab.raft import Message, State
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 from raft_lab.raft.state import OWN_FIELDS, Candidate, Leader
@@ -71,12 +71,12 @@ class Surprises:
         name, role = state.id, type(state.role)
         if self._is_new(("order or timer", role), _traits(state) + _memory(run, state, name)):
             for fork in (run.fork(), run.fork().reboot(name)):
-                fork.order(name).heartbeat(name).timeout(name)
+                fork.order(name).send_heartbeats(name).timeout(name)
         for peer in run.others(name) if len(run.names) > 3 else ():
             if run[peer].current_term <= state.current_term and run[peer].log == state.log:
                 relation = (peer == state.leader_id, peer == state.voted_for)
                 if self._is_new(("one answer", role), (relation, *_memory(run, state, peer))):
-                    run.fork().order(name).timeout(name).ask(name, peer)
+                    run.fork().order(name).timeout(name).ask_latest(name, peer)
 
     def _is_new(self, kind: _Description, traits: _Description) -> bool:
         """Return whether this kind of surprise has yet to meet one of these traits, and record that it does now."""
@@ -108,9 +108,9 @@ def _deliver(run: Trial, message: Message) -> None:
     new = run[old.id]
     if new.current_term == old.current_term and new != old:
         if isinstance(old.role, Candidate):
-            run.ask(old.id, *run.others(old.id))
+            run.ask_latest(old.id, *run.others(old.id))
         elif old.is_leader:
-            run.order(old.id).ask(old.id, *run.others(old.id))
+            run.order(old.id).ask_latest(old.id, *run.others(old.id))
 
 
 def _campaign(run: Trial, request: Message) -> None:
@@ -118,7 +118,7 @@ def _campaign(run: Trial, request: Message) -> None:
     rival = run[request.src]
     if rival.is_leader:
         run.reboot(rival.id)
-    run.timeout(*[rival.id] * (request.term - rival.current_term)).tell(rival.id, request.dst)
+    run.timeout(*[rival.id] * (request.term - rival.current_term)).deliver_latest(rival.id, request.dst)
 
 
 def _traits(state: State) -> _Description:

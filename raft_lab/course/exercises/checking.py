@@ -13,7 +13,7 @@ from raft_lab.course.exercises.verdict import Verdict, with_remark
 from raft_lab.course.exercises.way_out import with_a_way_out
 from raft_lab.course.progress.answers import remember
 from raft_lab.guard.printing import FirstLines, printing_to
-from raft_lab.guard.slips.remarks import remark_on_breakpoints
+from raft_lab.guard.python_mistakes.remarks import remark_on_breakpoints
 
 Check = TypeVar("Check", bound=Callable[..., Verdict])
 

@@ -37,7 +37,7 @@ from raft_lab.course.exercises.missing_methods import borrowed_methods, server_w
 from raft_lab.course.exercises.own_methods import of_proxy
 from raft_lab.course.exercises.topics import EVERYTHING, restricted, subject_of, topics_attempted
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS, Verdict, evidence, with_remark
-from raft_lab.guard.slips.remarks import remark_on_the_length
+from raft_lab.guard.python_mistakes.remarks import remark_on_the_length
 from raft_lab.guard.student_code import student_code
 from raft_lab.sim import World
 from raft_lab.sim.actions import Deliver, OnServer

@@ -11,8 +11,8 @@ from functools import partial
 
 from raft_lab.sim import ActionRefused, Cluster, Step
 from raft_lab.view.lab import previews, requests, telling
+from raft_lab.view.lab.client_requests.proposed_again import is_committed_in
 from raft_lab.view.lab.encoding.frames import Recording
-from raft_lab.view.lab.story.proposed_again import is_committed_in
 from raft_lab.view.payload import Json
 from raft_lab.view.questions import Question
 

@@ -12,8 +12,8 @@ from raft_lab.sim.narration.key_steps.choice import LONGEST_RUN, KeyStep, has_a_
 from raft_lab.sim.narration.key_steps.summaries import opening_caption
 from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.traits import ServerTraits
+from raft_lab.view.lab.client_requests.client_record import record_of
 from raft_lab.view.lab.encoding.frames import Recording
-from raft_lab.view.lab.story.story import story_of
 from raft_lab.view.payload import Json
 
 
@@ -71,8 +71,8 @@ def _past(last: Step, climax: Step | None = None) -> Json:
 
 def _step_of_disaster(step: Step) -> Step:
     """Return the step that brought the disaster which this one shows."""
-    disaster = story_of(step).disaster
-    while disaster and step.parent and story_of(step.parent).disaster is disaster:
+    disaster = record_of(step).disaster
+    while disaster and step.parent and record_of(step.parent).disaster is disaster:
         step = step.parent
     return step
 

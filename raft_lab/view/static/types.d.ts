@@ -499,7 +499,7 @@ type Subject =
   | { kind: "client"; id: string }
   | { kind: "link"; a: string; b: string };
 
-/** What a click on the stage can be on. The scissors cut the cable between two servers, or mend it. */
+/** What a click in the picture can be on. The scissors cut the cable between two servers, or mend it. */
 type Target = Subject | { kind: "scissors"; a: string; b: string };
 
 /** A call of a method of `Cluster` in the kernel. */
@@ -522,7 +522,7 @@ interface ServerForm {
   className: string;
   /** Take a click on a server. */
   choose(id: string, frame: Frame): void;
-  /** Return the servers to mark on the stage. */
+  /** Return the servers to mark in the picture. */
   markedServers(frame: Frame): Set<string>;
   describe(frame: Frame, host: FormHost): Content[];
 }
@@ -548,7 +548,7 @@ interface View {
   fits?(frame: Frame): boolean;
 }
 
-/** A step as the stage shows it. */
+/** A step as the picture shows it. */
 interface Moment {
   step: StepSummary;
   frame: Frame;
@@ -563,15 +563,15 @@ interface Moment {
   spells_out_lists?: boolean;
 }
 
-/** What the stage needs to know about a step. */
+/** What the picture needs to know about a step. */
 type StepSummary = Pick<Step, "verb" | "actor" | "message">;
 
-// The stage
+// The picture
 
 /** All that a layout depends on. */
 interface LayoutFacts {
   width: number;
-  /** How high the stage may be, or Infinity. */
+  /** How high the picture may be, or Infinity. */
   maxHeight: number;
   ids: string[];
   /** The groups of servers between which all links are cut. */
@@ -603,7 +603,7 @@ interface Plan {
   showsOnlyFaces?: boolean;
   /** Whether the floor is fitted into a low room, so that its cards are close together. */
   isTight?: boolean;
-  /** How high the stage may get with its clients, counts and stamp. Without this, it grows as they need. */
+  /** How high the picture may get with its clients, counts and stamp. Without this, it grows as they need. */
   maxHeight?: number;
   /** How much lower a hall is than usual. */
   lostHeight?: number;
@@ -630,9 +630,9 @@ type Arrangement = { layout: Layout; stands: Stand[]; space: Space; height: numb
 /** A plan with all that follows from it. */
 interface Layout extends Plan {
   width: number;
-  routes: import("./stage/routes.js").Routes;
+  routes: import("./cluster_picture/routes.js").Routes;
   hasCable: boolean;
-  tear?: import("./stage/tear.js").Tear;
+  tear?: import("./cluster_picture/tear.js").Tear;
 }
 
 /** The way from one card to another. */
@@ -641,7 +641,7 @@ type Way = { points: Point[]; length: number };
 /** A client of a frame, with its name. `hasNews` says whether it has asked, or was told something, at this step. */
 type Visitor = Client & { name: string; isVictim: boolean; hasNews: boolean };
 
-/** A client's place on the stage. */
+/** A client's place in the picture. */
 interface Stand {
   visitor: Visitor;
   /** The room for the customer or the terminal. */
@@ -653,7 +653,7 @@ interface Stand {
   facing: number;
   nameAt: Point & { room: number; anchor: "start" | "middle" | "end"; isStacked?: boolean };
   /** Its count, by the top left corner. */
-  bubble?: Point & import("./stage/counts.js").Bubble;
+  bubble?: Point & import("./cluster_picture/counts.js").Bubble;
   hasNoArrow?: boolean;
   /** Whether its place alone says which server it has asked. */
   isBesideServer?: boolean;
@@ -888,7 +888,7 @@ type ElectionSession = import("./elections/election_session.js").ElectionSession
 type Parts = import("./lab/parts.js").Parts;
 type Scale = import("./elections/layout.js").Scale;
 type Session = import("./run/session.js").Session;
-type Space = import("./stage/space.js").Space;
+type Space = import("./cluster_picture/space.js").Space;
 type Tape = import("./run/tape.js").Tape;
 
 /** A history in which the reader chooses a moment for each request; see view/histories/moments.py. */

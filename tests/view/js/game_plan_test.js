@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { planOf } from "../../../raft_lab/view/static/game/plan.js";
-import { intersect } from "../../../raft_lab/view/static/stage/geometry.js";
-import { cardAndHat } from "../../../raft_lab/view/static/stage/routes.js";
-import { FULL_CARD } from "../../../raft_lab/view/static/stage/seating.js";
+import { intersect } from "../../../raft_lab/view/static/cluster_picture/geometry.js";
+import { cardAndHat } from "../../../raft_lab/view/static/cluster_picture/routes.js";
+import { FULL_CARD } from "../../../raft_lab/view/static/cluster_picture/seating.js";
 
 /** The room that the head and the band leave for the picture. */
 const LAPTOP = { width: 996, height: 350 };

@@ -10,7 +10,7 @@ import {
   overlapOf,
   spread,
   unionOf,
-} from "../../../raft_lab/view/static/stage/geometry.js";
+} from "../../../raft_lab/view/static/cluster_picture/geometry.js";
 
 const ORIGIN = { x: 0, y: 0 };
 const CARD = boxAround(ORIGIN, 20, 10);

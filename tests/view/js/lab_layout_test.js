@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { nameServers, withNames } from "../../../raft_lab/view/static/common/short_names.js";
 import { arrangementFor, largeLogsArrangementFor } from "../../../raft_lab/view/static/lab/arrangement.js";
-import { boxAround, intersect } from "../../../raft_lab/view/static/stage/geometry.js";
-import { usualPlan } from "../../../raft_lab/view/static/stage/layout.js";
+import { boxAround, intersect } from "../../../raft_lab/view/static/cluster_picture/geometry.js";
+import { usualPlan } from "../../../raft_lab/view/static/cluster_picture/layout.js";
 import { largestRowsFor } from "../../../raft_lab/view/static/tabs/log_rows.js";
 
 /** What a laptop leaves above the band. */
@@ -27,14 +27,14 @@ Deno.test("on a large screen, the desk is below the band", () => {
 });
 
 Deno.test("on a laptop, three logs go below the stage, and five beside it", () => {
-  assert.equal(arrangementFor(LAPTOP, PLAIN).desk, "below-stage");
-  assert.equal(arrangementFor(LAPTOP, { ...PLAIN, logCount: 5 }).desk, "beside-stage");
+  assert.equal(arrangementFor(LAPTOP, PLAIN).desk, "below-picture");
+  assert.equal(arrangementFor(LAPTOP, { ...PLAIN, logCount: 5 }).desk, "beside-picture");
 });
 
 Deno.test("on a laptop, an aside gets the whole height", () => {
   for (const logCount of [0, 3, 5]) {
     const arrangement = arrangementFor(LAPTOP, { ...PLAIN, logCount, hasAside: true });
-    assert.deepEqual(arrangement, { desk: "below-stage", shape: "slim", fillsRoom: true });
+    assert.deepEqual(arrangement, { desk: "below-picture", shape: "slim", fillsRoom: true });
   }
 });
 

@@ -132,7 +132,7 @@ def fitted(mix: Mix, server: type[Server]) -> Mix:
         rules=applicable(mix.rules, server),
         options=applicable(mix.options, server),
         sizes=_sizes(mix, server),
-        staged=0 if is_relative else mix.staged,  # the scenarios are stories about Raft
+        staged=0 if is_relative else mix.staged,  # the scenarios are about Raft
         scenarios=playable(mix.scenarios, server),
         must=_expected_events(mix, server),
     )

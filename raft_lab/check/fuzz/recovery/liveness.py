@@ -10,8 +10,8 @@ from typing import NamedTuple, cast
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import inflected, names
+from raft_lab.check.directed_runs.floods import flood_in_words
 from raft_lab.check.fuzz.stepper import Stepper
-from raft_lab.check.stories.floods import flood_in_words
 from raft_lab.guard.explaining import explained
 from raft_lab.raft import Accepted, Candidate, Configuration, Leader, Server, State
 from raft_lab.raft.messages import AppendEntries, InstallSnapshot

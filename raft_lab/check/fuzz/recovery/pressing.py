@@ -1,10 +1,10 @@
 """Try out whether an inner rule that has just broken can lead to harm. The run itself does not change."""
 
+from raft_lab.check.directed_runs.harm_trial import HarmTrial, as_actions
+from raft_lab.check.directed_runs.moves import press_on
 from raft_lab.check.fuzz.recovery.continuation import Continuation
 from raft_lab.check.fuzz.replaying import Replay
 from raft_lab.check.fuzz.stepper import Stepper
-from raft_lab.check.stories.harm_trial import HarmTrial, as_actions
-from raft_lab.check.stories.moves import press_on
 from raft_lab.sim.actions import Heal, Restart
 
 

@@ -14,8 +14,8 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.words import exact_seconds
 from raft_lab.guard.printing import printing_to
+from raft_lab.guard.python_mistakes.finding import mistake_in
 from raft_lab.guard.reading import UNKNOWN, Line, attribute_of
-from raft_lab.guard.slips.finding import slip_in
 from raft_lab.guard.work_limit import HOLDS_WHILE_TRACING, is_students_file
 from raft_lab.one_page.freezing import fields_of
 from raft_lab.one_page.sorted_set import SortedSet
@@ -31,7 +31,7 @@ _MAX_CHARS = 60  # of a value
 _MAX_PRINTED_CHARS = 300  # of a line
 _LONG_NUMBER = 1_000_000  # from here on, digits are grouped
 _ENDLESS_ROUNDS = 200  # are enough to show what an endless loop does
-_MAX_LOOKS = 20  # for a slip in one line of a loop
+_MAX_LOOKS = 20  # for a mistake in one line of a loop
 _MAX_ROUNDS = 4  # of a loop, whose values are shown
 
 
@@ -245,22 +245,22 @@ class _Tracer(io.TextIOBase):
             handler, read = next(iter(self._running)), _values_in(text, frame.f_locals)
             self.visits.append(_Visit(handler, frame.f_code, line, read, variables))
             self._running[frame] = self.visits[-1]
-            self._look_for_a_slip(frame)
+            self._look_for_a_mistake(frame)
         return self._on_line
 
     def _on_inner_line(self, frame: FrameType, kind: str, _: Any) -> Any:
         if kind == "line":
-            self._look_for_a_slip(frame)
+            self._look_for_a_mistake(frame)
         return self._on_inner_line
 
-    def _look_for_a_slip(self, frame: FrameType) -> None:
+    def _look_for_a_mistake(self, frame: FrameType) -> None:
         self._looks[frame.f_code, frame.f_lineno] += 1
         looks = self._looks[frame.f_code, frame.f_lineno]
         if self._may_not_end and looks > _ENDLESS_ROUNDS:
             sys.settrace(None)  # the limit on its work ends the loop
         if self._current and not self._current.slip and looks <= _MAX_LOOKS:
             with suppress(Exception):  # no object of a student, however odd, may keep the lines from being shown
-                self._current.slip = slip_in(Line(frame, frame.f_lineno))
+                self._current.slip = mistake_in(Line(frame, frame.f_lineno))
 
     def _note_changed_fields(self) -> None:
         fields = _all_shown(fields_of(self._server))

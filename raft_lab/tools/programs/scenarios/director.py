@@ -12,15 +12,15 @@ from raft_lab.base.words import names
 from raft_lab.raft import Accepted, Candidate
 from raft_lab.sim import World, actions as act
 from raft_lab.sim.ghosts import ballot_of
-from raft_lab.tools.programs.scenarios.stage import Condition, NotReached, StagedCluster
+from raft_lab.tools.programs.scenarios.directed_cluster import Condition, DirectedCluster, NotReached
 
 CAMPAIGNS = 2  # a candidate that is behind in terms needs one campaign to learn that, and one to win
 HEARTBEATS = 10  # how long to wait for a goal
 HEARTBEATS_PER_ENTRY = 3  # a leader may go back one entry per heartbeat, and then send one entry per heartbeat
 
 
-class Director(StagedCluster):
-    """A stage with goals. Each method stops at the very step that reaches its goal; later messages stay fresh."""
+class ProgramDirector(DirectedCluster):
+    """A cluster with goals. Each method stops at the very step that reaches its goal; later messages stay fresh."""
 
     def __init__(self, start: World) -> None:
         super().__init__(start)
@@ -32,7 +32,7 @@ class Director(StagedCluster):
 
     # Elections
 
-    def time_out(self, server: str) -> None:
+    def timeout(self, server: str) -> None:
         """Let a server's election timer run out. If it sends nothing, try once more: some programs pause first."""
         timeout = act.Timeout(server)
         if not self.perform(timeout).sent and self.is_possible(timeout):
@@ -78,7 +78,7 @@ class Director(StagedCluster):
             if attempt == CAMPAIGNS and not self._has_enough_votes(candidate):
                 self._forget_the_leader(voters)
             self.hold_back()
-            self.time_out(candidate)
+            self.timeout(candidate)
             if self.exchange(group, goal):
                 return True
         return False
@@ -95,7 +95,7 @@ class Director(StagedCluster):
             if self.state(voter).is_leader and self.state(voter).current_term < self.state(latest).current_term:
                 self.depose(voter, by=latest)
             if self.is_possible(act.Timeout(voter)):
-                self.time_out(voter)
+                self.timeout(voter)
 
     def _with_latest_term(self, servers: Sequence[str]) -> str:
         return max(servers, key=lambda server: self.state(server).current_term)
@@ -110,7 +110,7 @@ class Director(StagedCluster):
         if self.state(by).current_term > self.state(leader).current_term:
             self.heartbeat(leader, to=[by], until=has_stepped_down)
         if not has_stepped_down():  # a program need not answer an outdated leader
-            self.time_out(by)
+            self.timeout(by)
             self.exchange([leader, by], has_stepped_down)
         if not has_stepped_down():  # a leader may ignore candidates, but not the reply to its own heartbeat
             self._leave_behind(leader, by)
@@ -185,7 +185,7 @@ class Director(StagedCluster):
             if not isinstance(self.perform(act.Propose(leader, command)).reply, Accepted):
                 raise NotReached(f'{leader} did not append "{command}" to its log')
 
-    def write(self, leader: str, count: int = 1, key: str = "x") -> None:
+    def append_writes(self, leader: str, count: int = 1, key: str = "x") -> None:
         """Let a leader append some new writes to its log. No follower hears of them yet."""
         self.append(leader, *(self.new_write(key) for _ in range(count)))
 
@@ -205,14 +205,14 @@ class Director(StagedCluster):
         what = f"{leader} did not commit its log with {names(on)}"
         self.lead_until(leader, on, lambda: self.state(leader).commit_index >= last_index, what)
 
-    def settle(self, leader: str, on: Sequence[str] | None = None) -> None:
+    def sync(self, leader: str, on: Sequence[str] | None = None) -> None:
         """Let these followers, or all, get the leader's log and learn what is committed."""
         followers = self.others(leader) if on is None else on
         what = f"{names(followers)} did not catch up with {leader}"
-        self.lead_until(leader, followers, lambda: self.is_settled(leader, followers), what)
+        self.lead_until(leader, followers, lambda: self.is_in_sync(leader, followers), what)
         self.exchange([leader, *followers])
 
-    def is_settled(self, leader: str, followers: Sequence[str]) -> bool:
+    def is_in_sync(self, leader: str, followers: Sequence[str]) -> bool:
         """Return whether the leader has committed all that it can, and the members among the followers know it."""
         state = self.state(leader)
         can_commit_more = state.commit_index < state.log.last_index and state.log.last_term == state.current_term
@@ -227,12 +227,12 @@ class Director(StagedCluster):
     def begin_with_leader(self, leader: str) -> None:
         """Elect a leader, and let all servers commit its first write."""
         self.elect(leader)
-        self.write(leader)
-        self.settle(leader)
+        self.append_writes(leader)
+        self.sync(leader)
 
     # Clients, snapshots and members
 
-    def ask(self, server: str, *commands: str) -> None:
+    def propose(self, server: str, *commands: str) -> None:
         """Let clients send requests to any server, which may do with them what it likes."""
         for command in commands:
             self.perform(act.Propose(server, command))
@@ -251,12 +251,12 @@ class Director(StagedCluster):
         """Start a new server, which is not a member yet."""
         self.perform(act.Boot(server))
 
-    def ask_for_members(self, server: str, members: Sequence[str]) -> None:
+    def reconfigure(self, server: str, members: Sequence[str]) -> None:
         """Ask any server to add or remove one member. It may refuse."""
         self.perform(act.Reconfigure(server, frozenset(members), single=True))
 
     def append_members(self, leader: str, members: Sequence[str]) -> None:
         """Let a leader append a change of members to its log. No follower hears of it yet."""
-        self.ask_for_members(leader, members)
+        self.reconfigure(leader, members)
         if self.state(leader).log.configuration.voters != set(members):
             raise NotReached(f"{leader} did not append a change of members to its log")

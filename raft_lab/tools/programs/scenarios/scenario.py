@@ -11,16 +11,16 @@ from raft_lab.check.fuzz.shrink import replay, shrink
 from raft_lab.sim.actions import Duplicate
 from raft_lab.sim.start import first_world
 from raft_lab.tools.programs.floods import with_remark_on_flood
-from raft_lab.tools.programs.scenarios.director import Director
+from raft_lab.tools.programs.scenarios.directed_cluster import SERVERS, NotReached, WentWrong
+from raft_lab.tools.programs.scenarios.director import ProgramDirector
 from raft_lab.tools.programs.scenarios.expectations import expect_leader, expect_progress
 from raft_lab.tools.programs.scenarios.results import ScenarioResult
-from raft_lab.tools.programs.scenarios.stage import SERVERS, NotReached, WentWrong
 from raft_lab.tools.programs.server import Program
 
 REPLAYS = 300  # how many shorter versions of a failed run to try,
 REPLAYS_WITHOUT_PROGRESS = 25  # and how many if each of them ends with a long wait
 
-Script = Callable[[Director], None]
+Script = Callable[[ProgramDirector], None]
 
 
 @dataclass(frozen=True)
@@ -57,7 +57,7 @@ class Playbook:
     scenarios: list[Scenario] = field(default_factory=list)
 
     def add(self, name: str, servers: int = 3, needs: tuple[str, ...] = ()) -> Callable[[Script], Script]:
-        """Return a decorator that adds a script. The first paragraph of its docstring is the story."""
+        """Return a decorator that adds a script. The first paragraph of its docstring is the scenario."""
 
         def add_script(script: Script) -> Script:
             first_paragraph = (inspect.getdoc(script) or "").split("\n\n")[0]
@@ -83,7 +83,7 @@ def play(scenario: Scenario, server: type[Program], shorten: bool = True) -> Sce
         return ScenarioResult(scenario.name, not_reached=f'the program does not support "{missing[0]}"')
     assert server.runner is not None
     start = first_world(SERVERS[: scenario.servers], server, logs={})
-    director = Director(start)
+    director = ProgramDirector(start)
     try:
         not_reached = _tell_story(scenario, director)
         with contextlib.suppress(NotReached):
@@ -101,7 +101,7 @@ def play(scenario: Scenario, server: type[Program], shorten: bool = True) -> Sce
     return ScenarioResult(scenario.name, not_reached=not_reached)
 
 
-def _tell_story(scenario: Scenario, director: Director) -> str:
+def _tell_story(scenario: Scenario, director: ProgramDirector) -> str:
     """Run the script. Return why its case did not arise, or ''."""
     not_reached = ""
     try:
@@ -113,9 +113,9 @@ def _tell_story(scenario: Scenario, director: Director) -> str:
     return not_reached
 
 
-def _end_story(scenario: Scenario, director: Director) -> None:
+def _end_story(scenario: Scenario, director: ProgramDirector) -> None:
     director.restart(*sorted(director.world.crashed))
-    director.echo_samples()
+    director.redeliver_samples()
     # A server that was removed may not know it, and would disturb the others with its elections.
     members = director.world.ghosts.committed.configuration.members
     if scenario.goal == ELECTION:

@@ -138,7 +138,7 @@ LOADED_LATER = (
     "course/lessons/lesson_14.py",
     "course/scenes/capstone.py",
     "course/capstone/",
-    "check/stories/",
+    "check/directed_runs/",
     "one_page/",
     "course/copies/committed.py",
     "course/copies/earlier_work.py",

@@ -14,7 +14,7 @@ from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.narration.wording import Sentence
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.traits import ServerTraits
-from raft_lab.view.lab.story.story import story_of
+from raft_lab.view.lab.client_requests.client_record import record_of
 
 _MAX_LEADERS = 3  # if there are more, the headline only counts them
 _MAX_NAME_LIST_CHARS = 24  # a longer list of servers or clients is only counted
@@ -55,7 +55,7 @@ def _troubles(step: Step) -> Iterator[str]:
     if world.cuts:
         links = {frozenset(link) for link in world.cuts}
         yield "A link is cut." if len(links) == 1 else "Some links are cut."
-    latest_requests = {request.client: request for request in story_of(step).requests}
+    latest_requests = {request.client: request for request in record_of(step).requests}
     if waiting := [client for client, request in latest_requests.items() if request.is_waiting]:
         yield _they_are(waiting, "client", "waiting for an answer")
 

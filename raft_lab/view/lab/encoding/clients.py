@@ -6,11 +6,11 @@ from weakref import WeakKeyDictionary
 from raft_lab.sim import Step, World
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.orders import ANY, SOLD_OUT, UNKNOWN_TICKET, WANTED_SEAT, Order, whose_ticket
+from raft_lab.view.lab.client_requests.client_record import ClientRecord, record_of
+from raft_lab.view.lab.client_requests.disasters import Disaster
+from raft_lab.view.lab.client_requests.requests import SentRequest, Status
 from raft_lab.view.lab.encoding.copies import encode_copies
 from raft_lab.view.lab.encoding.slips import shortened
-from raft_lab.view.lab.story.disasters import Disaster
-from raft_lab.view.lab.story.requests import SentRequest, Status
-from raft_lab.view.lab.story.story import ClientStory, story_of
 from raft_lab.view.payload import Json
 
 MAX_CLIENTS = 6
@@ -26,37 +26,37 @@ def encode_layer(step: Step) -> Json:
         if parent is not None and parent in _layers and _depends_on(parent) == _depends_on(step):
             layer = _layers[parent]
         else:
-            layer = _layer(story_of(step), step.world)
+            layer = _layer(record_of(step), step.world)
         _layers[step] = layer
     return layer
 
 
 def _depends_on(step: Step) -> tuple[object, ...]:
     """Return all that the layer of a step is made from. Most steps change none of it."""
-    story, world = story_of(step), step.world
-    has_open_requests = any(request.is_open for request in story.requests)
+    record, world = record_of(step), step.world
+    has_open_requests = any(request.is_open for request in record.requests)
     servers = [state if has_open_requests else (state.log, state.on_disk.log) for state in world.servers.values()]
-    clients = (story.requests, story.idle, story.sales, story.seat, story.disaster)
+    clients = (record.requests, record.idle, record.sales, record.seat, record.disaster)
     return clients, servers, world.crashed, world.paused, world.behaviour
 
 
-def _layer(story: ClientStory, world: World) -> Json:
+def _layer(record: ClientRecord, world: World) -> Json:
     layer: Json = {}
-    victims = story.disaster.victims if story.disaster else ()
-    latest = {request.client: request for request in story.requests}
+    victims = record.disaster.victims if record.disaster else ()
+    latest = {request.client: request for request in record.requests}
     by_urgency = sorted(latest.values(), key=lambda request: _urgency(request, victims))
-    shown = sorted(by_urgency[:MAX_CLIENTS], key=lambda request: story.ranks[request.client])
-    clients = {request.client: _encode_client(request, story, world) for request in shown}
+    shown = sorted(by_urgency[:MAX_CLIENTS], key=lambda request: record.ranks[request.client])
+    clients = {request.client: _encode_client(request, record, world) for request in shown}
     if world.is_shop:
-        clients |= {name: _encode_idle(name, story) for name in story.idle[: MAX_CLIENTS - len(clients)]}
+        clients |= {name: _encode_idle(name, record) for name in record.idle[: MAX_CLIENTS - len(clients)]}
     if clients:
         layer["clients"] = clients
     if more := sum(request.is_waiting for request in by_urgency[MAX_CLIENTS:]):
         layer["more_clients"] = more
-    if story.seat:
-        layer["shop"] = {"wanted": story.seat}
-    if story.disaster:
-        layer["disaster"] = _encode_disaster(story.disaster)
+    if record.seat:
+        layer["shop"] = {"wanted": record.seat}
+    if record.disaster:
+        layer["disaster"] = _encode_disaster(record.disaster)
     return layer
 
 
@@ -77,27 +77,27 @@ def _encode_disaster(disaster: Disaster) -> Json:
     }
 
 
-def _encode_idle(name: str, story: ClientStory) -> Json:
+def _encode_idle(name: str, record: ClientRecord) -> Json:
     return {
-        "rank": story.ranks[name],
+        "rank": record.ranks[name],
         "server": "",
         "is_customer": True,
         "request": str(Order("buy", WANTED_SEAT, name)),
         "state": "idle",
         "answer": "",
         "tickets": [],
-        "words": "has not asked yet" if name in story.expected else f"wants seat {WANTED_SEAT}",
+        "words": "has not asked yet" if name in record.expected else f"wants seat {WANTED_SEAT}",
         "index": 0,
         "term": 0,
-        **({"is_expected": True} if name in story.expected else {}),
+        **({"is_expected": True} if name in record.expected else {}),
     }
 
 
-def _encode_client(request: SentRequest, story: ClientStory, world: World) -> Json:
-    tickets = [sale.seat for sale in story.sales if sale.customer == request.client]
+def _encode_client(request: SentRequest, record: ClientRecord, world: World) -> Json:
+    tickets = [sale.seat for sale in record.sales if sale.customer == request.client]
     state = _state(request, tickets)
     client = {
-        "rank": story.ranks[request.client],
+        "rank": record.ranks[request.client],
         "server": request.server if request.member is None else request.member,
         "is_customer": request.is_customer,
         "request": request.text,

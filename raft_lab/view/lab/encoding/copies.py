@@ -6,8 +6,8 @@ from raft_lab.raft import Configuration, Leader, State
 from raft_lab.sim import World
 from raft_lab.sim.shop.orders import FREE, look
 from raft_lab.sim.traits import ServerTraits
+from raft_lab.view.lab.client_requests.requests import SentRequest, Status
 from raft_lab.view.lab.encoding.slips import is_retry
-from raft_lab.view.lab.story.requests import SentRequest, Status
 from raft_lab.view.payload import Json
 
 

@@ -26,6 +26,7 @@ from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.tape import Step, Tape
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.violations import promised_by
+from raft_lab.view.lab.client_requests.client_record import record_of
 from raft_lab.view.lab.encoding.answers import encode_client_traffic
 from raft_lab.view.lab.encoding.badge import badge_of
 from raft_lab.view.lab.encoding.caption import caption_in_lab
@@ -35,7 +36,6 @@ from raft_lab.view.lab.encoding.messages import encode_flight, flight_id
 from raft_lab.view.lab.encoding.relatives import encode_relative
 from raft_lab.view.lab.encoding.servers import due_times, encode_log, encode_server, log_patch, shows_own_data
 from raft_lab.view.lab.encoding.stores import encode_store, holds_store
-from raft_lab.view.lab.story.story import story_of
 from raft_lab.view.payload import Json, cut, merge_patch
 
 CHUNK = 256  # how many steps are compressed together
@@ -335,7 +335,7 @@ def _command_to_offer(world: World) -> str:
 
 def _invariants(step: Step) -> dict[str, str]:
     """Return why each invariant that these servers promise was first broken, or "" if it never was."""
-    return {invariant.name: "" for invariant in promised_by(step.world.behaviour)} | {**story_of(step).broken}
+    return {invariant.name: "" for invariant in promised_by(step.world.behaviour)} | {**record_of(step).broken}
 
 
 def _best_informed(world: World) -> State:
@@ -431,7 +431,7 @@ def _servers_patch(parent: Step, step: Step, encoded: dict[str, Json]) -> Json:
     world, schedule = step.world, step.schedule
     # What a server can do, and what it concludes from silence, also depends on the rules, the links and the others.
     same_network = _same_servers_run(parent.world, world) and world.cuts == parent.world.cuts
-    same_knowledge = story_of(step).unknown == story_of(parent).unknown
+    same_knowledge = record_of(step).unknown == record_of(parent).unknown
     same_surroundings = same_network and same_knowledge and world.behaviour is parent.world.behaviour
     changes = {}
     for name, state in world.servers.items():

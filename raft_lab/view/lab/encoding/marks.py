@@ -1,8 +1,8 @@
 """The important moments of a run: marks on the timeline, and where "Next event" stops."""
 
 from raft_lab.sim import Step, World, actions
+from raft_lab.view.lab.client_requests.client_record import record_of
 from raft_lab.view.lab.encoding.servers import role_of
-from raft_lab.view.lab.story.story import story_of
 
 EVENTS = frozenset({"election", "leader", "commit", "crash", "violation"})  # where "Next event" stops; see `session.js`
 _LEADING_ROLES = ("leader", "primary")
@@ -13,7 +13,7 @@ def marks(step: Step) -> list[str]:
     if step.parent is None:
         return []
     old, new = step.parent.world, step.world
-    story = story_of(step)
+    record = record_of(step)
     has_happened = {
         "election": isinstance(step.action, actions.Timeout),
         "leader": _has_new_leader(old, new),
@@ -23,22 +23,22 @@ def marks(step: Step) -> list[str]:
         "partition": bool(new.cuts - old.cuts),
         "heal": new.cuts < old.cuts,
         "move": _begins_joint_configuration(step, old),
-        "order": story.asked is not None and story.asked.wants_seat,
-        "ticket": any(request.ticket for request in story.answered),
-        "answer": any(not request.is_customer for request in story.answered),
-        "violation": bool(step.violations) or story.disaster is not story_of(step.parent).disaster,
+        "order": record.asked is not None and record.asked.wants_seat,
+        "ticket": any(request.ticket for request in record.answered),
+        "answer": any(not request.is_customer for request in record.answered),
+        "violation": bool(step.violations) or record.disaster is not record_of(step.parent).disaster,
     }
     return [mark for mark in has_happened if has_happened[mark]]
 
 
 def marked_customer(step: Step) -> str:
     """Return the customer who gets a ticket or orders at this step, or ''."""
-    story = story_of(step)
+    record = record_of(step)
     if step.parent is None:
         return ""
-    if story.asked and story.asked.wants_seat:
-        return story.asked.client
-    return next((request.client for request in story.answered if request.ticket), "")
+    if record.asked and record.asked.wants_seat:
+        return record.asked.client
+    return next((request.client for request in record.answered if request.ticket), "")
 
 
 def _has_new_leader(old: World, new: World) -> bool:

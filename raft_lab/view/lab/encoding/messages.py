@@ -13,8 +13,8 @@ from raft_lab.sim import World
 from raft_lab.sim.flights import Flight
 from raft_lab.sim.narration.wording import fields_text
 from raft_lab.sim.recording import RecordedMessage
+from raft_lab.view.lab.client_requests.proposed_again import carried_by
 from raft_lab.view.lab.encoding.slips import encode_entry
-from raft_lab.view.lab.story.proposed_again import carried_by
 from raft_lab.view.payload import Json, cut
 
 _MAX_ITEMS = 5  # how many items of a field, such as the entries of an AppendEntries, are shown

@@ -13,10 +13,10 @@ from raft_lab.sim.copies import Copy
 from raft_lab.sim.schedule import TIMERS, Schedule
 from raft_lab.sim.shop.backup import has_backup, latest_sale, was_backup
 from raft_lab.sim.traits import ServerTraits
+from raft_lab.view.lab.client_requests.client_record import record_of
 from raft_lab.view.lab.encoding.answers import content_by_key, content_in_one_line
 from raft_lab.view.lab.encoding.slips import SOLD, encode_entry, encode_snapshot, is_retry
 from raft_lab.view.lab.encoding.stores import MAX_KEYS, holds_store
-from raft_lab.view.lab.story.story import story_of
 from raft_lab.view.lab.typed_commands import ONLY_EXAMPLES, takes_no_text
 from raft_lab.view.payload import Json, cut
 
@@ -81,10 +81,10 @@ def _encode_optional_fields(state: raft.State, step: Step) -> Json:
         return encoded | encode_backup_fields(state, step.world)
     if shows_own_data(step.world) and state.machine.data:
         encoded["data"] = content_in_one_line(state.machine.data)
-    story = story_of(step)
-    work = story.work_of(state.id)
-    if state.id in story.unknown:
-        encoded["unknown"] = list(story.unknown[state.id])
+    record = record_of(step)
+    work = record.work_of(state.id)
+    if state.id in record.unknown:
+        encoded["unknown"] = list(record.unknown[state.id])
     if work.commit_before_crash is not None:
         encoded["commit_index_before_crash"] = work.commit_before_crash
     latest = work.latest
@@ -170,7 +170,7 @@ def encode_log(state: raft.State, step: Step, first_index: int) -> Json:
 def log_patch(name: str, parent: Step, step: Step) -> Json:
     """Return the merge patch of a server's log, without encoding the entries that have not changed."""
     old, new = parent.world.servers[name], step.world.servers[name]
-    old_outcomes, outcomes = (story_of(each).work_of(name).outcomes for each in (parent, step))
+    old_outcomes, outcomes = (record_of(each).work_of(name).outcomes for each in (parent, step))
     has_other_words = step.world.behaviour is not parent.world.behaviour
     if old.log is new.log and old_outcomes is outcomes and not has_other_words:
         return {}
@@ -199,7 +199,7 @@ def _has_entry(log: Log, index: int) -> bool:
 
 
 def _encode_entry(state: raft.State, step: Step, index: int) -> Json:
-    outcome = story_of(step).work_of(state.id).outcomes.get(index, "")
+    outcome = record_of(step).work_of(state.id).outcomes.get(index, "")
     encoded = encode_entry(state.log.entry(index), step.world.behaviour, outcome)
     if "customer" in encoded and is_retry(state.log, index):  # or the two tries would look like copies of one entry
         encoded["lines"] = [encoded["customer"], "retry"]

@@ -1,6 +1,6 @@
 /** Follow one finger or the mouse from a press to its release, and tell a drag from a tap. */
 
-import { distance } from "../stage/geometry.js";
+import { distance } from "../cluster_picture/geometry.js";
 
 /** A pointer that moves less than this many pixels has tapped. */
 const SHORTEST_DRAG = 10;

@@ -1,7 +1,7 @@
 /** Where the game's customers stand. Unlike in a lab, each of them is always drawn, and always in the same place. */
 
-import { byRank, isWaiting, standsInWing, WING_WIDTH } from "../stage/stands.js";
-import { standsInRows, standsOfFaces } from "../stage/strip.js";
+import { byRank, isWaiting, standsInWing, WING_WIDTH } from "../cluster_picture/stands.js";
+import { standsInRows, standsOfFaces } from "../cluster_picture/strip.js";
 
 /**
  * Place all customers by their ranks: in the wings, or in a strip above the floor, where counts have no room.

@@ -159,7 +159,7 @@ class Game {
     if (isOtherLevel) {
       this.table.close();
       this.table = new Table(this);
-      this.repaint(); // the stage must be on the page to know its width
+      this.repaint(); // the picture must be on the page to know its width
     }
     this.#awaitsResult = state.film.length > 0 && state.phase !== "playing";
     if (state.film.length) {

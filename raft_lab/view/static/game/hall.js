@@ -1,12 +1,12 @@
-/** The plan of a level with two servers: the stage's hall, with room for the buttons below each card. */
+/** The plan of a level with two servers: the picture's hall, with room for the buttons below each card. */
 
 import { PERSON_HEIGHT } from "../art/people.js";
-import { boxAround, onCurve, spread } from "../stage/geometry.js";
-import { hallPlan, standsInHall } from "../stage/hall.js";
-import { routeThrough } from "../stage/routes.js";
-import { FULL_CARD } from "../stage/seating.js";
-import { byRank } from "../stage/stands.js";
-import { standsInRows } from "../stage/strip.js";
+import { boxAround, onCurve, spread } from "../cluster_picture/geometry.js";
+import { hallPlan, standsInHall } from "../cluster_picture/hall.js";
+import { routeThrough } from "../cluster_picture/routes.js";
+import { FULL_CARD } from "../cluster_picture/seating.js";
+import { byRank } from "../cluster_picture/stands.js";
+import { standsInRows } from "../cluster_picture/strip.js";
 import { BUTTON_HEIGHT } from "./stations.js";
 
 /** Between two cards that are closer than this, the scissors would hide the cable. */

@@ -2,11 +2,11 @@
 
 import { listed } from "../common/words.js";
 import { isCut } from "../run/cluster.js";
-import { figureBox } from "../stage/clients.js";
-import { between, boxAround, centreOf, distance, grown, spread, unionOf } from "../stage/geometry.js";
-import { cardAndHat, pointOn } from "../stage/routes.js";
-import { footprintOf } from "../stage/seating.js";
-import { Space } from "../stage/space.js";
+import { figureBox } from "../cluster_picture/clients.js";
+import { between, boxAround, centreOf, distance, grown, spread, unionOf } from "../cluster_picture/geometry.js";
+import { cardAndHat, pointOn } from "../cluster_picture/routes.js";
+import { footprintOf } from "../cluster_picture/seating.js";
+import { Space } from "../cluster_picture/space.js";
 import { kindsAtServer } from "./plan.js";
 import { spokenCustomer, spokenServer } from "./spoken.js";
 import { BUTTON_HEIGHT } from "./stations.js";
@@ -158,7 +158,7 @@ function labelOf(kind, id, isChoice) {
 }
 
 /**
- * Return the handle over the scissors that the stage draws on the cable of two servers, or the one that joins it.
+ * Return the handle over the scissors that the picture draws on the cable of two servers, or the one that joins it.
  * @param {Setting} setting
  * @returns {Handle}
  */

@@ -52,7 +52,7 @@ export function logPart(server, seat, layout) {
 }
 
 /**
- * Return how far a log may reach: to the edges of the stage, and halfway to the servers beside it.
+ * Return how far a log may reach: to the edges of the picture, and halfway to the servers beside it.
  * @param {Point} seat
  * @param {Layout} layout
  */

@@ -1,4 +1,4 @@
-/** What the game draws over the stage: the seams of the floor, the arrow of a hint, and the bubble of a tip. */
+/** What the game draws over the picture: the seams of the floor, the arrow of a hint, and the bubble of a tip. */
 
 import { ACCENT, PAPER, placedPart, strokePart } from "../art/pen.js";
 import { ARROW_TIP } from "../art/signs.js";
@@ -7,10 +7,18 @@ import { linesOf } from "../art/text.js";
 import { markup } from "../common/dom.js";
 import { clamp } from "../common/numbers.js";
 import { isCut } from "../run/cluster.js";
-import { boxAround, centreOf, grown, headingOf, intersect, nearestIn, pathThrough } from "../stage/geometry.js";
-import { groundsOf } from "../stage/layout.js";
-import { Space } from "../stage/space.js";
-import { Tear } from "../stage/tear.js";
+import {
+  boxAround,
+  centreOf,
+  grown,
+  headingOf,
+  intersect,
+  nearestIn,
+  pathThrough,
+} from "../cluster_picture/geometry.js";
+import { groundsOf } from "../cluster_picture/layout.js";
+import { Space } from "../cluster_picture/space.js";
+import { Tear } from "../cluster_picture/tear.js";
 import { BUTTON_HEIGHT } from "./stations.js";
 
 const TIP = { widths: [240, 200, 160], longestLine: 36, padding: 11, fontSize: 13.5, lineHeight: 18, reach: 216 };

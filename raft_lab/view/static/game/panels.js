@@ -14,7 +14,7 @@ const WIDTHS = { restOfRow: 400, restOfMove: 38 };
  * What the panels show, and what their buttons do.
  * @typedef {object} Panel
  * @property {GameState} state
- * @property {Scene | undefined} scene the one on the stage
+ * @property {Scene | undefined} scene the one in the picture
  * @property {boolean} isSettled whether the film has ended
  * @property {number} width of the game
  * @property {boolean} isNarrow whether the game is arranged for a phone

@@ -1,6 +1,6 @@
 /** Find out how a drawn path divides the servers. */
 
-import { between, distance } from "../stage/geometry.js";
+import { between, distance } from "../cluster_picture/geometry.js";
 
 /** The last pixels of a path give its final direction. There must be enough to even out an unsteady hand. */
 const LENGTH_OF_END = 70;

@@ -4,10 +4,10 @@
  */
 
 import { clamp } from "../common/numbers.js";
-import { between, boxAround, unionOf } from "../stage/geometry.js";
-import { FULL_CARD, MEDIUM_CARD, seatingOrder, SMALL_CARD } from "../stage/seating.js";
-import { WING_WIDTH } from "../stage/stands.js";
-import { heightOfStrip } from "../stage/strip.js";
+import { between, boxAround, unionOf } from "../cluster_picture/geometry.js";
+import { FULL_CARD, MEDIUM_CARD, seatingOrder, SMALL_CARD } from "../cluster_picture/seating.js";
+import { WING_WIDTH } from "../cluster_picture/stands.js";
+import { heightOfStrip } from "../cluster_picture/strip.js";
 import { standsOfCustomers } from "./customers.js";
 import { planOfHall } from "./hall.js";
 import { BUTTON_HEIGHT, logBoxAt, Patterns } from "./stations.js";
@@ -159,7 +159,7 @@ function pairsOf(items) {
 }
 
 /**
- * Give each server its station, and say what the stage must keep free.
+ * Give each server its station, and say what the picture must keep free.
  * @param {Draft} draft
  * @param {GameLevel} level
  * @param {LayoutFacts} layoutFacts

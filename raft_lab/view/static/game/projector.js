@@ -1,8 +1,8 @@
-/** Play the scenes of a move on the stage, hop by hop. */
+/** Play the scenes of a move in the picture, hop by hop. */
 
 import { readingMs } from "../common/reading.js";
 import { prefersReducedMotion } from "../common/theme.js";
-import { play } from "../stage/animations.js";
+import { play } from "../cluster_picture/animations.js";
 
 /** How long messages take from the middle of their way to its end. */
 const ARRIVAL_MS = 170;
@@ -14,17 +14,17 @@ export class Projector {
   #film = [];
   #timer = 0;
   #showsWords = false;
-  /** When the words of the scene on the stage have been read. */
+  /** When the words of the scene in the picture have been read. */
   #readAtMs = 0;
   /**
-   * The scene on the stage.
+   * The scene in the picture.
    * @type {Scene | undefined}
    */
   scene;
 
-  /** @param {import("../stage/stage.js").Stage} stage */
-  constructor(stage) {
-    this.stage = stage;
+  /** @param {import("../cluster_picture/cluster_picture.js").ClusterPicture} clusterPicture */
+  constructor(clusterPicture) {
+    this.clusterPicture = clusterPicture;
   }
 
   get isPlaying() {
@@ -38,7 +38,7 @@ export class Projector {
   show(scene) {
     this.stop();
     this.scene = scene;
-    this.stage.show(scene);
+    this.clusterPicture.show(scene);
   }
 
   /**
@@ -54,7 +54,7 @@ export class Projector {
     this.#showsWords = showsWords;
     if (skipped) {
       this.scene = skipped;
-      this.stage.show(skipped);
+      this.clusterPicture.show(skipped);
     }
     this.#showNext();
   }
@@ -78,9 +78,9 @@ export class Projector {
     this.scene = scene;
     // A card would show the votes of a new leader in place of its records, for as long as the scene stays.
     const keepsBefore = follows && (this.isPlaying || !hasNewLeader(before, scene.frame));
-    this.stage.show({ ...scene, before: keepsBefore ? before : undefined }, { animate: follows });
+    this.clusterPicture.show({ ...scene, before: keepsBefore ? before : undefined }, { animate: follows });
     if (!this.isPlaying) return;
-    const hasTornSlip = this.stage.picture.querySelector(".rl-torn") !== null;
+    const hasTornSlip = this.clusterPicture.svg.querySelector(".rl-torn") !== null;
     const waitMs = Math.max(stayMs(before, scene, this.#film[0]), hasTornSlip ? STAY_MS.move : 0);
     this.#timer = setTimeout(() => this.#letArrive(), Math.max(waitMs, this.#unreadMs()));
   }
@@ -93,10 +93,10 @@ export class Projector {
 
   #letArrive() {
     const { arrivals } = this.#film[0];
-    for (const label of this.stage.picture.querySelectorAll(".rl-message-label")) {
+    for (const label of this.clusterPicture.svg.querySelectorAll(".rl-message-label")) {
       play(label, [{ opacity: 0 }, { opacity: 0 }], 2 * ARRIVAL_MS);
     }
-    this.stage.arriveTogether(arrivals, ARRIVAL_MS);
+    this.clusterPicture.arriveTogether(arrivals, ARRIVAL_MS);
     this.#timer = setTimeout(() => this.#showNext(), arrivals.length ? ARRIVAL_MS : 0);
   }
 }

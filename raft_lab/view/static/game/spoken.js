@@ -3,8 +3,8 @@
 import { listed } from "../common/words.js";
 import { isCut, roleWords } from "../run/cluster.js";
 import { tallyWords } from "../run/tallies.js";
-import { cardFactsOf } from "../stage/card_facts.js";
-import { spokenCounts } from "../stage/counts.js";
+import { cardFactsOf } from "../cluster_picture/card_facts.js";
+import { spokenCounts } from "../cluster_picture/counts.js";
 import { spokenLog } from "./logs.js";
 import { showsLogs } from "./plan.js";
 

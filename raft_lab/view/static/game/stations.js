@@ -2,8 +2,8 @@
 
 import { HAT_HEIGHT } from "../art/hats.js";
 import { clamp } from "../common/numbers.js";
-import { centreOf, spread } from "../stage/geometry.js";
-import { footprintOf } from "../stage/seating.js";
+import { centreOf, spread } from "../cluster_picture/geometry.js";
+import { footprintOf } from "../cluster_picture/seating.js";
 
 export const BUTTON_HEIGHT = 44;
 export const LOG_HEIGHT = 26;

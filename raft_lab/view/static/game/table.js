@@ -1,4 +1,4 @@
-/** The picture in which the player makes moves: the lab's stage, with the game's handles lying over it. */
+/** Where the player makes moves: the lab's picture, with the game's handles lying over it. */
 
 import { placedPart } from "../art/pen.js";
 import { facePart } from "../art/people.js";
@@ -8,8 +8,8 @@ import { consume, horizontalDirection, verticalDirection } from "../common/keybo
 import { wrappingAt } from "../common/numbers.js";
 import { followDrag } from "../frame/dragging.js";
 import { pointerIn } from "../frame/zoom.js";
-import { centreOf, contains, distance, grown, intersect, pathThrough, unionOf } from "../stage/geometry.js";
-import { Stage } from "../stage/stage.js";
+import { centreOf, contains, distance, grown, intersect, pathThrough, unionOf } from "../cluster_picture/geometry.js";
+import { ClusterPicture } from "../cluster_picture/cluster_picture.js";
 import { choiceWords, handlesOf, sidesOf } from "./handles.js";
 import { diskPart, logPart } from "./logs.js";
 import {
@@ -77,19 +77,19 @@ export class Table {
   constructor(host) {
     this.host = host;
     const { level } = host.state;
-    this.stage = new Stage(() => {}, {
+    this.clusterPicture = new ClusterPicture(() => {}, {
       planOf: (layoutFacts) => planOf(level, layoutFacts, this.#usualHeight),
       onShown: () => host.repaint(),
     });
-    this.stage.element.inert = true; // the handles speak for it
-    this.projector = new Projector(this.stage);
-    this.element = make("div", { class: "rl-game-table" }, this.stage.element, this.#overlay);
+    this.clusterPicture.element.inert = true; // the handles speak for it
+    this.projector = new Projector(this.clusterPicture);
+    this.element = make("div", { class: "rl-game-table" }, this.clusterPicture.element, this.#overlay);
     this.#overlay.addEventListener("keydown", (event) => this.#onKey(event));
   }
 
   close() {
     this.projector.stop();
-    this.stage.close();
+    this.clusterPicture.close();
   }
 
   /**
@@ -98,7 +98,7 @@ export class Table {
    */
   fit(height, usualHeight) {
     this.#usualHeight = usualHeight;
-    this.stage.limitHeight(height);
+    this.clusterPicture.limitHeight(height);
   }
 
   /** Give the focus to the first handle. Return whether there is one. */
@@ -118,13 +118,13 @@ export class Table {
   // Painting
 
   paint() {
-    const { arrangement } = this.stage;
+    const { arrangement } = this.clusterPicture;
     const { scene, isPlaying } = this.projector;
     if (!arrangement || !scene) return;
     const { state, memory } = this.host;
     const { layout, height } = arrangement;
     const isOpen = state.phase === "playing";
-    const positionOf = (/** @type {string} */ id) => this.stage.positionOf(id);
+    const positionOf = (/** @type {string} */ id) => this.clusterPicture.positionOf(id);
     const all = handlesOf({ state, arrangement, positionOf });
     this.#handles = isOpen ? all : [];
     this.#tip = isPlaying ? undefined : tipFor(state, this.#handles, memory);
@@ -361,7 +361,7 @@ export class Table {
     }
     if (isPlaying) return this.projector.finish();
     const join = moves.find(({ kind }) => kind === "join");
-    const isOnTear = this.stage.arrangement?.layout.tear?.isNear(this.#pointOf(event), LINE_REACH);
+    const isOnTear = this.clusterPicture.arrangement?.layout.tear?.isNear(this.#pointOf(event), LINE_REACH);
     if (phase === "playing" && join && isOnTear && !this.#chosen && !this.#unfolded) return this.#make(join);
     this.letGo();
     this.host.say("");
@@ -394,7 +394,7 @@ export class Table {
 
   /** @param {MouseEvent | Touch} event */
   #pointOf(event) {
-    return pointerIn(this.#overlay, event, this.stage.arrangement?.layout.width);
+    return pointerIn(this.#overlay, event, this.clusterPicture.arrangement?.layout.width);
   }
 
   /**
@@ -442,7 +442,7 @@ export class Table {
    */
   #touchFloor(event) {
     const { phase, level } = this.host.state;
-    const layout = this.stage.arrangement?.layout;
+    const layout = this.clusterPicture.arrangement?.layout;
     if (phase !== "playing" || this.projector.isPlaying || !layout || event.touches.length > 1) return;
     if (seamsOf(level, layout)?.isNear(this.#pointOf(event.touches[0]), LINE_REACH)) event.preventDefault();
   }
@@ -450,7 +450,7 @@ export class Table {
   /** @param {PointerEvent} press */
   #pressFloor(press) {
     const { state } = this.host;
-    const layout = this.stage.arrangement?.layout;
+    const layout = this.clusterPicture.arrangement?.layout;
     if (state.phase !== "playing" || !layout) return;
     const advice = "To cut a server off, drag a line all the way between it and the others.";
     this.#follow(press, undefined, tearFinder(state, layout), advice);

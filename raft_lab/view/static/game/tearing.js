@@ -1,6 +1,6 @@
 /** Decide which tear a drag across the floor makes. */
 
-import { distance, nearestIn } from "../stage/geometry.js";
+import { distance, nearestIn } from "../cluster_picture/geometry.js";
 import { sideOfFirstServer } from "./path_sides.js";
 import { sidesOf } from "./handles.js";
 import { seamsOf, tearBetween } from "./marks.js";

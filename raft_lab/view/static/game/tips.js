@@ -1,7 +1,7 @@
 /** The tips that teach each gesture and each mark of the picture, one at a time, when it first matters. */
 
 import { isCut } from "../run/cluster.js";
-import { isWaiting } from "../stage/stands.js";
+import { isWaiting } from "../cluster_picture/stands.js";
 import { isJointEntry } from "./logs.js";
 import { showsLogs } from "./plan.js";
 

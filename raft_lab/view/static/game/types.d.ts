@@ -131,13 +131,13 @@ interface Handle {
   label: string;
   box: Box;
   moves: GameMove[];
-  /** Whether the stage already draws something there, so that the button itself is invisible. */
+  /** Whether the picture already draws something there, so that the button itself is invisible. */
   isBare?: boolean;
   /** The server whose card the player must tap to see this button. */
   foldedInto?: string;
 }
 
-/** What the game adds to a plan of the stage. */
+/** What the game adds to a plan of the picture. */
 interface Plan {
   /** The places of each server's buttons. */
   buttons?: Map<string, Box[]>;

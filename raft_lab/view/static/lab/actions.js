@@ -1,7 +1,7 @@
 /** The actions on servers, messages and links: their names, and whether they are possible now. */
 
 import { configurationOf, isCut, leaderOf, linkKey } from "../run/cluster.js";
-import { hasOnlyBackup } from "../stage/layout.js";
+import { hasOnlyBackup } from "../cluster_picture/layout.js";
 
 /**
  * The names of actions that are not those of their verbs.

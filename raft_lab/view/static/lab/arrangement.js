@@ -1,18 +1,18 @@
 /**
  * Decide where the desk goes, so that the whole lab fits its room. The desk has the logs and the controls.
  *
- *     "below-band"       "below-stage"      "beside-stage"
- *     stage | aside      stage | aside      stage | desk
- *     band               desk  |            band
+ *     "below-band"       "below-picture"    "beside-picture"
+ *     picture | aside    picture | aside    picture | desk
+ *     band               desk    |          band
  *     desk               band
  *
- * The stage and large logs then plan for the height that is left.
+ * The picture and large logs then plan for the height that is left.
  */
 
 import { compactLogsHeight, largestRowsFor } from "../tabs/log_rows.js";
 
-/** What the stage takes if it has all the room that it wants, for a ring of full cards, and at least. */
-const STAGE_HEIGHT = { usual: 366, lowestRing: 290, lowest: 220 };
+/** What the picture takes if it has all the room that it wants, for a ring of full cards, and at least. */
+const PICTURE_HEIGHT = { usual: 366, lowestRing: 290, lowest: 220 };
 /** Questions and verdicts are written to fit this height. */
 const ASIDE_HEIGHT = 435;
 const CONTROLS_HEIGHT = 32;
@@ -43,8 +43,8 @@ const NARROWEST_WIDE_DESK = 980;
  */
 /**
  * @typedef {object} LabArrangement
- * @property {"below-band" | "below-stage" | "beside-stage"} desk
- * @property {"wide" | "slim" | "bare"} [shape] of a desk below the stage: its controls are beside the logs, in a slim
+ * @property {"below-band" | "below-picture" | "beside-picture"} desk
+ * @property {"wide" | "slim" | "bare"} [shape] of a desk below the picture: its controls are beside the logs, in a slim
  *   row below them, or it has none
  * @property {boolean} [isTooHigh] whether the desk fits nowhere, so that only picture and band share the room
  * @property {boolean} fillsRoom whether the lab takes all its room at once, so that the band stays when a part grows
@@ -58,21 +58,21 @@ const NARROWEST_WIDE_DESK = 980;
 export function arrangementFor({ width, height }, { logCount, hasControls, hasAside }) {
   const deskHeight = deskHeightOf(logCount, hasControls);
   const aboveBand = height - deskHeight;
-  const isInTheWay = hasAside ? aboveBand < ASIDE_HEIGHT : logCount > 0 && aboveBand < STAGE_HEIGHT.usual;
+  const isInTheWay = hasAside ? aboveBand < ASIDE_HEIGHT : logCount > 0 && aboveBand < PICTURE_HEIGHT.usual;
   if (deskHeight === 0 || !isInTheWay) {
-    const wantedHeight = hasAside ? ASIDE_HEIGHT : STAGE_HEIGHT.usual;
+    const wantedHeight = hasAside ? ASIDE_HEIGHT : PICTURE_HEIGHT.usual;
     return { desk: "below-band", fillsRoom: aboveBand < wantedHeight + LITTLE_TO_SPARE };
   }
   const hasOneColumn = hasAside || width < NARROWEST_WIDE_DESK;
-  const neededWithLogs = hasOneColumn ? STAGE_HEIGHT.lowest : STACKED_CONTROLS_HEIGHT;
+  const neededWithLogs = hasOneColumn ? PICTURE_HEIGHT.lowest : STACKED_CONTROLS_HEIGHT;
   if (logCount > MAX_LOGS_THAT_STAY && aboveBand < neededWithLogs) {
     return { desk: "below-band", isTooHigh: true, fillsRoom: false };
   }
   if (hasOneColumn) {
-    return { desk: "below-stage", shape: hasControls ? "slim" : "bare", fillsRoom: true };
+    return { desk: "below-picture", shape: hasControls ? "slim" : "bare", fillsRoom: true };
   }
-  if (aboveBand < STAGE_HEIGHT.lowestRing) return { desk: "beside-stage", fillsRoom: true };
-  return { desk: "below-stage", shape: "wide", fillsRoom: true };
+  if (aboveBand < PICTURE_HEIGHT.lowestRing) return { desk: "beside-picture", fillsRoom: true };
+  return { desk: "below-picture", shape: "wide", fillsRoom: true };
 }
 
 /**

@@ -38,7 +38,7 @@ export class ClusterControls {
   /**
    * @param {Session} session
    * @param {Parts} parts
-   * @param {(servers: Set<string> | null) => void} markServers shows on the stage which servers were chosen; null ends
+   * @param {(servers: Set<string> | null) => void} markServers shows which servers were chosen; null ends
    *   the choice
    */
   constructor(session, parts, markServers) {

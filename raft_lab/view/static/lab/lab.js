@@ -9,8 +9,8 @@ import { Transport } from "../playback/transport.js";
 import { changedFieldsOf, changesBetween } from "../run/changes.js";
 import { sessionOf } from "../run/session.js";
 import { NO_STEP } from "../run/tape.js";
-import { hasOnlyBackup } from "../stage/layout.js";
-import { momentOf, Stage } from "../stage/stage.js";
+import { hasOnlyBackup } from "../cluster_picture/layout.js";
+import { ClusterPicture, momentOf } from "../cluster_picture/cluster_picture.js";
 import { Tabs } from "../tabs/tabs.js";
 import { Alarm } from "./alarm.js";
 import { CaptionPace } from "./caption_pace.js";
@@ -40,7 +40,7 @@ import { showVerdict } from "./verdict.js";
 
 /** While the run plays, the animation of a step takes this fraction of the step's time on screen. */
 const ANIMATED_FRACTION = 0.8;
-/** How much of the stage must be visible before a run starts automatically. */
+/** How much of the picture must be visible before a run starts automatically. */
 const VISIBLE_FRACTION = 0.95;
 /** How long the page gets to come to rest before that. */
 const SETTLE_MS = 600;
@@ -100,9 +100,9 @@ export class Lab {
 
     /** @type {(target: Target, anchor: HTMLElement | SVGElement) => void} */
     const onClick = (target, anchor) => this.#onClicked(target, anchor);
-    this.stage = new Stage(onClick);
+    this.clusterPicture = new ClusterPicture(onClick);
     this.tabs = new Tabs(session, parts, onClick);
-    this.controls = new ClusterControls(session, parts, (servers) => this.stage.mark(servers));
+    this.controls = new ClusterControls(session, parts, (servers) => this.clusterPicture.mark(servers));
     this.sentence = new Sentence(parts, this.controls);
     this.events = new EventList(session, this.controls, onClick);
     this.transport = new Transport(session, parts, () => this.#finishAnimation(), this.narrator);
@@ -137,21 +137,21 @@ export class Lab {
     const { session } = this;
     const drawers = [
       codeDrawer(session),
-      shareDrawer(session, this.stage.picture, this.root, this.model.get("options")?.link),
+      shareDrawer(session, this.clusterPicture.svg, this.root, this.model.get("options")?.link),
       new Drawer("rl-legend", () => "How to read this", () => legendPart(session.frame.relative)),
     ];
     return session.hasRules ? [rulesDrawer(session, this.controls), ...drawers] : drawers;
   }
 
   #listenToUser() {
-    const { root, stage } = this;
+    const { root, clusterPicture } = this;
     /** @param {Event} event */
     const targetOf = (event) => /** @type {Element} */ (event.target);
     root.addEventListener("pointerdown", (event) => this.#onPointerDown(targetOf(event)));
     root.addEventListener("click", (event) => this.prediction.chooseEntryAt(targetOf(event)));
     for (const type of ["click", "keydown"]) root.addEventListener(type, () => this.#pace.dismiss(), true);
     root.addEventListener("pointerenter", () => this.session.probe());
-    stage.element.addEventListener("dblclick", (event) => this.#deliverMessageAt(targetOf(event)));
+    clusterPicture.element.addEventListener("dblclick", (event) => this.#deliverMessageAt(targetOf(event)));
   }
 
   /** Show what the model and the session have now, and follow their changes. */
@@ -172,7 +172,7 @@ export class Lab {
     this.#cleanUps = [
       ...this.#cleanUps,
       this.layout.close,
-      this.stage.close,
+      this.clusterPicture.close,
       this.tabs.close,
       this.tour.close,
       this.transport.close,
@@ -186,7 +186,7 @@ export class Lab {
   }
 
   /**
-   * Start the run automatically once the whole stage is visible, because JupyterLab scrolls on after each cell.
+   * Start the run automatically once the whole picture is visible, because JupyterLab scrolls on after each cell.
    * @param {number} firstStep where the run starts; if the user has left that step by then, nothing is played
    */
   #playOnceVisible(firstStep) {
@@ -214,7 +214,7 @@ export class Lab {
     const { session } = this;
     switch (news) {
       case "glide":
-        if (!this.#unfolding.isMessageArriving) this.stage.glide(session.player.timeUs());
+        if (!this.#unfolding.isMessageArriving) this.clusterPicture.glide(session.player.timeUs());
         break;
       case "notice":
         this.widgetFrame.showNotice(session.notice);
@@ -262,12 +262,12 @@ export class Lab {
     const isNewStep = cursor !== this.#shownStep;
     if (isNewStep && this.#canUnfold()) {
       // After a skip, begin with the step before, so that users still see how this one happened.
-      if (step.parent !== this.#shownStep) this.#showOnStage(step.parent);
+      if (step.parent !== this.#shownStep) this.#showInPicture(step.parent);
       this.#unfold();
     } else if (isNewStep || wasInterrupted || frame !== this.#shownFrame) {
       this.#paintStep({ animate: false });
     }
-    const isUnfolding = this.#unfolding.stepId !== NO_STEP; // then the explanation comes later, as one of its stages
+    const isUnfolding = this.#unfolding.stepId !== NO_STEP; // then the explanation comes later, as one of its phases
     if (!isUnfolding) this.#paintExplanation();
   }
 
@@ -278,16 +278,16 @@ export class Lab {
   }
 
   /**
-   * Show a step in the stage only, as the starting point of an animation.
+   * Show a step in the picture only, as the starting point of an animation.
    * @param {number} stepId
    */
-  #showOnStage(stepId) {
+  #showInPicture(stepId) {
     this.#shownStep = stepId;
-    this.stage.show(this.#momentOf(stepId));
+    this.clusterPicture.show(this.#momentOf(stepId));
   }
 
   /**
-   * Collect what the stage needs to show a step. After "More", it shows everyone.
+   * Collect what the picture needs to show a step. After "More", it shows everyone.
    * @param {number} stepId
    */
   #momentOf(stepId) {
@@ -304,7 +304,7 @@ export class Lab {
     const { step, frame, playing, player } = this.session;
     const availableMs = playing ? player.stayMs() * ANIMATED_FRACTION : FULL_UNFOLDING_MS;
     this.#unfolding.begin(step.id, availableMs, {
-      arrive: (durationMs) => this.stage.arrive(step, frame.time_us, durationMs),
+      arrive: (durationMs) => this.clusterPicture.arrive(step, frame.time_us, durationMs),
       change: (replyDelayMs) => this.#paintStep({ animate: true, replyDelayMs }),
       explain: () => this.#paintExplanation(),
       end: () => {
@@ -322,7 +322,7 @@ export class Lab {
     const wasUnfolding = this.#unfolding.finish();
     const wasStill = this.#alarm.finish();
     if (!wasUnfolding && !wasStill) return false;
-    this.stage.finish();
+    this.clusterPicture.finish();
     return true;
   }
 
@@ -353,7 +353,7 @@ export class Lab {
     this.#alarm.update(tape, cursor, animate);
     const moment = this.#momentOf(cursor);
     this.layout.update(moment.frame);
-    this.stage.show({ ...moment, focus }, { animate, replyDelayMs });
+    this.clusterPicture.show({ ...moment, focus }, { animate, replyDelayMs });
     this.tabs.update(frame, before, changed);
     this.controls.update();
     if (!this.events.element.hidden) this.events.update();
@@ -380,7 +380,7 @@ export class Lab {
     this.narrator.update();
     this.transport.update(next);
     this.controls.emphasise(next.asksFor ?? "");
-    this.stage.invite(next.asksFor ?? "");
+    this.clusterPicture.invite(next.asksFor ?? "");
   }
 
   /** Paint the band again, unless the next step is about to bring its own caption. */

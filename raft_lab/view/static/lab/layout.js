@@ -17,7 +17,7 @@ const LONG_PARTS = ["space-time", "fields", "store", "events", "explanation", "i
 
 export class Layout {
   goal = make("section", { class: "rl-ask rl-goal", "aria-label": "Task" });
-  /** Holds the stage and the large logs. */
+  /** Holds the picture and the large logs. */
   #drawings = make("div", { class: "rl-drawings" });
   #desk = make("div", { class: "rl-desk" });
   #side = make("div", { class: "rl-desk-side" });
@@ -29,10 +29,10 @@ export class Layout {
 
   /** @param {Lab} lab */
   constructor(lab) {
-    const { stage, prediction, transport, sentence, tabs, controls, events, invariants, drawers } = lab;
+    const { clusterPicture, prediction, transport, sentence, tabs, controls, events, invariants, drawers } = lab;
     this.lab = lab;
     const { root, head, picture, aside, buttons, below } = lab.widgetFrame;
-    this.#drawings.append(tabs.largeLogs, stage.element);
+    this.#drawings.append(tabs.largeLogs, clusterPicture.element);
     picture.append(this.#drawings);
     this.#side.append(sentence.footnote, controls.element);
     this.#desk.append(this.#side, controls.formElement, tabs.element);
@@ -48,14 +48,14 @@ export class Layout {
 
   /** Show the chosen parts, and leave out the others. */
   arrange() {
-    const { root, parts, stage, tabs, events } = this.lab;
+    const { root, parts, clusterPicture, tabs, events } = this.lab;
     setData(root, { open: parts.showsAll, "large-logs": parts.hasLargeLogs });
     setVisible(this.#desk, parts.has(...TAB_NAMES, ...CONTROLS));
     setVisible(events.element, parts.has("events"));
     setVisible(this.#foot, parts.has("invariants"));
     tabs.setLarge(parts.hasLargeLogs);
-    stage.showOnlyClients(parts.hasLargeLogs);
-    stage.setNetworkClickable(parts.has("network"));
+    clusterPicture.showOnlyClients(parts.hasLargeLogs);
+    clusterPicture.setNetworkClickable(parts.has("network"));
   }
 
   /**
@@ -65,15 +65,15 @@ export class Layout {
   update({ shop, disaster, servers, clients = {} }) {
     const hasClients = Object.keys(clients).length > 0 || (shop !== undefined && disaster !== undefined);
     this.#serverCount = Math.max(this.#serverCount, Object.keys(servers).length);
-    const { stage, parts } = this.lab;
-    const needsStage = hasClients || !parts.hasLargeLogs;
-    if (needsStage === stage.element.hidden) requestAnimationFrame(() => this.fit());
-    setVisible(stage.element, needsStage);
+    const { clusterPicture, parts } = this.lab;
+    const needsPicture = hasClients || !parts.hasLargeLogs;
+    if (needsPicture === clusterPicture.element.hidden) requestAnimationFrame(() => this.fit());
+    setVisible(clusterPicture.element, needsPicture);
   }
 
   /** Fit the lab into the frame's room. */
   fit() {
-    const { root, parts, stage, widgetFrame } = this.lab;
+    const { root, parts, clusterPicture, widgetFrame } = this.lab;
     const { picture, below, options } = widgetFrame;
     if (!picture.offsetWidth) return;
     const width = root.clientWidth;
@@ -96,9 +96,9 @@ export class Layout {
     const { desk, shape, fillsRoom, isTooHigh } = arrangementFor(room, content);
     this.#placeDesk({ desk, shape });
     const height = isTooHigh ? room.height : this.#pictureHeight();
-    const hasOnlyLogs = stage.element.hidden && !content.hasAside; // then nothing grows
+    const hasOnlyLogs = clusterPicture.element.hidden && !content.hasAside; // then nothing grows
     picture.style.minHeight = isPrologue || (fillsRoom && !hasOnlyLogs) ? `${height}px` : "";
-    this.#limitDrawings({ width, height: desk === "below-stage" ? height - this.#desk.offsetHeight : height });
+    this.#limitDrawings({ width, height: desk === "below-picture" ? height - this.#desk.offsetHeight : height });
   }
 
   /** Return how high the picture may be now. The frame's own `room` follows a move of the desk one painting later. */
@@ -140,13 +140,15 @@ export class Layout {
     focused?.focus({ preventScroll: true });
   }
 
-  /** @param {Room} room the lab's width, and the height for the stage and the large logs */
+  /** @param {Room} room the lab's width, and the height for the picture and the large logs */
   #limitDrawings(room) {
-    const { stage, tabs, parts } = this.lab;
+    const { clusterPicture, tabs, parts } = this.lab;
     const content = { logCount: this.#serverCount, hasAside: this.#content().hasAside };
-    const shared = parts.hasLargeLogs && !stage.element.hidden ? largeLogsArrangementFor(room, content) : undefined;
+    const shared = parts.hasLargeLogs && !clusterPicture.element.hidden
+      ? largeLogsArrangementFor(room, content)
+      : undefined;
     setData(this.#drawings, { clients: shared?.clients ?? false });
     tabs.limitLargeLogs((shared?.logsHeight ?? room.height) - LOGS_MARGINS);
-    stage.limitHeight(shared?.clientsHeight ?? room.height);
+    clusterPicture.limitHeight(shared?.clientsHeight ?? room.height);
   }
 }

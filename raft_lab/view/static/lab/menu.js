@@ -150,7 +150,7 @@ export class Menu {
 
   /**
    * Place the menu beside its anchor, on the side that is nearer to the lab's edge, so that it covers little of the
-   * stage, and neither the task nor the band. If there is room on neither side, place it below or above. It stays on
+   * picture, and neither the task nor the band. If there is room on neither side, place it below or above. It stays on
    * the screen, even if the lab does not.
    */
   #placeBesideAnchor() {

@@ -54,14 +54,16 @@ export class OrderForm {
     if (!shop) return [];
     const seat = this.#seat();
     if (subject.kind === "server") {
-      const customers = [...new Set([this.#customer(), ...this.#customersOnStage()])].slice(0, MAX_ORDERS_IN_MENU);
+      const customers = [...new Set([this.#customer(), ...this.#customersInPicture()])].slice(0, MAX_ORDERS_IN_MENU);
       return [
         ...customers.map((name) => this.#action(`Order seat ${seat} for ${name}`, name, subject.id)),
-        ...this.#askersOnStage().map((name) => this.#question(`Let ${name} ask about seat ${seat}`, name, subject.id)),
+        ...this.#askersInPicture().map((name) =>
+          this.#question(`Let ${name} ask about seat ${seat}`, name, subject.id)
+        ),
       ];
     }
     if (subject.kind !== "client" || !clients[subject.id].is_customer) return [];
-    const onlyAsks = this.#askersOnStage().includes(subject.id);
+    const onlyAsks = this.#askersInPicture().includes(subject.id);
     return Object.keys(servers).map((id) => {
       const server = shortName(servers, id);
       if (onlyAsks) return this.#question(`Ask ${server} about seat ${seat}`, subject.id, id);
@@ -95,12 +97,12 @@ export class OrderForm {
   }
 
   /** Return the customers whose latest request was a question. */
-  #askersOnStage() {
+  #askersInPicture() {
     const { clients = {} } = this.session.frame;
-    return this.#customersOnStage().filter((name) => clients[name].request.startsWith("ask "));
+    return this.#customersInPicture().filter((name) => clients[name].request.startsWith("ask "));
   }
 
-  #customersOnStage() {
+  #customersInPicture() {
     const { clients = {} } = this.session.frame;
     return Object.keys(clients).filter((name) => clients[name].is_customer);
   }
@@ -108,7 +110,7 @@ export class OrderForm {
   /** Return the name that the user has typed, or else a customer who has not ordered yet, or who lacks the seat. */
   #customer() {
     const { clients = {} } = this.session.frame;
-    const names = [...this.#customersOnStage(), ...USUAL_CUSTOMERS];
+    const names = [...this.#customersInPicture(), ...USUAL_CUSTOMERS];
     const next = names.find((name) => (clients[name]?.state ?? "idle") === "idle");
     const rival = names.find((name) => !clients[name]?.tickets.includes(this.#seat()));
     return this.#typed.customer?.trim() || (next ?? rival ?? names[0]);

@@ -99,7 +99,7 @@ export class Parts {
     );
   }
 
-  /** Describe the button that moves the logs from the desk to the stage, and back. */
+  /** Describe the button that moves the logs from the desk to the picture, and back. */
   largeLogsButton() {
     const toggle = () => {
       this.hasLargeLogs = !this.hasLargeLogs;

@@ -10,14 +10,14 @@ const KEEP_DOWNLOAD_MS = 10_000;
 
 /**
  * @param {Session} session
- * @param {SVGSVGElement} stage
+ * @param {SVGSVGElement} clusterPicture
  * @param {Element} root the lab's outermost element
  * @param {string} [view] what a link must say besides the run, such as "puzzle=TWO_LEADERS"
  */
-export function shareDrawer(session, stage, root, view) {
+export function shareDrawer(session, clusterPicture, root, view) {
   /** @param {"svg" | "png"} format */
   const savePicture = async (format) => {
-    const picture = stillPicture(session, stage, root);
+    const picture = stillPicture(session, clusterPicture, root);
     const file = format === "png" ? await asPng(picture) : new Blob([picture.svg], { type: "image/svg+xml" });
     download(file, `raft-step-${session.cursor}.${format}`);
   };

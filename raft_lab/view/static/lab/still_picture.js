@@ -1,8 +1,8 @@
 /**
- * A still picture of the current step for slides and papers: the stage, the headline with its reason, and the logs. It
+ * A still picture of the current step for slides and papers: the cluster, the headline with its reason, and the logs. It
  * is one SVG that needs no style sheet and no special fonts.
  *
- * A second stage and second logs are drawn for it, and removed before the browser shows them.
+ * A second picture and second logs are drawn for it, and removed before the browser shows them.
  * So the picture is complete even if the lab is narrow, hides its logs, or is in the middle of a motion.
  */
 
@@ -11,7 +11,7 @@ import { BOLD, linesOf, textPart } from "../art/text.js";
 import { create, make, makeSvg, markup, setAttribute } from "../common/dom.js";
 import { clamp } from "../common/numbers.js";
 import { unzoomedBoxOf } from "../frame/zoom.js";
-import { momentOf, Stage } from "../stage/stage.js";
+import { ClusterPicture, momentOf } from "../cluster_picture/cluster_picture.js";
 import { Logs } from "../tabs/logs.js";
 import { Parts } from "./parts.js";
 import { standaloneCopy } from "./standalone_svg.js";
@@ -38,16 +38,16 @@ const NOT_XML = /[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]/g;
 
 /**
  * @param {Session} session
- * @param {SVGSVGElement} stageOnScreen gives the picture its width
+ * @param {SVGSVGElement} pictureOnScreen gives the still its width
  * @param {Element} root the lab's outermost element
  * @returns {StillPicture}
  */
-export function stillPicture(session, stageOnScreen, root) {
-  const width = clamp(stageOnScreen.viewBox.baseVal?.width ?? 0, WIDTH.smallest, WIDTH.largest);
+export function stillPicture(session, pictureOnScreen, root) {
+  const width = clamp(pictureOnScreen.viewBox.baseVal?.width ?? 0, WIDTH.smallest, WIDTH.largest);
   const workbench = make("div", { style: `position:fixed;top:0;overflow:hidden;width:${width}px` });
   root.append(workbench); // the theme's colours are known only inside the lab
   try {
-    const strips = [stageStrip(session, workbench), captionStrip(root, width), logsStrip(session, workbench, width)];
+    const strips = [pictureStrip(session, workbench), captionStrip(root, width), logsStrip(session, workbench, width)];
     const { picture, height } = assembled(strips, workbench, width);
     picture.prepend(makeSvg("title", {}, `Step ${session.step.id}: ${session.step.sentence}`));
     return { svg: new XMLSerializer().serializeToString(picture).replace(NOT_XML, "\ufffd"), width, height };
@@ -112,13 +112,13 @@ function placedCopy(svg, { x, y }) {
  * @param {HTMLElement} workbench
  * @returns {Strip}
  */
-function stageStrip({ tape, cursor }, workbench) {
-  const stage = new Stage(() => {});
-  workbench.append(stage.element);
-  stage.show(momentOf(tape, cursor));
-  stage.close();
-  const { height } = stage.picture.viewBox.baseVal;
-  return { content: null, height, drawings: [{ svg: stage.picture, x: 0, y: 0 }] };
+function pictureStrip({ tape, cursor }, workbench) {
+  const clusterPicture = new ClusterPicture(() => {});
+  workbench.append(clusterPicture.element);
+  clusterPicture.show(momentOf(tape, cursor));
+  clusterPicture.close();
+  const { height } = clusterPicture.svg.viewBox.baseVal;
+  return { content: null, height, drawings: [{ svg: clusterPicture.svg, x: 0, y: 0 }] };
 }
 
 /**

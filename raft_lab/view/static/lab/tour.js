@@ -72,7 +72,7 @@ export class Tour {
 
   /** @param {Plan} plan */
   async #loadPreview(plan) {
-    setVisible(this.element, true); // at once, so that the stage does not move later
+    setVisible(this.element, true); // at once, so that the picture does not move later
     for (const detour of plan.moves.flatMap((move) => move.detours ?? [])) {
       this.#detourPreviews.set(detour, await unpackSteps([detour.route]).catch(() => []));
     }

@@ -3,7 +3,7 @@
 import { prefersReducedMotion } from "../common/theme.js";
 import { NO_STEP } from "../run/tape.js";
 
-// When each stage begins after the click, if there is enough time
+// When each phase begins after the click, if there is enough time
 const CHANGE_AT_MS = 330;
 const EXPLAIN_AT_MS = 440;
 const REPLIES_AT_MS = 560;
@@ -12,8 +12,8 @@ export const FULL_UNFOLDING_MS = 800;
 const SHORTEST_UNFOLDING_MS = 240;
 
 /**
- * The functions that paint the stages of a step.
- * @typedef {object} Stages
+ * The functions that paint the phases of a step.
+ * @typedef {object} Phases
  * @property {(durationMs: number) => void} arrive lets the message arrive, while the picture still shows the step
  *   before
  * @property {(replyDelayMs: number) => void} change shows the new state, and lets the replies leave after a delay
@@ -25,7 +25,7 @@ export class Unfolding {
   /** The step that is unfolding, or NO_STEP. */
   stepId = NO_STEP;
   /**
-   * The stages that are still to come, in order.
+   * The phases that are still to come, in order.
    * @type {{name: string, paint: () => void, timer: number}[]}
    */
   #pending = [];
@@ -41,10 +41,10 @@ export class Unfolding {
   }
 
   /**
-   * Begin to show a step. With less than the full time, all stages are shortened alike.
+   * Begin to show a step. With less than the full time, all phases are shortened alike.
    * @param {number} stepId
    * @param {number} availableMs
-   * @param {Stages} stages
+   * @param {Phases} phases
    */
   begin(stepId, availableMs, { arrive, change, explain, end }) {
     if (availableMs < SHORTEST_UNFOLDING_MS || prefersReducedMotion() || document.hidden) {

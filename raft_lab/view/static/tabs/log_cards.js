@@ -161,7 +161,7 @@ function rolePart(role, look, inner) {
 }
 
 /**
- * Describe a card that is no higher than a slip. A leader's card is dark, like its sign on the stage.
+ * Describe a card that is no higher than a slip. A leader's card is dark, like its sign in the picture.
  * @param {CardFacts} facts
  * @param {CardSize} size
  */

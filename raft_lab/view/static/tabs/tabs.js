@@ -1,4 +1,4 @@
-/** The tabs below the stage. Only the open tab is painted, and the tab that the user chose last opens next time. */
+/** The tabs below the picture. Only the open tab is painted, and the tab that the user chose last opens next time. */
 
 import { fill, followWidth, make, markup, setVisible, uniqueId } from "../common/dom.js";
 import { consume, horizontalDirection } from "../common/keyboard.js";

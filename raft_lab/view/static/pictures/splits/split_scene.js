@@ -11,7 +11,7 @@ import { markup } from "../../common/dom.js";
 import { pressedByKey } from "../../frame/buttons.js";
 import { followDrag } from "../../frame/dragging.js";
 import { pointerIn } from "../../frame/zoom.js";
-import { pathThrough, rectangleOf, spread } from "../../stage/geometry.js";
+import { pathThrough, rectangleOf, spread } from "../../cluster_picture/geometry.js";
 import { layoutOf } from "./split_layout.js";
 import { DIRECTIONS, listPart, sharedMarkPart } from "./split_lists.js";
 

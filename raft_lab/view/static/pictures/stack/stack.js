@@ -11,7 +11,7 @@ import { initialize } from "../../common/saved_widget.js";
 import { prefersReducedMotion } from "../../common/theme.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { showStrip } from "../../lab/tour_strip.js";
-import { finishAnimations } from "../../stage/animations.js";
+import { finishAnimations } from "../../cluster_picture/animations.js";
 import { Autoplay } from "../autoplay.js";
 import { rendererOf } from "../picture.js";
 import { stackLayout } from "./layout.js";

@@ -1,4 +1,0 @@
-"""What a picture must remember of a run, because no server does: who asked, who was answered, and who was harmed.
-
-The story of a step follows from the story of its parent, so a step costs the same however long the run is.
-"""
