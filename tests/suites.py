@@ -86,11 +86,24 @@ def pytest_choose_samples(items: list[pytest.Item]) -> None:
     for item in items:
         if (sample := item.get_closest_marker("sample")) and not item.get_closest_marker("nightly"):
             group = item.callspec.params[sample.kwargs["per"]] if sample.kwargs else None
-            cases[item.nodeid.partition("[")[0], group, sample.args[0]].append(item)
+            cases[_function_of(item), group, sample.args[0]].append(item)
     for (_, _, size), of_one_test in cases.items():
         of_one_test.sort(key=lambda case: hashlib.sha256(case.name.encode()).digest())
         for case in of_one_test[size:]:
             case.add_marker("nightly")
+    _mark_repetitions(items)
+
+
+def _mark_repetitions(items: list[pytest.Item]) -> None:
+    """Give the mark `repetition` to the nightly cases of each function of which CI runs other cases."""
+    known_to_ci = {_function_of(item) for item in items if not item.get_closest_marker("nightly")}
+    for item in items:
+        if item.get_closest_marker("nightly") and _function_of(item) in known_to_ci:
+            item.add_marker("repetition")
+
+
+def _function_of(case: pytest.Item) -> str:
+    return case.nodeid.partition("[")[0]
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:

@@ -1,30 +1,30 @@
-"""A client for etcd's key-value store. It works the same with a simulated cluster and with a real etcd."""
+"""A client for etcd's key-value store. It works the same with a simulated cluster and with a real etcd.
+
+This file connects, sends requests, and hands out leases, locks and elections. The calls about keys are in key_calls.py.
+"""
 
 from __future__ import annotations
 
 import copy
 import weakref
-from collections.abc import Generator, Iterable, Iterator
-from contextlib import contextmanager
-from enum import IntEnum
+from collections.abc import Generator
 from functools import cached_property, partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
 from raft_lab.base.defaults import Default
 from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.usage_warnings import warn, warns_on_instances
 from raft_lab.base.values import Value
 from raft_lab.guard.numpy_values import without_numpy
-from raft_lab.kv.clients import concurrency
 from raft_lab.kv.clients.process import Program, one_request
 from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.connection import ClusterConnection
-from raft_lab.kv.election import Election, wait_for_turn
+from raft_lab.kv.election import Election
+from raft_lab.kv.key_calls import KeyCalls
 from raft_lab.kv.lease_handle import Lease, LeaseHandle
-from raft_lab.kv.lock import Lock, warn_of_forgotten
+from raft_lab.kv.lock import Lock, hold_lock, hold_lock_with_new_lease, warn_of_forgotten
 from raft_lab.kv.protocol import requests as etcd
-from raft_lab.kv.protocol.errors import LEASE_NOT_FOUND, EtcdError
 from raft_lab.kv.seconds import MAX_SECONDS, counts_seconds, in_seconds
 from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.transactions import check_request
@@ -36,17 +36,15 @@ if TYPE_CHECKING:
     import pandas as pd
 
     from raft_lab.histories.history import History
-    from raft_lab.kv.remote.connection import RemoteConnection
 
 __all__ = ["KV", "Election", "Lease", "LeaseHandle"]
 
 _LOCK_TTL_S: int = Default(10)
 _ELECTION_TTL_S: int = Default(60)
-_BOUNDS = ("min_mod_revision", "max_mod_revision", "min_create_revision", "max_create_revision")
 
 
 @guides_guesses(hidden=("connection", "line"), brackets=True)
-class KV:
+class KV(KeyCalls):
     """A client of etcd's key-value store.
 
     `KV(3)` talks to a new simulated cluster of three servers, which is `store.cluster`. Each call runs the cluster's
@@ -80,8 +78,6 @@ class KV:
         >>> store.get("color").kvs[0].value
         b'blue'
     """
-
-    connection: ClusterConnection | RemoteConnection
 
     def __init__(
         self, cluster: Cluster | int, *, name: str = "kv", member: str | None = None, seed: int | None = None
@@ -215,239 +211,6 @@ class KV:
             )
         return self.connection.run(program)
 
-    # Keys
-
-    def put(
-        self,
-        key: str | bytes,
-        value: str | bytes = b"",
-        *,
-        lease: int | LeaseHandle = 0,
-        prev_kv: bool = False,
-        ignore_value: bool = False,
-        ignore_lease: bool = False,
-    ) -> etcd.PutResponse:
-        """Write a key.
-
-        Args:
-            key: the key.
-            value: its new value.
-            lease: attach the key to this lease, or to the lease with this id. The key is deleted when the lease ends.
-                By default, the key has no lease afterwards.
-            prev_kv: return the previous key and value in the response.
-            ignore_value: keep the value, and change only the lease.
-            ignore_lease: keep the lease, and change only the value.
-
-        Raises:
-            EtcdError: if the key is empty or the lease does not exist. Also if you ask to keep the value or the lease,
-                but the key does not exist.
-            Unknown: if no answer came, so that the write may or may not happen.
-
-        Example:
-            >>> from raft_lab import KV
-            >>> store = KV(3)
-            >>> store.put("color", "blue")
-            PutResponse(revision=2)
-            >>> print(store.put("color", "red", prev_kv=True).prev_kv)
-            color = blue
-        """
-        lease_id = lease._checked_id() if isinstance(lease, LeaseHandle) else lease
-        request = etcd.Put(etcd.as_bytes(key), etcd.as_bytes(value), lease_id, prev_kv, ignore_value, ignore_lease)
-        return cast(etcd.PutResponse, self.ask(request))
-
-    def get(
-        self,
-        key: str | bytes,
-        range_end: str | bytes = b"",
-        *,
-        prefix: bool = False,
-        from_key: bool = False,
-        limit: int = 0,
-        revision: int = 0,
-        sort_by: str = "",
-        order: str = "",
-        serializable: bool = False,
-        keys_only: bool = False,
-        count_only: bool = False,
-        **bounds: int,
-    ) -> etcd.RangeResponse:
-        """Read a key, or a range of keys. The response's `kvs` has them; it is empty if there are none.
-
-        Args:
-            key: the key, or the first key of the range.
-            range_end: the end of the range, which is not included.
-            prefix: read all keys that begin with `key`.
-            from_key: read `key` and all keys after it.
-            limit: the maximum number of keys; 0 means no limit.
-            revision: read the store as of this revision; 0 means now.
-            sort_by: "key", "version", "create", "mod" or "value".
-            order: "ascend" or "descend".
-            serializable: accept one member's data, which may be stale, instead of confirming with a quorum (ReadIndex).
-            keys_only: leave out the values.
-            count_only: only count the keys.
-            bounds: `min_mod_revision`, `max_mod_revision`, `min_create_revision` and `max_create_revision` leave out
-                keys that were last written, or created, before or after these revisions.
-
-        Raises:
-            EtcdError: if `revision` is compacted or does not exist yet, or if no server answers in time.
-            ValueError: if you give more than one of `range_end`, `prefix` and `from_key`, or an unknown sorting.
-            TypeError: if an option is unknown or has the wrong type.
-
-        Example:
-            >>> from raft_lab import KV
-            >>> store = KV(3)
-            >>> _ = store.put("pods/a", "running")
-            >>> _ = store.put("pods/b", "pending")
-            >>> for kv in store.get("pods/", prefix=True).kvs:
-            ...     print(kv)
-            pods/a = running
-            pods/b = pending
-            >>> store.get("pods/", prefix=True, revision=2).count  # before the second put
-            1
-        """
-        for name in bounds:
-            if name not in _BOUNDS:
-                options = ", ".join(["range_end", *(KV.get.__kwdefaults__ or ()), *_BOUNDS])
-                raise TypeError(f"get has no option {name!r}; help(store.get) explains its options: {options}")
-        key, range_end = _checked_range(key, range_end, prefix, from_key)
-        sort_order = _number_in(etcd.SortOrder, order)
-        sort_target = _number_in(etcd.SortTarget, sort_by)
-        request = etcd.Range(
-            key, range_end, limit, revision, sort_order, sort_target, serializable, keys_only, count_only, **bounds
-        )
-        return cast(etcd.RangeResponse, self.ask(request))
-
-    def delete(
-        self,
-        key: str | bytes,
-        range_end: str | bytes = b"",
-        *,
-        prefix: bool = False,
-        from_key: bool = False,
-        prev_kv: bool = False,
-    ) -> etcd.DeleteRangeResponse:
-        """Delete a key, or a range of keys. If there are none, nothing happens.
-
-        Args:
-            key: the key, or the first key of the range.
-            range_end: the end of the range, which is not included.
-            prefix: delete all keys that begin with `key`.
-            from_key: delete `key` and all keys after it.
-            prev_kv: return the deleted keys and values in the response.
-
-        Raises:
-            ValueError: if you give more than one of `range_end`, `prefix` and `from_key`.
-            Unknown: if no answer came, so that the deletion may or may not happen.
-
-        Example:
-            >>> from raft_lab import KV
-            >>> store = KV(3)
-            >>> _ = store.put("color", "blue")
-            >>> store.delete("color")
-            DeleteRangeResponse(revision=3, deleted=1, prev_kvs=())
-        """
-        key, range_end = _checked_range(key, range_end, prefix, from_key)
-        return cast(etcd.DeleteRangeResponse, self.ask(etcd.DeleteRange(key, range_end, prev_kv)))
-
-    def txn(
-        self,
-        compare: Iterable[etcd.Compare] | etcd.Compare = (),
-        success: Iterable[etcd.Operation] | etcd.Operation = (),
-        failure: Iterable[etcd.Operation] | etcd.Operation = (),
-    ) -> etcd.TxnResponse:
-        """Do `success` if all conditions in `compare` hold, and `failure` otherwise, at a single revision.
-
-        Args:
-            compare: a condition, or a list of them. Write them with `value`, `version`, `create_revision`,
-                `mod_revision` and `lease` from `raft_lab.kv`.
-            success: an operation, or a list of them. An operation is a `Put`, `Range`, `DeleteRange` or `Txn`.
-            failure: an operation, or a list of them.
-
-        Raises:
-            TypeError: if an argument contains something else, such as the response of `store.put(…)`.
-            EtcdError: if a branch writes a key twice, or one of the operations is refused. Nothing is changed then.
-            Unknown: if no answer came, so that the transaction may or may not happen.
-
-        Example:
-            Create a key only if it does not exist yet.
-
-            >>> from raft_lab import KV
-            >>> from raft_lab.kv import Put, Range, version
-            >>> store = KV(3)
-            >>> store.txn(version("owner") == 0, Put("owner", "alice")).succeeded
-            True
-            >>> response = store.txn(version("owner") == 0, Put("owner", "bob"), Range("owner"))
-            >>> response.succeeded, response.responses[0].kvs[0].value
-            (False, b'alice')
-        """
-        request = etcd.Txn(_as_tuple(compare), _as_tuple(success), _as_tuple(failure))
-        return cast(etcd.TxnResponse, self.ask(request))
-
-    def compact(self, revision: int, *, physical: bool = False) -> etcd.CompactionResponse:
-        """Delete the history before a revision. Keys that existed at that revision stay.
-
-        Args:
-            revision: the oldest revision that can still be read or watched afterwards.
-            physical: wait until a real etcd has deleted the data from its database.
-
-        Raises:
-            EtcdError: if the revision is compacted already, or does not exist yet.
-
-        Example:
-            >>> from raft_lab import KV
-            >>> store = KV(3)
-            >>> _ = store.compact(store.put("color", "blue").revision)
-            >>> store.get("color", revision=1)
-            Traceback (most recent call last):
-            raft_lab.kv.protocol.errors.EtcdError: etcdserver: mvcc: required revision has been compacted
-        """
-        return cast(etcd.CompactionResponse, self.ask(etcd.Compaction(revision, physical)))
-
-    def watch(
-        self,
-        key: str | bytes,
-        range_end: str | bytes = b"",
-        *,
-        prefix: bool = False,
-        from_key: bool = False,
-        revision: int = 0,
-        prev_kv: bool = False,
-        filters: Iterable[int] = (),
-        member: str | None = None,
-    ) -> BaseWatch:
-        """Start to collect every change of a key, or of a range of keys. Return the watch, whose `events` has them.
-
-        Events arrive while time passes. A follower learns of a change later than the leader, so you may have to `wait`.
-        As in etcd, a watch stays at its member. If that is cut off from the leader, the watch falls silent.
-
-        Args:
-            key: the key, or the first key of the range.
-            range_end: the end of the range, which is not included.
-            prefix: watch all keys that begin with `key`.
-            from_key: watch `key` and all keys after it.
-            revision: the first revision to report, which may be in the past; 0 means from now on.
-            prev_kv: include the previous key and value in each event.
-            filters: the event types to leave out: `NOPUT`, `NODELETE`.
-            member: the server to connect to. If it crashes, the watch continues at another one, unless this client has
-                a `member` of its own. Then the watch waits for the restart.
-
-        Raises:
-            ValueError: if you give more than one of `range_end`, `prefix` and `from_key`.
-
-        Example:
-            >>> from raft_lab import KV
-            >>> store = KV(3)
-            >>> watch = store.watch("color")
-            >>> _ = store.put("color", "blue")
-            >>> _ = store.delete("color")
-            >>> store.wait(0.2)
-            >>> [str(event) for event in watch.events]
-            ['PUT color = blue', 'DELETE color']
-        """
-        key, range_end = _checked_range(key, range_end, prefix, from_key)
-        request = etcd.WatchCreate(key, range_end, start_revision=revision, filters=tuple(filters), prev_kv=prev_kv)
-        return self.connection.watch(request, member)
-
     # Leases, locks and elections
 
     def lease(self, ttl: int, *, id: int = 0) -> LeaseHandle:
@@ -498,9 +261,9 @@ class KV:
         etcd.as_bytes(name)  # raises an error unless it is text or bytes
         _check_lease(lease, ttl)
         if lease:
-            lock = Lock(name, partial(self._hold_lock, name, lease))
+            lock = Lock(name, partial(hold_lock, self, name, lease))
         else:
-            lock = Lock(name, partial(self._hold_lock_with_new_lease, name, ttl))
+            lock = Lock(name, partial(hold_lock_with_new_lease, self, name, ttl))
         self._locks.add(lock)
         return lock
 
@@ -508,30 +271,6 @@ class KV:
     def _locks(self) -> weakref.WeakSet[Lock]:
         """The locks of this client that the user's code still refers to."""
         return weakref.WeakSet()
-
-    @contextmanager
-    def _hold_lock(self, name: str | bytes, lease: LeaseHandle) -> Iterator[concurrency.Turn]:
-        turn = wait_for_turn(self, name, lease)
-        try:
-            yield turn
-        finally:
-            if not lease._has_lost_its_id():
-                self.run(concurrency.release(turn))
-
-    @contextmanager
-    def _hold_lock_with_new_lease(self, name: str | bytes, ttl: int) -> Iterator[concurrency.Turn]:
-        lease = self.lease(ttl)
-        try:
-            with self._hold_lock(name, lease.keep_alive()) as turn:
-                yield turn
-        finally:
-            lease.let_go()  # so that the lock becomes free even if no server answers now
-        try:
-            lease.revoke()  # after an error, this is skipped, and the lease expires by itself
-        except EtcdError as error:
-            if error != LEASE_NOT_FOUND:
-                raise
-            warn(f"The lease of the lock {name!r} ended inside the `with` block, so another client may have taken it.")
 
     def election(self, name: str | bytes, lease: LeaseHandle | None = None, *, ttl: int = _ELECTION_TTL_S) -> Election:
         """Return this client's part in an election. It becomes a candidate when it calls `campaign`; see `Election`.
@@ -629,28 +368,3 @@ def _check_lease(lease: object, ttl: int) -> None:
         raise TypeError(f"the lease is what store.lease(10) returns, not {lease!r:.100}. For a duration, write ttl=10")
     if lease and not isinstance(ttl, Default):
         warn(f"ttl={ttl} has no effect, because the lease that you gave has its own. Leave out one of the two.")
-
-
-def _as_tuple(one_or_several: Any) -> tuple[Any, ...]:
-    return tuple(one_or_several) if isinstance(one_or_several, Iterable) else (one_or_several,)
-
-
-def _checked_range(key: str | bytes, range_end: str | bytes, prefix: bool, from_key: bool) -> tuple[bytes, bytes]:
-    """Return the first key and the `range_end` for the options that a user has given."""
-    if isinstance(prefix, str | bytes) or isinstance(from_key, str | bytes):
-        raise TypeError('prefix and from_key are True or False, and the key comes first: get("/pods/", prefix=True)')
-    given_ends = [option for option in (range_end, prefix, from_key) if option]
-    if len(given_ends) > 1:
-        raise ValueError("a range ends at range_end, with a prefix, or nowhere (from_key): give one of them")
-    return etcd.range_of(key, range_end, prefix, from_key)
-
-
-def _number_in(enum: type[IntEnum], name: str) -> int:
-    """Return the number of the member with this name, or 0 if the name is empty."""
-    if not name:
-        return 0
-    try:
-        return enum[name.upper()].value
-    except (KeyError, AttributeError):
-        known = ", ".join(repr(member.name.lower()) for member in enum)
-        raise ValueError(f"it is one of {known}, not {name!r}") from None

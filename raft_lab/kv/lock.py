@@ -1,12 +1,20 @@
 """What `KV.lock` returns: a lock that is taken by `with`, and that warns if the `with` was forgotten."""
 
-from collections.abc import Callable, Iterable
-from contextlib import AbstractContextManager, ContextDecorator
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import AbstractContextManager, ContextDecorator, contextmanager
 from types import TracebackType
-from typing import Any, NoReturn, TypeVar
+from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
 
 from raft_lab.base.usage_warnings import warn
-from raft_lab.kv.clients.concurrency import Turn
+from raft_lab.kv.clients.concurrency import Turn, release
+from raft_lab.kv.election import wait_for_turn
+from raft_lab.kv.lease_handle import LeaseHandle
+from raft_lab.kv.protocol.errors import LEASE_NOT_FOUND, EtcdError
+
+if TYPE_CHECKING:
+    from raft_lab.kv.client import KV
 
 Holding = AbstractContextManager[Turn]
 F = TypeVar("F", bound=Callable[..., Any])
@@ -67,6 +75,34 @@ class Lock(ContextDecorator):
         if self._needs_reminder:
             self._needs_reminder = False
             warn(f"The lock {self.name!r} has not been taken. To take it, write: with store.lock({self.name!r}): …")
+
+
+@contextmanager
+def hold_lock(store: KV, name: str | bytes, lease: LeaseHandle) -> Iterator[Turn]:
+    """Wait for a lock, and release it after the `with` block."""
+    turn = wait_for_turn(store, name, lease)
+    try:
+        yield turn
+    finally:
+        if not lease._has_lost_its_id():
+            store.run(release(turn))
+
+
+@contextmanager
+def hold_lock_with_new_lease(store: KV, name: str | bytes, ttl: int) -> Iterator[Turn]:
+    """Do the same with a lease that is kept alive during the block, and revoked afterwards."""
+    lease = store.lease(ttl)
+    try:
+        with hold_lock(store, name, lease.keep_alive()) as turn:
+            yield turn
+    finally:
+        lease.let_go()  # so that the lock becomes free even if no server answers now
+    try:
+        lease.revoke()  # after an error, this is skipped, and the lease expires by itself
+    except EtcdError as error:
+        if error != LEASE_NOT_FOUND:
+            raise
+        warn(f"The lease of the lock {name!r} ended inside the `with` block, so another client may have taken it.")
 
 
 def warn_of_forgotten(locks: Iterable[Lock]) -> None:

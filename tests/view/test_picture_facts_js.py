@@ -1,4 +1,4 @@
-"""In random runs, everything that the stage draws is true of the servers' states, and every label can be read."""
+"""In random runs, everything that the picture draws is true of the servers' states, and every label can be read."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from raft_lab.sim import Step, World, scenarios
 from raft_lab.sim.shop.orders import order_of
 from raft_lab.sim.traits import ServerTraits
 from repetitions import repetitions
-from view.picture_page import StagePage
+from view.cluster_picture_page import ClusterPicturePage
 from view.random_runs import random_runs
 from view.test_frame_facts import shown_as_committed
 
@@ -28,9 +28,9 @@ NOTHING = Entry(0, Noop())
 
 
 @pytest.fixture(scope="module")
-def stage(browser: Any) -> Iterator[StagePage]:
+def picture(browser: Any) -> Iterator[ClusterPicturePage]:
     with browser.new_context(viewport={"width": 1240, "height": 900}, reduced_motion="reduce") as context:
-        yield StagePage(context.new_page())
+        yield ClusterPicturePage(context.new_page())
 
 
 @pytest.fixture(scope="module")
@@ -39,10 +39,10 @@ def runs() -> list[Cluster]:
 
 
 @pytest.mark.parametrize("every", [24, *repetitions(1)])
-def test_every_drawn_fact_is_a_fact_of_the_run(stage: StagePage, runs: list[Cluster], every: int) -> None:
+def test_every_drawn_fact_is_a_fact_of_the_run(picture: ClusterPicturePage, runs: list[Cluster], every: int) -> None:
     seen: Counter[str] = Counter()
     for cluster, width in zip(runs, itertools.cycle(WIDTHS)):
-        drawings = stage.read("facts", cluster, width, every)
+        drawings = picture.read("facts", cluster, width, every)
         answered: set[tuple[str, str]] = set()
         for step in cluster.now.path():
             answered |= tickets_sent(step)
@@ -172,10 +172,10 @@ def check_copies(counts: list[dict[str, Any]], world: World, visits: Any) -> Non
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("every", [20, *repetitions(5)])
-def test_in_random_runs_every_label_can_be_read(stage: StagePage, runs: list[Cluster], every: int) -> None:
+def test_in_random_runs_every_label_can_be_read(picture: ClusterPicturePage, runs: list[Cluster], every: int) -> None:
     found = {}
     for number, (cluster, width) in enumerate(zip(runs, itertools.cycle(WIDTHS[1:] + WIDTHS[:2]))):
-        for step, flaws in stage.read("flaws", cluster, width, every).items():
+        for step, flaws in picture.read("flaws", cluster, width, every).items():
             if flaws:
                 found.setdefault(flaws[0], f"run {number} at {width} px, step {step}")
     assert not found, "\n".join(f"{place}: {flaw}" for flaw, place in found.items())
@@ -201,11 +201,11 @@ def crowded_run(size: int) -> Cluster:
 
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("size", [1, 2, 3, 4, 5, 6, 9, 25, *repetitions(7, 8, 12, 17)])
-def test_any_number_of_servers_fits_any_width(stage: StagePage, size: int) -> None:
+def test_any_number_of_servers_fits_any_width(picture: ClusterPicturePage, size: int) -> None:
     cluster = crowded_run(size)
     for width in WIDTHS:
-        assert stage.read_last("flaws", cluster, width) == [], width
-        check_network(stage.read_last("facts", cluster, width), cluster.now)
+        assert picture.read_last("flaws", cluster, width) == [], width
+        check_network(picture.read_last("facts", cluster, width), cluster.now)
 
 
 SCENES = ["cable_start", "sold_twice", "two_leaders_one_ticket", "figure_8_with_orders", "moving_house"]
@@ -213,8 +213,8 @@ SCENES = ["cable_start", "sold_twice", "two_leaders_one_ticket", "figure_8_with_
 
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("scene", SCENES)
-def test_no_word_of_a_scene_is_covered_or_shortened(stage: StagePage, scene: str) -> None:
+def test_no_word_of_a_scene_is_covered_or_shortened(picture: ClusterPicturePage, scene: str) -> None:
     cluster = getattr(scenarios, scene)()
     for width in WIDTHS:
-        assert stage.read_last("flaws", cluster, width) == [], width
-        assert stage.read_last("cutShort", cluster, width) == [], width
+        assert picture.read_last("flaws", cluster, width) == [], width
+        assert picture.read_last("cutShort", cluster, width) == [], width

@@ -51,8 +51,8 @@ export class CaptionPace {
    * @returns {CaptionTexts}
    */
   readablePart(stepId, texts) {
-    const { player, playing, live, atTip, isCurrent, isKernelSilent } = this.session;
-    const awaitsLastStep = this.#wasRunning && !isCurrent && !isKernelSilent; // it was asked for just before a pause
+    const { player, playing, live, atTip, kernel, isKernelSilent } = this.session;
+    const awaitsLastStep = this.#wasRunning && !kernel.isCurrent && !isKernelSilent; // it was asked for just before a pause
     const isRunning = playing || awaitsLastStep || (live !== null && !live.paused && atTip);
     clearTimeout(this.#timer);
     if (this.#interrupted.stepId !== stepId) this.#interrupted = SILENCE;

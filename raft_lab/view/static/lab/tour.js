@@ -351,7 +351,7 @@ export class Tour {
       this.#pauseTimer = setTimeout(() => this.#endMotion(), Math.min(unreadMs, PAUSE_MS));
       return;
     }
-    this.#isMoving &&= session.telling.isMoving || (!session.isSettled && !session.isKernelSilent);
+    this.#isMoving &&= session.telling.isMoving || (!session.kernel.isSettled && !session.isKernelSilent);
     this.update();
   }
 

@@ -76,7 +76,7 @@ export class EarlierSteps {
     const { tape } = this.session;
     const before = tape.first;
     const count = clamp(tape.size - before, PIECE_STEPS.fewest, PIECE_STEPS.most);
-    this.#pending = { before, number: this.session.askKernel({ do: "earlier", before, count }) };
+    this.#pending = { before, number: this.session.kernel.ask({ do: "earlier", before, count }) };
   }
 
   /**

@@ -120,7 +120,7 @@ export class Player {
     const { session } = this;
     if (this.#mode === "brisk") this.#advanceBriskly();
     else if (!session.atTip) session.go(session.tape.after(session.cursor));
-    else if (session.isCurrent) session.runNextEvent();
+    else if (session.kernel.isCurrent) session.kernel.runNextEvent();
   }
 
   /** Share the time that is left among the steps that are left, and skip steps if there are too many. */

@@ -1,35 +1,20 @@
 /**
  * The session: the tape, the step on screen, and the user's requests to the cluster. All views of a model share one
- * session.
- *
- * Moving along the tape needs no kernel. The user decides which step is on screen: we follow the kernel only if it had
- * read about our latest move when it wrote to us. A live cluster is followed as long as its latest step is on screen.
- *
- * The kernel also sends the steps that are likely to come next. We show them without waiting, and take them back if the
- * kernel does not confirm them.
+ * session. kernel_sync.js keeps it in agreement with the kernel.
  */
 
 import { clamp } from "../common/numbers.js";
-import { KernelLink, NO_MESSAGE } from "../frame/kernel_link.js";
 import { EarlierSteps } from "./earlier_steps.js";
+import { KernelSync } from "./kernel_sync.js";
 import { EVENT_MARKS } from "./key_steps.js";
 import { Player } from "./player.js";
 import { SavedTape, sessionsByState, unpackChunk, unpackSteps } from "./saved_tape.js";
 import { NO_STEP, Tape } from "./tape.js";
 import { Telling } from "./telling.js";
 
-/** While the user drags along the tape, we tell the kernel at most this often. */
-const REPORT_AFTER_MS = 80;
-/** This compares as later than the number of any message to the kernel. */
-const STILL_TO_SEND = Infinity;
 const SLOWEST_SPEED = 0.25;
 const FASTEST_SPEED = 8;
 const DAMAGED = "The saved copy of this lab is damaged. Run this cell again.";
-
-/**
- * The kind of request that a message of the kernel answers, or "" if it answers none.
- * @typedef {KernelRequest["do"] | ""} Answered
- */
 
 /**
  * Return the session that all views of a model share.
@@ -81,24 +66,8 @@ export class Session {
    * @type {Promise<void>}
    */
   loaded = Promise.resolve();
-  /** @type {KernelRequest["do"]} */
-  #lastRequestKind = "step";
-  /**
-   * If the latest request is for a run to play, what to call with its last step.
-   * @type {((lastStep: number, keySteps?: KeyStep[]) => void) | undefined}
-   */
-  #onRunRecorded;
-  /**
-   * The steps that the kernel expects to happen next.
-   * @type {Step[]}
-   */
-  #likelySteps = [];
-  /** The number of the message that told the kernel which step is on screen, or STILL_TO_SEND. */
-  #cursorReport = NO_MESSAGE;
-  /** Runs while that message is still to be sent, and is 0 otherwise. */
-  #reportTimer = 0;
   /** How many steps the tape had when it was loaded. */
-  #loadedSize = 0;
+  loadedSize = 0;
   #packedRules;
 
   /**
@@ -117,14 +86,10 @@ export class Session {
     this.#packedRules = typeof rules === "string" ? rules : "";
     /** The kind of read with which the menus let a customer ask about a seat. */
     this.customersRead = reads ?? "read-index";
-    this.link = new KernelLink({
-      onMessage: (content, isAnswer) => this.#receive(content, isAnswer),
-      onChange: (news) => this.notify(news === "state" ? "repaint" : news),
-      catchUp: () => this.catchUp(),
-      greeting: () => this.#greeting(),
-      stillPossible: "You can still play the recorded steps.",
-      isRecording: Boolean(recording),
-    });
+    /** @type {KernelSync} */
+    this.kernel = new KernelSync(this, Boolean(recording));
+    /** @type {KernelSync["link"]} */
+    this.link = this.kernel.link;
     this.saved = new SavedTape(this);
     this.earlier = new EarlierSteps(this);
     this.player = new Player(this);
@@ -183,19 +148,6 @@ export class Session {
     return this.link.state === "silent";
   }
 
-  /** Does the kernel know which step is on screen, and has it answered every request? */
-  get isSettled() {
-    return !this.link.isWaiting && !this.#reportTimer;
-  }
-
-  /**
-   * Does the screen show the step to which all our requests lead, as far as we know? It does if all of them are
-   * answered, or if the kernel learns of this step with the latest request or after it.
-   */
-  get isCurrent() {
-    return !this.link.isWaiting || this.#cursorReport >= this.link.lastRequest;
-  }
-
   /**
    * @param {(news: News) => void} listener
    * @returns {() => void} a function that stops this
@@ -226,7 +178,7 @@ export class Session {
    * @param {Model} model
    */
   detach(model) {
-    this.#reportCursor();
+    this.kernel.reportCursor();
     this.saved.saveNow();
     this.link.detach(model);
     const hasOtherViews = this.link.model !== undefined;
@@ -273,7 +225,7 @@ export class Session {
     this.title = title;
     this.names = names;
     this.confirmedSize = this.tape.size;
-    this.#loadedSize = this.tape.size;
+    this.loadedSize = this.tape.size;
     this.cursor = this.tape.has(cursor) ? cursor : this.tape.size - 1;
     if (this.isReady) this.tape.chooseBranch(this.cursor);
   }
@@ -287,9 +239,8 @@ export class Session {
    */
   go(id, { skips = false } = {}) {
     if (!this.tape.has(id)) return;
-    this.#cursorReport = STILL_TO_SEND;
-    if (!this.#reportTimer) this.#reportTimer = setTimeout(() => this.#reportCursor(), REPORT_AFTER_MS);
-    this.#moveCursor(id, { skips });
+    this.kernel.reportCursorSoon();
+    this.moveCursor(id, { skips });
     this.notify("requests");
   }
 
@@ -317,9 +268,9 @@ export class Session {
    */
   stepOnce() {
     this.pause();
-    const canUseRecording = !this.atTip && (this.isCurrent || this.isKernelSilent);
+    const canUseRecording = !this.atTip && (this.kernel.isCurrent || this.isKernelSilent);
     if (canUseRecording) this.forward();
-    else this.runNextEvent();
+    else this.kernel.runNextEvent();
   }
 
   /**
@@ -336,10 +287,11 @@ export class Session {
   }
 
   /**
+   * Show another step without telling the kernel. For a user's move, call `go`.
    * @param {number} id
    * @param {{skips?: boolean}} [how]
    */
-  #moveCursor(id, { skips = false } = {}) {
+  moveCursor(id, { skips = false } = {}) {
     this.cursor = id;
     this.hasSkipped = skips;
     this.tape.chooseBranch(id);
@@ -391,7 +343,7 @@ export class Session {
     if (this.cursor === firstStep) this.play("introduction");
   }
 
-  // Messages to the kernel
+  // Requests
 
   /**
    * Ask the kernel to change the cluster.
@@ -400,7 +352,7 @@ export class Session {
   request(request) {
     const addsSteps = request.do !== "live" && request.do !== "name";
     if (addsSteps) this.pause();
-    this.#sendRequest(request);
+    this.kernel.send(request);
   }
 
   /**
@@ -410,197 +362,13 @@ export class Session {
    *   user moves on meanwhile
    */
   requestRun(request, onRecorded) {
-    this.request(request);
-    this.#onRunRecorded = onRecorded;
-  }
-
-  /** Let the next due event happen. If the kernel told us what it expects, show that at once. */
-  runNextEvent() {
-    const likelyStep = this.#likelyNextStep();
-    const requestNumber = this.#sendRequest({ do: "step", count: 1 });
-    if (this.isReadOnly || !likelyStep) return;
-    this.tape.add([likelyStep]);
-    this.#cursorReport = requestNumber; // the request itself takes the kernel to this step
-    this.#moveCursor(likelyStep.id);
-    this.notify("steps");
+    this.pause();
+    this.kernel.send(request, onRecorded);
   }
 
   /** Check whether the kernel was restarted, so that users find out before they try to change something. */
   probe() {
     this.link.probe();
-  }
-
-  /** Ask for the steps that we missed. */
-  async catchUp() {
-    await this.loaded;
-    if (this.link.model) this.askKernel(this.#greeting());
-  }
-
-  /**
-   * Ask the kernel for steps, without changing the cluster.
-   * @param {Record<string, unknown>} question
-   * @returns {number} the number of the message
-   */
-  askKernel(question) {
-    this.#reportCursor();
-    return this.link.ask(question);
-  }
-
-  #greeting() {
-    return { do: "hello", have: this.confirmedSize };
-  }
-
-  #likelyNextStep() {
-    if (!this.isCurrent) return undefined;
-    return this.#likelySteps.find(({ id, parent }) => id === this.tape.size && parent === this.cursor);
-  }
-
-  /**
-   * Send a request to the kernel. It acts on the step on screen or, if answers are still missing, on the step to which
-   * they lead.
-   * @param {KernelRequest} request
-   * @returns {number} the number of the message, or NO_MESSAGE if there is no kernel
-   */
-  #sendRequest(request) {
-    if (this.isReadOnly) return NO_MESSAGE;
-    this.#reportCursor();
-    this.#lastRequestKind = request.do;
-    this.#onRunRecorded = undefined;
-    if (!this.isCurrent) return this.link.request(request); // without `at`, it acts where the earlier requests lead
-    return this.link.request({ at: this.cursor, ...request });
-  }
-
-  /** Tell the kernel which step is on screen, if the user has moved. */
-  #reportCursor() {
-    if (!this.#reportTimer) return;
-    clearTimeout(this.#reportTimer);
-    this.#reportTimer = 0;
-    this.#cursorReport = this.isReadOnly ? NO_MESSAGE : this.link.send({ do: "look", at: this.cursor });
-    this.notify("requests");
-  }
-
-  // Messages from the kernel
-
-  /**
-   * @param {any} content a `KernelUpdate` or, if its type is "text", the whole text of a log entry
-   * @param {boolean} isAnswer whether it answers our latest request
-   */
-  #receive(content, isAnswer) {
-    if (content.type === "text") return this.#completeEntry(content);
-    if (content.live) this.link.send({ do: "look" }); // the kernel sends no more until we have read this
-
-    if (content.type === "refused") this.#onRunRecorded = undefined;
-    const formerNotice = this.notice.text;
-    this.#applyUpdate(content, isAnswer ? this.#lastRequestKind : "");
-    this.earlier.resume();
-    if (this.notice.text !== formerNotice) this.notify("notice");
-    if (content.type === "refused") {
-      this.pause();
-      this.link.showNotice("refused", content.text);
-    }
-  }
-
-  /**
-   * Replace the beginning of a long log entry by its whole text.
-   * @param {{step: number, server: string, index: number, text: string}} content
-   */
-  #completeEntry({ step, server, index, text }) {
-    if (this.tape.has(step)) {
-      const entry = this.tape.frame(step).servers[server]?.log[index];
-      if (entry) entry.text = text;
-    }
-    this.notify("repaint");
-  }
-
-  /**
-   * Bring our tape in line with the kernel's, and go to the kernel's step unless the user has chosen another one.
-   * @param {KernelUpdate} update
-   * @param {Answered} answered
-   */
-  #applyUpdate(update, answered) {
-    const { steps, cursor, total, first = 0, likely = [], names = this.names, live = null } = update;
-    const kernelKnowsCursor = update.heard >= this.#cursorReport;
-    const shouldFollow = this.#shouldFollow(live, answered, kernelKnowsCursor); // decided before the tape grows
-    this.live = live;
-    this.names = names;
-
-    const isStillUnpacking = !this.isReady && !steps[0]?.frame;
-    if (isStillUnpacking) return void this.catchUp();
-    if (!this.earlier.receive(update)) return this.earlier.fetchPiece();
-    this.#forgetStepsBefore(first, steps);
-    this.#takeBackWrongGuesses(update, kernelKnowsCursor);
-    const hasNoGap = this.tape.add(steps);
-    const hasAllSteps = hasNoGap && this.tape.size >= total;
-    if (!hasAllSteps) { // an earlier message was lost
-      this.cursor = clamp(this.cursor, 0, this.tape.size - 1);
-      this.catchUp();
-      return;
-    }
-
-    this.confirmedSize = total;
-    this.#likelySteps = likely;
-    if (!this.tape.has(this.cursor)) this.cursor = cursor; // the step on screen is gone, such as a wrong guess
-    if (steps.length || update.earlier) {
-      this.tape.chooseBranch(this.cursor);
-      this.saved.saveSoon();
-    }
-    // After a double click, the first answer already has the run. To follow it would show the run's end at once.
-    const awaitsRun = this.#onRunRecorded !== undefined && this.link.isWaiting;
-    const onRunRecorded = answered && kernelKnowsCursor ? this.#onRunRecorded : undefined;
-    if (onRunRecorded) onRunRecorded(cursor, update.key_steps);
-    else if (shouldFollow && !awaitsRun && cursor !== this.cursor) this.#followKernel(cursor, answered);
-    this.notify("steps"); // last, so that the views do not paint the step that we are about to leave
-  }
-
-  /**
-   * Should an update take us to the kernel's step? If a live cluster has run by itself, we follow it only from the end
-   * of the branch. Otherwise, we follow unless the user has made a move that the kernel did not know about.
-   * @param {LiveClock | null} live
-   * @param {Answered} answered
-   * @param {boolean} kernelKnowsCursor
-   */
-  #shouldFollow(live, answered, kernelKnowsCursor) {
-    const hasRunByItself = live !== null && (answered === "" || answered === "live");
-    return hasRunByItself ? this.atTip : kernelKnowsCursor;
-  }
-
-  /**
-   * Drop the oldest steps of a long run, as the kernel did.
-   * @param {number} first the oldest step to keep
-   * @param {Step[]} newSteps
-   */
-  #forgetStepsBefore(first, newSteps) {
-    if (first <= this.tape.first) return;
-    const keptSteps = this.tape.stepsFrom(first);
-    // If all of our steps are too old, the first new one becomes the root.
-    this.tape = new Tape(keptSteps.length ? keptSteps : newSteps.slice(0, 1), this.serverNames);
-    this.cursor = clamp(this.cursor, first, this.tape.size - 1);
-    this.tape.chooseBranch(this.cursor);
-  }
-
-  /**
-   * Remove the steps that we showed because they were likely, but that did not happen.
-   * @param {KernelUpdate} update
-   * @param {boolean} kernelKnowsCursor if not, later steps may still be confirmed
-   */
-  #takeBackWrongGuesses({ steps, total }, kernelKnowsCursor) {
-    const wasGuessed = (/** @type {Step} */ { id }) => id >= this.confirmedSize && this.tape.has(id);
-    const differs = (/** @type {Step} */ step) => JSON.stringify(step) !== JSON.stringify(this.tape.step(step.id));
-    const firstDifferent = steps.filter(wasGuessed).find(differs);
-    if (firstDifferent) this.tape.removeFrom(firstDifferent.id);
-    else if (kernelKnowsCursor) this.tape.removeFrom(total); // our guesses beyond the end of the kernel's tape
-  }
-
-  /**
-   * Go to the kernel's step.
-   * @param {number} cursor
-   * @param {Answered} answered
-   */
-  #followKernel(cursor, answered) {
-    if (!answered) this.pause(); // something other than this lab has changed the cluster
-    // A repeated action leads to its old step. Playing on from there must not repeat the user's later actions, too.
-    if (answered === "act") this.tape.beginAttempt(cursor, this.#loadedSize);
-    this.#moveCursor(cursor, { skips: answered === "run" });
   }
 }
 

@@ -1,4 +1,4 @@
-"""A page with only the stage, which reports what it has drawn at each step of a run."""
+"""A page with only the picture, which reports what it has drawn at each step of a run."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from view.lab_page import LIGHT, lab_styles
 READERS = Path(__file__).with_name("picture_readers.js").read_text(encoding="utf-8")
 
 
-class StagePage:
-    """A page on which the functions of `picture_readers.js` look at a stage."""
+class ClusterPicturePage:
+    """A page on which the functions of `picture_readers.js` look at a picture."""
 
     def __init__(self, page: Any) -> None:
         self.page = page
