@@ -1,4 +1,4 @@
-// Read a picture as a person would: by its words, shapes and positions. See picture_page.py.
+// Read a picture as a person would: by its words, shapes and positions. See cluster_picture_page.py.
 
 async function load([pictureCode, tapeCode]) {
   const moduleOf = (code) => import(URL.createObjectURL(new Blob([code], { type: "text/javascript" })));

@@ -111,7 +111,7 @@ def stage(
         remarks += _stage_gradescope(transaction, outputs.gradescope, results, student)
     if outputs.feedback and roster:
         files = _files_for_moodle(results, roster, pages)
-        remarks += _picture_pages(transaction, outputs.feedback, f"*/{_FEEDBACK_PAGE}", files, not only).remarks()
+        remarks += _stage_pages(transaction, outputs.feedback, f"*/{_FEEDBACK_PAGE}", files, not only).remarks()
     if outputs.lecture:
         _stage_lecture(transaction, outputs.lecture, lecture)
     if outputs.feedback_zip and roster and roster.platform is Platform.CANVAS:
@@ -129,7 +129,7 @@ def _stage_lecture(transaction: Transaction, file: Path, page: str) -> None:
         transaction.remove(file)
 
 
-def _picture_pages(
+def _stage_pages(
     transaction: Transaction, folder: Path, pattern: str, files: Mapping[str, str | None], is_whole_class: bool
 ) -> Outdated:
     """Stage the `files` that have a new text. For a whole class, remove our others that fit the `pattern`."""
@@ -154,7 +154,7 @@ def _stage_reports(
     here = [one for one in results.results if one.student in pages or (folder / page_name(one.student)).exists()]
     names = {result.student: page_name(result.student) for result in here}
     files = {name: pages.get(student) for student, name in names.items()}
-    outdated = _picture_pages(transaction, folder, "*.html", files, is_whole_class)
+    outdated = _stage_pages(transaction, folder, "*.html", files, is_whole_class)
     if not is_whole_class and outdated.kept and (folder / CLASS_PAGE).exists():
         return [*outdated.remarks(), f"{folder / CLASS_PAGE} was not updated, because it would lose these students."]
     links = {student: quote(name) for student, name in names.items()}
