@@ -25,7 +25,7 @@ _FOR_THE_QUICK_TESTS = ("xdist", "psutil", "hypothesis", "griffe", "grpc", "kube
 if _missing := [name for name in _FOR_THE_QUICK_TESTS if find_spec(name) is None]:
     sys.exit(f"The tests need more packages, such as {_missing[0]}. This installs and runs them: python3 raft_lab test")
 
-pytest_plugins = ["suites", "scheduling", "needs", "pytester"]
+pytest_plugins = ["suites", "nightly_jobs", "changed", "scheduling", "needs", "pytester"]
 
 
 def pytest_configure() -> None:

@@ -27,7 +27,10 @@ class WholeFiles(LoadFileScheduling):
 
 
 def pytest_xdist_make_scheduler(config: pytest.Config, log: object) -> LoadScheduling | WholeFiles:
-    return LoadScheduling(config, log) if _is_single_file(config) else WholeFiles(config, log)
+    """Share out single tests if there is only one file, or if one file may be most of the work, as in a nightly job."""
+    if _is_single_file(config) or config.getoption("--job", None):
+        return LoadScheduling(config, log)
+    return WholeFiles(config, log)
 
 
 def pytest_xdist_auto_num_workers(config: pytest.Config) -> int | None:
@@ -56,16 +59,16 @@ def _worker_of(config: pytest.Config) -> str:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> Generator[None]:
     """Move the files that use the browser to the end: while it is open, Playwright prevents `asyncio.run`.
 
-    Among those files, and among the others, the ones in `LONGEST` come first.
+    Among those files, and among the others, repetitions come last, and the files in `LONGEST` first.
     """
     if _worker_of(config):
         items.sort(key=lambda item: item.path.parts)  # all workers must end up with the same order
     yield
     with_browser = {item.path for item in items if item.get_closest_marker("browser")}
 
-    def turn(item: pytest.Item) -> tuple[bool, bool]:
+    def turn(item: pytest.Item) -> tuple[bool, bool, bool]:
         uses_browser = item.path in with_browser or item.nodeid.startswith(SITE)
         is_short = not item.nodeid.startswith(LONGEST)
-        return uses_browser, is_short
+        return uses_browser, item.get_closest_marker("repetition") is not None, is_short
 
     items.sort(key=turn)

@@ -116,6 +116,8 @@ def _is_wanted(test: pytest.Item, config: pytest.Config) -> bool:
     if config.getoption("--core") and test.get_closest_marker("tools"):
         return False
     suite, chosen = suite_of(test), config.getoption("--suite")
+    if config.getoption("--job", None):
+        return suite == "nightly"
     if suite == "nightly":
         return chosen != "quick" and (config.getoption("--nightly") or "nightly" in config.getoption("-m"))
     return chosen in (suite, "all")

@@ -5,6 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from nightly_jobs import JOBS, TESTS, job_of
+
 pytestmark = pytest.mark.slow
 
 PROJECT = Path(__file__).parents[1] / "pyproject.toml"
@@ -82,6 +84,45 @@ def test_a_sample_can_have_cases_for_each_value_of_a_parameter(run):
     assert sorted(re.search(r"\b[abc]\b", line.partition("[")[2])[0] for line in lines if "PASSED" in line) == [
         *"aabbcc"
     ]
+
+
+def test_functions_that_run_only_at_night_come_before_repetitions(run):
+    tests = SAMPLED.format(count=4) + "@pytest.mark.nightly\ndef test_only_at_night(): ..."
+
+    passed = [line.rpartition("::test_")[2] for line in run(tests, "-m", "nightly").outlines if "PASSED" in line]
+
+    assert [name.partition("[")[0] for name in passed] == ["only_at_night", "it"]
+
+
+@pytest.mark.parametrize(
+    ("file", "job"),
+    [
+        ("check/test_baseline.py", "baseline"),
+        ("check/relatives/test_quorum_pairs.py", "check"),
+        ("test_colab.py", "others"),
+        ("a_new_folder/test_it.py", "others"),
+    ],
+)
+def test_each_file_belongs_to_one_nightly_job(file, job):
+    assert job_of(TESTS / file) == job
+
+
+def test_each_nightly_job_has_its_files_and_github_starts_it():
+    assert [path for paths in JOBS.values() for path in paths if not (TESTS / path).exists()] == []
+    workflow = PROJECT.with_name(".github") / "workflows" / "nightly.yml"
+    if workflow.exists():  # a source distribution lacks it
+        assert f"job: [{', '.join(JOBS)}]" in workflow.read_text(encoding="utf-8")
+
+
+def test_a_job_runs_its_nightly_tests_and_no_others(pytester):
+    folders = [TESTS / "bugs", TESTS / "raft" / "test_log.py"]
+
+    def collected(*arguments):
+        lines = pytester.runpytest_subprocess("--collect-only", "-q", "-n0", *arguments).outlines
+        return [line for line in lines if "::" in line]
+
+    assert collected("--job", "check", *folders) == collected("-m", "nightly", folders[0]) != []
+    assert collected("--job", "grading", folders[0]) == []
 
 
 def test_the_quick_suite_says_what_it_left_out_even_if_workers_ran_it(run):

@@ -1,5 +1,5 @@
-# Runs every test once a day. On each push, `.ci/run` leaves out those with the mark `nightly`.
-name: All tests
+# Runs the tests with the mark `nightly` once a day. On each push, `.ci/run` leaves those out.
+name: Nightly tests
 
 on:
   schedule:
@@ -11,13 +11,17 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix: # tests/nightly_jobs.py says what each job runs
+        job: [baseline, mechanical, check, judges, course, grading, programs, browser, others]
     runs-on: ubuntu-24.04 # it has etcd 3.4, with which the tests compare our store
-    timeout-minutes: 360
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
       - uses: mamba-org/setup-micromamba@v3
       # The runner has Firefox, and the script installs geckodriver, WebKitGTK and a virtual screen.
-      - run: bash .ci/run all # not under sudo, which would hide the runner's Rust
+      - run: bash .ci/run job ${{ matrix.job }} # not under sudo, which would hide the runner's Rust
 
   each-python:
     strategy:

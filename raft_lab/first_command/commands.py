@@ -8,6 +8,8 @@ from pathlib import Path
 from .environment import installed
 from .pythons import TYPED_COMMAND
 
+_FOR_MORE_THAN_THE_QUICK_TESTS = {"--nightly", "--repetitions", "--job", "--changed", "--since"}
+
 
 def prepared_command(checkout: Path, words: list[str]) -> list[str]:
     """Install what these words need, and return the command that carries them out."""
@@ -38,7 +40,8 @@ def _test_command(checkout: Path, arguments: list[str]) -> list[str]:
         usage="%(prog)s [--suite {quick,rest,all}] [arguments for pytest]",
         description="Install what the tests need into the folder .venv, and run them.",
         epilog="Other arguments go to pytest, such as `tests/raft -k vote`. Paths begin in the checkout, "
-        "unless you are inside its folder tests. `--nightly` runs all tests, also those that CI runs only at night.",
+        "unless you are inside its folder tests. `--changed` runs the tests for the files that you have changed. "
+        "`--nightly` runs all tests, also those that CI runs only at night.",
         allow_abbrev=False,
     )
     parser.add_argument(
@@ -47,7 +50,7 @@ def _test_command(checkout: Path, arguments: list[str]) -> list[str]:
         default="quick",
         help="quick (the default) needs no browser and no other program; rest is what it leaves out; all is both",
     )
-    if {"--nightly", "--repetitions"} & set(arguments):
+    if _FOR_MORE_THAN_THE_QUICK_TESTS & {argument.partition("=")[0] for argument in arguments}:
         parser.set_defaults(suite="all")
     options, for_pytest = parser.parse_known_args(arguments)
     python = installed(checkout, "quick-test" if options.suite == "quick" else "test")

@@ -303,6 +303,8 @@ def test_a_larger_extra_is_installed_once_and_also_serves_the_other_commands(che
         ("tests/raft -xs -k vote --sw", "quick-test", "--suite=quick tests/raft -xs -k vote --sw"),
         ("-x --suite all tests/kv", "test", "--suite=all -x tests/kv"),
         ("--nightly", "test", "--suite=all --nightly"),
+        ("--changed", "test", "--suite=all --changed"),
+        ("--since=HEAD~1 --suite quick", "quick-test", "--suite=quick --since=HEAD~1"),
         ("--suite=rest", "test", "--suite=rest"),
     ],
 )

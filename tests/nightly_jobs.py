@@ -1,0 +1,47 @@
+"""Divide the nightly tests into jobs by folder, none of which needs more than about an hour on two cores.
+
+    pytest --job grading
+
+A job runs only what CI leaves out. `scheduling.py` begins with the functions that run nowhere else, so that a job which
+is cut short has lost only repetitions.
+
+PYTEST_DONT_REWRITE: other modules import this plugin before pytest does.
+"""
+
+from pathlib import Path
+
+import pytest
+
+TESTS = Path(__file__).parent
+JOBS = {
+    "baseline": ("check/test_baseline.py",),
+    "mechanical": ("check/test_mechanical.py",),
+    "check": ("check", "bugs", "compare", "search"),
+    "judges": ("course/test_every_judge.py",),
+    "course": ("course", "lessons"),
+    "grading": ("grading",),
+    "programs": ("programs",),
+    "browser": ("browser", "journeys", "view", "website"),
+    "others": (".",),
+}
+"""A file belongs to the first job that names it, or a folder above it. `.github/workflows/nightly.yml` starts each."""
+
+
+def job_of(file: Path) -> str:
+    return next((job for job, paths in JOBS.items() if any(file.is_relative_to(TESTS / path) for path in paths)), "")
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.getgroup("raft_lab").addoption("--job", choices=JOBS, help="run only the nightly tests of this job")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    if config.getoption("--job"):
+        config.option.nightly = True
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    job = config.getoption("--job")
+    if job and collection_path.match("test_*.py") and job_of(collection_path) != job:
+        return True
+    return None  # other plugins may still ignore it
