@@ -73,6 +73,10 @@ def test_the_sizes_are_true() -> None:
     six_files = re.findall(r"(?m)^\d\. \[`(\w+\.py)`\]", ENGINES_PAGE)
     assert len(six_files) == 6
     assert lines_in(*(f"raft/{name}" for name in six_files)) < 1000
+    assert f"the whole folder has about {round(lines_in('raft/*.py'), -3):,}" in ENGINES_PAGE
+    the_map = (ROOT / "raft_lab" / "README.md").read_text(encoding="utf-8")
+    for folder, lines in re.findall(r"`(\w+)/` with (?:about )?(\d+,\d+)", the_map):
+        assert lines == f"{round(lines_in(*(f'{folder}/**/*.{kind}' for kind in ('py', 'js', 'css'))), -4):,}"
     assert f"about {round(lines_in('**/*.py', '**/*.js', '**/*.css'), -5):,} lines" in README
 
 

@@ -1,7 +1,7 @@
 """Write today's versions of all packages into `binder/requirements.txt`: `python -m tested_versions` in `tests`.
 
 The list is written only if no laptop needs a compiler for it. `--keep` changes as few versions as possible.
-Run `.ci/run all` before you commit the result. Only that makes them tested versions.
+Run `.ci/run` before you commit the result. Only that makes them tested versions.
 """
 
 import argparse

@@ -16,14 +16,22 @@ from raft_lab.tools.grading.submissions.forms import Cell, code_cells
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 
 
-def lessons_of(version: str) -> list:
-    """Return a release's lessons for `parametrize`. Those of the latest release always run, the others at night."""
-    marks = pytest.mark.slow if version == RELEASES[-1] else pytest.mark.nightly
-    files = sorted(release(version).glob("lessons/*.ipynb"))
-    return [pytest.param(file, id=f"{version}-{file.stem}", marks=marks) for file in files]
+def different_lessons() -> list:
+    """Return the old lessons for `parametrize`. Those of the latest release always run, the others at night.
+
+    A lesson is left out if a later release has the same code and the same points.
+    """
+    cases = {}
+    for version in RELEASES:
+        marks = pytest.mark.slow if version == RELEASES[-1] else pytest.mark.nightly
+        for file in sorted(release(version).glob("lessons/*.ipynb")):
+            cells = [cell for cell in json.loads(file.read_bytes())["cells"] if cell["cell_type"] == "code"]
+            code = json.dumps([(cell["source"], cell["metadata"].get("nbgrader")) for cell in cells])
+            cases[code] = pytest.param(file, id=f"{version}-{file.stem}", marks=marks)
+    return list(cases.values())
 
 
-@pytest.mark.parametrize("path", [lesson for version in RELEASES for lesson in lessons_of(version)])
+@pytest.mark.parametrize("path", different_lessons())
 def test_an_old_lesson_runs_and_its_answers_earn_their_points(path: Path, tmp_path: Path) -> None:
     book = nbformat.read(path, as_version=4)
     answers_file = path.with_name("answers.json")  # only the first release has its answers outside the notebooks

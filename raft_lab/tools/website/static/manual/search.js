@@ -1,4 +1,4 @@
-/** Find the sections of the manual that have some words. `tools/website/manual/search.py` writes the index. */
+/** Find the sections of the manual that have some words. `tools/website/manual/pages.py` writes the index. */
 
 /** Words of a question that say nothing about its topic. */
 const FILLERS = new Set(
