@@ -79,8 +79,10 @@ def _sources(root: Path) -> dict[Path, str]:
 
 def changed_files(since: str, root: Path = ROOT) -> list[str]:
     """Return the files that differ from where this branch left `since`: committed, edited, deleted or new ones."""
+    if not _git(root, "ls-files"):
+        raise pytest.UsageError(f"--changed cannot compare, because Git tracks no file in {root}.")
     fork = _git(root, "merge-base", "HEAD", since).strip()
-    changed = _git(root, "diff", "--name-only", "--no-renames", "-z", fork)
+    changed = _git(root, "diff", "--name-only", "--no-renames", "--relative", "-z", fork)
     new = _git(root, "ls-files", "--others", "--exclude-standard", "-z")
     return sorted(filter(None, (changed + new).split("\0")))
 
@@ -92,11 +94,14 @@ def main_branch(root: Path = ROOT) -> str:
 
 def _git(root: Path, *arguments: str) -> str:
     try:
-        done = subprocess.run(["git", *arguments], cwd=root, capture_output=True, encoding="utf-8", check=False)
+        done = subprocess.run(
+            ["git", *arguments], cwd=root, capture_output=True, encoding="utf-8", errors="replace", check=False
+        )
     except FileNotFoundError:
         raise pytest.UsageError("--changed needs Git. Without it, name the tests, such as tests/kv.") from None
     if done.returncode:
-        raise pytest.UsageError(f"--changed cannot compare: `git {' '.join(arguments)}` failed. {done.stderr.strip()}")
+        reason = done.stderr.strip() or "If this clone is shallow, run `git fetch --unshallow`."
+        raise pytest.UsageError(f"--changed cannot compare: `git {' '.join(arguments)}` failed. {reason}")
     return done.stdout
 
 
@@ -121,12 +126,18 @@ def pytest_configure(config: pytest.Config) -> None:
     if not (since or config.getoption("--changed")):
         return
     if hasattr(config, "workerinput"):  # files may change meanwhile, but all workers must collect the same tests
-        config.stash[_REASONS] = config.workerinput["changed"]
-        return
-    since = since or main_branch()
-    config.stash[_REASONS] = with_reasons(changed_files(since))
-    if not config.stash[_REASONS]:
+        reasons = config.workerinput["changed"]
+    elif config.args_source is pytest.Config.ArgsSource.ARGS:
+        raise pytest.UsageError(
+            f"--changed and --since choose the tests. Leave out {config.args[0]}, or narrow with -k."
+        )
+    else:
+        since = since or main_branch()
+        reasons = with_reasons(changed_files(since))
+    if not reasons:
         pytest.exit(f"No file differs from {since}. To test your last commit, write --since HEAD~1.", returncode=0)
+    config.stash[_REASONS] = reasons
+    config.args = [str(ROOT / path) for path in reasons]
 
 
 def pytest_configure_node(node: object) -> None:
@@ -134,11 +145,4 @@ def pytest_configure_node(node: object) -> None:
 
 
 def pytest_report_header(config: pytest.Config) -> list[str]:
-    return [f"{path:40} because of {file}" for path, file in config.stash.get(_REASONS, {}).items()]
-
-
-def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    chosen = config.stash.get(_REASONS, None)
-    if chosen and collection_path.match("test_*.py"):
-        return None if any(collection_path.is_relative_to(ROOT / path) for path in chosen) else True
-    return None  # other plugins may still ignore it
+    return [f"{path:48} because of {file}" for path, file in config.stash.get(_REASONS, {}).items()]

@@ -141,7 +141,7 @@ def main() -> None:
         sys.exit("Nothing was renewed; see above.")
     if options.transcripts:
         return
-    print("Running all examples. This takes a minute or two.", flush=True)
+    print("Running all examples. This takes about three minutes.", flush=True)
     are_right = [renew_docstrings(Path(import_module(module).__file__)) for module in modules_with_examples()]
     for generator in GENERATORS:  # in new processes, which see the new docstrings
         subprocess.run([sys.executable, "-m", generator], cwd=TESTS, check=True)

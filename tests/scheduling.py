@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Generator
+from itertools import chain
 from pathlib import Path
 
 import pytest
 from xdist.scheduler import LoadFileScheduling, LoadScheduling
 
+SLOWEST_FILES = 10
 SITE = "tests/website/"
 LONGEST = ("tests/test_quality.py", SITE, "tests/journeys/", "tests/view/test_lessons_fit.py")
 """Each of these keeps one worker busy for a minute or more. They start early, so that the workers finish together."""
@@ -72,3 +75,16 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         return uses_browser, item.get_closest_marker("repetition") is not None, is_short
 
     items.sort(key=turn)
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
+    """With `--durations`, also list the slowest files. A file of many short tests does not show among the tests."""
+    if config.getoption("--durations") is None:
+        return
+    seconds: Counter[str] = Counter()
+    for report in chain.from_iterable(terminalreporter.stats.values()):
+        if isinstance(report, pytest.TestReport):
+            seconds[report.nodeid.partition("::")[0]] += report.duration
+    terminalreporter.section("slowest files")
+    for file, duration in seconds.most_common(SLOWEST_FILES):
+        terminalreporter.line(f"{duration:7.1f}s {file}")

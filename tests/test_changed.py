@@ -1,6 +1,8 @@
 """`--changed` finds the changed files, and the tests that the table in README.md names for them."""
 
+import shutil
 import subprocess
+import sys
 
 import pytest
 
@@ -18,6 +20,8 @@ pytestmark = pytest.mark.external
         ("raft_lab/tools/lease/report.py", "tests/lease tests/test_quality.py", "tests/replay"),
         ("raft_lab/view/static/lab/lab.js", "tests/view tests/browser/test_lab.py", "tests/test_help.py"),
         ("raft_lab/kv/README.md", "tests/manual/test_manual_links.py", "tests/kv tests/laws"),
+        ("raft_lab/clauses/lesson_01/timeouts.py", "tests/lessons/test_stored_pictures.py", "tests/lessons"),
+        ("binder/add_notes.py", "tests/test_quality.py", "tests/manual"),
         ("lessons/manual/store.md", "tests/manual", "tests/lessons"),
         ("tests/raft/test_log.py", "tests/raft/test_log.py", "tests/raft"),
         ("tests/check/changes.toml", "tests/check tests/course/test_every_judge.py", "tests/course"),
@@ -95,3 +99,48 @@ def test_commits_on_main_count_until_they_are_published(git, tmp_path):
 def test_an_unknown_commit_is_named(git, tmp_path):
     with pytest.raises(pytest.UsageError, match="mian"):
         changed_files("mian", tmp_path)
+
+
+def test_in_a_folder_of_another_repository_paths_still_begin_in_the_checkout(git, tmp_path):
+    checkout = tmp_path / "course"
+    checkout.mkdir()
+    (checkout / "README.md").write_text("ours")
+    with pytest.raises(pytest.UsageError, match="tracks no file"):
+        changed_files("main", checkout)
+
+    git("add", ".")
+
+    assert changed_files("main", checkout) == ["README.md"]
+
+
+@pytest.fixture
+def run(git, tmp_path):
+    """Return a function that runs pytest in the folder `tests/good`. A new test in `tests/bad` fails."""
+    tests = tmp_path / "tests"
+    for folder in ("good", "bad"):
+        (tests / folder).mkdir(parents=True)
+    shutil.copy(ROOT / "tests" / "changed.py", tests)
+    (tests / "conftest.py").write_text('pytest_plugins = ["changed"]')
+    (tests / "README.md").write_text("# No table")
+    (tests / "good" / "test_good.py").write_text("def test_good(): ...")
+    (tmp_path / ".gitignore").write_text("__pycache__")
+    git("add", ".")
+    git("commit", "-m", "Add tests")
+    (tests / "bad" / "test_bad.py").write_text("def test_bad(): assert False")
+    command = [sys.executable, "-m", "pytest", f"--confcutdir={tests}", "--changed"]
+    return lambda *arguments: subprocess.run([*command, *arguments], cwd=tests / "good", capture_output=True, text=True)
+
+
+@pytest.mark.parametrize("workers", ["-n0", "-n2"])
+def test_the_chosen_tests_run_from_any_folder_and_no_others(run, workers):
+    done = run(workers)
+
+    assert "because of tests/bad/test_bad.py" in done.stdout
+    assert "= 1 failed in " in done.stdout
+
+
+def test_a_named_file_is_refused_and_not_skipped_in_silence(run):
+    done = run("test_good.py")
+
+    assert done.returncode == pytest.ExitCode.USAGE_ERROR
+    assert "Leave out test_good.py" in done.stderr

@@ -125,6 +125,11 @@ def test_a_job_runs_its_nightly_tests_and_no_others(pytester):
     assert collected("--job", "grading", folders[0]) == []
 
 
+def test_with_durations_a_run_lists_its_slowest_files(run):
+    result = run(ONE_OF_EACH_KIND, "--durations=1", "-n2")
+    result.stdout.fnmatch_lines(["*= slowest files =*", "*s test_with_durations*.py"], consecutive=True)
+
+
 def test_the_quick_suite_says_what_it_left_out_even_if_workers_ran_it(run):
     printed = run(ONE_OF_EACH_KIND, "--suite=quick", "-n2").stdout
     printed.fnmatch_lines(["*leaves out slower tests*", "*`--suite all`*"])

@@ -20,8 +20,8 @@ from raft_lab.raft.state import Rejected
         (libraries.ForgetsVoteWithinTerm, directed.second_campaign),
     ],
 )
-def test_a_story_shows_the_harm(server, story, only_stories):
-    only_stories(story)
+def test_a_story_shows_the_harm(server, story, only_directed_runs):
+    only_directed_runs(story)
     assert str(fuzz(server, 1, 0, progress=False)).startswith("Not safe")
 
 

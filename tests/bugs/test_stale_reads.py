@@ -57,6 +57,6 @@ def test_a_single_step_shows_that_learners_confirm_reads():
     ("server", "story"),
     [(LeaseAfterFailedTransfer, beyond.late_successor), (LearnersConfirmReads, beyond.new_members_take_over)],
 )
-def test_a_story_shows_a_stale_read(server, story, only_stories):
-    only_stories(story)
+def test_a_story_shows_a_stale_read(server, story, only_directed_runs):
+    only_directed_runs(story)
     assert fuzz(server, 1, 0, progress=False).counterexample.violation.invariant == "Fresh Reads"

@@ -132,7 +132,7 @@ def test_a_tape_of_2000_steps_takes_less_than_2_mb_in_a_notebook():
 def test_running_until_something_is_so_stops_there():
     lab = Heard(Cluster(5, seed=7))
     lab.ask(do="run", at=0, until="leader")
-    assert "wins the election" in str(lab.cluster.now) or lab.cluster.leader
+    assert lab.cluster.leader
     lab.ask(do="run", at=lab.cluster.now.id, until="commit")
     assert lab.cluster.world.ghosts.committed.last_index == 1
     lab.ask(do="run", at=lab.cluster.now.id, until="equal")

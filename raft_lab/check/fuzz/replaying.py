@@ -29,9 +29,7 @@ class Replay:
         self.stepper = stepper
         self.actions: list[Action] = []
         self._start = stepper.world
-        self._after_waits: dict[
-            int, int
-        ] = {}  # the lab's time after each wait of the directed run, by the directed run's time
+        self._after_waits: dict[int, int] = {}  # the lab's time after each wait, by the directed run's time
 
     @classmethod
     def for_directed_run(cls, start: World, steps: Sequence[ServerStep], only_harm: bool = True) -> Self:

@@ -59,7 +59,7 @@ def _step_summary(step: Step) -> Json:
 
 
 def _importance(step: Step) -> tuple[bool, bool, bool]:
-    """Rank the steps of a hop. The stage shows the traces of only one: a torn slip, a fallen crown, or a loss."""
+    """Rank the steps of a hop. The picture shows the traces of only one: a torn slip, a fallen crown, or a loss."""
     assert step.parent is not None
     assert step.action is not None
     was, now = step.parent.world.servers.get(step.action.actor), step.world.servers.get(step.action.actor)

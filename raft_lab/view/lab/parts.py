@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 PARTS: dict[str, str] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
-"""What a lab can show in addition to the stage and the band below it."""
+"""What a lab can show in addition to the picture and the band below it."""
 USUAL = ("logs", "commands", "network")
 EVERYTHING = "everything"
 RING = "ring"

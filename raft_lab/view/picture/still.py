@@ -48,8 +48,8 @@ def svg(cluster: Cluster, *, with_logs: bool = True) -> str:
     frame = frames.frame(step)
     is_loud = "disaster" in frame
     ground = ALARM_WASH if is_loud else PAPER
-    stage = stacked(floor(frame, ground), _stamp(frame), clients(frame), gap=10, padding=MARGIN)
-    whole = stacked(stage, _band(step, frame), logs(frame) if with_logs else Block())
+    picture = stacked(floor(frame, ground), _stamp(frame), clients(frame), gap=10, padding=MARGIN)
+    whole = stacked(picture, _band(step, frame), logs(frame) if with_logs else Block())
     height = whole.height + _INSET
     paper = box(1, 1, WIDTH - 2, height - 2, 14, fill=ground, stroke=ALARM if is_loud else LINE)
     return element(

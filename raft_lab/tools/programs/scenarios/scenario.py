@@ -57,7 +57,7 @@ class Playbook:
     scenarios: list[Scenario] = field(default_factory=list)
 
     def add(self, name: str, servers: int = 3, needs: tuple[str, ...] = ()) -> Callable[[Script], Script]:
-        """Return a decorator that adds a script. The first paragraph of its docstring is the scenario."""
+        """Return a decorator that adds a script. The first paragraph of its docstring tells readers what happens."""
 
         def add_script(script: Script) -> Script:
             first_paragraph = (inspect.getdoc(script) or "").split("\n\n")[0]

@@ -25,7 +25,7 @@ class Description(NamedTuple):
     """A message in words.
 
     Attributes:
-        label: the one or two words beside the message on the stage.
+        label: the one or two words beside the message in the picture.
         text: the text after `S1 → S2` in a list of messages.
     """
 
@@ -124,7 +124,7 @@ def _field_text(value: Any) -> str:
 
 
 def describe(message: rpc.Message) -> Description:
-    """Describe a message for the stage and for lists."""
+    """Describe a message for the picture and for lists."""
     if is_own(message):
         kind = type(message).__name__
         return Description(cut(kind), f"{kind}{fields_text(message)}, term {message.term}")

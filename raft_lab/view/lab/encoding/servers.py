@@ -129,7 +129,7 @@ def _encode_machine(data: Any) -> Json:
 
 
 def _encode_main_timer(state: raft.State, schedule: Schedule) -> Json:
-    """Return the timer that the stage shows for a server."""
+    """Return the timer that the picture shows for a server."""
     kind = "heartbeat" if state.is_leader else "election"
     timer = schedule.timers.get((state.id, kind))
     if timer is None:
