@@ -1,11 +1,13 @@
 """The page of measurements counts today's answers, and its made-up class hands in every task."""
 
 import ast
+from collections import Counter
 from pathlib import Path
 
 import pytest
 
 from benchmarks.made_up_class import made_up_class, write_download
+from check.changes import CHANGES
 from course import answer_cells
 from course.blind import blind_answers
 from course.careful import CAREFUL
@@ -32,6 +34,14 @@ def test_the_page_counts_our_collections_of_answers() -> None:
     assert f"| {len(blind_wrong)} nearly right answers" in page
     assert f"| all but {missed} are caught" in page
     assert f"| {wrong + wrong_too} wrong answers" in page
+
+
+def test_the_page_counts_the_answers_of_fuzz() -> None:
+    page = (answer_cells.LESSONS / "manual" / "measurements.md").read_text(encoding="utf-8")
+    counts = Counter((change["label"], change.get("is_undecided", False)) for change in CHANGES.values())
+    assert f"the {len(CHANGES)} changes" in page
+    for label in ("unsafe", "stuck", "safe"):
+        assert f"| {label} | {counts[label, False]} | {counts[label, True]} |" in page
 
 
 def test_half_of_the_made_up_answers_have_different_syntax_trees() -> None:
