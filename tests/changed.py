@@ -74,7 +74,8 @@ def _import_of(file: Path) -> re.Pattern[str]:
 
 @functools.cache
 def _sources(root: Path) -> dict[Path, str]:
-    return {path.relative_to(root): path.read_text(encoding="utf-8") for path in (root / "tests").rglob("*.py")}
+    files = filter(Path.is_file, (root / "tests").rglob("*.py"))  # Emacs leaves links that lead nowhere
+    return {path.relative_to(root): path.read_text(encoding="utf-8", errors="replace") for path in files}
 
 
 def changed_files(since: str, root: Path = ROOT) -> list[str]:
@@ -123,6 +124,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_configure(config: pytest.Config) -> None:
     since = config.getoption("--since")
+    if since == "":
+        raise pytest.UsageError("--since needs a commit, such as HEAD~1.")
     if not (since or config.getoption("--changed")):
         return
     if hasattr(config, "workerinput"):  # files may change meanwhile, but all workers must collect the same tests

@@ -35,9 +35,16 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.getgroup("raft_lab").addoption("--job", choices=JOBS, help="run only the nightly tests of this job")
 
 
+@pytest.hookimpl(tryfirst=True)  # before `changed.py` chooses its tests
 def pytest_configure(config: pytest.Config) -> None:
-    if config.getoption("--job"):
-        config.option.nightly = True
+    if not config.getoption("--job"):
+        return
+    has_paths = config.args_source is pytest.Config.ArgsSource.ARGS
+    if has_paths or config.getoption("--changed") or config.getoption("--since"):
+        raise pytest.UsageError(
+            "--job chooses the tests. For the nightly tests of a path or a change, write -m nightly."
+        )
+    config.option.nightly = True
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:

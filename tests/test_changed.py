@@ -8,6 +8,7 @@ import pytest
 
 import needs
 from changed import ALL_TESTS, ROOT, changed_files, main_branch, matches, paths_for, table, with_reasons
+from systems import needs_symbolic_links
 
 pytestmark = pytest.mark.external
 
@@ -144,3 +145,15 @@ def test_a_named_file_is_refused_and_not_skipped_in_silence(run):
 
     assert done.returncode == pytest.ExitCode.USAGE_ERROR
     assert "Leave out test_good.py" in done.stderr
+
+
+def test_an_empty_commit_is_refused(run):
+    assert "--since needs a commit" in run("--since", "").stderr
+
+
+@needs_symbolic_links
+def test_files_that_an_editor_has_left_behind_do_not_disturb(run, tmp_path):
+    (tmp_path / "tests" / "bad" / "notes.py").write_bytes("# Übung".encode("cp1252"))
+    (tmp_path / "tests" / "bad" / ".#test_bad.py").symlink_to("ada@laptop.123")
+
+    assert "= 1 failed in " in run("-n0").stdout

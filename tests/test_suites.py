@@ -114,15 +114,21 @@ def test_each_nightly_job_has_its_files_and_github_starts_it():
         assert f"job: [{', '.join(JOBS)}]" in workflow.read_text(encoding="utf-8")
 
 
-def test_a_job_runs_its_nightly_tests_and_no_others(pytester):
-    folders = [TESTS / "bugs", TESTS / "raft" / "test_log.py"]
-
+def test_a_job_runs_its_nightly_tests_and_no_others(pytester, monkeypatch):
     def collected(*arguments):
         lines = pytester.runpytest_subprocess("--collect-only", "-q", "-n0", *arguments).outlines
         return [line for line in lines if "::" in line]
 
-    assert collected("--job", "check", *folders) == collected("-m", "nightly", folders[0]) != []
-    assert collected("--job", "grading", folders[0]) == []
+    monkeypatch.chdir(TESTS.parent)
+    assert collected("--job", "judges") == collected("-m", "nightly", "tests/course/test_every_judge.py") != []
+
+
+@pytest.mark.parametrize("other_choice", ["tests/raft", "--since=HEAD"])
+def test_a_job_cannot_be_combined_with_another_choice_of_tests(pytester, monkeypatch, other_choice):
+    monkeypatch.chdir(TESTS.parent)
+    done = pytester.runpytest_subprocess("--job", "judges", other_choice)
+
+    assert "write -m nightly" in done.stderr.str()
 
 
 def test_with_durations_a_run_lists_its_slowest_files(run):

@@ -11,7 +11,7 @@ from typing import Any, ClassVar, NamedTuple
 from raft_lab.base.errors import TOO_MUCH_WORK, HandlerError
 from raft_lab.clauses.catalogue import quote
 from raft_lab.course.challenges.agents import Agent, Contestant, Conversation
-from raft_lab.course.challenges.slips import advice_on
+from raft_lab.course.challenges.python_mistakes import advice_on
 from raft_lab.course.challenges.story import Harm, Story
 from raft_lab.course.exercises.allowed import not_allowed, packages_used
 from raft_lab.course.exercises.check_modes import is_brief

@@ -1,4 +1,4 @@
-"""Point to a slip in Python that can make a sound design fail. It is only advice, and never changes a verdict."""
+"""Point to a mistake in Python that can make a sound design fail. It is only advice, and never changes a verdict."""
 
 import linecache
 import re
@@ -14,7 +14,7 @@ _ADVICE = {  # by how the line begins
 
 
 def advice_on(answer: object) -> str:
-    """Return a sentence about the first line with such a slip, or ''."""
+    """Return a sentence about the first line with such a mistake, or ''."""
     for code in student_code(answer).codes.values():
         for number in sorted({line for _, _, line in code.co_lines() if line}):
             for nearby in (number - 1, number):  # `global` runs no code of its own
