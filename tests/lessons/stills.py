@@ -19,6 +19,7 @@ from lessons.cells import CARD
 from raft_lab.course.copies.notebook_files import Json, source_of
 from raft_lab.course.missing_cells import EarlierCellNeeded
 from raft_lab.course.progress import answers
+from raft_lab.view.lab.widget import Lab
 from raft_lab.view.widget import Widget
 
 ILLUSTRATED = ("00", "01", "02", "03", "04", "05", "06", "07")
@@ -49,7 +50,7 @@ class Subject:
     widget: Widget | None = None
 
     def fingerprint(self) -> str:
-        """Return a hash of the cell's code, its situation, and the words of its story or question.
+        """Return a hash of the cell's code, its situation, and the words of its story, question or caption.
 
         It is the same on every machine, so it leaves out how the browser draws these.
         """
@@ -57,6 +58,8 @@ class Subject:
         texts = [output.get("text/plain") for output in self.outputs]
         state = [getattr(self.widget, name, None) for name in ("data", "question", "progress")]
         words = [options.get("show"), options.get("title"), options.get("tour"), options.get("ask")]
+        if isinstance(self.widget, Lab):
+            words.append(_caption_of(self.widget))
         facts = [source_of(self.cell), self.is_above_text, self.cover, texts, _without_runs([state, words])]
         return hashlib.sha256(json.dumps(facts).encode()).hexdigest()[:12]
 
@@ -94,6 +97,11 @@ def _cover_or_outputs(cell: Json, kernel: Kernel) -> tuple[str, list[Json]]:
     if all(output.keys() == {"text/plain"} for output in outputs):
         return "This cell has not run yet.", []
     return "", outputs
+
+
+def _caption_of(lab: Lab) -> list[str]:
+    sentence = lab.cluster.now.sentence
+    return [sentence.headline, sentence.reason]
 
 
 def _without_runs(value: object) -> object:

@@ -41,6 +41,17 @@ def test_the_pictures_are_current_and_small_and_have_words(lesson):
     assert lesson.stat().st_size < MOST_BYTES
 
 
+def test_a_picture_is_outdated_if_only_its_caption_has_changed():
+    def fingerprint(first_step):
+        cells = [
+            code_cell("setup", f"from raft_lab import Cluster\ncluster = Cluster(3)\ncluster.{first_step}('S1')", {}),
+            code_cell("lab", "cluster.lab()", {}),
+        ]
+        return [subject.fingerprint() for subject in subjects_of(new_notebook(cells))][-1]
+
+    assert fingerprint("crash") == fingerprint("crash") != fingerprint("timeout")
+
+
 def test_a_result_that_would_be_an_answer_is_covered():
     shows_a_result = "from IPython.display import HTML\nHTML('14')"
     cells = [
