@@ -7,10 +7,11 @@ from browser.driver import Locator
 
 _PROBLEMS = Path(__file__).with_suffix(".js").read_text(encoding="utf-8")
 _SMALLEST_TEXT = 11.95
+_PAINTINGS = 4  # a layout needs these to come to rest
 _LEAST_ZOOM = 0.7  # at 200 %, text is then still 1.4 times as large as at 100 %
-_MEASURE = f"""async (widget, smallestText) => {{
+_MEASURE = f"""async (widget, [smallestText, paintings]) => {{
   const problemsOf = {_PROBLEMS}
-  for (let paintings = 0; paintings < 4; paintings++) await new Promise(requestAnimationFrame);
+  for (let painted = 0; painted < paintings; painted++) await new Promise(requestAnimationFrame);
   const notebook = document.fullscreenElement ? null : widget.closest(".jp-WindowedPanel-outer");
   const view = notebook?.getBoundingClientRect() ?? new DOMRect(0, 0, innerWidth, innerHeight);
   return problemsOf(widget, view, smallestText);
@@ -43,21 +44,21 @@ _PLACEMENT = """async (cell) => {
 }"""
 
 
-def phone_problems(widget: Locator) -> list[str]:
+def phone_problems(widget: Locator, *, paintings: int = _PAINTINGS) -> list[str]:
     """Like `fit_problems`, but only the task, the picture, the caption and the buttons must share one screen."""
-    others = [problem for problem in fit_problems(widget) if "px are out of view" not in problem]
+    others = [problem for problem in fit_problems(widget, paintings=paintings) if "px are out of view" not in problem]
     excess = widget.evaluate(_HEIGHT_IN_PLAY)
     return [f"a press and its effect are {excess} px too far apart", *others] if excess > 0 else others
 
 
-def fit_problems(widget: Locator) -> list[str]:
-    """Return what is out of view, cut off, behind a scroll bar or smaller than 12 px."""
-    return widget.evaluate(_MEASURE, _SMALLEST_TEXT)
+def fit_problems(widget: Locator, *, paintings: int = _PAINTINGS) -> list[str]:
+    """Return what is out of view, cut off, behind a scroll bar or smaller than 12 px, after some more paintings."""
+    return widget.evaluate(_MEASURE, [_SMALLEST_TEXT, paintings])
 
 
 def zoomed_problems(widget: Locator) -> list[str]:
     """Like `fit_problems`, but for full screen at 200 % zoom, where a widget may shrink."""
-    return widget.evaluate(_MEASURE, _SMALLEST_TEXT * _LEAST_ZOOM)
+    return widget.evaluate(_MEASURE, [_SMALLEST_TEXT * _LEAST_ZOOM, _PAINTINGS])
 
 
 def await_zoomed_fit(widget: Locator) -> None:

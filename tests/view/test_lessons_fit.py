@@ -1,6 +1,9 @@
 """A student sees the whole of each widget: when it opens, after a guess, and at both ends of its run.
 
 The lessons' tests in `tests/browser` check in JupyterLab that it comes into view.
+
+Most of the time here is spent on waiting for the browser to paint. `settle` has already waited for three of the four
+paintings that a layout needs, so a measurement waits for only one more.
 """
 
 import pytest
@@ -46,11 +49,11 @@ def test_each_widget_fits_a_laptop_and_larger_screens(lab, lesson):
         lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
         shown = Shown(lab.page, widget)
         for moment in shown.moments():
-            problems[cell, moment] = fit_problems(shown.root) + shown.root.evaluate(CONFUSIONS)
+            problems[cell, moment] = fit_problems(shown.root, paintings=1) + shown.root.evaluate(CONFUSIONS)
         for name, size in LARGER_NOTEBOOKS.items():
             lab.page.set_viewport_size(size)
             shown.settle()
-            problems[cell, name] = fit_problems(shown.root)
+            problems[cell, name] = fit_problems(shown.root, paintings=1)
     assert problems, "the lesson shows no widget"
     report = "\n".join(f"{cell}, {moment}: {found}" for (cell, moment), found in problems.items() if found)
     assert not report, report
@@ -76,7 +79,7 @@ def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson):
             problems[cell, "opened"] = [found for found in fit_problems(root) if "out of view" not in found]
         elif not cell.endswith("-card"):
             shown = Shown(lab.page, widget)
-            problems |= {(cell, moment): phone_problems(shown.root) for moment in shown.moments()}
+            problems |= {(cell, moment): phone_problems(shown.root, paintings=1) for moment in shown.moments()}
     assert problems, "the lesson shows no widget"
     assert {place: found for place, found in problems.items() if found} == {}
 
