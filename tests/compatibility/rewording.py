@@ -12,6 +12,7 @@ import zlib
 from pathlib import Path
 
 from raft_lab import RULES
+from raft_lab.clauses.catalogue import course_rules
 
 MIN_WORDS = 4  # shorter texts without a full stop are usually names
 WORD = re.compile(r"(?<!\S)[A-Za-z][a-z]*(?=[.,:;?]?(?:\s|$))")
@@ -20,11 +21,12 @@ CODE = re.compile(r"[=<|\\]|^\s*(?:from \S+ import|def|class) ", re.MULTILINE)  
 TOML_TEXT = re.compile(r'"""(?s:.*?)"""|"(?:[^"\\\n]|\\.)*"')
 NOT_OUR_SENTENCES = {"readers", "solutions.toml", "cells.toml"}  # other programs' logs, and Python
 RULE_NAMES = {rule.name for rule in RULES}
+RULE_TEXTS = "\n".join(rule.text for rule in course_rules())  # their words are also the names of their clauses
 
 
 def is_sentence(text: str) -> bool:
-    """Return whether a text is a sentence or a long part of one, and neither code nor the name of a rule."""
-    if text in RULE_NAMES or CODE.search(text) or not GRAMMAR.search(text):
+    """Return whether a text is a sentence or a long part of one, and neither code nor a rule's name or words."""
+    if text in RULE_NAMES or text in RULE_TEXTS or CODE.search(text) or not GRAMMAR.search(text):
         return False
     words = [word for word in WORD.findall(text) if word.islower()]
     return len(words) >= MIN_WORDS or (len(words) > 1 and text.endswith("."))
