@@ -218,7 +218,7 @@ def grading(studio: Studio) -> Image.Image:
     folder.mkdir(parents=True)
     (folder / "01-leader-election.ipynb").write_text(notebook(cells), encoding="utf-8")
     studio.command("grade class --lessons 01 --out grades.csv --reports reports")
-    return studio.shoot_page("reports/Dara.html", down_to="text=A server votes only once per term")
+    return studio.shoot_page("reports/Dara.html", down_to="em:has-text('One vote per term')")
 
 
 def guide(name: str, studio: Studio) -> Image.Image:
@@ -226,9 +226,13 @@ def guide(name: str, studio: Studio) -> Image.Image:
     text = (PICTURES.parent / "manual" / f"{name}.md").read_text(encoding="utf-8")
     examples = examples_of(text[: text.index(f"../images/guide-{name}.png")])
     cell = studio.run(f"guide-{name}", "\n".join(example.code for example in examples))
+    width = 900 if name == "clients" else WIDTH  # in less, its history would scroll
+    style = studio.page.add_style_tag(content=f".jp-Notebook .jp-Cell {{ width: {width}px; }}")
     shown = cell.locator(".rl-sheet, .jp-RenderedHTML > div").first
     shown.wait_for()
-    return studio.shoot(shown)
+    picture = studio.shoot(shown)
+    style.evaluate("style => style.remove()")
+    return picture
 
 
 def lesson(name: str, studio: Studio) -> Image.Image:
