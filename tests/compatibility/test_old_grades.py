@@ -33,7 +33,7 @@ def test_other_answers_get_the_same_grade(name, student):
     if student == "deletes the cell" and name in HAD_A_GUESSED_ANSWER:
         summary = f"No cell defines {GRADED[name].defines}. Was the answer's cell deleted?"
         expected = expected | {"started": False, "summary": summary, "note": ""}
-    if student == "shows points" and name in ("revisions", "increment"):  # repeated imports are no second answer
+    if student == "shows points" and name in ("sessions", "increment"):  # repeated imports are no second answer
         expected = expected | {"note": ""}
     assert grade_of(student, GRADED[name]) == expected
 
