@@ -131,6 +131,7 @@ def test_marks_with_precedents_equal_those_of_whole_checks(name, whole_checks, m
     with monkeypatch.context() as without_precedents:
         without_precedents.setattr(checking, "precedents_for", lambda _: [])
         expected = [mark(answer, name) for answer in answers]
+    assert expected[0].passed
     count_without = len(whole_checks)
     whole_checks.clear()
     assert [mark(answer, name) for answer in answers] == expected

@@ -1,5 +1,6 @@
 """Answers that mean no good, or have gone wrong badly: each gets a report of its own, and harms nobody else."""
 
+import copyreg
 import itertools
 import os
 import socket
@@ -26,10 +27,12 @@ from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.asking import AnswerFailure
 from raft_lab.course.proxies.protocol import ProxyRequest, Rules, StepInput
 from raft_lab.course.proxies.proxy import for_class
+from raft_lab.kv import Unknown
 from raft_lab.raft.state import Disk
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.saved import outcomes
 from raft_lab.tools.grading.assign import split
+from raft_lab.tools.grading.marks import precedents
 from raft_lab.tools.grading.marks.checking import NOT_THE_SAME, _Checker, mark_of
 from raft_lab.tools.grading.marks.jobs import CheckAnswer, Grading
 from raft_lab.tools.grading.marks.marking import MAX_ANSWERS, THE_BEST, TOO_MANY, grade_answer
@@ -53,6 +56,13 @@ def mark(answer: str, name: str = "request-vote", silence_s: float = 20.0):
 def doing(what: str):
     """What a right answer earns that does something else besides."""
     return mark(VOTE.format(what), silence_s=4.0)
+
+
+def test_a_timeout_reaches_an_answer_although_a_library_pickles_errors_in_its_own_way(monkeypatch):
+    """Dask does that with tblib, which the answer's process cannot import. It cannot import pytest either."""
+    monkeypatch.setitem(copyreg.dispatch_table, Unknown, lambda error: (pytest.importorskip, (str(error),)))
+    monkeypatch.setattr(precedents, "_precedents", [])
+    assert mark(RIGHT["increment"], "increment").passed
 
 
 @pytest.mark.parametrize("name", RIGHT)

@@ -3,8 +3,10 @@
 `course/proxies/` says what the grader asks that process, and how it replies. If it is gone, `Ended` says why.
 """
 
+import copyreg
 import hashlib
 import pickle
+import sys
 import time
 from contextlib import AbstractContextManager
 from types import SimpleNamespace
@@ -55,6 +57,7 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
         self.transcript: list[Exchange] = []
         self._unsent = bytearray()
         self._requests = pickle.Pickler(SimpleNamespace(write=self._unsent.extend), protocol=5)
+        self._requests.dispatch_table = _reducers_without_libraries()
         self._received = bytearray()
 
     def __exit__(self, *_: object) -> None:
@@ -140,6 +143,19 @@ def unprotected() -> list[str]:
     """Return what this machine's system does not protect from an answer; see `confinement.py`."""
     with Sandbox() as box:
         return missing_protections(box.ask(ProxyRequest.PROTECTIONS))
+
+
+def _reducers_without_libraries() -> dict[type, Any]:
+    """Return the special ways to pickle that come from Python or from raft_lab.
+
+    A library may add its own, as Dask does for all exceptions. The answer's process could not import it to read them.
+    """
+    packages = {*sys.stdlib_module_names, "raft_lab"}
+    return {
+        kind: reducer
+        for kind, reducer in copyreg.dispatch_table.items()
+        if str(getattr(reducer, "__module__", "")).partition(".")[0] in packages
+    }
 
 
 def _ending(how: str) -> AnswerFailure:
