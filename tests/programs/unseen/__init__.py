@@ -3,8 +3,7 @@
 `mistakes/` can make sixty mistakes, and `designs/` has twelve correct but unusual designs. Their own tests, which do
 not use the lab, show the harm of each mistake and check the designs. The labels are model-labelled.
 
-`lessons/manual/measurements.md` says how many mistakes the levels found at first sight. We have tuned on them since, so
-a new measurement needs new mistakes.
+We have tuned the levels on them, so a measurement of what the levels find at first sight needs new mistakes.
 """
 
 import json
