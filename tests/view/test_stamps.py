@@ -217,7 +217,7 @@ def judged_reads(seeds: range, has_round: bool) -> Counter[tuple[str, bool, bool
     return endings
 
 
-@pytest.mark.parametrize("seeds", batches(300, size=20))
+@pytest.mark.parametrize("seeds", batches(300, size=60))  # only one run in fifteen has a stale read
 def test_without_the_round_exactly_the_stale_reads_get_the_stamp(seeds):
     assert any(is_stale for _, _, is_stale in judged_reads(seeds, has_round=False))
 
