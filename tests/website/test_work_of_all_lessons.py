@@ -118,7 +118,8 @@ def test_a_puzzle_that_is_solved_by_clicks_counts_after_a_reload(open_page, tmp_
 
     expect_to_see(page, "l3-behind-puzzle", "You have solved this puzzle, and earned 3 of 3 points.")
     download(page, tmp_path, "ada")
-    assert points_graded(tmp_path, "03") == {"ada": points_shown(page)}
+    shown = points_shown(page)  # with the challenge, which is graded only if it is named
+    assert points_graded(tmp_path, "03", "--exercises", ",".join(shown)) == {"ada": shown}
     line = Bench(page, GRADED["left-behind"].cell)
     line.run()
     expect(line.outputs).to_contain_text("raft-lab-way:")
