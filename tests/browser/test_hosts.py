@@ -34,7 +34,7 @@ JSON.parse = (text, ...more) => {
 """JupyterLab finds no extensions, as if neither anywidget nor ipywidgets were installed in its environment."""
 
 
-def test_without_anywidget_each_widget_says_what_to_install(browser: Browser, jupyter: Jupyter) -> None:
+def test_without_anywidget_each_widget_says_where_to_find_help(browser: Browser, jupyter: Jupyter) -> None:
     page = browser.new_page()
     page.add_init_script(WITHOUT_EXTENSIONS)
     notebook = Notebook(page, jupyter, write_notebook(jupyter.root / "hosts.ipynb", *CELLS))
@@ -42,7 +42,7 @@ def test_without_anywidget_each_widget_says_what_to_install(browser: Browser, ju
 
     expect(page.get_by_alt_text(opens("fresh", servers="3 servers"))).to_be_visible()
     expect(page.get_by_text("( ) Yes")).to_be_visible()
-    expect(page.get_by_text("install anywidget in the environment of Jupyter itself")).to_have_count(2)
+    expect(page.get_by_text("see “If labs have no buttons”")).to_have_count(2)
     page.close()
     jupyter.stop_kernels()
 
