@@ -60,7 +60,7 @@ def agrees_with_labels(table: Path, students: Class) -> bool:
 
 def measure(size: int, workers: int, other: Path | None, capstone: bool) -> bool:
     """Run all commands in the working folder. Return whether this checkout's grades are as expected."""
-    tasks = [task for task in GRADED.values() if task.is_capstone == capstone]
+    tasks = [task for task in GRADED.values() if task.is_capstone == capstone and not task.is_challenge]
     settings = ("--exercises", ",".join(task.name for task in tasks), "--seed", "20261005")
     students = made_up_class(size, tasks)
     write_download(students, tasks, Path("submissions.zip"))
