@@ -226,7 +226,7 @@ def guide(name: str, studio: Studio) -> Image.Image:
     text = (PICTURES.parent / "manual" / f"{name}.md").read_text(encoding="utf-8")
     examples = examples_of(text[: text.index(f"../images/guide-{name}.png")])
     cell = studio.run(f"guide-{name}", "\n".join(example.code for example in examples))
-    width = 900 if name == "clients" else WIDTH  # in less, its history would scroll
+    width = 900 if name == "clients" else WIDTH  # a narrower cell would cut off its history
     style = studio.page.add_style_tag(content=f".jp-Notebook .jp-Cell {{ width: {width}px; }}")
     shown = cell.locator(".rl-sheet, .jp-RenderedHTML > div").first
     shown.wait_for()
