@@ -7,9 +7,11 @@ import pytest
 from lessons.cells import COURSE, TOUR, marks_of
 from lessons.stills import MOST_BYTES, subjects_of
 from lessons.using import editing, reword
+from raft_lab import Cluster
 from raft_lab.course.copies import unused
 from raft_lab.course.copies.notebook_files import STILL, code_cell, new_notebook, stills_of
 from raft_lab.course.copies.working_copy import News, WorkingCopy
+from raft_lab.sim import Step
 
 pytestmark = pytest.mark.slow
 
@@ -41,15 +43,15 @@ def test_the_pictures_are_current_and_small_and_have_words(lesson):
     assert lesson.stat().st_size < MOST_BYTES
 
 
-def test_a_picture_is_outdated_if_only_its_caption_has_changed():
-    def fingerprint(first_step):
-        cells = [
-            code_cell("setup", f"from raft_lab import Cluster\ncluster = Cluster(3)\ncluster.{first_step}('S1')", {}),
-            code_cell("lab", "cluster.lab()", {}),
-        ]
-        return [subject.fingerprint() for subject in subjects_of(new_notebook(cells))][-1]
-
-    assert fingerprint("crash") == fingerprint("crash") != fingerprint("timeout")
+def test_a_picture_is_outdated_if_only_its_caption_has_changed(monkeypatch):
+    cells = [code_cell("lab", "from raft_lab import Cluster\nCluster(3).lab()", {})]
+    another_sentence = Cluster(3).crash("S1").sentence
+    for subject in subjects_of(new_notebook(cells)):
+        before = subject.fingerprint()
+        with monkeypatch.context() as reworded:
+            reworded.setattr(Step, "sentence", another_sentence)
+            after = subject.fingerprint()
+    assert after != before
 
 
 def test_a_result_that_would_be_an_answer_is_covered():
