@@ -12,6 +12,8 @@ import pytest
 from course.answer_cells import CHALLENGES, answer, handed_in, solved, source
 from raft_lab import Cluster, Shop
 from raft_lab.course import CHUNKS, HANDOVER, NEXT_STEP, WEB_PAGE
+from raft_lab.course.challenges.challenge import Script
+from raft_lab.course.challenges.handover.faults import Fault, Kind
 from raft_lab.course.challenges.handover.run import HandoverRun
 from raft_lab.course.records.dry_run import rehearse
 from raft_lab.kv import KV, Clients, Pause
@@ -47,6 +49,38 @@ def test_a_right_answer_passes(name, style):
     for seed in SEEDS:
         verdict = verdict_on(name, code, seed)
         assert verdict.points == 10, f"seed {seed}: {verdict}"
+
+
+@pytest.mark.parametrize("seed", [100, 106, 181])
+def test_a_move_may_repeat_itself_if_a_machine_keeps_failing(seed):
+    assert verdict_on("next-step", CHALLENGES["next-step"].solution, seed).passed
+
+
+@pytest.mark.parametrize("seed", [156, 166, 297, 394])
+def test_our_elector_passes_with_the_seeds_that_version_1_8_refused_it_with(seed):
+    assert verdict_on("handover", CHALLENGES["handover"].solution, seed).passed
+
+
+@pytest.mark.parametrize("style", BANKS["handover"]["right"])
+@pytest.mark.parametrize(
+    "faults",
+    [
+        (Fault(20.9, Kind.STOP, on_standby=True), Fault(21.5, Kind.CRASH)),
+        (Fault(5, Kind.CRASH, on_standby=True), Fault(5.1, Kind.CRASH)),
+        (Fault(5, Kind.CRASH), Fault(5.1, Kind.CRASH), Fault(13.2, Kind.CRASH), Fault(13.3, Kind.CRASH)),
+    ],
+)
+def test_if_faults_end_both_pods_the_printer_may_stand_still_until_a_new_one_has_waited(style, faults, monkeypatch):
+    monkeypatch.setattr(HandoverRun, "scripts", lambda choices: [Script(faults)])
+    assert verdict_on("handover", BANKS["handover"]["right"][style]).passed
+
+
+def test_electors_that_keep_exiting_gain_no_time(monkeypatch):
+    def exits(pod):
+        yield Pause(1_000_000)
+
+    monkeypatch.setattr(HandoverRun, "scripts", lambda choices: [Script((Fault(0.5, Kind.CRASH),))])
+    assert not HANDOVER.check(exits).passed
 
 
 @pytest.mark.parametrize(("name", "mistake"), each("wrong"))

@@ -1,11 +1,11 @@
 """The challenges: extra tasks that are judged by what happens in runs, and never by comparing them with our answer.
 
-challenge.py   plays the runs, and shrinks the first one that does harm; start here
-agents.py      runs the student's code, in the grader's sandbox if there is one
-story.py       what has happened in a run, and its picture
-slips.py       advice on slips in Python
-chunks.py      lesson 03: receive a snapshot in chunks
-moving.py      lesson 04: move a cluster
-web_page.py    lesson 06: keep a copy of the seats
-handover/      lesson 07: an elector with a token and a clean shutdown
+challenge.py        plays the runs, and shrinks the first one that does harm; start here
+agents.py           runs the student's code, in the grader's sandbox if there is one
+story.py            what has happened in a run, and its picture
+python_mistakes.py  advice on mistakes in Python
+chunks.py           lesson 03: receive a snapshot in chunks
+moving.py           lesson 04: move a cluster
+web_page.py         lesson 06: keep a copy of the seats
+handover/           lesson 07: an elector with a token and a clean shutdown
 """

@@ -18,7 +18,7 @@ _DEEDS = {"add": "add {} as a learner", "promote": "promote {}", "remove": "remo
 # The numbers of the present voters, and of the wanted ones
 _MOVES = ("123 123", "123 124", "123 234", "123 12345", "12345 123", "12345 345", "123 456", "1 2", "123 3", "1234 256")
 _DRAWN_RUNS = 150
-_MAX_REPEATS = 3  # of one situation, while nothing else happens
+_MAX_REPEATS = 3  # of one situation, since the last fault
 _MAX_TURNS = 200
 
 
@@ -65,11 +65,12 @@ class MovingRun(Run):
         self._have_voted = set(voters)
         self._tell(f"Ada wants only {_listed(self.wanted)} to vote.")
         next_step = self.start_a_copy()
-        situations = []
+        situations: list[tuple[object, ...]] = []
         for turn in range(_MAX_TURNS):
             for fault in self.script.events:
                 if fault.turn == turn:
                     self._inject(fault)
+                    situations.clear()  # a fault can undo a step, so an earlier situation may rightly come back
             situations.append(self._situation())
             if situations.count(situations[-1]) > _MAX_REPEATS:
                 break

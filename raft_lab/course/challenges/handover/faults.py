@@ -12,10 +12,9 @@ _DRAWN_RUNS = 8
 
 
 class Kind(Enum):
-    """What can happen to the pod that holds the Lease. Only `STOP_STANDBY` hits another pod."""
+    """What can happen to a pod."""
 
     STOP = auto()
-    STOP_STANDBY = auto()
     CRASH = auto()
     CUT = auto()
     SLOW_TICKETS = auto()
@@ -27,27 +26,43 @@ class Kind(Enum):
 
 
 OF_A_REQUEST = (Kind.FREEZE_BEFORE, Kind.FREEZE_AFTER, Kind.LOST_ANSWER, Kind.LATE_REQUEST)
-PLANNED = (Kind.STOP, Kind.STOP_STANDBY, Kind.SLOW_TICKETS)
+PLANNED = (Kind.STOP, Kind.SLOW_TICKETS)
 """If a run has only these, no customer may lose a ticket."""
 
 
 class Fault(NamedTuple):
-    """An event. One that hits a request first lets `spared` requests of that pod pass."""
+    """An event that hits the pod with the Lease, or the one on standby.
+
+    A fault that hits a request first lets `spared` requests of that pod pass.
+    """
 
     at_s: float
     kind: Kind
     spared: int = 0
+    on_standby: bool = False
 
 
 def scripts(choices: Choices) -> Iterator[Script]:
-    """Yield no fault, single faults, faults at each request of a takeover and of a shutdown, and then drawn ones."""
+    """Yield the scripts for each role, and then drawn ones. A script's `start` delays the second pod, in seconds."""
+    yield from _for_the_leader()
+    yield from _for_the_standby()
+    for _ in range(_DRAWN_RUNS):
+        times = sorted(choices.between(0, 250) / 10 for _ in range(3))
+        drawn = tuple(
+            Fault(at_s, choices.one_of(list(Kind)), choices.between(0, 2), on_standby=choices.happens(0.3))
+            for at_s in times
+        )
+        yield Script(drawn, start=choices.between(0, 19) / 10)
+
+
+def _for_the_leader() -> Iterator[Script]:
+    """Yield no fault, single faults, and faults at each request of a takeover and of a shutdown."""
     stop = Fault(5, Kind.STOP)
     yield Script(())
     for kind in (Kind.CRASH, Kind.CUT):
         yield Script((Fault(3, Kind.LATE_TICKET), Fault(5, kind)))
     for at_s in (5, 4.05, 4.09, 0.03):
         yield Script((Fault(at_s, Kind.STOP), Fault(20, Kind.STOP)))
-    yield Script((Fault(5, Kind.STOP_STANDBY),))
     for at_s in (3.5, 5, 5.5):
         yield Script((Fault(at_s, Kind.SLOW_TICKETS), stop))
     yield Script((Fault(3, Kind.CUT), Fault(32, Kind.STOP)))  # the first leader may get a second turn
@@ -61,6 +76,16 @@ def scripts(choices: Choices) -> Iterator[Script]:
     for kind, spared in itertools.product((Kind.FREEZE_BEFORE, Kind.FREEZE_AFTER), range(2)):
         yield Script((Fault(3, kind, spared), Fault(22.5, Kind.STOP)))  # it wakes up, and finds the Lease free
     yield Script((Fault(0, Kind.LOST_ANSWER, spared=1), Fault(1, Kind.STOP)))  # it does not know that it has won
-    for _ in range(_DRAWN_RUNS):
-        times = sorted(choices.between(0, 250) / 10 for _ in range(3))
-        yield Script(tuple(Fault(at_s, choices.one_of(list(Kind)), choices.between(0, 2)) for at_s in times))
+
+
+def _for_the_standby() -> Iterator[Script]:
+    """Yield faults that tempt the pod on standby to take over too early."""
+    yield Script((Fault(5, Kind.STOP, on_standby=True),))
+    for delay_s in (0.2, 1.1):  # it reads just after a renewal, or halfway between two
+        yield Script((Fault(5, Kind.CRASH),), start=delay_s)
+    # The leader renews while the standby sees nothing, and falls silent just before the standby looks again.
+    for kind in (Kind.FREEZE_BEFORE, Kind.FREEZE_AFTER, Kind.CUT):
+        yield Script((Fault(3, kind, on_standby=True), Fault(25, Kind.CUT)))
+    for kind in (Kind.LOST_ANSWER, Kind.LATE_REQUEST):
+        yield Script((Fault(3, kind, on_standby=True), Fault(9, Kind.CRASH)))
+    yield Script((Fault(0, Kind.FREEZE_BEFORE, on_standby=True), Fault(23, Kind.CRASH)))  # its first look is late

@@ -31,6 +31,9 @@ Activity = Generator[float, None, Any]
 """Yields the seconds for which it waits."""
 
 HANDOVER_S = 10
+_LEASE_DURATION_S = 15
+_LONGEST_WORK_S = 12  # without a renewal: RetryPeriod + RenewDeadline
+_LEEWAY_S = 0.1  # for these two durations, since an elector may count from a request or from its answer
 _CLOCKS_AT_START_S = (3600, 100, 7200)
 _ONE_WAY_S = 0.01
 _SHORTEST_PAUSE_S = 0.1  # so that an elector that looks at its pod in a tight loop does not slow down the check
@@ -39,7 +42,7 @@ _TIMEOUT_S = 5
 _SLOW_S = 7
 _RESTART_S = 8
 _LONG_S = 24  # of a freeze, a cut or a delay: long enough for a successor to start
-_RECOVERY_S = 25  # after the last fault
+_RECOVERY_S = 25  # enough to see the last renewal, wait for LeaseDuration, and print a ticket
 _MAX_REQUESTS_A_SECOND = 6  # on average; the lesson's elector sends one
 
 
@@ -49,6 +52,7 @@ class _PodState:
 
     name: str
     clock_at_start: float
+    started_at: float
     is_running: bool = True
     is_stopping: bool = False
     is_printing: bool = False
@@ -85,18 +89,16 @@ class HandoverRun(Run):
         self._printer = FencedPrinter()
         self._pods: list[_PodState] = []
         self._last_sale = 0.0
+        self._last_renewal = 0.0
         self._faults_end = 0.0  # of the faults that have begun
         self._is_planned = all(fault.kind in PLANNED for fault in self.script.events)
         self._start(self._run_a_pod())
-        self._start(self._run_a_pod())
+        self._start(self._run_a_pod(), after_s=self.script.start or 0)
         for fault in self.script.events:
             self._start(self._inject(fault), after_s=fault.at_s)
-        last_fault = max((fault.at_s for fault in self.script.events), default=0)
-        while self._agenda and self._agenda[0][0] < max(last_fault, self._faults_end) + _RECOVERY_S:
-            self._now, _, activity = heapq.heappop(self._agenda)
-            if (wait_s := next(activity, None)) is not None:
-                self._start(activity, wait_s)
-        self._now = max(last_fault, self._faults_end) + _RECOVERY_S
+        self._run_until(_RECOVERY_S)
+        while (end := self._calm_since() + _RECOVERY_S) > self._now:
+            self._run_until(end)
         if self._now - self._last_sale > _TIMEOUT_S:
             raise Harm(
                 f"The printer has stood still for {self._now - self._last_sale:.0f} s, although nothing is broken."
@@ -108,6 +110,23 @@ class HandoverRun(Run):
             return super().picture()
         chart = chart_of({pod.name: pod.work for pod in self._pods if pod.work}, self._holders, self._now)
         return chart._repr_html_() + super().picture()
+
+    def _run_until(self, end: float) -> None:
+        while self._agenda and self._agenda[0][0] < end:
+            self._now, _, activity = heapq.heappop(self._agenda)
+            if (wait_s := next(activity, None)) is not None:
+                self._start(activity, wait_s)
+        self._now = end
+
+    def _calm_since(self) -> float:
+        """Return when the faults were over, and one of the present pods had started.
+
+        Faults can end both pods, and no elector can do anything until Kubernetes has started another. But electors
+        that keep exiting by themselves get no more time than one shutdown and one restart.
+        """
+        faults_end = max([self._faults_end, *(fault.at_s for fault in self.script.events)])
+        first_start = min((pod.started_at for pod in self._pods if pod.is_running), default=math.inf)
+        return max(faults_end, min(first_start, faults_end + HANDOVER_S + _RESTART_S))
 
     def _start(self, activity: Activity, after_s: float = 0) -> None:
         heapq.heappush(self._agenda, (self._now + after_s, next(self._order), activity))
@@ -122,7 +141,7 @@ class HandoverRun(Run):
         running.sort(key=lambda pod: pod.name != self._holders[-1].name)
         if not running:
             return
-        pod = running[-1] if fault.kind is Kind.STOP_STANDBY else running[0]
+        pod = running[-1] if fault.on_standby else running[0]
         match fault.kind:
             case kind if kind in OF_A_REQUEST:
                 pod.request_faults[pod.requests + 1 + fault.spared] = kind
@@ -171,7 +190,7 @@ class HandoverRun(Run):
     def _run_a_pod(self) -> Activity:
         number = len(self._pods)
         name = f"pod-{ascii_lowercase[number] if number < len(ascii_lowercase) else number}"
-        pod = _PodState(name, _CLOCKS_AT_START_S[number % len(_CLOCKS_AT_START_S)])
+        pod = _PodState(name, _CLOCKS_AT_START_S[number % len(_CLOCKS_AT_START_S)], started_at=self._now)
         self._pods.append(pod)
         resume = self.start_a_copy()
         outcome = None
@@ -248,8 +267,12 @@ class HandoverRun(Run):
         self._apply(pod, request)
 
     def _apply(self, pod: _PodState, request: Any) -> object:
+        earlier_lease = self._store.keys.get(KEY)
         self._store, response = apply(self._store, request)
         lease = self._store.keys.get(KEY)
+        unchanged_s = self._now - self._last_renewal
+        if lease != earlier_lease:
+            self._last_renewal = self._now
         before, after = self._holders[-1].name, lease.value.decode(errors="replace") if lease else ""
         if after == before:
             return response
@@ -262,6 +285,13 @@ class HandoverRun(Run):
             if worker is not pod:
                 left_s = worker.work[-1].end_s - self._now
                 raise Harm(f"{pod.name} takes the Lease, but {worker.name} will work for another {left_s:.1f} s.")
+        is_a_takeover = after == pod.name and any(other.name == before for other in self._pods)
+        if is_a_takeover and unchanged_s < _LEASE_DURATION_S - _LEEWAY_S:
+            raise Harm(
+                f"{pod.name} takes the Lease too early, {unchanged_s:.1f} s after {before} has written it. "
+                f"LeaseDuration is {_LEASE_DURATION_S} s.",
+                "Taking over",
+            )
         return response
 
     # The work and the printer
@@ -275,6 +305,13 @@ class HandoverRun(Run):
                 pod.seat, pod.token = seat, token
             case ("work until", deadline):
                 self._work_until(pod, deadline - pod.clock_at_start)
+                ahead_s = deadline - pod.clock_at_start - self._now
+                if ahead_s > _LONGEST_WORK_S + _LEEWAY_S:
+                    raise Harm(
+                        f"{pod.name} would work for {ahead_s:.1f} s without a renewal. "
+                        f"RetryPeriod and RenewDeadline together allow {_LONGEST_WORK_S} s.",
+                        "Giving up",
+                    )
 
     def _work_until(self, pod: _PodState, end: float) -> None:
         is_now = end < self._now + 1e-6  # converting between the clocks can round
