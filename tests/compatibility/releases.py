@@ -23,6 +23,7 @@ RELEASES = (
     "6ffd0607",
     "1a327280",
     "e51caf33",
+    "0a8dc8af",
 )
 """The oldest comes first."""
 
