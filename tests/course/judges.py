@@ -7,7 +7,7 @@ from pathlib import Path
 from check.changes import CHANGES
 from course.pages import page_of
 from raft_lab import Server
-from raft_lab.check.directed_runs.directed_run import CRASH, LEADER
+from raft_lab.check.directed_runs.directed_run import CRASH, FOLLOWER, LEADER
 from raft_lab.course.capstone.exercise import all_directed_runs
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.partner import Partner
@@ -41,12 +41,12 @@ class _Subclass(PageAnswer):
     def own_fields(self, functions: tuple[str, ...] | None = None) -> tuple[str, ...]:
         return ()
 
-    def extends_requests(self) -> bool:
-        return False
+    def fields_of_entries(self) -> tuple[str, ...]:
+        return ()
 
 
 def mistake_in_stories(server: type[Server]) -> str:
     """Return the kind of the first mistake that the capstone's runs show in a subclass of `Server`, or ''."""
     search = MistakeSearch(_Subclass(server), all_directed_runs(0))
-    found = search._any_mistake(CRASH, CRASH) or search._unsafe_with_engine()
+    found = search._any_mistake(CRASH, CRASH) or search._any_mistake(FOLLOWER, CRASH)
     return found.broken.mistake.name if found else ""

@@ -4,7 +4,8 @@ from string import Formatter
 
 import pytest
 
-from course.pages import DESIGNS, FINISHED, HABITS, PLAIN, WRONG, edited, page_of
+from course.judges import our_page_with
+from course.pages import DESIGNS, FINISHED, HABITS, HIDDEN, PLAIN, PRIVATE_HABITS, WRONG, edited, page_of
 from raft_lab.check.directed_runs.promises.mistake import kinds
 from raft_lab.course import YOUR_RAFT
 from raft_lab.course.capstone.card import content_of, reminder_of
@@ -17,6 +18,7 @@ IN_EVERY_RUN = {
     *("figure-2", "careful", "trusts-own-field", "caches-last-term"),
     *("longest-log", "remembers-match", "figure-8", "goes-back-below-match", "counts-twice", "loses-vote"),
     *("heartbeat-commits-tail", "stops-at-entry-100", "applies-only-new-commits"),
+    *("repeats-a-number", "believes-refusals", "counts-every-reply"),
 }
 SHOWN_BY_OWN_LEADER = {"ignores-terms-of-replies", "refusal-without-prev"}  # the engine's leader makes up for these
 CAUSED_IN_AN_EARLIER_TERM = {
@@ -39,7 +41,7 @@ def verdict_on(mistake, stages=5):
 
 
 @pytest.mark.sample(1)
-@pytest.mark.parametrize("name", sampled([*DESIGNS, *HABITS]))
+@pytest.mark.parametrize("name", sampled([*DESIGNS, *HABITS, *PRIVATE_HABITS]))
 def test_a_safe_design_passes(name):
     verdict = YOUR_RAFT.check(page_of(edited(DESIGNS.get(name, [name]))), seed=len(name))
     assert (verdict.passed, verdict.points) == (True, 20), verdict
@@ -75,6 +77,26 @@ def test_a_mistake_fails_its_own_stage_with_a_short_run(name):
     broken = {violation.invariant for step in run.cluster().history for violation in step.violations}
     if run.violation.invariant in ("Election Safety", "Leader Completeness", "State Machine Safety"):
         assert run.violation.invariant in broken
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize("name", sampled(HIDDEN))
+def test_another_role_of_a_finished_page_does_not_hide_a_mistake(name):
+    stage, edits = HIDDEN[name]
+    verdict = YOUR_RAFT.check(page_of(edited(edits)))
+    assert (verdict.failed_stage, verdict.points) == (stage, 4 * (stage - 1)), verdict
+    assert len(verdict.counterexample.actions) <= 12
+    assert verdict.counterexample.cluster().history
+    assert "the engine" in verdict.looked
+    assert not verdict.caveat
+
+
+def test_our_page_fails_if_its_follower_looks_for_a_conflict_only_at_the_first_entry():
+    """Three servers that run this page can sell a seat twice."""
+    edit = ["if index <= self.last_index and", "if prev + 1 == index <= self.last_index and"]
+    verdict = YOUR_RAFT.check(our_page_with([edit]))
+    assert (verdict.failed_stage, verdict.points) == (2, 4)
+    assert len(verdict.counterexample.actions) <= 12
 
 
 def test_an_unwritten_stage_is_next_and_no_mistake():

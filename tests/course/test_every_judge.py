@@ -123,7 +123,8 @@ def test_fuzz_does_not_clear_a_page_in_which_the_capstone_shows_harm(name):
     page = page_of(edited(WRONG[name][1]))
     verdict = YOUR_RAFT.check(page)
     harms = ("Election Safety", "Leader Completeness", "State Machine Safety")
-    if verdict.passed or verdict.counterexample.violation.invariant not in harms:
+    assert not verdict.passed
+    if verdict.counterexample.violation.invariant not in harms:
         pytest.skip("The capstone shows no harm.")
     is_cleared = answer_of_fuzz(as_server(page)).startswith(("No harm found", "Slower"))
     assert is_cleared == (name in EXCEPTIONS["saved by their own leader"])

@@ -4,7 +4,7 @@ They say who hears from whom, and never count messages or entries. So they work 
 way to batch entries or to go back. Simple directed runs come first, because a verdict shows the first mistake.
 """
 
-from raft_lab.check.directed_runs.directed_run import CANDIDATE, FOLLOWER, LEADER, MANY, S1, S2, S3, S4, S5, DirectedRun
+from raft_lab.check.directed_runs.directed_run import FOLLOWER, LEADER, MANY, S1, S2, S3, S4, S5, DirectedRun
 from raft_lab.check.directed_runs.promises.mistake import Mistake
 from raft_lab.check.directed_runs.promises.stalls import match_indexes
 from raft_lab.check.directed_runs.trial import Broken, Trial
@@ -330,13 +330,13 @@ DIRECTED_RUNS = (
     DirectedRun(figure_8, 3, 1, first_stage=FOLLOWER),
     DirectedRun(figure_8, 3, first_stage=LEADER),
     DirectedRun(figure_8, 5, 1, first_stage=LEADER),
-    DirectedRun(stray_tail, 3, 1, first_stage=FOLLOWER, also_with_engine=True),
+    DirectedRun(stray_tail, 3, 1, first_stage=FOLLOWER),
     DirectedRun(one_stray_entry, 3, first_stage=FOLLOWER),
     DirectedRun(same_order_twice, 3, first_stage=FOLLOWER),
     DirectedRun(second_reign, 5, first_stage=LEADER),
     DirectedRun(repeated_refusals, 3, 2, first_stage=FOLLOWER),
     DirectedRun(haunted_repair, 3, 1, first_stage=LEADER),
-    DirectedRun(second_campaign, 4, first_stage=CANDIDATE),
+    DirectedRun(second_campaign, 4, first_stage=LEADER),
     DirectedRun(too_few_copies, 4, first_stage=LEADER),
     DirectedRun(ordinary_day, 2, first_stage=LEADER),
     DirectedRun(ordinary_day, 1, first_stage=LEADER),

@@ -18,7 +18,6 @@ class DirectedRun(NamedTuple):
         size: the number of servers.
         entries_per_message: what their host recommends.
         first_stage: the run is left out until the student has written this stage.
-        also_with_engine: whether the engine's leader still plays it, too, once the student has written a leader.
         with_surprises: whether the capstone also tries what else could happen after each step.
     """
 
@@ -26,5 +25,4 @@ class DirectedRun(NamedTuple):
     size: int
     entries_per_message: int = MANY
     first_stage: int = VOTER
-    also_with_engine: bool = False
     with_surprises: bool = False

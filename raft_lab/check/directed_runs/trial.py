@@ -79,6 +79,7 @@ class Trial:
         watch: gets the `steps` after each step, and may return remarks on it.
         keeps_ledger: whether the steps' ledgers are kept up to date. Only the promises need them.
         remarks: the first remark of each kind, with its step. All forks share them.
+        outcomes: what the servers did in each different step. All forks share them, too.
     """
 
     def __init__(self, server: type[Server], size: int) -> None:
@@ -90,15 +91,10 @@ class Trial:
         self.watch: Callable[[Sequence[ServerStep]], list[Mistake] | None] = judge
         self.keeps_ledger = True
         self.remarks: dict[str, tuple[Mistake, ServerStep]] = {}
-        self._outcomes: dict[tuple[State, Action], Outcome] = {}  # all forks share them
+        self.outcomes: dict[tuple[State, Action], Outcome] = {}
 
     def __getitem__(self, name: str) -> State:
         return self.world.servers[name]
-
-    @property
-    def different_steps(self) -> int:
-        """How many different steps the servers have taken, in this run and in all of its forks."""
-        return len(self._outcomes)
 
     def fork(self) -> Self:
         """Return a run that goes on from here, and leaves this one as it is."""
@@ -159,12 +155,12 @@ class Trial:
         return not isinstance(action, Timeout if self[action.actor].is_leader else Heartbeat)
 
     def _outcome(self, state: State, action: Action) -> Outcome:
-        outcome = self._outcomes.get((state, action))
+        outcome = self.outcomes.get((state, action))
         if outcome is None:
             server = self.world.behaviour
             is_crash = isinstance(action, Crash)
             outcome = Outcome(server.crashed(state)) if is_crash else server.step(state, event_of(action), 0)
-            self._outcomes[state, action] = outcome
+            self.outcomes[state, action] = outcome
         return outcome
 
     def timeout(self, *names: str) -> Self:

@@ -6,6 +6,7 @@ search.py        plays the runs, and finds the first stage with a mistake
 surprises.py     tries late messages, rivals and restarts after the steps of those runs
 further_runs.py  adds runs for a page with fields of its own
 partner.py       the engine that plays the missing stages
+mixing.py        tells a page's mistake from the confusion that the engine causes in a page's own fields
 page_answer.py   everything that touches the student's class. In the grader, this part runs in another process
 harm.py          the harm that a customer would notice
 evidence.py      shortens a failed run

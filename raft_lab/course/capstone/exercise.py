@@ -6,7 +6,7 @@ from typing import Any
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import names
 from raft_lab.check.directed_runs.directed import DIRECTED_RUNS, LONG_DIRECTED_RUNS, WITH_A_BACKLOG
-from raft_lab.check.directed_runs.directed_run import CANDIDATE, DirectedRun
+from raft_lab.check.directed_runs.directed_run import DirectedRun
 from raft_lab.check.directed_runs.wandering import random_directed_runs
 from raft_lab.course.capstone.evidence import Evidence, evidence_for
 from raft_lab.course.capstone.explanation import explained, failed_at
@@ -14,7 +14,7 @@ from raft_lab.course.capstone.further_runs import further_runs
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.remarks import missing_term_test, remarks_on
 from raft_lab.course.capstone.search import FoundMistake, MistakeSearch
-from raft_lab.course.capstone.stages import POINTS_PER_STAGE, STAGES, stages_written
+from raft_lab.course.capstone.stages import ENGINE_REPLIES, POINTS_PER_STAGE, STAGES, stages_written
 from raft_lab.course.capstone.verdict import CapstoneVerdict
 from raft_lab.course.exercises.check_modes import is_awaited, is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
@@ -24,6 +24,7 @@ _REOPENED = (
     "This stage may have passed before. Your later stages differ from the engine's, "
     "so they can uncover a mistake here, or cause one."
 )
+_WITH_ENGINES_REPLIES = "In this run, the engine votes and follows. It sends legal replies that your page never sends."
 _UNCHECKED = "The earlier stages are checked again once this is repaired. The grader always checks them."
 
 
@@ -76,7 +77,9 @@ class Capstone:
             return replace(slip, points=0.0, stages_passed=0, looked=_UNCHECKED if slip.stages_passed else "")
         if finding := search.first_mistake(written):
             verdict = _explained(page, search, finding)
-            if finding.playing < min(written, CANDIDATE):
+            if finding.playing == ENGINE_REPLIES:
+                return replace(verdict, looked=_WITH_ENGINES_REPLIES)
+            if finding.playing < written:
                 return replace(
                     verdict, looked=f"In this run, the engine takes over from stage {finding.playing + 1} on."
                 )

@@ -4,7 +4,7 @@ from functools import partial
 from typing import Self
 
 from raft_lab.check.directed_runs.directed import DIRECTED_RUNS
-from raft_lab.check.directed_runs.directed_run import S1, S2, S3, S4, S5, DirectedRun
+from raft_lab.check.directed_runs.directed_run import CRASH, S1, S2, S3, S4, S5, DirectedRun
 from raft_lab.check.directed_runs.trial import Trial
 from raft_lab.check.directed_runs.wandering import short_reigns
 
@@ -17,10 +17,10 @@ def further_runs() -> list[DirectedRun]:
         DirectedRun(partial(short_reigns, seed), 3, entries_per_message=1 + seed % 3) for seed in _SEEDS
     ]
     slower = [
-        directed_run._replace(play=partial(_with_second_attempts, directed_run), also_with_engine=False)
-        for directed_run in DIRECTED_RUNS
+        directed_run._replace(play=partial(_with_second_attempts, directed_run)) for directed_run in DIRECTED_RUNS
     ]
-    return [*with_many_leaders, *slower, DirectedRun(_figure_8_with_an_heir, 5, entries_per_message=1)]
+    directed_runs = [*with_many_leaders, *slower, DirectedRun(_figure_8_with_an_heir, 5, entries_per_message=1)]
+    return [directed_run._replace(first_stage=CRASH) for directed_run in directed_runs]
 
 
 def _figure_8_with_an_heir(run: Trial) -> None:

@@ -7,6 +7,7 @@ from raft_lab.check.directed_runs.directed_run import CANDIDATE, CRASH, LEADER
 from raft_lab.check.directed_runs.server_step import sending_step
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.search import FoundMistake
+from raft_lab.course.capstone.stages import stages_written
 from raft_lab.sim.actions import Crash
 
 _AFTER_A_BARE_START = ("fails", "never_commits", "alone_never_commits", "waits_for_later_entries")
@@ -21,7 +22,7 @@ def notes_on(finding: FoundMistake, page: PageAnswer) -> Iterator[str]:
 
 def caveat_on(finding: FoundMistake, page: PageAnswer) -> str:
     """Name the student's own fields that may be stale, or return ''. Only state that handlers change can go stale."""
-    if finding.playing >= CANDIDATE:
+    if finding.playing >= CANDIDATE or stages_written(page.defines()) == CRASH:
         return ""
     changing = set(page.reassigned_fields()).union(*(step.changed_own_fields for step in finding.broken.steps))
     stale = [name for name in finding.own_fields(page) if name in changing]

@@ -12,7 +12,7 @@ from raft_lab.check.directed_runs.directed_run import CRASH, LEADER
 from raft_lab.compare.purity import refuse_impure
 from raft_lab.course.capstone.own_work import borrowed
 from raft_lab.course.capstone.partner import partner
-from raft_lab.course.capstone.stages import names_up_to
+from raft_lab.course.capstone.stages import names_that_play, names_up_to
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.feedback.lines import CodeLine, lines_run
 from raft_lab.guard.student_code import functions_in, student_code
@@ -56,8 +56,8 @@ class PageAnswer:
         return tuple(name for name in names_up_to(CRASH) if hasattr(self._page, name))
 
     def server(self, stage: int, entries_per_message: int) -> type[Server]:
-        """Return a shop that runs the page up to this stage. The engine plays the later stages."""
-        return hosted(self._page, partner(entries_per_message), only=names_up_to(stage))
+        """Return a shop that runs the page up to this stage. The engine plays the others; see stages.py."""
+        return hosted(self._page, partner(entries_per_message), only=names_that_play(stage))
 
     def lines(self, stage: int, entries_per_message: int, state: State, event: Event) -> tuple[tuple[Any, ...], ...]:
         """Return the fields of each `CodeLine` that runs when such a `server` handles an event."""
@@ -95,11 +95,9 @@ class PageAnswer:
                 assigned.update(each.argval for each in instructions_of(code) if each.opname == "STORE_ATTR")
         return tuple(sorted(assigned.intersection(first_fields(page, "S1", ("S2", "S3"), Host(None)))))
 
-    def extends_requests(self) -> bool:
-        """Return whether the page adds fields to entries or requests, which the engine would have to guess."""
-        page = Page(self._page)
-        forms = (page.entry, page.messages["RequestVote"], page.messages["AppendEntries"])
-        return any(form.own_fields for form in forms)
+    def fields_of_entries(self) -> tuple[str, ...]:
+        """Return the fields that the page has added to its entries."""
+        return Page(self._page).entry.own_fields
 
 
 def _code_up_to(page: type, stage: int) -> type[Server]:

@@ -1,8 +1,9 @@
 """Play the runs on a page, and find the first stage that has a mistake.
 
-At first, all written stages play. A mistake ends its run, so it may hide one in an earlier stage. To find that one,
-the earlier stages then run again, with the engine in place of the others. The voter and the follower must also stay
-safe with the engine's leader, which sends legal messages that the student's leader may never send.
+At first, all written stages play. Then the earlier stages run again, with the engine in place of the others, just as
+when the student had written no more. There are two reasons. A mistake ends its run, so it may hide one in an earlier
+stage. And the engine sends legal messages that the student's later stages may never send. The reverse can happen, too,
+so the engine finally votes and follows for a finished page. mixing.py keeps the engine from confusing a right page.
 
 For a student who waits in a notebook, `slip` finds an error in the code without playing the earlier stages again.
 """
@@ -11,28 +12,18 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from raft_lab.base.cell_progress import note_work
-from raft_lab.check.directed_runs.directed_run import CANDIDATE, CRASH, FOLLOWER, LEADER, VOTER, DirectedRun
+from raft_lab.check.directed_runs.directed_run import CRASH, LEADER, VOTER, DirectedRun
 from raft_lab.check.directed_runs.promises.mistake import Mistake
 from raft_lab.check.directed_runs.server_step import ServerStep, sending_step
 from raft_lab.check.directed_runs.trial import Broken, Trial, event_of
+from raft_lab.course.capstone.mixing import NeglectedFields, OwnStep
 from raft_lab.course.capstone.page_answer import PageAnswer
+from raft_lab.course.capstone.partner import has_unusual_reply, takes_same_steps
+from raft_lab.course.capstone.stages import ENGINE_REPLIES, STAGE_OF, page_handles, stage_of
 from raft_lab.course.capstone.surprises import Surprises
 from raft_lab.course.exercises.feedback.lines import CodeLine
-from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 from raft_lab.raft.state import Leader, State
-from raft_lab.sim.actions import Crash, Heartbeat, Propose, Restart, Timeout
-
-_STAGE_OF: dict[type, int] = {
-    RequestVote: VOTER,
-    AppendEntries: FOLLOWER,
-    Propose: LEADER,
-    Heartbeat: LEADER,
-    AppendEntriesReply: LEADER,
-    Timeout: CANDIDATE,
-    RequestVoteReply: CANDIDATE,
-    Crash: CRASH,
-    Restart: CRASH,
-}
+from raft_lab.sim.actions import Crash
 
 
 class FoundMistake(NamedTuple):
@@ -41,7 +32,7 @@ class FoundMistake(NamedTuple):
     Attributes:
         broken: the mistake and its run.
         directed_run: the script that it followed.
-        playing: how many of the student's stages ran in it. The engine played the others.
+        playing: how many of the student's stages ran in it, or `ENGINE_REPLIES`. The engine played the others.
     """
 
     broken: Broken
@@ -62,8 +53,7 @@ class FoundMistake(NamedTuple):
         wrong = self.origin or self.broken.steps[-1]
         if self.broken.mistake.name == "term_not_adopted" and wrong.new.current_term == wrong.old.current_term:
             return VOTER  # this is the duty of on_any_message
-        stage = next(stage for kind, stage in _STAGE_OF.items() if isinstance(wrong.message or wrong.action, kind))
-        return min(stage, self.playing)
+        return min(stage_of(wrong.action), self.playing)
 
     def lines(self, page: PageAnswer, step: ServerStep) -> tuple[CodeLine, ...]:
         """Return the student's lines that ran in a step. For a crash, return the line that says what survives."""
@@ -76,7 +66,7 @@ class FoundMistake(NamedTuple):
     def own_fields(self, page: PageAnswer) -> tuple[str, ...]:
         """Return the fields that the student has added, and on which the mistake may depend."""
         mistake, steps = self.broken.mistake, self.broken.steps
-        if "error" in mistake.details:  # this step cannot be traced
+        if "error" in mistake.details and mistake.details["error"].kind:  # a step that never ends cannot be traced
             return page.own_fields()
         code = self.lines(page, steps[-1])
         if mistake.kind.is_stall and (sending := sending_step(steps)):
@@ -107,15 +97,16 @@ class MistakeSearch:
         self._starts: dict[tuple[int, int, int], Trial] = {}
         self._findings: dict[tuple[DirectedRun, int], FoundMistake | None] = {}
         self._passed: dict[tuple[DirectedRun, int], Sequence[ServerStep]] = {}
+        self._neglected: dict[int, NeglectedFields] = {}
         self._surprises = {
-            playing: Surprises({kind for kind, stage in _STAGE_OF.items() if stage <= playing})
-            for playing in range(VOTER, CRASH + 1)
+            playing: Surprises({kind for kind, stage in STAGE_OF.items() if stage <= playing})
+            for playing in range(VOTER, ENGINE_REPLIES + 1)
         }
 
     @property
     def different_steps(self) -> int:
         """How many different steps were judged."""
-        return sum(start.different_steps for start in self._starts.values())
+        return sum(len(start.outcomes) for start in self._starts.values())
 
     def start_of(self, directed_run: DirectedRun, playing: int) -> Trial:
         """Return a new cluster for a directed run, in which this many of the student's stages run."""
@@ -136,13 +127,13 @@ class MistakeSearch:
 
     def first_mistake(self, written: int) -> FoundMistake | None:
         """Return a mistake in the earliest stage that has one, or None."""
-        earliest = None
-        playing = written
-        while playing and (finding := self._any_mistake(playing, written)):
-            earliest = finding
-            playing = finding.stage - 1
-        if written > FOLLOWER and (earliest is None or earliest.stage > FOLLOWER):
-            return self._unsafe_with_engine() or earliest
+        earliest = self._any_mistake(written, written) if written else None
+        for playing in range(written - 1, 0, -1):
+            may_be_earlier = playing < earliest.stage if earliest else not self._repeats(playing, written)
+            if may_be_earlier:
+                earliest = self._any_mistake(playing, written) or earliest
+        if written == CRASH and earliest is None:
+            return self._unsafe_with_engines_replies()
         return earliest
 
     def needs_later_stages(self, finding: FoundMistake) -> bool:
@@ -158,33 +149,55 @@ class MistakeSearch:
                 return finding
         return None
 
-    def _unsafe_with_engine(self) -> FoundMistake | None:
-        """Return an unsafe answer to one of the engine's requests, unless an added field may be the cause."""
+    def _repeats(self, playing: int, written: int) -> bool:
+        """Return whether fewer stages would only repeat the runs that all written stages have passed."""
+        if playing < LEADER:  # the engine's leader is meant to differ from the page's
+            return False
+        return all(
+            takes_same_steps(self._page.server(playing, entries_per_message), playing, start)
+            for (stages, entries_per_message, _), start in self._starts.items()
+            if stages == written
+        )
+
+    def _unsafe_with_engines_replies(self) -> FoundMistake | None:
+        """Return an unsafe step of a leader or a candidate that gets replies which its own page never sends.
+
+        Other mistakes do not count here, because a leader may rely on its own followers' hints to make progress.
+        """
         for directed_run in self._directed_runs:
-            finding = (
-                self._play(directed_run, FOLLOWER)
-                if directed_run.also_with_engine and not directed_run.with_surprises
-                else None
-            )
+            if not any(map(has_unusual_reply, self._passed.get((directed_run, CRASH), ()))):
+                continue
+            finding = self._play(directed_run, ENGINE_REPLIES)
             if finding is None or not finding.broken.mistake.kind.is_unsafe:
                 continue
-            is_request = isinstance(finding.broken.steps[-1].message, RequestVote | AppendEntries)
-            if is_request and not finding.own_fields(self._page) and not self._page.extends_requests():
+            if page_handles(finding.broken.steps[-1].action, ENGINE_REPLIES) and self._confirmed(finding, CRASH):
                 return finding
         return None
 
     def _confirmed(self, mixed: FoundMistake, written: int) -> FoundMistake | None:
-        """Play a directed run again with all written stages. Return None if the engine may have caused its mistake."""
+        """Return a mistake, if possible in a run of all written stages. Return None if the engine may be its cause."""
         own = self._play(mixed.directed_run, written)
-        if own is None or own.stage <= mixed.playing:
+        if own and own.stage <= mixed.playing:
             return own
-        if not mixed.own_fields(self._page):
+        if not self._engine_may_cause(mixed, written):
             return mixed
         # If a later stage breaks every run, nothing shows that the earlier ones deserve their points.
         ever_works = any(
             self._play(directed_run, written) is None for directed_run in self._directed_runs if directed_run.size > 1
         )
         return None if ever_works else mixed
+
+    def _engine_may_cause(self, mixed: FoundMistake, written: int) -> bool:
+        used = mixed.own_fields(self._page)
+        if used and self._any_mistake(written, written):
+            return True  # the page's own runs have ended too early to show what it does with these fields
+        if mixed.playing not in self._neglected:
+            starts = [start for (stages, _, _), start in self._starts.items() if stages == written]
+            own_steps = [OwnStep(*step, outcome) for start in starts for step, outcome in start.outcomes.items()]
+            self._neglected[mixed.playing] = NeglectedFields(self._page, own_steps, mixed.playing)
+        return self._neglected[mixed.playing].may_cause(
+            mixed.broken.steps[-1], used, mixed.broken.mistake.kind.is_unsafe
+        )
 
     def _play(self, directed_run: DirectedRun, playing: int) -> FoundMistake | None:
         if (directed_run, playing) not in self._findings:

@@ -4,8 +4,25 @@ from collections.abc import Collection
 
 from raft_lab.base.values import Value
 from raft_lab.check.directed_runs.directed_run import CANDIDATE, CRASH, FOLLOWER, LEADER, VOTER
+from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
+from raft_lab.sim.actions import Action, Crash, Deliver, Heartbeat, Propose, Restart, Timeout
 
 POINTS_PER_STAGE = 4.0
+
+ENGINE_REPLIES = CRASH + 1
+"""Stands in place of a number of stages: a finished page plays, but the engine votes and follows for it."""
+
+STAGE_OF: dict[type, int] = {
+    RequestVote: VOTER,
+    AppendEntries: FOLLOWER,
+    Propose: LEADER,
+    Heartbeat: LEADER,
+    AppendEntriesReply: LEADER,
+    Timeout: CANDIDATE,
+    RequestVoteReply: CANDIDATE,
+    Crash: CRASH,
+    Restart: CRASH,
+}
 
 
 class Stage(Value):
@@ -36,6 +53,25 @@ STAGES = (
 def names_up_to(stage: int) -> tuple[str, ...]:
     """Return the names that this stage and all earlier ones need."""
     return tuple(name for earlier in STAGES[:stage] for name in earlier.needs)
+
+
+def names_that_play(playing: int) -> tuple[str, ...]:
+    """Return the page's names that the host uses if this many stages play."""
+    left_out = ("on_request_vote", "on_append_entries") if playing == ENGINE_REPLIES else ()
+    return tuple(name for name in names_up_to(playing) if name not in left_out)
+
+
+def stage_of(action: Action) -> int:
+    """Return the stage that handles an action."""
+    subject = action.message if isinstance(action, Deliver) else action
+    return next(stage for kind, stage in STAGE_OF.items() if isinstance(subject, kind))
+
+
+def page_handles(action: Action, playing: int) -> bool:
+    """Return whether the page handles an action if this many of its stages play. Otherwise, the engine does."""
+    if playing == ENGINE_REPLIES:
+        return stage_of(action) > FOLLOWER
+    return stage_of(action) <= playing
 
 
 def stages_written(defined: Collection[str]) -> int:

@@ -1,4 +1,4 @@
-"""Right and wrong capstones. Each is plain.txt with a few replacements, as listed in right.toml and wrong.toml.
+"""Right and wrong capstones. Each is plain.txt with a few replacements, as listed in the TOML files.
 
 The right pages in finished/ were written by a model from the lesson and the paper, in five styles.
 """
@@ -17,15 +17,23 @@ PLAIN = (HERE / "plain.txt").read_text(encoding="utf-8")
 FINISHED = {path.stem: path.read_text(encoding="utf-8") for path in sorted(HERE.glob("finished/*.txt"))}
 HABITS = tomllib.loads((HERE / "right.toml").read_text(encoding="utf-8"))
 DESIGNS = HABITS.pop("designs")
-_BY_STAGE = tomllib.loads((HERE / "wrong.toml").read_text(encoding="utf-8"))
-WRONG = {name: (stage.number, edits) for stage in STAGES for name, edits in _BY_STAGE[stage.name].items()}
+PRIVATE_HABITS = HABITS.pop("private")
+
+
+def _mistakes_in(file: str) -> dict[str, tuple[int, list[str]]]:
+    by_stage = tomllib.loads((HERE / file).read_text(encoding="utf-8"))
+    return {name: (stage.number, edits) for stage in STAGES for name, edits in by_stage.get(stage.name, {}).items()}
+
+
+WRONG = _mistakes_in("wrong.toml")
+HIDDEN = _mistakes_in("hidden.toml")
 
 
 def edited(edits: Sequence[str], source: str = PLAIN) -> str:
     """Apply edits. Each is the name of a habit, or has the form "old => new"."""
     for edit in edits:
-        if edit in HABITS:
-            source = edited(HABITS[edit], source)
+        if habit := HABITS.get(edit) or PRIVATE_HABITS.get(edit):
+            source = edited(habit, source)
         else:
             old, new = edit.split(" =>")
             assert old in source, old
