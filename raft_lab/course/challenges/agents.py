@@ -1,4 +1,4 @@
-"""Run a student's code beside a check. Only plain values pass between them, so they can be in different processes."""
+"""Run a student's code beside a check. Only values and watches pass between them, so each can have its own process."""
 
 from collections.abc import Callable, Generator
 from contextlib import suppress

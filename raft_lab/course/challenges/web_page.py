@@ -1,6 +1,7 @@
 """Lesson 06's challenge: keep a web page's copy of the seats right, with reads and watches that fail.
 
 All members apply the same log, so one store is enough. Unlike the lab's `Watch`, a watch here does not reconnect.
+It is also as slow as a watch may be: its responses arrive only while the page waits for them.
 """
 
 import itertools
@@ -12,11 +13,13 @@ from typing import Any
 from raft_lab.course.challenges.agents import ProgramAgent
 from raft_lab.course.challenges.challenge import Run, Script
 from raft_lab.course.challenges.story import Harm
-from raft_lab.kv import DeleteRange, EtcdError, Pause, Put, Range, Txn, Unknown, WatchCreate
-from raft_lab.kv.protocol.requests import Compaction
-from raft_lab.kv.protocol.responses import RangeResponse, WatchResponse
+from raft_lab.kv import DeleteRange, EtcdError, Put, Range, Txn, Unknown, WatchCreate
+from raft_lab.kv.clients.instructions import ResumeAtOnce, SendRequest, SleepFor, meaning_of
+from raft_lab.kv.clients.one_store import StoreWatch
+from raft_lab.kv.clients.watch import BaseWatch
+from raft_lab.kv.protocol.requests import Compaction, only_reads
+from raft_lab.kv.protocol.responses import TxnResponse, WatchResponse
 from raft_lab.kv.server import apply
-from raft_lab.kv.store import watch_stream
 from raft_lab.kv.store.store import Store
 from raft_lab.sim.choices import Choices
 
@@ -81,14 +84,15 @@ class WebPageRun(Run):
         self._events = deque(self.script.events)
         self._store = Store()
         self._past = {self._store.revision: self._store}
-        self._watches: dict[str, watch_stream.WatchStream | None] = {}  # None once its connection is lost
+        self._connected: list[StoreWatch] = []  # the watches whose connections are not lost
         self._errors: list[str] = []  # why the next requests will fail
         self._shown: Seats = {}
         self._shown_revision = 1
         self._known_revision = 0  # up to which the page has been told everything
         self._unfinished_read = 0  # the revision of a read that may have further parts, until the page watches
         self._member_lags = False
-        self._paused_us = 0
+        self._now_us = 0  # only the page's pauses take time
+        self._paused_us = 0  # since the last fault
         self._yields = 0
         resume = self.start_a_copy()
         outcome = None
@@ -102,7 +106,10 @@ class WebPageRun(Run):
             except _Finished:
                 return
         self.story.drop_repetitions()
-        raise Harm("Your function goes round in circles, and never waits for the next sale on a working watch.")
+        raise Harm(
+            "Your function goes round in circles, and never waits for the next sale on a working watch. "
+            "Only `yield watch` lets it show each sale at once."
+        )
 
     # What the world does
 
@@ -116,7 +123,7 @@ class WebPageRun(Run):
                 self._store, _ = apply(self._store, Compaction(self._store.revision))
                 self.story.tell(f"Ada compacts the revisions before {self._store.revision}.")
             else:
-                self._watches = dict.fromkeys(self._watches)
+                self._connected = []
                 self._errors = [event] * (_OUTAGE if event in _OUTAGES else 1)
                 self._member_lags = True
                 self._paused_us = 0
@@ -163,67 +170,76 @@ class WebPageRun(Run):
 
     # What the page does
 
-    def _carry_out(self, instruction: object) -> object:
-        match instruction:
-            case Pause(int() | float()):
-                self._paused_us += instruction.us
+    def _carry_out(self, yielded: object) -> object:
+        if isinstance(yielded, Mapping):
+            self._show({_text(key): _text(value) for key, value in yielded.items()})
+            return None
+        match meaning_of(yielded, self._now_us, advice="To show the seats, yield a dict."):
+            case ResumeAtOnce(outcome):
+                if isinstance(outcome, Exception):
+                    self.story.tell(f"You yield {yielded!r:.60}, which raises {type(outcome).__name__}.")
+                return outcome
+            case SleepFor(us):
+                self._now_us += max(us, 0)
+                self._paused_us += max(us, 0)
                 return None
-            case Mapping():
-                self._show({_text(key): _text(value) for key, value in instruction.items()})
-                return None
-            case Range():
+            case SendRequest(request):
+                if not all(map(only_reads, _operations_in(request))):
+                    raise Harm(f"You send “{request!s:.60}”. A page may only read, because the store is the shop's.")
                 self._go_on()
-                return self._error_for("read", instruction) or self._read(instruction)
-            case WatchCreate():
+                return self._error_for("read", request) or self._read(request)
+            case WatchCreate() as request:
                 self._known_revision = max(self._known_revision, self._unfinished_read)
                 self._unfinished_read = 0
                 self._go_on()
-                return self._error_for("WatchCreate", instruction) or self._watch(instruction)
-            case str() if instruction in self._watches:
-                return self._wait_for(instruction)
-        raise Harm(f"You yield {instruction!r:.60}. Yield a Range, a WatchCreate, a watch, a Pause or a dict of seats.")
+                return self._error_for("WatchCreate", request) or self._watch(request)
+            case BaseWatch() as watch:
+                return self._wait_for(watch)
 
-    def _read(self, request: Range) -> object:
+    def _read(self, request: Any) -> object:
         store = self._store
-        if request.serializable and self._member_lags:
+        if self._member_lags and _is_serializable(request):
             store = self._past[max(self._shown_revision - 1, 1)]
             self.story.tell("The member that answers your serializable read lags behind.")
         self._member_lags = False
         _, response = apply(store, request)
-        if not isinstance(response, RangeResponse):
+        if isinstance(response, EtcdError):
             self.story.tell(f"Your read raises EtcdError: {response}.")
             return response
-        revision = request.revision or response.revision
+        for read in _ranges_read(request, response):
+            self._note_read(read, read.revision or response.revision)
+        return response
+
+    def _note_read(self, read: Range, revision: int) -> None:
         self.story.tell(f"You read at revision {revision}.")
-        if request.count_only or not request.range_end:  # such a read is cheap, and makes no copy
-            return response
+        if read.count_only or not read.range_end:  # such a read is cheap, and makes no copy
+            return
         self._unfinished_read = revision
         if self._known_revision and self._store.compacted <= self._known_revision + 1:
             raise Harm(
                 "You read the whole hall again, although etcd still has every change that you lack: "
                 f"those after revision {self._known_revision}."
             )
-        return response
 
-    def _watch(self, request: WatchCreate) -> str:
+    def _watch(self, request: WatchCreate) -> StoreWatch:
         start = f"revision {request.start_revision}" if request.start_revision else "now on"
         self.story.tell(f"You watch from {start}.")
-        name = f"watch {len(self._watches) + 1}"
-        self._watches[name], _ = watch_stream.create(watch_stream.WatchStream(), self._store, request)
-        return name
+        self._connected.append(StoreWatch(request, self._store))
+        return self._connected[-1]
 
-    def _wait_for(self, name: str) -> object:
+    def _wait_for(self, watch: BaseWatch) -> object:
         """Return a watch's next responses, or its error. While it has nothing to say, the page must be up to date."""
+        if watch.ended and watch.taken == len(watch.responses):
+            raise Harm("You wait on a watch that is canceled, so the page will miss every later sale.")
         while True:
             self._go_on()
-            if error := self._error_for("watch", name):
+            if error := self._error_for("watch", watch.request):
                 return error
-            stream = self._watches[name]
-            if stream is None:
+            if not isinstance(watch, StoreWatch) or watch not in self._connected:
                 self.story.tell("You wait on a watch whose connection is lost, so it raises EtcdError.")
                 return replace(_LOST)
-            self._watches[name], responses = _next_responses(stream, self._store)
-            if responses:
+            watch.look(self._store, _REVISIONS_AT_ONCE)  # so that catching up can break off halfway
+            if responses := watch.hand_over():
                 self._note(responses)
                 return responses
             self._check_that_it_is_current()
@@ -233,7 +249,8 @@ class WebPageRun(Run):
     def _note(self, responses: tuple[WatchResponse, ...]) -> None:
         for response in responses:
             if response.canceled:
-                self.story.tell("etcd cancels your watch, because it needs a compacted revision.")
+                reason = "it needs a compacted revision" if response.compact_revision else "its range is empty"
+                self.story.tell(f"etcd cancels your watch, because {reason}.")
                 continue
             events = ", ".join(f"{event} (revision {event.kv.mod_revision})" for event in response.events)
             self.story.tell(f"A member at revision {response.revision} delivers {events}.")
@@ -261,19 +278,27 @@ class WebPageRun(Run):
             raise Harm(f"The page stays wrong. It shows {_in_words(self._shown)}, but etcd has {_in_words(seats)}.")
 
 
-def _next_responses(
-    stream: watch_stream.WatchStream, store: Store
-) -> tuple[watch_stream.WatchStream, tuple[WatchResponse, ...]]:
-    """Poll a watch. One that catches up gets only its first few revisions, so that it can break off halfway."""
-    polled, responses = watch_stream.poll(stream, store)
-    if not responses:
-        return polled, ()
-    revisions = sorted({event.kv.mod_revision for event in responses[0].events})
-    if len(revisions) <= _REVISIONS_AT_ONCE:
-        return polled, responses
-    last = revisions[_REVISIONS_AT_ONCE - 1]
-    events = tuple(event for event in responses[0].events if event.kv.mod_revision <= last)
-    return watch_stream.skip(stream, last), (replace(responses[0], events=events),)
+def _operations_in(request: Any) -> Iterator[Any]:
+    """Yield the request itself, or all operations in both branches of a transaction."""
+    if isinstance(request, Txn):
+        for operation in (*request.success, *request.failure):
+            yield from _operations_in(operation)
+    else:
+        yield request
+
+
+def _is_serializable(request: Any) -> bool:
+    return all(isinstance(operation, Range) and operation.serializable for operation in _operations_in(request))
+
+
+def _ranges_read(request: Any, response: object) -> Iterator[Range]:
+    """Yield the reads of keys that etcd has carried out for a request."""
+    if isinstance(request, Range):
+        yield request
+    elif isinstance(response, TxnResponse):
+        branch = request.success if response.succeeded else request.failure
+        for operation, its_response in zip(branch, response.responses, strict=True):
+            yield from _ranges_read(operation, its_response)
 
 
 def _seats_in(store: Store) -> Seats:

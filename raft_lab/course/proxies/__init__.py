@@ -7,5 +7,6 @@ The grader sends these requests to another process. A notebook's check tries the
     asking.py      asks the answer for steps and calls, and distrusts its replies
     protocol.py    the requests and the replies
     encoding.py    how the values in replies are written as JSON
+    watches.py     gives a program copies of the check's watches
     answer.py      on the answer's side: describes the answer, and runs its steps and calls
 """

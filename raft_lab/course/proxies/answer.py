@@ -1,5 +1,6 @@
 """The answer's end of the conversation with the grader: describe the answer, and run its steps and calls."""
 
+from collections import defaultdict
 from collections.abc import Callable, Generator, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
@@ -24,6 +25,7 @@ from raft_lab.course.proxies.protocol import (
     StepInput,
     with_rules,
 )
+from raft_lab.course.proxies.watches import CopiedWatches, WatchNews
 from raft_lab.guard import work_limit
 from raft_lab.guard.explaining import explain
 from raft_lab.guard.numpy_values import without_numpy
@@ -42,6 +44,7 @@ class Answerer:
     def __init__(self, answer: Any) -> None:
         self.answer = answer
         self.generators: list[Generator[Any, Any, Any]] = []  # those that calls have returned, by their numbers
+        self.watches: defaultdict[int, CopiedWatches] = defaultdict(CopiedWatches)  # by their generator's number
         self.work_allowed = work_limit.work_done() + MAX_WORK
         self.handlers: dict[ProxyRequest, Callable[..., object]] = {
             ProxyRequest.STEPS: self.do_steps,
@@ -138,16 +141,20 @@ class Answerer:
             result = tuple(result)  # a student's named tuple would become opaque
         return Returned(value=encoding.pack(result))
 
-    def do_send(self, generator: int, value: Any) -> Returned:
-        """Resume a generator with the value of its `yield`."""
-        return self._resume(self.generators[generator].send, value)
+    def do_send(self, generator: int, value: Any, news: Sequence[WatchNews] = ()) -> Returned:
+        """Resume a generator with the value of its `yield`. `news` says what has changed in its watches."""
+        return self._resume(self.generators[generator].send, value, self.watches[generator], news)
 
-    def do_throw(self, generator: int, error: Exception) -> Returned:
+    def do_throw(self, generator: int, error: Exception, news: Sequence[WatchNews] = ()) -> Returned:
         """Raise an exception at a generator's `yield`."""
-        return self._resume(self.generators[generator].throw, error)
+        return self._resume(self.generators[generator].throw, error, self.watches[generator], news)
 
-    def _resume(self, resume: Callable[[Any], Any], argument: Any) -> Returned:
-        """Return whether the generator has finished, and what it has returned or yielded."""
+    def _resume(
+        self, resume: Callable[[Any], Any], argument: Any, watches: CopiedWatches, news: Sequence[WatchNews]
+    ) -> Returned:
+        """Return whether the generator has finished, what it has returned or yielded, and the watches it canceled."""
+        watches.update(news)
+        argument = watches.restored(argument)
 
         def run_to_next_yield() -> tuple[bool, Any]:
             try:
@@ -155,7 +162,8 @@ class Answerer:
             except StopIteration as finished:
                 return True, finished.value
 
-        return Returned(value=encoding.pack(self._run_limited(run_to_next_yield)))
+        has_finished, value = self._run_limited(run_to_next_yield)
+        return Returned(value=encoding.pack((has_finished, watches.numbered(value), *watches.canceled())))
 
     # Running the student's code
 

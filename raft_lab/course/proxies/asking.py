@@ -14,6 +14,7 @@ from raft_lab import HandlerError, TraceError
 from raft_lab.base.errors import FailureKind
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.protocol import BATCH, ProxyRequest, Rules, StepInput, read_failure_kind
+from raft_lab.course.proxies.watches import OriginalWatches
 from raft_lab.raft import Event, Outcome, State
 from raft_lab.sim.saved import outcomes
 
@@ -165,17 +166,18 @@ class Asker(ABC):
 
     def _remote_generator(self, number: int) -> Generator[Any, Any, Any]:
         """Behave like a generator of the answer: pass on whatever is sent or thrown into this one."""
-        request: tuple[ProxyRequest, int, Any] = (ProxyRequest.SEND, number, None)
+        watches = OriginalWatches()
+        request = ProxyRequest.SEND
+        outcome: Any = None
         while True:
-            has_finished, value = self.value(*request)
+            has_finished, value, *canceled = self.value(request, number, watches.numbered(outcome), watches.news())
+            watches.cancel(canceled)
             if has_finished:
                 return value
             try:
-                received = yield value
+                request, outcome = ProxyRequest.SEND, (yield watches.restored(value))
             except Exception as error:
-                request = (ProxyRequest.THROW, number, error)
-            else:
-                request = (ProxyRequest.SEND, number, received)
+                request, outcome = ProxyRequest.THROW, error
 
     def gives(self, arguments: tuple[Any, ...], wanted: Any) -> bool:
         """Return whether the function returns `wanted` for these arguments."""

@@ -18,7 +18,8 @@ from typing import Any
 from raft_lab import HandlerError, Log, State, TraceError
 from raft_lab.base.values import FrozenMap, Value
 from raft_lab.kv import EtcdError
-from raft_lab.kv.clients import clients
+from raft_lab.kv.clients.process import Pause, ReadClock, Until, Within
+from raft_lab.kv.clients.starters import WatchNumber
 from raft_lab.kv.protocol import requests
 from raft_lab.raft import log, machine, membership, messages, state
 from raft_lab.sim.saved import values
@@ -83,12 +84,13 @@ def _dataclasses_in(*modules: ModuleType) -> dict[str, type]:
 
 
 _KNOWN = _dataclasses_in(log, machine, membership, messages, state, requests) | {
-    "Pause": clients.Pause,
     "EtcdError": EtcdError,
     "Log": Log,
     "bytes": bytes,
 }
 """Classes whose values an answer may return, besides plain ones."""
+_INSTRUCTIONS: dict[str, type] = {kind.__name__: kind for kind in (Pause, ReadClock, Until, Within, WatchNumber)}
+"""A program yields these besides requests. Their fields are sent as they are, since `Pause(1e5)` is a pause, too."""
 _PLAIN = (type(None), bool, int, float, str)
 _MAX_BITS = 4096  # larger integers stay opaque, since computing with them would take long
 _COLLECTIONS: dict[str, Callable[[Any], Any]] = {"tuple": tuple, "list": list, "set": set, "frozenset": frozenset}
@@ -112,6 +114,8 @@ def pack(value: Any) -> Any:
         return {"dict": [[pack(key), pack(item)] for key, item in value.items()]}
     if kind is FrozenMap:
         return {"FrozenMap": sorted(([pack(key), pack(item)] for key, item in value.items()), key=dumps)}
+    if _INSTRUCTIONS.get(kind.__name__) is kind:
+        return {"instruction": kind.__name__, "fields": [pack(getattr(value, name)) for name in kind.__match_args__]}
     if _KNOWN.get(kind.__name__) is kind or kind in values._PLAIN:
         return {"ours": values.encode(value), "kind": kind.__name__}
     for container in _STAND_INS:
@@ -139,6 +143,8 @@ def unpack(data: Any) -> Any:
             return data
         case {"ours": value, "kind": str(name), **rest} if not rest:
             return values.decode(value, _KNOWN.get(name, Any))
+        case {"instruction": str(name), "fields": list(parts), **rest} if not rest:
+            return _INSTRUCTIONS[name](*map(unpack, parts))
         case {"opaque": [str(kind), str(shown), str(pickled)], **rest} if not rest:
             return Opaque(kind[:80], shown[:80], pickled)
         case {"float": "inf" | "-inf" as infinity, **rest} if not rest:

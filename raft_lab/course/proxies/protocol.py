@@ -50,7 +50,8 @@ class ProxyRequest(StrEnum):
         METHOD: call a method of a class of servers. The reply is a `Returned`.
         PAGE: call a method of a capstone's `PageAnswer`. The reply is a `Returned`.
         CALL: call a function. The reply is a `Returned`, or a `Started` if the function is a generator.
-        SEND: resume a generator with a value. The reply is a `Returned` with the pair (has finished, its value).
+        SEND: resume a generator with a value, and the news of its watches. The reply is a `Returned` with a tuple:
+            whether it has finished, its value, and then each watch that it has canceled.
         THROW: resume a generator with an exception. The reply is the same as for SEND.
         OBSTACLE: say what made the answer fail, if that may be no mistake of its own. The reply is a sentence, or ''.
     """

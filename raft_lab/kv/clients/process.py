@@ -4,10 +4,14 @@ A program is a generator. It yields requests and receives the responses:
 
     def program():
         response = yield Put("x", "1")           # raises `EtcdError` or `Unknown` here if the request fails
+        found = yield "get x"                    # a line of etcdctl is a request, too
         yield Pause(20_000)
         watch = yield WatchCreate("x")
         responses = yield watch                  # waits until there are new events
+        watch.cancel()
         return response.revision
+
+If a value is no instruction, its `yield` raises a `TypeError`.
 
 When the cluster goes back in time, programs start again, and receive the same responses as before. So they must not
 depend on anything else, such as random numbers. If they print something, it is printed again.

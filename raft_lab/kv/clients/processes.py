@@ -11,18 +11,9 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.interrupts import DelayedInterrupts
 from raft_lab.kv.clients.call import Caller, Unknown
 from raft_lab.kv.clients.forwarding import ForwardingCaller
+from raft_lab.kv.clients.instructions import ResumeAtOnce, SendRequest, SleepFor, meaning_of, no_instruction
 from raft_lab.kv.clients.members import members_of
-from raft_lab.kv.clients.process import (
-    NOBODY,
-    Instruction,
-    Pause,
-    Process,
-    ReadClock,
-    TimedCall,
-    Until,
-    Within,
-    call_at,
-)
+from raft_lab.kv.clients.process import NOBODY, Process, TimedCall, call_at
 from raft_lab.kv.clients.watch import Watch, WatchThatNeedsLeader
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.kv.protocol.requests import LeaseGrant, LeaseGrantResponse, Request, WatchCreate
@@ -326,27 +317,24 @@ class Processes:
         if mistake is not None:
             raise mistake
 
-    def _begin_waiting(self, process: Process, instruction: Instruction) -> None:
-        match instruction:
-            case Pause(us):
-                process.sleep(max(round(us), 1), self.now_us)  # time must pass, or a loop of pauses would never end
-            case Until(us):
-                process.sleep(us - self.now_us, self.now_us)
-            case ReadClock():
-                self._resume(process, self.now_us)
-            case Within(us, request):
+    def _begin_waiting(self, process: Process, yielded: object) -> None:
+        commands = ServerTraits(self.heard.world.behaviour).command_types
+        match meaning_of(yielded, self.now_us, commands):
+            case ResumeAtOnce(outcome):
+                self._resume(process, outcome)
+            case SleepFor(us):
+                process.sleep(us, self.now_us)
+            case SendRequest(request, limit_us):
                 self._begin_call(process, request)
-                process.caller._give_up_after(us)
-            case WatchCreate():  # the program gets its watch at once
-                self._resume(process, self._watch_for(process.caller, instruction))
-            case Watch():
-                process.watch = instruction
+                if limit_us is not None:
+                    process.caller._give_up_after(limit_us)
+            case WatchCreate() as request:  # the program gets its watch at once
+                self._resume(process, self._watch_for(process.caller, request))
+            case Watch() as watch:
+                process.watch = watch
                 self._resume_if_watch_has_news(process)
-            case _ if not isinstance(instruction, ServerTraits(self.heard.world.behaviour).command_types):
-                expected = 'a program yields a request such as Put("x", "1"), a Pause(microseconds) or a watch'
-                self._resume(process, TypeError(f"{expected}, not {instruction!r:.100}"))
-            case _:
-                self._begin_call(process, instruction)
+            case _:  # a watch on a real etcd
+                self._resume(process, no_instruction(yielded))
 
     def _begin_call(self, process: Process, request: Request) -> None:
         call = process.caller.ask(request, self.now_us)

@@ -33,13 +33,15 @@ PLANNED = (Kind.STOP, Kind.SLOW_TICKETS)
 class Fault(NamedTuple):
     """An event that hits the pod with the Lease, or the one on standby.
 
-    A fault that hits a request first lets `spared` requests of that pod pass.
+    A fault that hits a request first lets `spared` requests of that pod pass. If a freeze `delays_watches`,
+    the pod's watches catch up only a moment after it has woken up.
     """
 
     at_s: float
     kind: Kind
     spared: int = 0
     on_standby: bool = False
+    delays_watches: bool = False
 
 
 def scripts(choices: Choices) -> Iterator[Script]:
@@ -70,12 +72,13 @@ def _for_the_leader() -> Iterator[Script]:
     yield Script((Fault(5, Kind.CUT), Fault(13, Kind.LATE_TICKET)))
     yield Script((stop, Fault(14, Kind.FREEZE_AFTER)))
     for kind, spared in itertools.product(OF_A_REQUEST, range(3)):
-        yield Script((Fault(0, kind, spared),))
+        yield Script((Fault(0, kind, spared, delays_watches=kind is Kind.FREEZE_AFTER),))
         yield Script((Fault(3, kind, spared), stop))
         yield Script((stop, Fault(5, kind, spared)))
     for kind, spared in itertools.product((Kind.FREEZE_BEFORE, Kind.FREEZE_AFTER), range(2)):
         yield Script((Fault(3, kind, spared), Fault(22.5, Kind.STOP)))  # it wakes up, and finds the Lease free
-    yield Script((Fault(0, Kind.LOST_ANSWER, spared=1), Fault(1, Kind.STOP)))  # it does not know that it has won
+    for spared in range(2):  # an elector that watches may write without a read
+        yield Script((Fault(0, Kind.LOST_ANSWER, spared), Fault(1, Kind.STOP)))  # it does not know that it has won
 
 
 def _for_the_standby() -> Iterator[Script]:
@@ -88,4 +91,5 @@ def _for_the_standby() -> Iterator[Script]:
         yield Script((Fault(3, kind, on_standby=True), Fault(25, Kind.CUT)))
     for kind in (Kind.LOST_ANSWER, Kind.LATE_REQUEST):
         yield Script((Fault(3, kind, on_standby=True), Fault(9, Kind.CRASH)))
-    yield Script((Fault(0, Kind.FREEZE_BEFORE, on_standby=True), Fault(23, Kind.CRASH)))  # its first look is late
+    for kind in (Kind.FREEZE_BEFORE, Kind.CUT):  # its first look is late
+        yield Script((Fault(0, kind, on_standby=True), Fault(23, Kind.CRASH)))

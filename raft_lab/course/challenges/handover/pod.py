@@ -43,6 +43,14 @@ class Pod:
         self._orders.append(("work until", _number(deadline, "A deadline")))
 
 
+def is_next_seat(yielded: object) -> bool:
+    """Return whether an elector has yielded a result of `Pod.next_seat`."""
+    match yielded:
+        case (str(kind), int() | float()):
+            return kind == NEXT_SEAT
+    return False
+
+
 def _number(value: object, what: str) -> float:
     if not isinstance(value, int | float) or math.isnan(value):
         raise TypeError(f"{what} is a number, not {value!r:.40}")

@@ -15,15 +15,20 @@ from typing import Any
 from raft_lab.course.challenges.challenge import Run
 from raft_lab.course.challenges.handover import faults
 from raft_lab.course.challenges.handover.faults import OF_A_REQUEST, PLANNED, Fault, Kind
-from raft_lab.course.challenges.handover.pod import NEXT_SEAT, ElectorAgent
+from raft_lab.course.challenges.handover.pod import ElectorAgent, is_next_seat
 from raft_lab.course.challenges.story import Harm
 from raft_lab.course.scenes.stack.elector_chart import chart_of
 from raft_lab.course.scenes.stack.own_elector import KEY, Holder, Period
 from raft_lab.kube.clauses.fencing import FencedPrinter
 from raft_lab.kube.clauses.printer import PrintJob
 from raft_lab.kube.election.elector import SECOND
-from raft_lab.kv import DeleteRange, Pause, Put, Range, Txn, Unknown
+from raft_lab.kv import Put, Unknown, WatchCreate
+from raft_lab.kv.clients.instructions import ResumeAtOnce, SendRequest, SleepFor, meaning_of
+from raft_lab.kv.clients.one_store import ProgramsWatches
+from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.protocol.errors import NO_LEADER
+from raft_lab.kv.protocol.requests import LeaseExpire, only_reads
+from raft_lab.kv.protocol.responses import LeaseGrantResponse
 from raft_lab.kv.server import apply
 from raft_lab.kv.store.store import Store
 
@@ -44,6 +49,8 @@ _RESTART_S = 8
 _LONG_S = 24  # of a freeze, a cut or a delay: long enough for a successor to start
 _RECOVERY_S = 25  # enough to see the last renewal, wait for LeaseDuration, and print a ticket
 _MAX_REQUESTS_A_SECOND = 6  # on average; the lesson's elector sends one
+_MAX_YIELDS_AT_ONCE = 200  # of one pod, while no time passes
+_RECONNECT_S = 0.5  # if a freeze delays a pod's watches, they need this much longer than the pod
 
 
 @dataclass
@@ -61,11 +68,13 @@ class _PodState:
     token: int = 0
     work: list[Period] = field(default_factory=list)
     requests: int = 0
-    request_faults: dict[int, Kind] = field(default_factory=dict)  # by the number of the request
+    request_faults: dict[int, Fault] = field(default_factory=dict)  # by the number of the request
+    watches: ProgramsWatches = field(default_factory=ProgramsWatches)
     has_late_ticket: bool = False
     slow_until: float = 0
     cut_until: float = 0
     frozen_until: float = 0
+    watches_delayed_until: float = 0
 
     def works_at(self, now: float) -> bool:
         return bool(self.work) and self.work[-1].end_s > now
@@ -124,7 +133,7 @@ class HandoverRun(Run):
         Faults can end both pods, and no elector can do anything until Kubernetes has started another. But electors
         that keep exiting by themselves get no more time than one shutdown and one restart.
         """
-        faults_end = max([self._faults_end, *(fault.at_s for fault in self.script.events)])
+        faults_end: float = max([self._faults_end, *(fault.at_s for fault in self.script.events)])
         first_start = min((pod.started_at for pod in self._pods if pod.is_running), default=math.inf)
         return max(faults_end, min(first_start, faults_end + HANDOVER_S + _RESTART_S))
 
@@ -144,7 +153,7 @@ class HandoverRun(Run):
         pod = running[-1] if fault.on_standby else running[0]
         match fault.kind:
             case kind if kind in OF_A_REQUEST:
-                pod.request_faults[pod.requests + 1 + fault.spared] = kind
+                pod.request_faults[pod.requests + 1 + fault.spared] = fault
             case Kind.SLOW_TICKETS:
                 pod.slow_until = self._now + 1
             case Kind.LATE_TICKET:
@@ -194,9 +203,11 @@ class HandoverRun(Run):
         self._pods.append(pod)
         resume = self.start_a_copy()
         outcome = None
+        yields_at_once = 0
         while pod.is_running:
+            self._update_watches(pod)
             clock = pod.clock_at_start + self._now
-            has_ended, instruction, orders = resume(outcome, name, clock, pod.is_stopping, pod.is_printing)
+            has_ended, yielded, orders = resume(outcome, name, clock, pod.is_stopping, pod.is_printing)
             for order in orders:
                 self._obey(pod, order)
             if has_ended:
@@ -205,35 +216,73 @@ class HandoverRun(Run):
                     raise Harm(f"{name} exits, although nothing has failed, and nobody has asked it to.")
                 self._end(pod)
             else:
-                outcome = yield from self._carry_out(pod, instruction)
+                began_at = self._now
+                outcome = yield from self._carry_out(pod, yielded)
+                yields_at_once = yields_at_once + 1 if self._now == began_at else 0
+                if yields_at_once > _MAX_YIELDS_AT_ONCE:
+                    raise Harm(f"{name} goes round in circles, and never waits. It yields {yielded!r:.60}.")
 
     def _end(self, pod: _PodState) -> None:
         pod.is_running = False
         self._work_until(pod, self._now)
         self._start(self._run_a_pod(), after_s=_RESTART_S)
 
-    def _carry_out(self, pod: _PodState, instruction: Any) -> Activity:
-        """Pause, or send a request. Return its response or its error."""
-        if isinstance(instruction, Pause) and isinstance(instruction.us, int | float):
-            yield max(_SHORTEST_PAUSE_S, instruction.us / SECOND)
-            return None
+    def _carry_out(self, pod: _PodState, yielded: object) -> Activity:
+        """Do what an elector has yielded. Return what its `yield` returns or raises."""
+        if is_next_seat(yielded):
+            return (yield from self._send(pod, yielded, _TIMEOUT_S))
+        clock_us = round((pod.clock_at_start + self._now) * SECOND)
+        match meaning_of(yielded, clock_us, advice="Of the pod's methods, only `next_seat` needs a `yield`."):
+            case ResumeAtOnce(outcome):
+                return outcome
+            case SleepFor(us):
+                yield max(_SHORTEST_PAUSE_S, us / SECOND)
+                return None
+            case SendRequest(request, limit_us):
+                timeout_s = _TIMEOUT_S if limit_us is None else min(max(limit_us, 0) / SECOND, _TIMEOUT_S)
+                return (yield from self._send(pod, request, timeout_s))
+            case WatchCreate() as request:
+                yield _SHORTEST_PAUSE_S
+                return pod.watches.begin(request, self._store)
+            case BaseWatch() as watch:
+                return (yield from self._wait_for(pod, watch))
+
+    def _update_watches(self, pod: _PodState) -> None:
+        """Pass the latest changes to a pod's watches, unless a fault keeps them silent."""
+        if self._now >= max(pod.cut_until, pod.watches_delayed_until):
+            pod.watches.look(self._store)
+
+    def _wait_for(self, pod: _PodState, watch: BaseWatch) -> Activity:
+        """Return a watch's next responses, however long they take."""
+        looks = 0
+        while pod.is_running and not (responses := watch.hand_over()):
+            yield _SHORTEST_PAUSE_S
+            self._update_watches(pod)
+            looks += 1
+            if looks == round(_TIMEOUT_S / _SHORTEST_PAUSE_S):
+                self._tell(f"{pod.name} has waited on its watch for {_TIMEOUT_S} s. `yield watch` has no timeout.")
+        return responses if pod.is_running else None
+
+    def _send(self, pod: _PodState, request: Any, timeout_s: float) -> Activity:
+        """Send a request to etcd or to the printer. Return its response or its error."""
         yield _ONE_WAY_S
         pod.requests += 1
         if pod.requests > _MAX_REQUESTS_A_SECOND * (self._now + _SLOW_S):
             raise Harm(f"{pod.name} floods etcd with requests. `yield Pause(2_000_000)` waits for 2 s.")
         fault = pod.request_faults.get(pod.requests)
-        if fault is Kind.FREEZE_BEFORE:
-            yield from self._freeze(pod, f"just before it sends a {_kind_of(instruction)}")
-        match instruction:
-            case Range() | Put() | DeleteRange() | Txn():
-                outcome = yield from self._ask_etcd(pod, instruction, fault)
-            case (str(kind), token) if kind == NEXT_SEAT:
-                outcome = self._printer.next_seat(token)
-                self._tell(f"{pod.name} shows the token {token:g}, and the printer says that seat {outcome} is next.")
-            case _:
-                raise Harm(f"You yield {instruction!r:.60}. Yield a Range, a Txn, a Pause or `pod.next_seat(token)`.")
-        if fault is Kind.FREEZE_AFTER:
-            yield from self._freeze(pod, f"right after its {_kind_of(instruction)}")
+        kind = fault.kind if fault else None
+        if fault and fault.delays_watches:
+            pod.watches_delayed_until = self._now + _LONG_S + _RECONNECT_S
+        if kind is Kind.FREEZE_BEFORE:
+            yield from self._freeze(pod, f"just before it sends a {_kind_of(request)}")
+        if is_next_seat(request):
+            _, token = request
+            outcome = self._printer.next_seat(token)
+            self._tell(f"{pod.name} shows the token {token:g}, and the printer says that seat {outcome} is next.")
+        else:
+            outcome = yield from self._ask_etcd(pod, request, kind, timeout_s)
+        if kind is Kind.FREEZE_AFTER:
+            yield from self._freeze(pod, f"right after its {_kind_of(request)}")
         yield _ONE_WAY_S
         return outcome
 
@@ -244,11 +293,11 @@ class HandoverRun(Run):
 
     # etcd
 
-    def _ask_etcd(self, pod: _PodState, request: Any, fault: Kind | None) -> Activity:
+    def _ask_etcd(self, pod: _PodState, request: Any, fault: Kind | None, timeout_s: float) -> Activity:
         what = f"{pod.name}'s {_kind_of(request)}"
         if self._now < pod.cut_until:
             if pod.requests % 2:  # some requests fail quickly, and the others time out
-                yield 1
+                yield min(1, timeout_s)
                 return replace(NO_LEADER)
         elif fault is Kind.LATE_REQUEST:
             self._disturb(pod, _LONG_S, f"{what} is delayed for {_LONG_S} s, so it will raise Unknown.")
@@ -258,8 +307,8 @@ class HandoverRun(Run):
             self._disturb(pod, _TIMEOUT_S, f"{what} reaches etcd, but its answer is lost, so it will raise Unknown.")
         else:
             return self._apply(pod, request)
-        yield _TIMEOUT_S
-        return Unknown(request, _TIMEOUT_S * SECOND)
+        yield timeout_s
+        return Unknown(request, round(timeout_s * SECOND))
 
     def _arrive_late(self, pod: _PodState, request: Any) -> Activity:
         yield _LONG_S
@@ -268,7 +317,9 @@ class HandoverRun(Run):
 
     def _apply(self, pod: _PodState, request: Any) -> object:
         earlier_lease = self._store.keys.get(KEY)
-        self._store, response = apply(self._store, request)
+        self._store, response = apply(self._store, request, round(self._now * SECOND))
+        if isinstance(response, LeaseGrantResponse):
+            self._start(self._let_it_expire(pod, response.id))
         lease = self._store.keys.get(KEY)
         unchanged_s = self._now - self._last_renewal
         if lease != earlier_lease:
@@ -293,6 +344,24 @@ class HandoverRun(Run):
                 "Taking over",
             )
         return response
+
+    def _let_it_expire(self, pod: _PodState, lease_id: int) -> Activity:
+        """End one of etcd's leases, which the pod has been granted, when it is no longer renewed."""
+        while lease := self._store.leases.get(lease_id):
+            if (left_us := lease.deadline_us - round(self._now * SECOND)) > 0:
+                yield left_us / SECOND
+                continue
+            if KEY in lease.keys:
+                self._tell(f"The lease that etcd has granted to {pod.name} expires, and its keys are deleted.")
+                if self._holders[-1].name and lease.ttl < _LEASE_DURATION_S:
+                    raise Harm(
+                        f"The Lease becomes free too early, {lease.ttl} s after its last renewal. "
+                        f"LeaseDuration is {_LEASE_DURATION_S} s.",
+                        "Taking over",
+                    )
+                for worker in self._workers():
+                    raise Harm(f"The Lease expires, but {worker.name} is still working.", "Giving up")
+            self._apply(pod, LeaseExpire())
 
     # The work and the printer
 
@@ -375,7 +444,7 @@ class HandoverRun(Run):
             raise Harm(f"Seat {job.seat} is sold twice: by {twin.pod}, and then by {job.pod}.", "Fencing")
 
 
-def _kind_of(request: object) -> str:
-    if isinstance(request, Range):
-        return "read"
-    return "write" if isinstance(request, Put | DeleteRange | Txn) else "question to the printer"
+def _kind_of(request: Any) -> str:
+    if is_next_seat(request):
+        return "question to the printer"
+    return "read" if only_reads(request) else "write"

@@ -18,8 +18,8 @@ from raft_lab.course.lessons.lesson_06.race import Exchange, Increment, Race
 from raft_lab.guard.explaining import explain
 from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.clients import Clients
-from raft_lab.kv.clients.process import Pause, Program
-from raft_lab.kv.protocol.requests import Put, Range
+from raft_lab.kv.clients.process import Program
+from raft_lab.kv.protocol.requests import Put
 from raft_lab.kv.protocol.responses import KeyValue, PutResponse, RangeResponse, TxnResponse
 from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.keyspace import keyspace
@@ -146,7 +146,7 @@ def _losing_again_and_again(race: Race) -> None:
         race.take_turn(slow)
         if slow.is_done or len(race.visits) > _MAX_DEFEATS or slow.paused_us > _MAX_BACK_OFF_US:
             return
-        if not isinstance(slow.instruction, Range | Pause):
+        if not slow.reads_or_pauses():
             _let_the_rival_count(race)
 
 

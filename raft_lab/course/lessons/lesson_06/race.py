@@ -2,25 +2,24 @@
 
 etcd is linearizable, so every such order can happen in a cluster, and no servers need to be simulated.
 All clients run the student's function. So an answer may rely on that, for example by taking a lock.
+Leases run down only while a client pauses and no other is under way, so no lease ends because a check holds one back.
 """
 
-import functools
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from raft_lab import Cluster
 from raft_lab.base.errors import HandlerError, failure_kind_of
 from raft_lab.guard.explaining import explain
 from raft_lab.guard.work_limit import limited
 from raft_lab.kv.clients.call import Unknown
-from raft_lab.kv.clients.process import Pause, Program, Until
-from raft_lab.kv.clients.watch import Watch
-from raft_lab.kv.protocol.etcdctl import parse_request
-from raft_lab.kv.protocol.requests import Put, Txn, WatchCreate
-from raft_lab.kv.server import REQUESTS, KVServer, apply
+from raft_lab.kv.clients.instructions import Meaning, ResumeAtOnce, SendRequest, SleepFor, meaning_of
+from raft_lab.kv.clients.one_store import ProgramsWatches
+from raft_lab.kv.clients.process import Program
+from raft_lab.kv.clients.watch import BaseWatch
+from raft_lab.kv.protocol.requests import LeaseExpire, Put, Range, Txn, WatchCreate
+from raft_lab.kv.server import apply
 from raft_lab.kv.store.store import Store
-from raft_lab.sim import World
 
 Increment = Callable[[str], Program]
 """A program (see `raft_lab.kv.clients`) that adds 1 to the number at a key."""
@@ -45,18 +44,26 @@ class Visit:
     Attributes:
         client: the name of the client that makes it.
         program: what the call has returned.
-        instruction: what the program has yielded last. It is carried out in the visit's next turn.
-        paused_us: the total length of its pauses.
+        instruction: the meaning of what the program has yielded last. It is carried out in the visit's next turn.
+        watches: the program's watches.
+        paused_us: the total length of its pauses. This is also the time on its clock.
         is_done: whether the program has returned, or has given up after a timeout.
         has_timed_out: whether one of its writes got no answer.
     """
 
     client: str
     program: Program
-    instruction: Any = None
+    instruction: Meaning | None = None
+    watches: ProgramsWatches = field(default_factory=ProgramsWatches)
     paused_us: int = 0
     is_done: bool = False
     has_timed_out: bool = False
+
+    def reads_or_pauses(self) -> bool:
+        """Return whether its next instruction is a `Range` or a pause."""
+        if isinstance(self.instruction, SendRequest):
+            return isinstance(self.instruction.request, Range)
+        return isinstance(self.instruction, SleepFor)
 
 
 class Race:
@@ -71,6 +78,7 @@ class Race:
     def __init__(self, increment: Increment, key: str, store: Store) -> None:
         self._increment = increment
         self._key = key
+        self._clock_us = 0  # of the leases
         self.store = store
         self.visits: list[Visit] = []
         self.exchanges: list[Exchange] = []
@@ -87,21 +95,25 @@ class Race:
         if visit.is_done:
             return
         match visit.instruction:
-            case Pause(us):
-                visit.paused_us += us
+            case ResumeAtOnce(outcome):
+                self._resume(visit, outcome)
+            case SleepFor(us):
+                self._pause(visit, max(us, 0))
                 self._resume(visit, None)
-            case Until():
-                self._resume(visit, None)
+            case SendRequest(request):
+                self._resume(visit, self._send(visit.client, request))
             case WatchCreate() as request:
-                self._resume(visit, Watch(request, ("S1",), _world_with(self.store), "S1"))
-            case Watch() as watch:
-                watch.look(_world_with(self.store))
+                self._resume(visit, visit.watches.begin(request, self.store))
+            case BaseWatch() as watch:
+                visit.watches.look(self.store)
                 if responses := watch.hand_over():
                     self._resume(visit, responses)
-            case str(line):
-                self._resume(visit, self._send(visit.client, parse_request(line)))
-            case request:
-                self._resume(visit, self._send(visit.client, request))
+
+    def _pause(self, visit: Visit, us: int) -> None:
+        visit.paused_us += us
+        if all(other.is_done for other in self.visits if other is not visit):
+            self._clock_us += us
+            self.store, _ = apply(self.store, LeaseExpire(), self._clock_us)
 
     def run_alone(self, visit: Visit) -> None:
         """Let a visit run until it is done, or seems to wait for another one."""
@@ -128,7 +140,7 @@ class Race:
         for _ in range(_TURNS_IN_A_ROW):
             if visit.is_done:
                 break
-            request: Any = parse_request(visit.instruction) if isinstance(visit.instruction, str) else visit.instruction
+            request = visit.instruction.request if isinstance(visit.instruction, SendRequest) else None
             if isinstance(request, Put | Txn) and self._counter_in(apply(self.store, request)[0]) == counted:
                 return request
             self.take_turn(visit)
@@ -142,7 +154,7 @@ class Race:
 
     def apply_unanswered(self, visit: Visit, request: Any) -> None:
         """Carry out a request for which the visit has stopped waiting."""
-        self.store, outcome = apply(self.store, request)
+        self.store, outcome = apply(self.store, request, self._clock_us)
         self.exchanges.append(Exchange(visit.client, request, outcome, is_late=True))
 
     def _counter_in(self, store: Store) -> bytes:
@@ -150,37 +162,30 @@ class Race:
         return kv.value if kv else b"0"
 
     def _send(self, client: str, request: Any) -> Any:
-        if not isinstance(request, REQUESTS):
-            raise HandlerError(f"it yields {request!r:.60}, which is not a request.")
-        self.store, outcome = apply(self.store, request)  # type: ignore[arg-type]
+        self.store, outcome = apply(self.store, request, self._clock_us)
         self.exchanges.append(Exchange(client, request, outcome))
         return outcome
 
     def _resume(self, visit: Visit, outcome: Any) -> None:
         resume = visit.program.throw if isinstance(outcome, Exception) else visit.program.send
+        visit.watches.look(self.store)
         try:
-            visit.instruction = limited(self._increment, "a call", resume, outcome)
+            yielded = limited(self._increment, "a call", resume, outcome)
         except StopIteration:
             visit.is_done = True
         except Exception as error:
             # In the grader, the answer's process has already said where it failed.
             text = str(error) if isinstance(error, HandlerError) else explain(error)
             kind = failure_kind_of(error)
-            # Any error may report a timeout. But a NameError means that the student's `except` clause was not tested.
-            if not visit.has_timed_out or kind or "NameError" in text:
+            # Any error may report a timeout. But these mean that the student's `except` clause was not tested.
+            is_a_typo = "NameError" in text or _is_refused(visit.instruction)
+            if not visit.has_timed_out or kind or is_a_typo:
                 raise HandlerError(text, kind=kind) from None
             visit.is_done = True
+        else:
+            visit.instruction = meaning_of(yielded, visit.paused_us)
 
 
-def _world_with(store: Store) -> World:
-    """Return a world whose only server has this store, since watches read from servers."""
-    world = _one_server()
-    server = world.servers["S1"]
-    return world.with_state(replace(server, machine=replace(server.machine, data=store)))
-
-
-@functools.cache
-def _one_server() -> World:
-    cluster = Cluster(1, server=KVServer)
-    cluster.run_until(leader=True)  # a watch needs a server that knows a leader
-    return cluster.world
+def _is_refused(instruction: Meaning | None) -> bool:
+    """Return whether the program has yielded something that is no instruction."""
+    return isinstance(instruction, ResumeAtOnce) and isinstance(instruction.outcome, Exception)

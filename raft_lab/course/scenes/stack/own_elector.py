@@ -12,9 +12,12 @@ from raft_lab.guard.work_limit import limited
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.starting import USUAL_SEED, running_etcd
 from raft_lab.kv import Clients, EtcdError, Pause, Put, Unknown
-from raft_lab.kv.clients.process import Program, one_request
+from raft_lab.kv.clients.instructions import ResumeAtOnce, SendRequest, SleepFor, meaning_of
+from raft_lab.kv.clients.one_store import ProgramsWatches
+from raft_lab.kv.clients.process import Program, Within, one_request
+from raft_lab.kv.clients.watch import BaseWatch, committed_store
 from raft_lab.kv.protocol.requests import WatchCreate
-from raft_lab.kv.server import REQUESTS
+from raft_lab.kv.store.store import Store
 
 KEY = b"lease"
 RUN_S = 45
@@ -22,6 +25,7 @@ CUT_POD = "pod-a"
 CUT_AT_S = 15
 _CLOCKS_AT_START_S = {"pod-a": 0, "pod-b": 3600}  # they differ, so an elector that compares two clocks fails
 _TIMEOUT_US = 5 * SECOND
+_WATCH_DELAY_US = SECOND // 10  # how often a pod that waits on a watch looks for changes
 _MAX_YIELDS = 600  # of one pod; the lesson's elector needs fewer than 70
 _HOW_TO_WAIT = "`yield Pause(2_000_000)` waits for 2 s, because a Pause counts microseconds."
 
@@ -59,7 +63,7 @@ class Pod:
 
 
 Elector = Callable[[Pod], Program]
-"""The reader's function. It yields requests to etcd, and pauses. When it returns, its pod exits."""
+"""The reader's function. It is a client's program; see `raft_lab.kv.clients.process`. Its pod exits when it returns."""
 
 
 class Holder(NamedTuple):
@@ -126,11 +130,13 @@ class ElectorRun:
     def _run_pod(self, name: str) -> Program:
         pod = Pod(name, self._time_s, self.work[name])
         program = explained("An elector takes one argument, its pod", self._elector, pod)
+        watches = ProgramsWatches()
         outcome = None
         try:
             for _ in range(_MAX_YIELDS):
-                instruction = self._resume(name, program, outcome)
-                outcome = yield from self._carry_out(name, instruction)
+                self._update(name, watches)
+                yielded = self._resume(name, program, outcome)
+                outcome = yield from self._carry_out(pod, watches, yielded)
         except StopIteration:
             pod.work_until(pod.clock())  # the work ends with its process
             return
@@ -150,21 +156,44 @@ class ElectorRun:
         except (StopIteration, HandlerError):
             raise
         except Exception as error:
-            advice = "A request can fail, so catch EtcdError and Unknown." if error is outcome else ""
+            is_from_etcd = error is outcome and isinstance(error, EtcdError | Unknown)
+            advice = "A request can fail, so catch EtcdError and Unknown." if is_from_etcd else ""
             raise HandlerError(f"The elector of {name} fails: {explain(error, advice)}") from None
 
-    def _carry_out(self, name: str, instruction: Any) -> Program:
-        """Pause, or send a request. Return its response or its error."""
-        if isinstance(instruction, Pause):
-            return (yield instruction)
-        if not isinstance(instruction, REQUESTS):
-            advice = 'Yield a request such as Range("lease"), or a Pause. `pod.work_until` needs no `yield`.'
-            raise HandlerError(f"The elector of {name} yields {instruction!r:.60}. {advice}")
-        request: Any = instruction
-        if name == CUT_POD and self._time_s() >= CUT_AT_S:
-            yield Pause(_TIMEOUT_US)
-            return Unknown(request, _TIMEOUT_US)
+    def _carry_out(self, pod: Pod, watches: ProgramsWatches, yielded: object) -> Program:
+        """Do what an elector has yielded. Return what its `yield` returns or raises."""
+        match meaning_of(yielded, round(pod.clock() * SECOND), advice="`pod.work_until` needs no `yield`."):
+            case ResumeAtOnce(outcome):
+                return outcome
+            case SleepFor(us):
+                return (yield Pause(us))
+            case SendRequest(request, limit_us):
+                return (yield from self._send(pod.name, request, limit_us))
+            case WatchCreate() as request:
+                return watches.begin(request, self._store())
+            case BaseWatch() as watch:
+                while not (responses := watch.hand_over()):
+                    yield Pause(_WATCH_DELAY_US)
+                    self._update(pod.name, watches)
+                return responses
+
+    def _send(self, name: str, request: Any, limit_us: int | None) -> Program:
+        if self._is_cut_off(name):
+            timeout_us = _TIMEOUT_US if limit_us is None else min(limit_us, _TIMEOUT_US)
+            yield Pause(timeout_us)
+            return Unknown(request, timeout_us)
         try:
-            return (yield request)
+            return (yield request if limit_us is None else Within(limit_us, request))
         except (EtcdError, Unknown) as error:
             return error
+
+    def _update(self, name: str, watches: ProgramsWatches) -> None:
+        """Pass the latest changes to a pod's watches. Those of a pod that is cut off fall silent."""
+        if not self._is_cut_off(name):
+            watches.look(self._store())
+
+    def _is_cut_off(self, name: str) -> bool:
+        return name == CUT_POD and self._time_s() >= CUT_AT_S
+
+    def _store(self) -> Store:
+        return committed_store(self._clients.heard.world)
