@@ -17,7 +17,6 @@ def is_allowed(case: Case) -> bool:
         _commits_no_noop,
         _appends_more_noops,
         _repeats_its_vote,
-        _refuses_after_the_election,
         _saves_its_leader_as_its_vote,
         _reads_before_its_commit,
         _waits,
@@ -111,7 +110,7 @@ def _repeats_its_vote(case: Case) -> bool:
     return grants_instead and case.actual.state == case.expected.state
 
 
-def _refuses_after_the_election(case: Case) -> bool:
+def refuses_after_the_election(case: Case) -> bool:
     """Return whether a follower refuses a vote in a term whose leader it knows, as in etcd. No vote matters then."""
     before, request = case.before, case.message
     if not isinstance(request, rpc.RequestVote) or request.term != before.current_term or before.leader_id is None:

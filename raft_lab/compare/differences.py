@@ -15,7 +15,7 @@ from raft_lab.base.cell_progress import note_work
 from raft_lab.base.errors import FailureKind, HandlerError
 from raft_lab.base.values import Value
 from raft_lab.base.words import with_full_stop
-from raft_lab.compare.allowances import is_allowed
+from raft_lab.compare.allowances import is_allowed, refuses_after_the_election
 from raft_lab.compare.baseline import Baseline, are_equal_but_for_own_fields
 from raft_lab.compare.case import Case, Contrast
 from raft_lab.compare.claims import CLAIMS, LATE
@@ -290,7 +290,8 @@ def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -
     if are_equal_but_for_own_fields(expected, actual):
         return Comparison(None, is_exact=True)
     case = Case(situation, expected, actual, is_free=raft is not None, raft=reference)
-    if is_allowed(case) or _takes_fewer_entries(case, actual, reference):
+    does_less_than_asked = refuses_after_the_election(case) or _takes_fewer_entries(case, actual, reference)
+    if is_allowed(case) or (does_less_than_asked and case.is_free):
         return Comparison(None)
     habit = None
     for about, claim in CLAIMS.items():
@@ -299,6 +300,8 @@ def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -
             if about in _ABOUT_APPLYING and actual.state.last_applied == expected.state.last_applied:
                 words = applying_in_words(situation.state, expected.state)  # how it came to commit is no part of this
                 described = replace(described, situation=words or described.situation)
+            if does_less_than_asked:  # that is safe, but it is not what Figure 2 says
+                return Comparison(replace(described, is_habit=True))
             if not failed.is_habit:
                 return Comparison(described)
             habit = habit or described

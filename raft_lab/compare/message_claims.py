@@ -28,11 +28,11 @@ _ReplicationReply = rpc.AppendEntriesReply | rpc.InstallSnapshotReply
 
 
 def vote(case: Case) -> Contrast | None:
-    """Compare the replies to a request for a vote. A server may ignore an old request, and may send more besides."""
+    """Compare the replies to a request for a vote. A free class may ignore an old request. Any may send more."""
     request = case.message
     if not isinstance(request, _VoteRequest):
         return None
-    if case.is_stale and not case.actual.messages:
+    if case.is_free and case.is_stale and not case.actual.messages:
         return None
     name = case.before.id
     expected = next((sent for sent in case.expected.messages if isinstance(sent, _VoteReply)), None)
@@ -104,14 +104,16 @@ def campaign(case: Case) -> Contrast | None:
 def answer(case: Case) -> Contrast | None:
     """Compare the replies to AppendEntries and InstallSnapshot.
 
-    A server may ignore an old request. It may confirm a higher match_index, as far as its log is committed. With a
-    refusal, it may give any hint that leads back, or none.
+    A free class may ignore an old request; for others, that is a habit. A server may confirm a higher match_index, as
+    far as its log is committed. With a refusal, it may give any hint that leads back, or none.
     """
     request = case.message
     if not isinstance(request, _Replication):
         return None
     sent = case.actual.messages
-    if not sent and (case.is_stale or case.may_act_later):
+    if not sent and case.is_stale:
+        return None if case.is_free else _not_one_reply(case, request)._replace(is_habit=True)
+    if not sent and case.may_act_later:
         return None
     if len(sent) != 1 or sent[0].dst != request.src:
         return _not_one_reply(case, request)

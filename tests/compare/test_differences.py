@@ -204,7 +204,6 @@ class ChoosesItsMoments(Server):
         NoHints,
         ShortHints,
         OneStepBack,
-        SilentToThePast,
         WaitsForTheHeartbeat,
         Pipelines,
         CommittedMatches,
@@ -214,7 +213,6 @@ class ChoosesItsMoments(Server):
         HintsAsEtcd,
         SendsAheadOfAnswers,
         LastEntryDecides,
-        StoresOneByOne,
         ChoosesItsMoments,
         broken.BareHeartbeats,
         broken.FromTheBeginning,
@@ -223,6 +221,13 @@ class ChoosesItsMoments(Server):
 )
 def test_another_way_of_doing_raft_is_no_difference(engine):
     assert differences(engine) is None
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("engine", [SilentToThePast, StoresOneByOne], ids=lambda engine: engine.__name__)
+def test_a_safe_omission_is_a_habit_in_an_exercise_and_no_difference_in_a_design(engine):
+    assert differences(engine).is_habit
+    assert differences(engine, raft=Server) is None
 
 
 @pytest.mark.slow

@@ -1,6 +1,6 @@
 """Find a run that shows a student why a wrong step matters."""
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
@@ -24,13 +24,25 @@ def harm_after_a_mistake(
 ) -> Counterexample | None:
     """Let the answer take over in the first situations that it gets wrong. Return a run that does harm, or None."""
     readable = (drawn for drawn in situations if len(drawn.run.start.servers) <= _MAX_SERVERS)
-    mistakes = (drawn for drawn in readable if difference(answer, drawn.situation))
+    mistakes = _mistakes_before_habits(answer, readable)
     with suppress(HandlerError):
         starts = (_starting_point(answer, drawn) for drawn in islice(mistakes, _MISTAKES_TRIED))
         for report in explore_from(starts, invariants=invariants):
             if report.counterexample is not None:
                 return preferring_safety(report.counterexample, report.bounds)
     return None
+
+
+def _mistakes_before_habits(answer: type[Server], situations: Iterable[Drawn]) -> Iterator[Drawn]:
+    """Yield the situations in which an answer differs from Raft. Safe habits must not use up the few searches."""
+    with_a_habit = []
+    for drawn in situations:
+        found = difference(answer, drawn.situation)
+        if found and found.is_habit:
+            with_a_habit.append(drawn)
+        elif found:
+            yield drawn
+    yield from with_a_habit
 
 
 def _starting_point(answer: type[Server], drawn: Drawn) -> tuple[Cluster, Bounds]:
