@@ -22,6 +22,11 @@ def test_a_leader_steps_down_once_its_removal_is_committed():
     assert not why("Removed Leader Goes", server("S1", "1{23}", commit=1))
 
 
+def test_a_leader_that_became_a_learner_is_not_said_to_be_left_out():
+    reason = why("Removed Leader Goes", leader("S1", "1{23+1}", commit=1))
+    assert reason.endswith("{S2, S3}, learners {S1}, in which it no longer votes.")
+
+
 def wins(name, log, behaviour=Server, **fields):
     old, new = candidate(name, log, term=2, **fields), leader(name, log, term=2, **fields)
     return why("Only Voters Lead", step(old, new, behaviour=behaviour))

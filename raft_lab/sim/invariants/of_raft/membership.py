@@ -35,15 +35,16 @@ def configuration_in_use(state: State) -> Reasons:
     alarm=Alarm("STILL LEADING", "A removed leader has not stepped down.", risk="wrong_leader"),
 )
 def removed_leader_goes(state: State) -> Reasons:
-    """A leader steps down once it has committed a configuration that does not include it."""
+    """A leader steps down once it has committed a configuration in which it has no vote."""
     if not state.is_leader:
         return
     configuration = state.configuration
     change_is_done = state.log.configuration_index <= state.commit_index and not configuration.is_joint
     if change_is_done and not configuration.is_voter(state.id):
+        is_a_learner = state.id in configuration.learners
+        consequence = "in which it no longer votes" if is_a_learner else "which does not include it"
         yield Reason(
-            f"{state.id} still leads term {state.current_term}, "
-            f"but it has committed {configuration}, which does not include it.",
+            f"{state.id} still leads term {state.current_term}, but it has committed {configuration}, {consequence}.",
             [state.id, *configuration.members],
         )
 
