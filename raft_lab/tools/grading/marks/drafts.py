@@ -7,6 +7,7 @@ import ast
 import re
 import textwrap
 import tomllib
+import warnings
 from functools import cache, lru_cache
 from typing import NamedTuple
 
@@ -60,10 +61,30 @@ def begun(task: str, notebook: Notebook, course: Course = OURS) -> bool:
 
 
 def is_the_draft(task: str, source: str, course: Course = OURS) -> bool:
-    """Return whether the code that was graded comes from the draft, unchanged or with a placeholder in its gap."""
+    """Return whether the code that was graded comes from a draft, unchanged or with a placeholder in its gap.
+
+    The draft may be from any edition. Comments, layout and imports do not matter.
+    """
+    if task not in course.tasks or not source:
+        return False
     original = handed_out(task, course)
     emptied = [between(original.answer_cell, placeholder) for placeholder in ("pass", "...")]
-    return any(contains_code(draft, source) for draft in (*original.drafts, *emptied))
+    drafts = [original.answer_cell, *earlier(task, "drafts"), *original.drafts, *emptied]
+    statements = _statements_in(source)
+    if not statements:  # a draft need not be valid Python
+        return any(_contains_code(draft, source) for draft in drafts)
+    return any(statements <= _statements_in(draft) for draft in drafts)
+
+
+@lru_cache(maxsize=1024)
+def _statements_in(source: str) -> frozenset[str]:
+    """Return a cell's statements without their layout, except imports. Return none if the cell cannot be parsed."""
+    try:
+        with warnings.catch_warnings(action="ignore"):  # such as those about a student's backslashes
+            statements = ast.parse(source).body
+        return frozenset(ast.dump(one) for one in statements if not isinstance(one, ast.Import | ast.ImportFrom))
+    except (SyntaxError, ValueError, RecursionError, MemoryError):
+        return frozenset()
 
 
 def names_to_assign(task: str, course: Course = OURS) -> set[str]:
@@ -76,7 +97,7 @@ def names_to_assign(task: str, course: Course = OURS) -> set[str]:
     return {node.id for node in ast.walk(draft) if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)}
 
 
-def contains_code(text: str, source: str) -> bool:
+def _contains_code(text: str, source: str) -> bool:
     """Return whether a text contains these lines of code, apart from comments, blank lines and our imports."""
     code = _bare_code(source)
     return bool(code) and f"\n{code}\n" in f"\n{_bare_code(text)}\n"

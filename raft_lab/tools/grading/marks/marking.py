@@ -20,7 +20,7 @@ from raft_lab.tools.grading.levels.programs import BAD_LUCK, judge
 from raft_lab.tools.grading.marks.answers import answers_in, mark_of_answer, mark_of_record, mark_without_answer
 from raft_lab.tools.grading.marks.checking import check_answer, find_answers, mark_of
 from raft_lab.tools.grading.marks.choices import answer_in, mark_of_choice
-from raft_lab.tools.grading.marks.drafts import begun, has_only_the_lab
+from raft_lab.tools.grading.marks.drafts import begun, has_only_the_lab, is_the_draft
 from raft_lab.tools.grading.marks.jobs import (
     CheckAnswer,
     Checked,
@@ -61,11 +61,6 @@ class _Marks(NamedTuple):
 
     marks: list[Mark]
     has_more: bool = False
-
-    @property
-    def best(self) -> Mark:
-        """The first of the marks with the most points, and then with the most passed scenarios."""
-        return max(self.marks, key=lambda mark: (mark.points, len(mark.passed_scenarios())))
 
 
 def grade_answer(
@@ -142,7 +137,17 @@ def _best_mark(submission: Submission, exercise: str, grading: Grading) -> Work[
     if task:
         return (yield from _grade_notebooks(task, counting, note, grading))
     graded = yield from _marks_of_programs(exercise, counting)
-    return _with_note(graded.best, graded, note)
+    return _with_note(_best_of(graded.marks, course), graded, note)
+
+
+def _best_of(marks: Sequence[Mark], course: Course) -> Mark:
+    """Return the first mark with the most points, and then with the most passed scenarios. A draft loses every tie."""
+
+    def rank(mark: Mark) -> tuple[float, int, bool]:
+        is_own_work = mark.started and not is_the_draft(mark.exercise, mark.source, course)
+        return mark.points, len(mark.passed_scenarios()), is_own_work
+
+    return max(marks, key=rank) if len(marks) > 1 else marks[0]
 
 
 def _notebooks_for(task: Task, submission: Submission, course: Course) -> list[Notebook]:
@@ -190,10 +195,10 @@ def _most_likely_file(files: Sequence[Notebook], task: Task | None) -> Notebook:
 def _grade_notebooks(task: Task, notebooks: Sequence[Notebook], files_note: str, grading: Grading) -> Work[Mark]:
     """Return the best mark of the answers in the cells and, unless one of these passes, in the records."""
     in_cells = yield from _marks_of_cells(task, notebooks, grading)
-    best = _with_doubt_about_others(in_cells.best, in_cells.marks)
+    best = _with_doubt_about_others(_best_of(in_cells.marks, grading.course), in_cells.marks)
     if not best.passed:
         recorded = yield from _marks_of_records(task, notebooks, grading)
-        best = max([best, *recorded], key=attrgetter("points"))
+        best = _best_of([best, *recorded], grading.course)
     return compared_with_output(_with_note(best, in_cells, files_note), task, notebooks, grading.course)
 
 

@@ -5,6 +5,7 @@ from collections import defaultdict
 from typing import NamedTuple
 
 from raft_lab.tools.grading.classroom.tables import as_csv
+from raft_lab.tools.grading.marks.drafts import is_the_draft
 from raft_lab.tools.grading.results import (
     BEFORE_A_REMARK,
     MISTAKE_COLUMNS,
@@ -36,7 +37,7 @@ class Misconception(NamedTuple):
 
 
 def misconceptions(results: Results) -> list[Misconception]:
-    """Return the mistakes of a class, the most frequent first. Students who are excused are left out."""
+    """Return the mistakes of a class, the most frequent first. Excused students and drafts are left out."""
     groups: dict[tuple[str, str, bool], dict[str, Mark]] = defaultdict(dict)
     for result in results.results:
         if isinstance(result, ScoredResult) and result.is_excused:
@@ -45,7 +46,7 @@ def misconceptions(results: Results) -> list[Misconception]:
             if mark.passed and BEFORE_A_REMARK in mark.summary:
                 remark = mark.summary.partition(BEFORE_A_REMARK)[2]
                 groups[mark.exercise, mark.rule or remark, True][result.student] = mark
-            elif _shows_a_mistake(mark, result):
+            elif _shows_a_mistake(mark, result) and not is_the_draft(mark.exercise, mark.source, results.course):
                 verdict = re.sub(r" \(line \d+.*", "", mark.summary)  # the line is different for each student
                 groups[mark.exercise, mark.rule or mark.property or verdict, False][result.student] = mark
     found = [Misconception(exercise, rule, marks, passed) for (exercise, rule, passed), marks in groups.items()]

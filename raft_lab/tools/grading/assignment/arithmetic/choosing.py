@@ -12,7 +12,9 @@ from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.assignment.arithmetic.lateness import Lateness
 from raft_lab.tools.grading.classroom.deadlines import upload_of
 from raft_lab.tools.grading.marks.choices import answer_in, mark_of_choice
+from raft_lab.tools.grading.marks.drafts import is_the_draft
 from raft_lab.tools.grading.marks.marking import IN_FILES
+from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result, fields_of, is_written, waits_for_points
 from raft_lab.tools.grading.scores import NO_ANSWERS, Account, ScoredMark, WrittenAnswer
 from raft_lab.tools.grading.submissions.submission import Submission
@@ -58,6 +60,7 @@ class _Attempt(NamedTuple):
     hand_in: Dated
     mark: Mark
     has_answer: bool
+    is_draft: bool
 
     @property
     def is_counted_answer(self) -> bool:
@@ -74,18 +77,19 @@ class _Attempt(NamedTuple):
         return self._replace(mark=replace(self.mark, **fields))
 
 
-def counting_mark(hand_ins: Sequence[Dated], name: str, task: Task | None, weight: float, latest: bool) -> ScoredMark:
+def counting_mark(hand_ins: Sequence[Dated], name: str, course: Course, weight: float, latest: bool) -> ScoredMark:
     """Return the mark that counts for a task, before any correction.
 
     Args:
         hand_ins: all that count for the student, the earliest first. There is at least one.
         name: the name of the task, level or puzzle.
-        task: the task, if it is one in a notebook.
+        course: has the task, if it is one in a notebook.
         weight: what it is worth.
         latest: whether the latest answer counts, and not the best one.
     """
+    task = course.tasks.get(name)
     attempts = [
-        _Attempt(one, mark, _has_answer(one.files, mark, task))
+        _Attempt(one, mark, _has_answer(one.files, mark, task), _is_a_failed_draft(mark, course))
         for one in hand_ins
         for mark in one.result.marks
         if mark.exercise == name
@@ -137,6 +141,10 @@ def _has_answer(hand_in: Submission, mark: Mark, task: Task | None) -> bool:
     if mark.doubt is Doubt.SKIPPED:
         return bool(mark.source)
     return mark.started and bool(mark.notebook)
+
+
+def _is_a_failed_draft(mark: Mark, course: Course) -> bool:
+    return not mark.passed and is_the_draft(mark.exercise, mark.source, course)
 
 
 def _without_second_tries(attempts: list[_Attempt], task: Task, latest: bool) -> _Attempt:
@@ -224,7 +232,8 @@ def _best(attempts: list[_Attempt]) -> _Attempt:
 
     def rank(attempt: _Attempt) -> tuple[float, ...]:
         mark, lateness = attempt.mark, attempt.hand_in.lateness
-        progress = (len(mark.passed_scenarios()), attempt.has_answer, bool(mark.notebook), mark.started)
+        has_own_answer = attempt.has_answer and not attempt.is_draft
+        progress = (len(mark.passed_scenarios()), has_own_answer, attempt.has_answer, bool(mark.notebook), mark.started)
         return attempt.points, *progress, lateness.counts, -lateness.days_late, bool(mark.shown)
 
     return max(reversed(attempts), key=rank)

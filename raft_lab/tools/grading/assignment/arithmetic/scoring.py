@@ -116,7 +116,7 @@ def _result_of(
         blank = (ScoredMark(name, 0.0, most, False, NOTHING_HANDED_IN, started=False) for name, most in weights.items())
         return ScoredResult(student, key="", marks=tuple(blank), graded_with=__version__)
     latest = settings.counts == "latest"
-    marks = (counting_mark(hand_ins, name, course.tasks.get(name), most, latest) for name, most in weights.items())
+    marks = (counting_mark(hand_ins, name, course, most, latest) for name, most in weights.items())
     unread = (reason for one in hand_ins if not _was_replaced(one, hand_ins) for reason in one.result.unread)
     unclear_dates = filter(None, (one.lateness.unclear_date for one in hand_ins))
     return ScoredResult(

@@ -1,0 +1,79 @@
+"""If a student's own answer is as wrong as the draft, the feedback is about the student's answer."""
+
+import ast
+import os
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from grading.handed_in import cell, notebook
+from grading.term_files import lines_of, succeed, write_assignment
+from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.lessons.answer_cells import solved
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.marks.drafts import earlier, handed_out, is_the_draft
+from raft_lab.tools.grading.marks.marking import grade_answer
+from raft_lab.tools.grading.submissions.forms import Cell
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import Submission
+
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
+
+TASK = GRADED["may-write"]
+DRAFT = handed_out(TASK.name).answer_cell
+RESPACED = DRAFT.replace("allowed = True", "allowed=True  # later").replace("    ", "  ")
+OWN = """\
+def may_write(seen, token):
+    okay = seen is None or token > seen
+    return okay, (token if okay else seen)
+
+MAY_WRITE.check(may_write)
+"""
+
+
+def file(*cells: Cell) -> Notebook:
+    return Notebook("07.ipynb", cells)
+
+
+def hand_in(folder: str, student: str, *cells: dict) -> None:
+    Path(folder, student).mkdir(parents=True)
+    Path(folder, student, "07.ipynb").write_text(notebook(list(cells)), encoding="utf-8")
+
+
+@pytest.mark.parametrize("task", [task for task in GRADED.values() if not isinstance(task.exercise, RunExercise)])
+def test_a_draft_of_any_edition_is_recognized_in_any_layout(task):
+    today = handed_out(task.name).answer_cell
+    for draft in (today, *earlier(task.name, "drafts")):
+        assert is_the_draft(task.name, draft)
+        assert is_the_draft(task.name, ast.unparse(ast.parse(draft)))
+    assert not is_the_draft(task.name, solved(task, today))
+
+
+@pytest.mark.parametrize("draft", [DRAFT, RESPACED], ids=["untouched", "respaced"])
+def test_an_answer_in_a_new_cell_beats_the_draft(draft):
+    mark = grade_answer(Submission("ada", (file(Cell((TASK.cell,), draft), Cell(("new",), OWN)),)), TASK.name)
+    assert (mark.points, "okay" in mark.source) == (0, True)
+
+
+def test_an_answer_in_an_older_file_beats_the_draft():
+    older = replace(file(Cell((TASK.cell,), OWN)), handed_in="2026-10-01")
+    newer = replace(file(Cell((TASK.cell,), RESPACED)), handed_in="2026-10-02")
+    assert "okay" in grade_answer(Submission("ada", (older, newer)), TASK.name).source
+
+
+def test_the_report_the_summary_and_the_slides_leave_drafts_out(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    write_assignment(exercises=[TASK.name])
+    hand_in("first", "ada", cell(TASK.cell, DRAFT), cell("new", OWN))
+    hand_in("first", "ben", cell(TASK.cell, OWN))
+    for student in ("ben", "cleo", "dan"):
+        hand_in("later", student, cell(TASK.cell, RESPACED))
+
+    succeed("grade", "hw1", "first", "--handed-in", "2026-10-01T09:00")
+    succeed("grade", "hw1", "later", "--handed-in", "2026-10-02T09:00")
+
+    for student in ("ada", "ben"):
+        assert "okay" in Path(f"hw1/reports/{student}.html").read_text(encoding="utf-8")
+    assert [line["who"] for line in lines_of(Path("hw1/mistakes.csv"))] == ["ada, ben"]
+    assert "allowed = True" not in Path("hw1/lecture.html").read_text(encoding="utf-8")
