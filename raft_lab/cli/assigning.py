@@ -17,6 +17,7 @@ from raft_lab.course.copies.edited import about_rewording_in_the_copy, lessons_t
 from raft_lab.tools.grading.assign import PAGE_ON_PROGRAMS, assign, assign_program, seed_in_sources, without_exercises
 from raft_lab.tools.grading.assignment.commands.creating import Plan, lessons_of, plan_for
 from raft_lab.tools.grading.assignment.commands.own_copy import clashing_files, edited_copies, edited_originals
+from raft_lab.tools.grading.assignment.commands.updating import CHANGE_THE_SEED
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, level_numbers
 from raft_lab.tools.grading.classroom.dates import in_words, read_deadline
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
@@ -26,6 +27,7 @@ from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS
 from raft_lab.tools.grading.quiz.printed import write_sheet
 from raft_lab.tools.grading.quiz.secret import FILE_NAME
 from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, about_the_column
+from raft_lab.tools.grading.seeds import warnings_about
 from raft_lab.tools.grading.written.answers import is_asked_in
 from raft_lab.tools.grading.written.questions import questions_by_lesson
 
@@ -168,6 +170,7 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
         lines.append(f"Tell students these points, which their notebooks do not show: {', '.join(weights)}.")
     if seed != settings.seed:
         lines.append(f"nbgrader's notebooks in {plan.folder / 'source'} keep their earlier seed.")
+        lines += warnings_about(settings.seed, [task for task in tasks if task.name in counting], CHANGE_THE_SEED)
     return lines
 
 

@@ -34,12 +34,14 @@ from raft_lab.course.lessons.answer_cells import BEGIN as BEGIN, END as END, sol
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
 from raft_lab.course.progress.folder import NAME as PROGRESS
+from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.marks.choices import right_letters
 from raft_lab.tools.grading.own.loading import OwnCourse, read_tasks
 from raft_lab.tools.grading.own.solutions import files_for, files_for_own
 from raft_lab.tools.grading.own.trial import try_out
 from raft_lab.tools.grading.own.used_files import UsedFiles
 from raft_lab.tools.grading.register import OURS, Course
+from raft_lab.tools.grading.seeds import warnings_about
 from raft_lab.tools.grading.students_pages import OUR_PAGES, pages_for_students
 from raft_lab.tools.grading.written.questions import with_questions
 
@@ -80,6 +82,7 @@ def assign(
         wanted: numbers ("01") or names. If it is empty, students get all lessons, even those without exercises.
             The capstone gets a source for nbgrader only if it is named.
         seed: chooses the random cases of the checks in the instructors' copies. Students' copies use 0.
+            If one of our solutions fails with it, `say` gets a warning.
         page: whether students also get the manual's guides on teaching and grading, except those with answers.
         tasks: a Python file with your own lessons, and with other points for ours; see `raft_lab.course.Homework`.
         say: is called with each remark about your tasks, your changes, and files that were there already.
@@ -105,7 +108,8 @@ def assign(
     known = [name for name, task in course.tasks.items() if task.is_challenge]
     if not set(challenges).issubset(known):
         raise RaftLabError(f"`challenges` must be a list of names from {', '.join(known)}, but it is {challenges!r}")
-    texts = _texts_by_path(lessons, out, wanted, seed, page, own, course.handed_out(challenges), say)
+    handed_out = course.handed_out(challenges)
+    texts = _texts_by_path(lessons, out, wanted, seed, page, own, handed_out, say)
     for lesson, questions in (written or {}).items():
         copy = out / "students" / f"{lesson}.ipynb"
         if copy not in texts:
@@ -116,8 +120,10 @@ def assign(
             refuse_unwritable(path)
     for name in challenges:
         _refuse_copies_without(course.tasks[name], out)
+    graded = _graded(lessons, wanted, course)
     if own:
-        try_out(own, _graded(lessons, wanted, course), seed, say)
+        try_out(own, graded, seed, say)
+    _warn_about_seed(seed, [task for lesson in graded for task in handed_out.tasks_of(lesson)], out, say)
 
     kept = [str(path) for path, text in texts.items() if _differs(path, text)]
     for path, text in texts.items():
@@ -171,6 +177,15 @@ def _graded(lessons: Path, wanted: Collection[str], course: Course) -> list[str]
     if wanted and not others:
         return []
     return course.chosen(others)
+
+
+def _warn_about_seed(seed: int, tasks: Sequence[Task], out: Path, say: Callable[[str], object]) -> None:
+    advice = (
+        f"Choose another seed, write it into {out / SETTINGS_FILE} if you have that file, move {out / 'source'} away, "
+        "and assign again with the new seed. Students can keep their notebooks."
+    )
+    for warning in warnings_about(seed, tasks, advice):
+        say(warning)
 
 
 def _warn_about_leftovers(out: Path, say: Callable[[str], object]) -> None:

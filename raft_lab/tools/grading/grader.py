@@ -30,6 +30,7 @@ from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.result_keys import hand_in_key, result_key
 from raft_lab.tools.grading.results import Mark, Result, Results
 from raft_lab.tools.grading.sandbox.sandbox import SILENCE_S
+from raft_lab.tools.grading.seeds import failed_tasks, warnings_about
 from raft_lab.tools.grading.submissions.names import file_name
 from raft_lab.tools.grading.submissions.submission import Submission, submission_of, submissions
 
@@ -88,6 +89,9 @@ def grade(
     if keep is not None:
         collector.keep_results_in(Path(keep))
     results = collector.mark_the_rest(lambda: nullcontext(executor), progress).results
+    if progress:
+        warnings = warnings_about(seed, failed_tasks(results, course), "Grade again with another seed.")
+        sys.stderr.writelines(f"{warning}\n" for warning in warnings)
     if partial_credit:
         results = [with_partial_credit(result) for result in results]
     return Results(tuple(results), course)

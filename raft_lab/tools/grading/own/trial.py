@@ -91,6 +91,16 @@ def try_before_grading(file: str | os.PathLike[str] | Course | None, names: Coll
                 _try_as_in_a_notebook(own.course.tasks[name], own.course, {seed})
 
 
+def solution_passes(task: Task, course: Course, seed: int) -> bool:
+    """Return whether a task's check accepts its solution with this seed."""
+    cell = solved(task, handed_out(task.name, course).answer_cell)
+    try:
+        with without_records():
+            return task.exercise.check(_answer_in(cell, task, "solution"), seed=seed).passed
+    except (Exception, SystemExit):  # for an instructor's task, `try_out` explains the error
+        return False
+
+
 def _in_a_line(task: Task) -> str:
     line = f"{task.lesson}: {task.name}, {in_points(task.points)}"
     if isinstance(task.exercise, Exercise) and not task.is_ours:

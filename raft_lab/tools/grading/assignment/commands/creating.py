@@ -6,7 +6,6 @@ instructor learns that the settings do not cover them.
 """
 
 import re
-import secrets
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -15,6 +14,7 @@ from typing import Any
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable
 from raft_lab.base.values import FrozenMap
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.assign import seed_in_sources
 from raft_lab.tools.grading.assignment.commands.own_copy import copied_tasks
 from raft_lab.tools.grading.assignment.commands.updating import SAVED
@@ -30,9 +30,9 @@ from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import in_unicode
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.seeds import drawn_seed
 from raft_lab.tools.grading.written.questions import named_questions
 
-_SEED_DIGITS = 12
 _OF_HANDOUTS = {"lessons", "own_tasks", "seed"}  # these may differ between the notebooks of one folder
 _CAN_BE_FILLED_IN = ("deadline", "class_list", "counts", "group_work")
 
@@ -50,7 +50,7 @@ class Plan:
         earlier_text: the folder's settings before this call, or ''.
         files: the contents to write, by path.
         unsaved: the keys in which `settings` differ from the folder's. If there are any, the folder keeps its own.
-        remarks: sentences about changes to an existing assignment.
+        remarks: sentences about changes to an existing assignment, and about drawing the seed.
     """
 
     folder: Path
@@ -168,10 +168,20 @@ def _add_new_settings(plan: Plan, has_seed: bool) -> None:
         # If nbgrader's notebooks are there already, both graders must use their seed.
         seed = seed_in_sources(plan.folder, lessons_of(plan.settings, plan.course), plan.course)
         if seed is None:
-            seed = secrets.SystemRandom().randrange(10 ** (_SEED_DIGITS - 1), 10**_SEED_DIGITS)
+            seed = drawn_seed(_tasks_in_notebooks(plan), plan.course, plan.remarks.append)
         plan.settings = replace(plan.settings, seed=seed)
     student = next(iter(plan.class_list.people)) if plan.class_list else ""
     plan.files[plan.folder / SETTINGS_FILE] = text_of(plan.settings, plan.settings.max_points(plan.course), student)
+
+
+def _tasks_in_notebooks(plan: Plan) -> list[Task]:
+    """Return the tasks that get the seed. nbgrader also grades those that do not count for us."""
+    settings = plan.settings
+    lessons = lessons_of(settings, plan.course)
+    if settings.lessons:
+        lessons += plan.course.chosen(settings.lessons)
+    course = plan.course.handed_out(settings.assigned(plan.course))
+    return [task for task in course.tasks.values() if task.lesson in lessons]
 
 
 def _add_to_earlier(plan: Plan, earlier: Settings, given: Mapping[str, Any]) -> None:

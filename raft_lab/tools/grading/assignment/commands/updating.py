@@ -35,6 +35,7 @@ from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import Result
 from raft_lab.tools.grading.sandbox.fork_server import NOT_HERE
 from raft_lab.tools.grading.scores import ScoredResults
+from raft_lab.tools.grading.seeds import failed_tasks, warnings_about
 from raft_lab.tools.grading.submissions.forms import code_cells
 from raft_lab.tools.grading.submissions.left_out import Reason
 from raft_lab.tools.grading.submissions.names import plain
@@ -46,6 +47,7 @@ from raft_lab.tools.grading.written.wording import wording_in
 SAVED = ".saved"
 CHANGES = "changes.csv"
 SKIPPED = "skipped.csv"
+CHANGE_THE_SEED = f"Write another long random number as the seed into {SETTINGS_FILE} before you rely on the grades."
 
 
 class Facts(NamedTuple):
@@ -220,6 +222,8 @@ def marks_for(
     except KeyboardInterrupt:
         advice = f"; finished results are in {saved}, and the same command continues from there" if saved else ""
         raise KeyboardInterrupt(advice) from None  # the command prints this after the word "interrupted"
+    if marked.answers:  # a command that runs no answer stays quick
+        remarks += warnings_about(settings.seed, failed_tasks(marked.results, facts.course), CHANGE_THE_SEED)
     return marked, remarks
 
 
