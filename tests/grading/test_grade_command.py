@@ -225,3 +225,20 @@ def test_a_newer_class_list_replaces_only_the_assignments_own_copy():
         assert Path("hw1/class-2.csv").read_text(encoding="utf-8") == CLASS + added
     assert Path("hw1/class.csv").read_text(encoding="utf-8") == "My notes"
     assert Path("shared.csv").read_text(encoding="utf-8") == CLASS
+
+
+@pytest.mark.parametrize(("file", "option"), [("new.csv", "--roster new.csv"), ("hw1/class.csv", "")])
+def test_a_new_name_removes_nothing_and_changes_no_grade(file, option):
+    write("mail.ipynb", answer(WRONG))
+    run("grade hw1 mail.ipynb --student cleo --handed-in 2026-10-05T12:00 --workers 1")
+    run("correct hw1 cleo may-write 2")
+    write(file, CLASS.replace("Cleo,", "Kleo Stone,"))
+
+    said = run(f"grade hw1 {option} --workers 1")
+
+    assert "Cleo is now Kleo Stone" in said
+    assert "->" not in said
+    assert "was removed" not in said + Path("hw1/changes.csv").read_text(encoding="utf-8")
+    assert points()["Kleo Stone"] == "2"
+    Path("hw1/.saved/table.json").unlink()  # the list of changes must still add up to the table
+    assert "->" not in run("grade hw1")

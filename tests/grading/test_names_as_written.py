@@ -6,8 +6,10 @@ import pytest
 
 from grading.term_files import lines_of, raft_lab, succeed, write_assignment
 from raft_lab.tools.grading.classroom.class_list import ClassList
+from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.reporting.gradebook import as_table
 from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.submissions.names import file_name, folder_name, plain
 
 pytestmark = pytest.mark.slow
 
@@ -82,3 +84,41 @@ def test_a_nul_is_dropped():
 def test_a_name_stays_text_in_the_gradebook_and_a_platform_gets_its_ids_back(table, line):
     results = Results((Result("=1+1", "key", (Mark("may-write", 4, 4, True, "Right."),)),))
     assert as_table(ClassList(write_list(table)), results, "Homework 1").splitlines()[-1] == line
+
+
+@pytest.mark.parametrize(
+    ("listed", "name"),
+    [
+        ("Ana Ruiz, III", "Ana Ruiz III"),
+        ("Ruiz, Ana, III", "Ana Ruiz III"),
+        ("Ruiz, Jr., Ana", "Ana Ruiz Jr."),
+        ("Ruiz Jr., Ana", "Ana Ruiz Jr."),
+        ("Ruiz, Ana Sr.", "Ana Ruiz Sr."),
+        ("RUIZ, ANA, JR", "ANA RUIZ JR"),
+        ("Ana Ruiz, Jr., Ph.D.", "Ana Ruiz Jr. Ph.D."),
+        ("Ana Ruiz, MD", "Ana Ruiz MD"),
+        ("Abdur Rahman, Md", "Md Abdur Rahman"),
+        ("NGUYEN THI, VI", "VI NGUYEN THI"),
+        ("Van Dyke, J.R.", "J.R. Van Dyke"),
+        ("Rao, Anand V", "Anand V Rao"),
+    ],
+)
+def test_a_suffix_ends_a_name_and_files_in_the_order_of_the_list_still_match(listed, name):
+    roster = Roster(write_list(f'Name\n"{listed}"\n'))
+    assert list(roster.people) == [name]
+    assert roster.students_called(plain(listed)) == [name]
+
+
+@pytest.mark.parametrize(
+    "student",
+    ['Wei "Will" Chen', *(f"A{sign}B" for sign in "<>:/\\|?*\t"), "Con", "aux.li", "COM1 .x", "Ana Jr.", ".."],
+)
+def test_windows_allows_the_names_of_a_students_files(student):
+    for name in (f"{file_name(student)}.html", folder_name(student)):
+        assert set(name).isdisjoint('<>:"/\\|?*\t')
+        assert not name.endswith((".", " "))
+        assert name.partition(".")[0].strip().upper() not in ("CON", "AUX", "COM1")
+
+
+def test_an_allowed_name_is_the_name_of_its_files():
+    assert [file_name(name) for name in ("Ana Ruiz Jr.", "Connor", "Con Li")] == ["Ana Ruiz Jr.", "Connor", "Con Li"]

@@ -10,7 +10,6 @@ from grading.handed_in import RIGHT, hand_in
 from grading.term_files import write_assignment
 from raft_lab.cli import main
 from raft_lab.tools.grading.assignment.commands import updating
-from raft_lab.tools.grading.submissions import names
 
 WINDOWS = SimpleNamespace(name="nt")
 
@@ -26,7 +25,6 @@ def test_grading_code_is_refused_with_advice(
 
 @pytest.mark.slow
 def test_no_file_of_a_quiz_has_a_forbidden_character(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(names, "os", WINDOWS)
     monkeypatch.chdir(tmp_path)
     Path("class.csv").write_text("Name\n?ukasz Núñez\n", encoding="utf-8")
 

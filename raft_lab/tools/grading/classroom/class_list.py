@@ -9,6 +9,7 @@ from typing import NamedTuple
 from unicodedata import normalize
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.tools.grading.classroom.name_order import given_name_first
 from raft_lab.tools.grading.classroom.tables import (
     COMMON_ENCODINGS,
     is_unicode,
@@ -203,12 +204,14 @@ class ClassList:
 
     def _person_in(self, row: Row) -> Person:
         ids = tuple(row[column] for column in self.id_columns if row[column])
-        name = " ".join(restored_text(unescaped(row[column])) for column in self.name_columns)
-        name = " ".join(name.split())
+        name = self._name_as_listed(row)
         if not name and ids:
             name = ids[0]
-        given_name_first = re.sub("(.+?), (.+)", r"\2 \1", name)
-        return Person(given_name_first, ids)
+        return Person(given_name_first(name), ids)
+
+    def _name_as_listed(self, row: Row) -> str:
+        name = " ".join(restored_text(unescaped(row[column])) for column in self.name_columns)
+        return " ".join(name.split())
 
     def _tells_students_apart(self, column: int, rows: list[Row]) -> bool:
         """Return whether each student has a different value in a column. That is not so in "School ID", for example.

@@ -50,7 +50,9 @@ class Roster(ClassList):
         self._by_spelling: dict[str, list[str]] = {}
         self._by_id: dict[str, list[str]] = {}
         for student, person in self.people.items():
-            for spelling in may_be_called(person.name, *person.ids):
+            # Platforms name files after the list, where a suffix may stand elsewhere.
+            as_listed = self._name_as_listed(self.rows[student])
+            for spelling in may_be_called(person.name, *person.ids) | may_be_called(as_listed, *person.ids):
                 self._by_spelling.setdefault(spelling, []).append(student)
             for identifier in set(map(comparable_id, person.ids)):
                 self._by_id.setdefault(identifier, []).append(student)

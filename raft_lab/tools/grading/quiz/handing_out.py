@@ -25,7 +25,7 @@ from raft_lab.tools.grading.quiz.answers import answer_in
 from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS, Owners
 from raft_lab.tools.grading.quiz.secret import FILE_NAME, Secret, create_secret, read_secret, write_private
 from raft_lab.tools.grading.quiz.sheets import NAME, sheet
-from raft_lab.tools.grading.submissions.names import NOT_IN_NAMES_ON_WINDOWS, plain
+from raft_lab.tools.grading.submissions.names import NOT_IN_NAMES_ON_WINDOWS, allowed_on_windows, plain
 from raft_lab.tools.grading.submissions.notebooks import read_notebook
 
 KEY = "key.csv"
@@ -139,7 +139,7 @@ def _file_names(class_list: ClassList) -> dict[str, str]:
         needs_id = namesakes[plain(person.name)] > 1 or not plain(name) or name != person.name
         if needs_id and (ids := class_list.own_ids(student)):
             name = f"{name}_{NOT_IN_NAMES_ON_WINDOWS.sub('-', ids[0][:80])}".lstrip("_")
-        names[student] = name
+        names[student] = allowed_on_windows(name)
     return names
 
 

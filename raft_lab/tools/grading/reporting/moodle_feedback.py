@@ -10,6 +10,7 @@ from dataclasses import replace
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.results import Result, Results
 from raft_lab.tools.grading.scores import ScoredResult
+from raft_lab.tools.grading.submissions.names import allowed_on_windows
 
 
 def pages_for_moodle(results: Results, roster: Roster) -> dict[str, Result]:
@@ -22,7 +23,9 @@ def pages_for_moodle(results: Results, roster: Roster) -> dict[str, Result]:
         first = members[0]
         on_platform = first.on_platform if all(one.on_platform == first.on_platform for one in members) else ""
         name = re.sub(r"_\d+$", "", group)
-        pages[f"{group}_assignsubmission_file"] = replace(first, student=name, on_platform=on_platform)
+        pages[f"{allowed_on_windows(group)}_assignsubmission_file"] = replace(
+            first, student=name, on_platform=on_platform
+        )
     return pages
 
 

@@ -35,7 +35,7 @@ from raft_lab.tools.grading.scores import (
     reasons_to_look,
     surprises_in,
 )
-from raft_lab.tools.grading.submissions.names import file_name
+from raft_lab.tools.grading.submissions.names import file_name, folder_name
 from raft_lab.tools.grading.written.questions import our_question
 
 FEW = 5  # the class page hides longer lists of names until they are opened
@@ -215,7 +215,7 @@ def write_gradescope(results: Results, folder: str | PathLike[str], *, alone: bo
     """Write Gradescope's `results.json` into a folder for each student, or, if a student is `alone`, into `folder`."""
     handed_in = [result for result in results.results if result.has_submission]
     for result in handed_in if alone and handed_in else results.results:  # a class list adds the other students
-        own_folder = Path(folder) if alone else Path(folder, file_name(result.student))
+        own_folder = Path(folder) if alone else Path(folder, folder_name(result.student))
         own_folder.mkdir(parents=True, exist_ok=True)
         write_whole(own_folder / "results.json", result.gradescope(results.course))
     return Path(folder)

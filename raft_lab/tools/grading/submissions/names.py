@@ -1,7 +1,6 @@
 """Find the student's name in the names of files and folders."""
 
 import hashlib
-import os
 import re
 import unicodedata
 from collections.abc import Collection, Iterable, Sequence
@@ -62,6 +61,7 @@ _NUMBER_OR_YEAR = r"(\d{0,3}|20\d\d)"
 _WORK = re.compile(rf"\w|({_DESCRIBING_WORK}|({_KINDS_OF_WORK}){_PLURAL})?{_NUMBER_OR_YEAR}")
 
 NOT_IN_NAMES_ON_WINDOWS = re.compile(r'[<>:"/\\|?*\x00-\x1f]')
+_DEVICE_ON_WINDOWS = re.compile(r"(con|prn|aux|nul|(com|lpt)[0-9¹²³]|con(in|out)\$) *(\.|$)", re.IGNORECASE)
 _LOST_LETTER = re.compile("[?\ufffd]")  # what a spreadsheet writes for a letter that it cannot save
 _LAST_ACCENT = "\u036f"  # the combining marks after this one are parts of letters, such as the vowel signs of Hindi
 
@@ -223,11 +223,26 @@ def resembles(listed: str, name: str) -> bool:
 
 
 def file_name(student: str) -> str:
-    """Return the name for a student's files: the student's own name, if it is free and the system allows it."""
+    """Return the name for a student's files, before their ending: the student's own, if it is free and allowed.
+
+    Files travel, so Windows must allow the name, wherever we run.
+    """
     is_free = student.casefold() != "index"  # index.html is the class page
-    forbidden = NOT_IN_NAMES_ON_WINDOWS if os.name == "nt" else re.compile("[/\0]")
-    if is_free and not forbidden.search(student) and len(student.encode()) <= 200:
-        return student
-    beginning = forbidden.sub("-", student[:40])
+    is_allowed = student == allowed_on_windows(student) and len(student.encode()) <= 200
+    return student if is_free and is_allowed else _name_with_hash(student)
+
+
+def folder_name(student: str) -> str:
+    """Return the name for a student's folder. Windows allows no dot or space at its end."""
+    return _name_with_hash(student) if student.endswith((".", " ")) else file_name(student)
+
+
+def allowed_on_windows(beginning: str) -> str:
+    """Return the beginning of a file's name without forbidden characters, and so that it names no device."""
+    name = NOT_IN_NAMES_ON_WINDOWS.sub("-", beginning)
+    return f"_{name}" if _DEVICE_ON_WINDOWS.match(name) else name
+
+
+def _name_with_hash(student: str) -> str:
     digest = hashlib.sha256(student.encode()).hexdigest()[:8]
-    return f"{beginning}-{digest}"
+    return f"{allowed_on_windows(student[:40])}-{digest}"

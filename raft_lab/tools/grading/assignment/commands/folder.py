@@ -38,8 +38,9 @@ from raft_lab.tools.grading.assignment.commands.updating import (
 )
 from raft_lab.tools.grading.assignment.publishing.changed_on_platform import changed_on_platform
 from raft_lab.tools.grading.assignment.publishing.changes import Changes, keep_edits_of_gradebook, record_changes
-from raft_lab.tools.grading.assignment.publishing.last_table import SAVED_TABLE, Table, last_table
+from raft_lab.tools.grading.assignment.publishing.last_table import SAVED_TABLE, Table, last_table, rows_of
 from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK, Outputs, stage
+from raft_lab.tools.grading.assignment.publishing.renaming import new_names, under_new_names
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.assignment.received.downloads import all_downloads
 from raft_lab.tools.grading.assignment.received.hand_ins import hand_ins
@@ -113,6 +114,7 @@ class Assignment:
         self._news = list(edited_originals(folder))
         self._new_class_list: Path | None = None
         self._has_other_class_list = False
+        self._renamed: dict[str, str] = {}
         self._written: WrittenTable | None = None
         transaction.watch(folder / SETTINGS_FILE)
         self._text = read_text(folder)
@@ -135,6 +137,7 @@ class Assignment:
             newer = merged(self._roster, file, encoding)
             kept = self.folder / self.settings.class_list
             self._news += _differences(self._roster, newer, file, kept, self.settings.deadline)
+            self._renamed = newer.renamed
             roster, content = newer.roster, newer.content
         else:
             roster, content = Roster(file, encoding=encoding), in_unicode(file, encoding)
@@ -224,10 +227,12 @@ class Assignment:
         folder, transaction, roster = self.folder, self._transaction, facts.roster
         outputs, about_gradebook = self._outputs(gradescope)
         results = facts.scored(marked.results)
+        saved, log = folder / SAVED, folder / CHANGES
+        before, renamed = self._with_new_names(last_table(saved, log, outputs.table), results, roster)
         if roster and outputs.gradebook:
             grades = gradebook.present_and_new_grades(roster, results, outputs.title)
             without_work = [result.student for result in results.results if not result.has_submission]
-            changed_there = changed_on_platform(transaction, folder / SAVED, grades, without_work)
+            changed_there = changed_on_platform(transaction, saved, grades, without_work, renamed)
             results = gradebook.as_on_platform(roster, results, outputs.title, changed_there)
             about_gradebook = gradebook.remarks(roster, results.handed_in(), outputs.title)
         remarks = [*remarks, *remarks_on_uncertain_marks(facts, marked)]
@@ -237,9 +242,9 @@ class Assignment:
             remarks += self._written.overruled(results)
         remarks += remarks_on_seed(self.settings)
 
-        saved, log = folder / SAVED, folder / CHANGES
-        before = last_table(saved, log, outputs.table)
-        changes = record_changes(transaction, results, self.settings, saved=saved, log=log, table=outputs.table)
+        changes = record_changes(
+            transaction, results, self.settings, saved=saved, log=log, table=outputs.table, renamed=renamed
+        )
         tables = outputs.tables(results, roster)
         self._news += self._about_new_title(before)
         has_new_tables = has_new_input or any(_text_in(file) != text for file, text in tables.items())
@@ -270,6 +275,16 @@ class Assignment:
             new_marks=self._written.new_marks if self._written else 0,
             waiting=self._written.waiting(results) if self._written else 0,
         )
+
+    def _with_new_names(
+        self, last: Table, results: ScoredResults, roster: Roster | None
+    ) -> tuple[Table, dict[str, str]]:
+        """Return the last table with today's names. Also return the new names, by the old ones."""
+        rows = rows_of(results, self.settings)
+        renamed = new_names(last.rows, rows, roster, self._renamed) if roster else {}
+        if unannounced := [f"{old} is now {new}" for old, new in renamed.items() if old not in self._renamed]:
+            self._news.append(f"The table has other names: {listed(unannounced, _MAX_NAMES)}.")
+        return last._replace(rows=under_new_names(last.rows, rows, renamed)), renamed
 
     def _stage_written_answers(self, table: WrittenTable, results: ScoredResults) -> bool:
         """Stage written.csv and its spare copy. Return whether they differ from those of the last command."""

@@ -43,7 +43,8 @@ def causes_of(task: str, old: StudentRow, new: StudentRow, in_both_tables: Colle
     if old.cells and old.rules is None:
         return [UNKNOWN]
 
-    causes = [_CORRECTION_REMOVED] if before and before.is_corrected else []
+    has_a_row = bool(new.tasks)  # otherwise, the correction may now belong to a row with another name
+    causes = [_CORRECTION_REMOVED] if before and before.is_corrected and has_a_row else []
     about_files = list(_about_files(old, new, in_both_tables))
     if not (before and now and old.hand_ins):
         return causes + about_files or [UNKNOWN]

@@ -9,6 +9,7 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 
+from raft_lab.base.values import FrozenMap
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.classroom.tables import number
 from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
@@ -18,7 +19,11 @@ _FILE = "replaceable.json"
 
 
 def changed_on_platform(
-    transaction: Transaction, saved: Path, grades: Mapping[str, tuple[str, str]], without_work: Iterable[str]
+    transaction: Transaction,
+    saved: Path,
+    grades: Mapping[str, tuple[str, str]],
+    without_work: Iterable[str],
+    renamed: Mapping[str, str] = FrozenMap(),
 ) -> list[str]:
     """Return the students who have a grade on the platform that we must not replace. Stage what to remember.
 
@@ -27,8 +32,12 @@ def changed_on_platform(
         saved: the folder in which the grades are remembered.
         grades: each student's grade in the class list, and ours.
         without_work: the students who have handed in nothing. Instructors enter 0 for them, until a late file comes.
+        renamed: the new names of students, by the old ones.
     """
     replaceable = _read(saved / _FILE)
+    for old, new in renamed.items():
+        if old in replaceable:
+            replaceable[new] = replaceable.pop(old)
     for student in without_work:
         replaceable.setdefault(student, ["0"])
     changed = []

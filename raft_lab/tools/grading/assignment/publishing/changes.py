@@ -7,12 +7,13 @@ add up to the table.
 import csv
 import io
 import itertools
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from datetime import datetime
 from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import FrozenMap
 from raft_lab.base.words import printable
 from raft_lab.tools.grading.assignment.publishing.causes import HANDED_IN, causes_of, first_arrival, penalty_of
 from raft_lab.tools.grading.assignment.publishing.last_table import (
@@ -29,6 +30,7 @@ from raft_lab.tools.grading.assignment.publishing.last_table import (
     rows_of,
 )
 from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK
+from raft_lab.tools.grading.assignment.publishing.renaming import under_new_names
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.classroom.tables import as_csv, number, read_table
@@ -81,6 +83,7 @@ def record_changes(
     log: Path,
     table: Path | None,
     only: Collection[str] | None = None,
+    renamed: Mapping[str, str] = FrozenMap(),
 ) -> Changes:
     """Compare new results with the last table. Stage the longer list of changes, and what the next run must know.
 
@@ -92,6 +95,7 @@ def record_changes(
         log: the path of `changes.csv`.
         table: the path of `grades.csv`, if the command writes one.
         only: the students whose rows are updated. By default, the results replace the whole table.
+        renamed: the new names of students, by the old ones. A new name changes no grade.
     """
     for file in filter(None, (log, table)):
         transaction.watch(file)
@@ -99,12 +103,13 @@ def record_changes(
     rows = rows_of(results, settings)
     if only is not None:
         rows = last.rows | {student: row for student, row in rows.items() if student in only}
-    students = tuple(_changes_between(last.rows, rows))
+    old_rows = under_new_names(last.rows, rows, renamed)
+    students = tuple(_changes_between(old_rows, rows))
     remarks = [
-        *_about_maximum(last.rows, rows),
-        *_about_reweighted_corrections(last.rows, rows),
-        *_about_reweighted_marks(last.rows, rows),
-        *_about_hidden_answers(last.rows, rows, settings),
+        *_about_maximum(old_rows, rows),
+        *_about_reweighted_corrections(old_rows, rows),
+        *_about_reweighted_marks(old_rows, rows),
+        *_about_hidden_answers(old_rows, rows, settings),
         *_about_withdrawn_grades(students, rows),
     ]
     if table:
@@ -112,9 +117,11 @@ def record_changes(
 
     lines = read_log(log)
     run = last.run
-    if students:
+    moved = list(_lines_for_new_names(last, renamed))
+    if students or moved:
         run += 1
         lines = lines or list(_opening_lines(last))
+        lines += moved
         lines += [_line(run, change.student, task) for change in students for task in change.tasks]
         columns = list(lines[0])  # the instructor may have added some
         cells = ([line.get(column, "") for column in columns] for line in lines)
@@ -232,6 +239,14 @@ def _opening_lines(last: Table) -> Iterator[Line]:
     for student, row in last.rows.items():
         for task, cell in row.cells.items():
             yield _line(last.run, student, TaskChange(task, None, cell.points, "from before this list began"))
+
+
+def _lines_for_new_names(last: Table, renamed: Mapping[str, str]) -> Iterator[Line]:
+    """Yield lines that move points to a student's new name, so that the list still adds up to the table."""
+    for old, new in renamed.items():
+        for task, cell in last.rows[old].cells.items():
+            yield _line(last.run + 1, old, TaskChange(task, cell.points, None, f"the name is now {new}"))
+            yield _line(last.run + 1, new, TaskChange(task, None, cell.points, f"the name was {old}"))
 
 
 def _line(run: int, student: str, change: TaskChange) -> Line:

@@ -21,7 +21,7 @@ from raft_lab.tools.grading.reporting.outdated import Outdated, find_outdated, s
 from raft_lab.tools.grading.reporting.reports import class_page, page_name, student_page
 from raft_lab.tools.grading.results import Results
 from raft_lab.tools.grading.scores import assignment_title
-from raft_lab.tools.grading.submissions.names import file_name
+from raft_lab.tools.grading.submissions.names import folder_name
 
 BYTE_ORDER_MARK = "\ufeff"  # Excel needs it to read accents
 CLASS_PAGE = "index.html"
@@ -164,7 +164,7 @@ def _stage_reports(
 
 
 def _stage_gradescope(transaction: Transaction, folder: Path, results: Results, student: str) -> list[str]:
-    files = {f"{file_name(result.student)}/{_GRADESCOPE_FILE}": result for result in results.results}
+    files = {f"{folder_name(result.student)}/{_GRADESCOPE_FILE}": result for result in results.results}
     if student:  # Gradescope's autograder reads the file in the folder itself
         name, result = next((name, result) for name, result in files.items() if result.student == student)
         files = {_GRADESCOPE_FILE: result}
