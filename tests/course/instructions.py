@@ -3,6 +3,8 @@
 When a program starts, the key seat8 has just been created, with the value Ben. `test_instructions.py` runs the table.
 """
 
+import numpy as np
+
 from raft_lab.kv import DeleteRange, EtcdError, Pause, Put, Range, Txn, WatchCreate, value, version
 from raft_lab.kv.clients import concurrency
 from raft_lab.kv.clients.process import ReadClock, Until, Within
@@ -59,6 +61,11 @@ def pauses():
     assert round((yield ReadClock()) - began_us, -4) == 500_000
     yield Until(began_us + 1_000_000)
     assert round((yield ReadClock()) - began_us, -4) == 1_000_000
+
+
+def values_of_numpy():
+    assert (yield Pause(np.int64(1000))) is None
+    assert (yield Range(np.str_("seat8"), limit=np.int64(1))).count == 1
 
 
 def values_that_are_no_instructions():
@@ -159,6 +166,7 @@ READING = (
     a_question_about_a_lease,
     a_request_with_a_time_limit,
     pauses,
+    values_of_numpy,
     values_that_are_no_instructions,
     a_watch_and_its_attributes,
     a_canceled_watch,

@@ -61,7 +61,7 @@ def in_the_grader(code, task):
         yield for_function(sandbox.ask(ProxyRequest.LOAD_RECORDED, code, task, True), sandbox)
 
 
-in_both_places = pytest.mark.parametrize("place", [in_a_notebook, in_the_grader])
+in_both_places = pytest.mark.parametrize("place", [in_a_notebook, pytest.param(in_the_grader, marks=pytest.mark.tools)])
 
 
 @in_both_places

@@ -7,7 +7,7 @@ from lessons.cells import changed, run_alone, source_of
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.records.dry_run import rehearse
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.tools]
 
 IMPORTS = """
 from raft_lab.course.scenes import kubernetes

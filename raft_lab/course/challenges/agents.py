@@ -31,6 +31,10 @@ class Agent:
         """Pass a message from the check to the answer, and return the reply."""
         return self.answer(*arguments)
 
+    def for_the_check(self, reply: Any) -> Any:
+        """Return a reply with Python's own values in place of numpy's."""
+        return without_numpy(reply)
+
     def close(self) -> None:
         """End whatever the answer has left unfinished."""
 
@@ -42,7 +46,7 @@ class Agent:
         try:
             while True:
                 arguments = yield reply
-                reply = without_numpy(limited(answer, "its turn", agent.respond, *arguments))
+                reply = agent.for_the_check(limited(answer, "its turn", agent.respond, *arguments))
         except HandlerError:
             raise
         except (Exception, SystemExit) as error:
@@ -76,6 +80,10 @@ class ProgramAgent(Agent):
             return False, resume(outcome)
         except (StopIteration, SystemExit):
             return True, None
+
+    def for_the_check(self, reply: Any) -> Any:
+        """Return the reply as it is. Instructions accept numpy's values, and searching each request would be slow."""
+        return reply
 
     def close(self) -> None:
         """Close the program. Its `finally` or `except` blocks may yield again, so one try is not always enough."""
