@@ -79,7 +79,7 @@ def meaning_of(yielded: object, now_us: int, commands: tuple[type, ...] = _OF_TH
 
 def no_instruction(yielded: object, advice: str = "") -> TypeError:
     """Return the error for a yielded value that means nothing."""
-    usual = 'Yield a request such as Range("x"), a Pause(microseconds) or a watch.'
+    usual = 'Yield a request such as Range("x") or Put("x", "1"), a Pause(microseconds) or a watch.'
     return TypeError(f"the program yields {yielded!r:.60}. {usual} {advice}".strip())
 
 
