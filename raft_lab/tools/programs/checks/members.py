@@ -48,7 +48,7 @@ def broken_rules_of_members(before: World, action: Action, done: Transition) -> 
     if old.is_leader and new.is_leader and _commits_own_removal(old, new):
         reason = (
             f"{new.id} still leads term {new.current_term}, "
-            f"but it has committed {old.log.configuration}, which does not include it."
+            f"but it has committed {old.log.configuration}, in which it no longer votes."
         )
         yield Violation(_REMOVED_LEADER, reason, (new.id, *old.log.configuration.members))
     if new.is_leader:
