@@ -21,9 +21,10 @@ from raft_lab.course.capstone.stages import page_handles
 from raft_lab.one_page import raft
 from raft_lab.one_page.fields import OwnFields
 from raft_lab.one_page.messages import EXTENDED
-from raft_lab.raft import Message, Outcome, Server, State
+from raft_lab.raft import Message, Outcome, State
 from raft_lab.raft.state import OWN_FIELDS
 from raft_lab.sim.actions import Action, Crash, Deliver
+from raft_lab.sim.behaviour import Behaviour
 
 _INDEXES = {"next_index", "match_index"}
 
@@ -138,7 +139,7 @@ def _with_fields(action: Action, values: OwnFields) -> Action:
     return Deliver(extended(**_usual_fields(action.message), extra=tuple((_extra(action) | dict(values)).items())))
 
 
-def _visible_effect(server: type[Server], state: State, action: Action) -> object:
+def _visible_effect(server: Behaviour, state: State, action: Action) -> object:
     """Return what a step does, apart from the page's own fields. If it fails, return None."""
     try:
         outcome = server.step(state, event_of(action), 0)
