@@ -140,6 +140,11 @@ def test_a_page_may_read_the_hall_in_parts_at_one_revision():
         ("yield Pause(200_000)", "pass", "Which loop never ends?"),
         ("yield Pause(200_000)", "import time; time.sleep(1)", "does not move the simulated time"),
         ("Pause(2_000_000)", "Pause(2)", "floods etcd"),
+        (
+            'try:\n        lease = (yield Range("lease"))',
+            'try:\n        lease = (yield "gte lease")',
+            "raises EtcdError",
+        ),
         ("    yield Txn", "    Txn", "does nothing until you yield it"),
     ],
 )

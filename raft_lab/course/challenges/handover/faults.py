@@ -48,6 +48,7 @@ def scripts(choices: Choices) -> Iterator[Script]:
     """Yield the scripts for each role, and then drawn ones. A script's `start` delays the second pod, in seconds."""
     yield from _for_the_leader()
     yield from _for_the_standby()
+    yield from _with_a_lost_race()
     for _ in range(_DRAWN_RUNS):
         times = sorted(choices.between(0, 250) / 10 for _ in range(3))
         drawn = tuple(
@@ -93,3 +94,13 @@ def _for_the_standby() -> Iterator[Script]:
         yield Script((Fault(3, kind, on_standby=True), Fault(9, Kind.CRASH)))
     for kind in (Kind.FREEZE_BEFORE, Kind.CUT):  # its first look is late
         yield Script((Fault(0, kind, on_standby=True), Fault(23, Kind.CRASH)))
+
+
+def _with_a_lost_race() -> Iterator[Script]:
+    """Yield faults after which the Lease changes between a pod's read and its write, so that the write must fail."""
+    # The standby has seen the leader miss a renewal, and freezes. The leader goes on, under the same name.
+    yield Script((Fault(3, Kind.LOST_ANSWER), Fault(5, Kind.FREEZE_AFTER, on_standby=True)))
+    # A pod has read its own name, and freezes before its first renewal. The other one takes over.
+    yield Script((Fault(0, Kind.LOST_ANSWER, spared=1), Fault(1, Kind.FREEZE_BEFORE, spared=1)))
+    # The standby freezes just before it takes over. A new pod is faster, and then misses a renewal.
+    yield Script((Fault(3, Kind.CRASH), Fault(18.5, Kind.FREEZE_BEFORE, spared=1), Fault(38, Kind.LOST_ANSWER)))

@@ -143,6 +143,10 @@ class HandoverRun(Run):
     def _tell(self, sentence: str) -> None:
         self.story.tell(sentence, f"{self._now:.1f} s")
 
+    def _tell_once(self, sentence: str) -> None:
+        if all(step.sentence != sentence for step in self.story.steps):
+            self._tell(sentence)
+
     # Faults
 
     def _inject(self, fault: Fault) -> Activity:
@@ -232,8 +236,10 @@ class HandoverRun(Run):
         if is_next_seat(yielded):
             return (yield from self._send(pod, yielded, _TIMEOUT_S))
         clock_us = round((pod.clock_at_start + self._now) * SECOND)
-        match meaning_of(yielded, clock_us, advice="Of the pod's methods, only `next_seat` needs a `yield`."):
+        match meaning_of(yielded, clock_us, advice="Of the pod's methods, yield only `pod.next_seat(token)`."):
             case ResumeAtOnce(outcome):
+                if isinstance(outcome, Exception):  # an elector may catch it, and never notice its mistake
+                    self._tell_once(f"{pod.name} yields {yielded!r:.60}, which raises {type(outcome).__name__}.")
                 return outcome
             case SleepFor(us):
                 yield max(_SHORTEST_PAUSE_S, us / SECOND)
