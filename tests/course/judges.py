@@ -48,5 +48,8 @@ class _Subclass(PageAnswer):
 def mistake_in_stories(server: type[Server]) -> str:
     """Return the kind of the first mistake that the capstone's runs show in a subclass of `Server`, or ''."""
     search = MistakeSearch(_Subclass(server), all_directed_runs(0))
-    found = search._any_mistake(CRASH, CRASH) or search._any_mistake(FOLLOWER, CRASH)
-    return found.broken.mistake.name if found else ""
+    if found := search._any_mistake(CRASH, CRASH):
+        return found.broken.mistake.name
+    # Unlike a page, a subclass keeps a part of its own leader beside the engine's, so that mix may stall.
+    found = search._any_mistake(FOLLOWER, CRASH)
+    return found.broken.mistake.name if found and found.broken.mistake.kind.is_unsafe else ""
