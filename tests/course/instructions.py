@@ -3,6 +3,8 @@
 When a program starts, the key seat8 has just been created, with the value Ben. `test_instructions.py` runs the table.
 """
 
+from datetime import timedelta
+
 import numpy as np
 
 from raft_lab.kv import DeleteRange, EtcdError, Pause, Put, Range, Txn, WatchCreate, value, version
@@ -71,6 +73,19 @@ def values_of_numpy():
 def values_that_are_no_instructions():
     for no_instruction in (None, 2, [Range("seat8")], Pause(float("inf")), Within(1000, 2)):
         assert isinstance((yield from error_of(no_instruction)), TypeError)
+
+
+def values_that_cannot_be_pickled():
+    assert "yields <generator object a_read>. To call" in str((yield from error_of(a_read())))
+    assert "`yield from`" in str((yield from error_of(a_read())))
+    for no_instruction in (lambda: 1, [a_read()], Within(1000, a_read())):
+        assert "Yield a request" in str((yield from error_of(no_instruction)))
+
+
+def values_that_are_no_times():
+    for no_time in ("2", None, timedelta(seconds=2), 10**400, -(10**400), a_read()):
+        for instruction in (Pause(no_time), Until(no_time), Within(no_time, Range("seat8"))):
+            assert "a number of microseconds" in str((yield from error_of(instruction)))
 
 
 def a_watch_and_its_attributes():
@@ -168,6 +183,8 @@ READING = (
     pauses,
     values_of_numpy,
     values_that_are_no_instructions,
+    values_that_cannot_be_pickled,
+    values_that_are_no_times,
     a_watch_and_its_attributes,
     a_canceled_watch,
     a_refused_watch,

@@ -10,6 +10,7 @@ from raft_lab.base.errors import FailureKind, failure_kind_of
 from raft_lab.compare.differences import stepped
 from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.situation import Situation
+from raft_lab.course.challenges.agents import ProgramAgent
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.own_methods import is_plain, own_methods
 from raft_lab.course.exercises.topics import topics_attempted
@@ -45,6 +46,7 @@ class Answerer:
         self.answer = answer
         self.generators: list[Generator[Any, Any, Any]] = []  # those that calls have returned, by their numbers
         self.watches: defaultdict[int, CopiedWatches] = defaultdict(CopiedWatches)  # by their generator's number
+        self.yields_instructions = False  # whether its generators are clients' programs
         self.work_allowed = work_limit.work_done() + MAX_WORK
         self.handlers: dict[ProxyRequest, Callable[..., object]] = {
             ProxyRequest.STEPS: self.do_steps,
@@ -67,6 +69,7 @@ class Answerer:
         if task.is_capstone:  # its check asks for all else, stage by stage
             return Description(kind="page", name=getattr(self.answer, "__name__", ""))
         exercise: Any = task.exercise
+        self.yields_instructions = issubclass(exercise._run.agent, ProgramAgent) if task.is_challenge else task.is_ours
         if task.is_challenge:
             refusal = exercise._refusal(self.answer)
             self.answer = exercise._contestant(self.answer).converse  # the grader calls this to start each copy
@@ -163,7 +166,13 @@ class Answerer:
                 return True, finished.value
 
         has_finished, value = self._run_limited(run_to_next_yield)
-        return Returned(value=encoding.pack((has_finished, watches.numbered(value), *watches.canceled())))
+        reply = (has_finished, watches.numbered(value), *watches.canceled())
+        try:
+            return Returned(value=encoding.pack(reply))
+        except encoding.CannotBeSent:
+            if not self.yields_instructions:
+                raise
+            return Returned(value=encoding.pack(encoding.sendable(reply)))
 
     # Running the student's code
 

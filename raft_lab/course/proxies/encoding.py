@@ -10,7 +10,7 @@ import json
 import math
 import pickle
 import typing
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import field, is_dataclass, replace
 from types import ModuleType
 from typing import Any
@@ -122,6 +122,27 @@ def pack(value: Any) -> Any:
         if isinstance(value, container):
             return {"items": pack(container(value)), "original": _pack_opaque(value)}
     return _pack_opaque(value)
+
+
+def sendable(value: Any) -> Any:
+    """Return what a program has yielded, with only the `repr` of each part that cannot leave its process.
+
+    Such a part is no instruction. The check says so to the program, as it does in a notebook.
+    """
+    kind = type(value)
+    try:
+        pack(value)
+    except CannotBeSent:
+        if kind in (tuple, list):
+            return kind(map(sendable, value))
+        if isinstance(value, Mapping):
+            return {sendable(key): sendable(item) for key, item in value.items()}
+        if kind in _INSTRUCTIONS.values():
+            return kind(*(sendable(getattr(value, name)) for name in kind.__match_args__))
+        if isinstance(value, Value):  # a subclass of an instruction works in a notebook
+            raise
+        return Opaque(kind.__name__, repr(value)[:80], data="")
+    return value
 
 
 def _pack_opaque(value: Any) -> Any:

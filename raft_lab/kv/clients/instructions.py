@@ -5,7 +5,7 @@ course's checks. Such a host carries out only the five kinds of `Meaning`. It ma
 own.
 """
 
-import math
+import re
 from numbers import Real
 from typing import Any, NamedTuple, TypeAlias
 
@@ -17,6 +17,8 @@ from raft_lab.kv.protocol.requests import RegisterClient, WatchCreate
 from raft_lab.kv.server import REQUESTS
 
 _OF_THE_STORE = tuple(kind for kind in REQUESTS if kind is not RegisterClient)
+_MAX_US = 1e300  # hosts compute with floats
+_ADDRESS = re.compile(r" at 0x[0-9a-fA-F]*")
 
 
 class ResumeAtOnce(NamedTuple):
@@ -79,9 +81,17 @@ def meaning_of(yielded: object, now_us: int, commands: tuple[type, ...] = _OF_TH
 
 def no_instruction(yielded: object, advice: str = "") -> TypeError:
     """Return the error for a yielded value that means nothing."""
-    usual = 'Yield a request such as Range("x") or Put("x", "1"), a Pause(microseconds) or a watch.'
-    return TypeError(f"the program yields {yielded!r:.60}. {usual} {advice}".strip())
+    shown = _ADDRESS.sub("", repr(yielded)[:80])[:60]
+    if isinstance(yielded, Pause | Until | Within) and not _is_a_time(yielded.us):
+        remedy = "A time must be a number of microseconds, and not a huge one. For two seconds, write 2_000_000."
+    elif shown.startswith("<generator object"):  # the grader gets only the `repr` of a generator
+        remedy = "To call a function that has a `yield` of its own, write `yield from` instead of `yield`."
+    else:
+        remedy = f'Yield a request such as Range("x") or Put("x", "1"), a Pause(microseconds) or a watch. {advice}'
+    return TypeError(f"the program yields {shown}. {remedy}".strip())
 
 
 def _is_a_time(us: object) -> bool:
-    return isinstance(us, int) or (isinstance(us, Real) and math.isfinite(us))
+    if isinstance(us, int):
+        return abs(us) < _MAX_US
+    return isinstance(us, Real) and abs(float(us)) < _MAX_US

@@ -19,6 +19,7 @@ depend on anything else, such as random numbers. If they print something, it is 
 
 from collections.abc import Callable, Generator
 from dataclasses import dataclass
+from numbers import Real
 from typing import Any, TypeAlias
 
 from raft_lab.base.usage_warnings import warn
@@ -40,7 +41,7 @@ class Pause(Value):
     us: int
 
     def __post_init__(self) -> None:
-        if 0 < self.us < 1:
+        if isinstance(self.us, Real) and 0 < self.us < 1:  # the `yield` refuses what is no number
             warn(f"Pause counts microseconds. For {self.us:g} seconds, write Pause({round(self.us * 1e6):_}).")
 
 
