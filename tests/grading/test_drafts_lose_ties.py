@@ -23,6 +23,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="a
 TASK = GRADED["may-write"]
 DRAFT = handed_out(TASK.name).answer_cell
 RESPACED = DRAFT.replace("allowed = True", "allowed=True  # later").replace("    ", "  ")
+WITH_DOCSTRING = DRAFT.replace("    allowed = True", '    """Ask the TA."""\n    allowed = True')
+WITH_STRING = DRAFT.replace("allowed = True", 'allowed = True\n    """\n    allowed = token > seen\n    """')
 OWN = """\
 def may_write(seen, token):
     okay = seen is None or token > seen
@@ -50,10 +52,25 @@ def test_a_draft_of_any_edition_is_recognized_in_any_layout(task):
     assert not is_the_draft(task.name, solved(task, today))
 
 
-@pytest.mark.parametrize("draft", [DRAFT, RESPACED], ids=["untouched", "respaced"])
+@pytest.mark.parametrize(
+    "draft", [DRAFT, RESPACED, WITH_DOCSTRING, WITH_STRING], ids=["untouched", "respaced", "docstring", "string"]
+)
 def test_an_answer_in_a_new_cell_beats_the_draft(draft):
     mark = grade_answer(Submission("ada", (file(Cell((TASK.cell,), draft), Cell(("new",), OWN)),)), TASK.name)
     assert (mark.points, "okay" in mark.source) == (0, True)
+
+
+@pytest.mark.parametrize("draft", [DRAFT, WITH_DOCSTRING], ids=["untouched", "docstring"])
+def test_a_syntax_error_below_the_draft_is_what_the_feedback_explains(draft):
+    broken = OWN.replace("token):", "token)")
+    mark = grade_answer(Submission("ada", (file(Cell((TASK.cell,), draft), Cell(("new",), broken)),)), TASK.name)
+    assert mark.summary.startswith("Code cell 2 is not valid Python")
+    assert (mark.points, mark.source) == (0, broken)
+
+
+def test_a_wrong_answer_that_runs_beats_a_syntax_error():
+    cells = Cell((TASK.cell,), DRAFT), Cell(("new",), OWN), Cell(("newer",), "def may_write(seen, token)")
+    assert "okay" in grade_answer(Submission("ada", (file(*cells),)), TASK.name).source
 
 
 def test_an_answer_in_an_older_file_beats_the_draft():

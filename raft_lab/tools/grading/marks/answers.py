@@ -50,7 +50,17 @@ def mark_of_answer(task: Task, answer: Located, found: Found, notebook: Notebook
     if checked.mark is None:
         checked = yield CheckAnswer(task.name, as_written(answer, [cell.source for cell in notebook.cells]))
     mark = _own_mark(checked, answer["source"], found["left_out"], course)
+    are_drafts = (is_the_draft(task.name, other["source"], course) for other in found["answers"])
+    if found["left_out"] and not (mark.passed or mark.points) and all(are_drafts):
+        return _mark_of_ungraded_code(task, found, notebook)
     return replace(mark, notebook=notebook.name, code=answer["fingerprint"], note=found["note"])
+
+
+def _mark_of_ungraded_code(task: Task, found: Found, notebook: Notebook) -> Mark:
+    """Return a mark that shows the student's own code, and says why it could not be graded."""
+    reason = _savable(found["left_out"][:300])
+    source = _savable(notebook.cells[found["left_out_cell"]].source[:MAX_CODE_CHARS])
+    return replace(refused(task, reason), shown=f"{UNTESTED} {reason}", source=source, notebook=notebook.name)
 
 
 def mark_of_record(task: Task, program: str, notebook: Notebook, course: Course) -> Work[Mark]:

@@ -63,17 +63,27 @@ def begun(task: str, notebook: Notebook, course: Course = OURS) -> bool:
 def is_the_draft(task: str, source: str, course: Course = OURS) -> bool:
     """Return whether the code that was graded comes from a draft, unchanged or with a placeholder in its gap.
 
-    The draft may be from any edition. Comments, layout and imports do not matter.
+    The draft may be from any edition. Comments, docstrings, layout and imports do not matter.
     """
     if task not in course.tasks or not source:
         return False
     original = handed_out(task, course)
-    emptied = [between(original.answer_cell, placeholder) for placeholder in ("pass", "...")]
-    drafts = [original.answer_cell, *earlier(task, "drafts"), *original.drafts, *emptied]
+    emptied = between(original.answer_cell, "pass")
+    drafts = [original.answer_cell, *earlier(task, "drafts"), *original.drafts, emptied]
     statements = _statements_in(source)
     if not statements:  # a draft need not be valid Python
         return any(_contains_code(draft, source) for draft in drafts)
     return any(statements <= _statements_in(draft) for draft in drafts)
+
+
+class _WithoutRemarks(ast.NodeTransformer):
+    """Removes the statements that do nothing: docstrings, strings that serve as comments, `...` and `pass`."""
+
+    def visit_Expr(self, node: ast.Expr) -> ast.Expr | None:
+        return None if isinstance(node.value, ast.Constant) else node
+
+    def visit_Pass(self, node: ast.Pass) -> None:
+        return None
 
 
 @lru_cache(maxsize=1024)
@@ -81,7 +91,8 @@ def _statements_in(source: str) -> frozenset[str]:
     """Return a cell's statements without their layout, except imports. Return none if the cell cannot be parsed."""
     try:
         with warnings.catch_warnings(action="ignore"):  # such as those about a student's backslashes
-            statements = ast.parse(source).body
+            tree = ast.parse(source)
+        statements = _WithoutRemarks().visit(tree).body
         return frozenset(ast.dump(one) for one in statements if not isinstance(one, ast.Import | ast.ImportFrom))
     except (SyntaxError, ValueError, RecursionError, MemoryError):
         return frozenset()

@@ -222,6 +222,8 @@ def _marks_of_cells(task: Task, notebooks: Sequence[Notebook], grading: Grading)
                 return _Marks(marks, has_more=True)
             marks.append(mark_without_answer(task, found, notebook))
         new_answers = [answer for answer in found.get("answers", ()) if answer["digest"] not in digests]
+        if found.get("left_out") and not new_answers:  # the code that is left out may be new
+            new_answers = found["answers"][:1]
         for answer in new_answers:
             if len(marks) == MAX_ANSWERS:
                 return _Marks(marks, has_more=True)

@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache
 from itertools import groupby
+from typing import NamedTuple
 
 from raft_lab.base.values import Value
 from raft_lab.course.lessons.declaration import Task
@@ -37,6 +38,13 @@ class NoAnswer(Exception):
         super().__init__(reason)
         self.reason = reason
         self.started = started
+
+
+class UngradedCode(NamedTuple):
+    """Code that looks like an answer or its helper: a sentence on why it is not graded, and the number of its cell."""
+
+    reason: str
+    cell: int
 
 
 class AnswerInCells(Value):
@@ -66,14 +74,14 @@ class NotebookAnswers(Value):
         answers: the different answers, the most likely one first.
         note: a remark for the report, or ''.
         compiler_flags: what the notebook imports from `__future__`.
-        left_out: a sentence about code that looks like an answer or its helper, but is not graded, or ''.
+        left_out: code that looks like an answer or its helper, but is not graded, or None.
     """
 
     cells: Sequence[Cell]
     answers: Sequence[AnswerInCells]
     note: str
     compiler_flags: int
-    left_out: str
+    left_out: UngradedCode | None
 
     def source_of(self, answer: AnswerInCells) -> str:
         """Return the lines of the notebook on which an answer depends, as the student wrote them."""
@@ -170,17 +178,17 @@ class _Search:
         if is_still_the_same_answer and any(_may_correct(answer, statement) for statement in added):
             yield replace(answer, depends=depends_at_the_end)
 
-    def invalid_answer(self) -> str:
-        """Return a sentence about a cell that seems to have an answer but is not valid Python, or ''."""
+    def invalid_answer(self) -> UngradedCode | None:
+        """Return a cell that seems to have an answer but is not valid Python, or None."""
         name = self.task.defines
         sign = re.compile(rf"\b((def|class) {name}\b|{name} ?=|{self.task.called}\.(base\b|check\((?!{name}\b)))")
         for number, error in self.syntax_errors.items():
             if number in self.own_cells or sign.search(self.cells[number].source):
-                return f"Code cell {number + 1} is not valid Python: {error}."
-        return ""
+                return UngradedCode(f"Code cell {number + 1} is not valid Python: {error}.", number)
+        return None
 
-    def unchecked_answer(self, answers: Iterable[AnswerInCells]) -> str:
-        """Return a sentence about a renamed answer that is not a part of these `answers`, or ''.
+    def unchecked_answer(self, answers: Iterable[AnswerInCells]) -> UngradedCode | None:
+        """Return a renamed answer that is not a part of these `answers`, or None.
 
         Such an answer is derived from the exercise's base, or its check has been turned into a comment. It may
         also be the method that the exercise asks for, without a class around it.
@@ -189,14 +197,15 @@ class _Search:
         names = set(re.findall(rf"\bclass (\w+)\({self.task.called}\.base\b", code))
         names.update(re.findall(rf"\b{self.task.called}\.check\((\w+)", code))
         names.update(getattr(self.task.exercise, "missing", ()))
-        defined = {name for statement in self.slicer.statements for name in statement.binds}
+        defined = {name: statement.cell for statement in self.slicer.statements for name in statement.binds}
         graded = {name for answer in answers for statement in answer.depends for name in statement.binds}
-        if unchecked := (names & defined) - graded - {self.task.defines}:
-            return f"{min(unchecked)} looks like an answer, but is neither called {self.task.defines} nor checked."
-        return ""
+        if unchecked := names.intersection(defined) - graded - {self.task.defines}:
+            reason = f"{min(unchecked)} looks like an answer, but is neither called {self.task.defines} nor checked."
+            return UngradedCode(reason, defined[min(unchecked)])
+        return None
 
-    def lost_helper(self, answer: AnswerInCells) -> str:
-        """Return a sentence about a helper or module that the answer probably does not get as intended, or ''.
+    def lost_helper(self, answer: AnswerInCells) -> UngradedCode | None:
+        """Return a helper or module that the answer probably does not get as intended, or None.
 
         Either another cell has overwritten it with a value, or its later version is in a cell that is not valid Python.
         """
@@ -206,12 +215,14 @@ class _Search:
         for name, statement in last.items():
             was_a_helper = any(name in helper.binds and helper.cell < statement.cell for helper in helpers)
             if was_a_helper and not isinstance(statement.node, _HELPERS) and statement.cell != answer.cell:
-                return f"It uses {name}, but code cell {statement.cell + 1} gives that name another value."
+                reason = f"It uses {name}, but code cell {statement.cell + 1} gives that name another value."
+                return UngradedCode(reason, statement.cell)
             definition = re.compile(rf"^((def|class) {name}\b|{name} *=(?!=))", re.MULTILINE)
             for number, error in self.syntax_errors.items():
                 if number > statement.cell and definition.search(self.cells[number].source):
-                    return f"Code cell {number + 1} defines {name} again, but is not valid Python: {error}."
-        return ""
+                    reason = f"Code cell {number + 1} defines {name} again, but is not valid Python: {error}."
+                    return UngradedCode(reason, number)
+        return None
 
     def why_nothing_was_found(self) -> NoAnswer:
         """Return the error for a notebook without an answer."""
@@ -221,7 +232,7 @@ class _Search:
                 return NoAnswer(f"The answer's cell is not valid Python: {error}.", started=True)
         if not self.own_cells:
             if left_out := self.invalid_answer() or self.unchecked_answer([]):
-                return NoAnswer(left_out, started=True)
+                return NoAnswer(left_out.reason, started=True)
             return NoAnswer(f"No cell defines {name}. Was the answer's cell deleted?", started=False)
         other_names: list[str] = []
         for statement in self._from_the_bottom(self.own_cells):

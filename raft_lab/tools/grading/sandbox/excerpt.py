@@ -47,12 +47,13 @@ class Located(TypedDict):
 
 
 class Found(TypedDict, total=False):
-    """What the reply to FIND says about one task. It has either the first three keys or the last two.
+    """What the reply to FIND says about one task. It has either the last two keys, or only others.
 
     Attributes:
         answers: the different answers, the most likely one first.
         note: a remark for the report about where they were found.
         left_out: a sentence about code that looks like an answer or its helper, but is not graded.
+        left_out_cell: the number of the cell with that code, if there is any.
         missing: why the notebook has no answer.
         started: whether the student has tried.
     """
@@ -60,6 +61,7 @@ class Found(TypedDict, total=False):
     answers: list[Located]
     note: str
     left_out: str
+    left_out_cell: int
     missing: str
     started: bool
 

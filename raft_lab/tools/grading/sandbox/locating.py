@@ -19,7 +19,10 @@ def located(notebook: NotebookAnswers, task: Task, count: int) -> Found:
     for answer in notebook.answers:
         different.setdefault(answer.digest(), answer)
     answers = [_located(answer, notebook, task) for answer in islice(different.values(), count)]
-    return Found(answers=answers, note=notebook.note, left_out=notebook.left_out)
+    found = Found(answers=answers, note=notebook.note, left_out="")
+    if notebook.left_out:
+        found["left_out"], found["left_out_cell"] = notebook.left_out
+    return found
 
 
 def _located(answer: AnswerInCells, notebook: NotebookAnswers, task: Task) -> Located:
