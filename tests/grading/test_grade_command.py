@@ -242,3 +242,36 @@ def test_a_new_name_removes_nothing_and_changes_no_grade(file, option):
     assert points()["Kleo Stone"] == "2"
     Path("hw1/.saved/table.json").unlink()  # the list of changes must still add up to the table
     assert "->" not in run("grade hw1")
+
+
+@pytest.mark.parametrize(("file", "option"), [("new.csv", "--roster new.csv"), ("hw1/class.csv", "")])
+def test_files_with_an_earlier_name_stay_the_students_own(file, option):
+    write("hw1/class.csv", CLASS.replace("Cleo,", "Cleo Old,").replace("Noor,", "Noor Old,"))
+    write("folders/Cleo Old/07.ipynb", answer(RIGHT))
+    write("folders/Noor Old/07.ipynb", answer(WRONG))
+    run("grade hw1 folders --handed-in 2026-10-05T12:00 --workers 1")
+    run("correct hw1 noor may-write 2")
+    before = points()
+
+    for cleo, noor in (("Mia Stone", "Zara Khan"), ("Eva Lin", "Ida Berg")):
+        write(file, CLASS.replace("Cleo,", f"{cleo},").replace("Noor,", f"{noor},"))
+        said = run(f"grade hw1 {option} --workers 1") + run("grade hw1 --workers 1")
+
+        assert points() == {"Ada": before["Ada"], "Ben": before["Ben"], cleo: before["Cleo Old"], noor: "2"}
+        assert "->" not in said
+        assert "was removed" not in said
+
+
+def test_a_correction_and_an_extension_follow_a_new_name_and_address():
+    others = "Name,ID,Email\nAda,101,ada@uni.edu\nBen,102,ben@uni.edu\nNoor,103,noor@uni.edu\n"
+    write("hw1/class.csv", others + "Mia Old,201,old@uni.edu\n")
+    write("hw1/assignment.toml", SETTINGS + '\n[extensions]\n"Mia Old" = 2026-10-09T23:59:00-05:00\n')
+    write("folders/Mia Old/07.ipynb", answer(WRONG))
+    run("grade hw1 folders --handed-in 2026-10-08T12:00 --workers 1")
+    run("correct hw1 mia may-write 2")
+    write("new.csv", others + "Mia New,201,new@uni.edu\n")
+
+    run("grade hw1 --roster new.csv --workers 1")
+
+    assert points() == {"Ada": "3", "Ben": "0", "Noor": "0", "Mia New": "2"}
+    assert "extended" in Path("hw1/grades.csv").read_text(encoding="utf-8")

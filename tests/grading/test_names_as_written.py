@@ -96,7 +96,12 @@ def test_a_name_stays_text_in_the_gradebook_and_a_platform_gets_its_ids_back(tab
         ("Ruiz, Ana Sr.", "Ana Ruiz Sr."),
         ("RUIZ, ANA, JR", "ANA RUIZ JR"),
         ("Ana Ruiz, Jr., Ph.D.", "Ana Ruiz Jr. Ph.D."),
-        ("Ana Ruiz, MD", "Ana Ruiz MD"),
+        ("Ruiz, Ana, MD", "Ana Ruiz MD"),
+        ("Ana Ruiz, II", "Ana Ruiz II"),
+        ("Smith, JR", "JR Smith"),
+        ("Smith, JR, III", "JR Smith III"),
+        ("De Souza, JD", "JD De Souza"),
+        ("Tanaka, Ii", "Ii Tanaka"),
         ("Abdur Rahman, Md", "Md Abdur Rahman"),
         ("NGUYEN THI, VI", "VI NGUYEN THI"),
         ("Van Dyke, J.R.", "J.R. Van Dyke"),
@@ -107,6 +112,15 @@ def test_a_suffix_ends_a_name_and_files_in_the_order_of_the_list_still_match(lis
     roster = Roster(write_list(f'Name\n"{listed}"\n'))
     assert list(roster.people) == [name]
     assert roster.students_called(plain(listed)) == [name]
+
+
+def test_a_file_may_lack_the_suffix_unless_that_is_another_students_name():
+    roster = Roster(write_list('Name\n"Ruiz, Ana, Jr."\n"King Jr., Martin"\n"Doe, John, Jr."\n"Doe, John"\n'))
+    assert roster.matched_by_id(["Ana Ruiz", "Martin King"]) == {
+        "Ana Ruiz": "Ana Ruiz Jr.",
+        "Martin King": "Martin King Jr.",
+    }
+    assert roster.students_called("John Doe") == ["John Doe"]
 
 
 @pytest.mark.parametrize(

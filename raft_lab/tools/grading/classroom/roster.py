@@ -4,11 +4,12 @@ import copy
 import html
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.tools.grading.classroom.class_list import NUMBER_COLUMNS, ClassList, Platform, Row, comparable_id
+from raft_lab.tools.grading.classroom.name_order import without_suffixes
 from raft_lab.tools.grading.classroom.tables import restored_id
 from raft_lab.tools.grading.submissions.names import fits_damaged, may_be_called, plain, resembles, student_of
 
@@ -47,13 +48,12 @@ class Roster(ClassList):
 
     def __init__(self, path: Path, table: list[Row] | None = None, encoding: str = "") -> None:
         super().__init__(path, table, encoding)
-        self._by_spelling: dict[str, list[str]] = {}
+        self._by_spelling = self._spelled({student: self.names_of(student) for student in self.people})
+        # These spellings count only if they are nobody's name on the list.
+        short_names = {student: {without_suffixes(self._name_as_listed(row))} for student, row in self.rows.items()}
+        self._by_other_spelling = self._spelled_otherwise(short_names)
         self._by_id: dict[str, list[str]] = {}
         for student, person in self.people.items():
-            # Platforms name files after the list, where a suffix may stand elsewhere.
-            as_listed = self._name_as_listed(self.rows[student])
-            for spelling in may_be_called(person.name, *person.ids) | may_be_called(as_listed, *person.ids):
-                self._by_spelling.setdefault(spelling, []).append(student)
             for identifier in set(map(comparable_id, person.ids)):
                 self._by_id.setdefault(identifier, []).append(student)
         self._by_platforms_number: dict[str, list[str]] = {}
@@ -63,6 +63,28 @@ class Roster(ClassList):
                 self._by_platforms_number.setdefault(number, []).append(student)
         # Submissions that have the name of a listed student but are someone else's, each with that student; see `among`
         self._namesakes: dict[str, str] = {}
+
+    def names_of(self, student: str) -> set[str]:
+        """Return a student's label and name. Platforms name files after the list, where a suffix may be elsewhere."""
+        return {student, self.people[student].name, self._name_as_listed(self.rows[student])}
+
+    def with_earlier_names(self, names: Mapping[str, set[str]]) -> "Roster":
+        """Return a class list on which students also match these names, unless another student now has one of them."""
+        roster = copy.copy(self)
+        roster._by_other_spelling = self._by_other_spelling | self._spelled_otherwise(names)
+        return roster
+
+    def _spelled_otherwise(self, names: Mapping[str, set[str]]) -> dict[str, list[str]]:
+        return self._spelled({student: own - self.names_of(student) for student, own in names.items()})
+
+    def _spelled(self, names: Mapping[str, set[str]]) -> dict[str, list[str]]:
+        """Return the students by each way in which a file may spell one of their names."""
+        by_spelling: dict[str, list[str]] = {}
+        for student, own in names.items():
+            ids = self.people[student].ids
+            for spelling in {spelling for name in own for spelling in may_be_called(name, *ids)}:
+                by_spelling.setdefault(spelling, []).append(student)
+        return by_spelling
 
     # Matching one name
 
@@ -106,14 +128,17 @@ class Roster(ClassList):
             if not by_id:
                 return list(filter(self.is_unknown_to_platform, self._exactly(submission.name)))
             if self.is_worksheet and self.groups:  # the number may be that of a group which has a new name
-                by_id = [student for student in by_id if resembles(self.people[student].name, submission.name)]
+                by_id = [student for student in by_id if self._resembles(student, submission.name)]
             return [] if self._contradiction(submission) else by_id
         # The number may be from another system and equal an ID by chance, so the name must not contradict it.
         by_name = self._exactly(submission.name) or self._despite_damage(submission.name)
         if by_name:
             by_both = [student for student in by_name if student in by_id]
             return by_both if by_both else by_name  # the ID can only choose among students with this name
-        return [student for student in by_id if resembles(self.people[student].name, submission.name)]
+        return [student for student in by_id if self._resembles(student, submission.name)]
+
+    def _resembles(self, student: str, name: str) -> bool:
+        return resembles(self.people[student].name, name) or student in self._exactly(name)
 
     def _is_decided_by_id(self, submission: _NameAndId) -> bool:
         """Return whether only a student with the submission's ID can match it, even if another has its name."""
@@ -142,7 +167,8 @@ class Roster(ClassList):
 
     def _exactly(self, text: str) -> list[str]:
         """Return the students who have this name or ID, apart from accents, punctuation and the order of words."""
-        return list(self._by_spelling.get(plain(text), ()))
+        spelling = plain(text)
+        return list(self._by_spelling.get(spelling) or self._by_other_spelling.get(spelling, []))
 
     def _with_id(self, text: str) -> list[str]:
         """Return the students who have this ID in any column."""
@@ -228,7 +254,7 @@ class Roster(ClassList):
         for name in names:
             student = self.listed_as(name)
             without_id = name.rpartition("_")[0]
-            matches_by_name = student in self._exactly(name) + self._exactly(without_id)
+            matches_by_name = any(student in self._by_spelling.get(plain(text), ()) for text in (name, without_id))
             if student != name and not matches_by_name:
                 matches[name] = student
         return matches

@@ -48,6 +48,7 @@ from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, C
 from raft_lab.tools.grading.assignment.settings.settings_file import read_text, settings_in, unchecked_settings_in
 from raft_lab.tools.grading.assignment.settings.settings_text import with_correction, with_setting
 from raft_lab.tools.grading.classroom.deadlines import listed_deadlines
+from raft_lab.tools.grading.classroom.earlier_names import EarlierNames
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name, students_meant
 from raft_lab.tools.grading.classroom.moodle_dates import moodles_dates
 from raft_lab.tools.grading.classroom.newer_list import NewerList, merged
@@ -120,10 +121,11 @@ class Assignment:
         self._text = read_text(folder)
         self.settings = settings_in(self._text, folder / SETTINGS_FILE)
         self.course = self.settings.course(folder)
+        self._names = EarlierNames(folder / SAVED / "names.json")
         self._roster = None
         if self.settings.class_list:
             transaction.watch(folder / self.settings.class_list)
-            self._roster = Roster(folder / self.settings.class_list)
+            self._roster = self._names.applied_to(Roster(folder / self.settings.class_list))
 
     def replace_class_list(self, file: Path, encoding: str = "") -> None:
         """Use a newer class list from now on. Students whom it lacks keep their rows."""
@@ -146,7 +148,7 @@ class Assignment:
         if self.settings.class_list != name:
             self._edit_settings(with_setting(self._text, "class_list", name))
         self._has_other_class_list = not self._roster or self._roster.rows != roster.rows
-        self._roster = roster
+        self._roster = self._names.applied_to(roster, self._renamed)
         self._new_class_list = file
 
     def facts(self, new_downloads: Sequence[Path] = (), student: str = "", handed_in: str = "") -> Facts:
@@ -229,6 +231,8 @@ class Assignment:
         results = facts.scored(marked.results)
         saved, log = folder / SAVED, folder / CHANGES
         before, renamed = self._with_new_names(last_table(saved, log, outputs.table), results, roster)
+        if roster:
+            transaction.write(self._names.file, self._names.text())
         if roster and outputs.gradebook:
             grades = gradebook.present_and_new_grades(roster, results, outputs.title)
             without_work = [result.student for result in results.results if not result.has_submission]
