@@ -91,6 +91,28 @@ def test_another_role_of_a_finished_page_does_not_hide_a_mistake(name):
     assert not verdict.caveat
 
 
+@pytest.mark.parametrize(
+    ("stage", "edits"),
+    [
+        (3, ["numbers-requests", "or m.term != self.current_term or m.serial => or m.serial"]),
+        (
+            4,
+            [
+                'last_log_term") => last_log_term round")',
+                'vote_granted") => vote_granted round")',
+                "self.votes = set() => self.votes = set(); self.round = 0",
+                "self.votes = {self.id} => self.votes = {self.id}; self.round += 1",
+                "self.last_index, self.log[-1].term)) => self.last_index, self.log[-1].term, self.round))",
+                "self.current_term, granted) => self.current_term, granted, m.round)",
+                "m.term == self.current_term and m.vote_granted => m.round == self.round and m.vote_granted",
+            ],
+        ),
+    ],
+)
+def test_a_counter_that_a_restart_resets_cannot_stand_in_for_the_term(stage, edits):
+    assert YOUR_RAFT.check(page_of(edited(edits))).failed_stage == stage
+
+
 def test_our_page_fails_if_its_follower_looks_for_a_conflict_only_at_the_first_entry():
     """Three servers that run this page can sell a seat twice."""
     edit = ["if index <= self.last_index and", "if prev + 1 == index <= self.last_index and"]

@@ -129,7 +129,7 @@ def test_fuzz_does_not_clear_a_page_in_which_the_capstone_shows_harm(name):
     is_cleared = answer_of_fuzz(as_server(page)).startswith(("No harm found", "Slower"))
     assert is_cleared == (name in EXCEPTIONS["saved by their own leader"])
     if is_cleared:
-        assert "the engine takes over from stage 3 on" in str(verdict)
+        assert "your stages after stage 2" in str(verdict)
 
 
 @pytest.mark.nightly

@@ -4,7 +4,7 @@ They say who hears from whom, and never count messages or entries. So they work 
 way to batch entries or to go back. Simple directed runs come first, because a verdict shows the first mistake.
 """
 
-from raft_lab.check.directed_runs.directed_run import FOLLOWER, LEADER, MANY, S1, S2, S3, S4, S5, DirectedRun
+from raft_lab.check.directed_runs.directed_run import CRASH, FOLLOWER, LEADER, MANY, S1, S2, S3, S4, S5, DirectedRun
 from raft_lab.check.directed_runs.promises.mistake import Mistake
 from raft_lab.check.directed_runs.promises.stalls import match_indexes
 from raft_lab.check.directed_runs.trial import Broken, Trial
@@ -133,6 +133,14 @@ def second_reign(run: Trial) -> None:
     run.elect(S5, S3, S4).sell(S5, S1).probe(S1)
     run.elect(S1, S3, S4).probe(S1).sell(S1, S3).probe(S1)
     run.send_heartbeats(S1).deliver_latest(S1, S2).redeliver_backwards(S2).redeliver_backwards(S1).recover()
+
+
+def second_life(run: Trial) -> None:
+    """Let S1 campaign and lead again after a restart. A counter that it has not saved makes old replies look new."""
+    run.elect(S1, S2, S3).sell(S1, S2, count=3)
+    run.elect(S5, S3, S4).sell(S5, S1).reboot(S1)
+    run.fork().timeout(S1).probe(S1)
+    run.elect(S1, S3, S4).probe(S1).sell(S1, S3).probe(S1).recover()
 
 
 def repeated_refusals(run: Trial) -> None:
@@ -349,6 +357,7 @@ DIRECTED_RUNS = (
     DirectedRun(split_votes, 3),
     DirectedRun(taking_turns, 3),
     DirectedRun(many_terms, 3),
+    DirectedRun(second_life, 5, first_stage=CRASH),
 )
 
 LONG_DIRECTED_RUNS = (

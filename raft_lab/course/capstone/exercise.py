@@ -81,7 +81,8 @@ class Capstone:
                 return replace(verdict, looked=_WITH_ENGINES_REPLIES)
             if finding.playing < written:
                 return replace(
-                    verdict, looked=f"In this run, the engine takes over from stage {finding.playing + 1} on."
+                    verdict,
+                    looked=f"In this run, the engine does the work of your stages after stage {finding.playing}.",
                 )
             return replace(verdict, looked=_REOPENED) if search.needs_later_stages(finding) else verdict
         if obstacle:
