@@ -68,6 +68,14 @@ def test_a_syntax_error_below_the_draft_is_what_the_feedback_explains(draft):
     assert (mark.points, mark.source) == (0, broken)
 
 
+def test_a_star_import_in_another_cell_does_not_hide_a_syntax_error():
+    broken = OWN.replace("token):", "token)")
+    cells = Cell((TASK.cell,), broken), Cell(("later",), "from math import *")
+    mark = grade_answer(Submission("ada", (file(*cells),)), TASK.name)
+    assert "is not valid Python" in mark.summary
+    assert mark.source == broken
+
+
 def test_a_wrong_answer_that_runs_beats_a_syntax_error():
     cells = Cell((TASK.cell,), DRAFT), Cell(("new",), OWN), Cell(("newer",), "def may_write(seen, token)")
     assert "okay" in grade_answer(Submission("ada", (file(*cells),)), TASK.name).source

@@ -6,7 +6,7 @@ from dataclasses import replace
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.marks.checking import refused
-from raft_lab.tools.grading.marks.drafts import is_the_draft, names_to_assign
+from raft_lab.tools.grading.marks.drafts import is_the_draft, names_to_assign, only_imports
 from raft_lab.tools.grading.marks.jobs import CheckAnswer, Checked, FindAnswers, Grading, Searched, Work
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import MAX_CODE_CHARS, UNTESTED, Doubt, Mark
@@ -50,8 +50,9 @@ def mark_of_answer(task: Task, answer: Located, found: Found, notebook: Notebook
     if checked.mark is None:
         checked = yield CheckAnswer(task.name, as_written(answer, [cell.source for cell in notebook.cells]))
     mark = _own_mark(checked, answer["source"], found["left_out"], course)
-    are_drafts = (is_the_draft(task.name, other["source"], course) for other in found["answers"])
-    if found["left_out"] and not (mark.passed or mark.points) and all(are_drafts):
+    sources = (other["source"] for other in found["answers"])
+    are_no_attempts = (is_the_draft(task.name, source, course) or only_imports(source) for source in sources)
+    if found["left_out"] and not (mark.passed or mark.points) and all(are_no_attempts):
         return _mark_of_ungraded_code(task, found, notebook)
     return replace(mark, notebook=notebook.name, code=answer["fingerprint"], note=found["note"])
 

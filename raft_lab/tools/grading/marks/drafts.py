@@ -76,6 +76,15 @@ def is_the_draft(task: str, source: str, course: Course = OURS) -> bool:
     return any(statements <= _statements_in(draft) for draft in drafts)
 
 
+def only_imports(source: str) -> bool:
+    """Return whether code only has imports. It is tried as an answer, because `import *` may define any name."""
+    try:
+        with warnings.catch_warnings(action="ignore"):
+            return all(isinstance(one, ast.Import | ast.ImportFrom) for one in ast.parse(source).body)
+    except (SyntaxError, ValueError, RecursionError, MemoryError):
+        return False
+
+
 class _WithoutRemarks(ast.NodeTransformer):
     """Removes the statements that do nothing: docstrings, strings that serve as comments, `...` and `pass`."""
 
