@@ -75,6 +75,12 @@ def test_if_faults_end_both_pods_the_printer_may_stand_still_until_a_new_one_has
     assert verdict_on("handover", BANKS["handover"]["right"][style]).passed
 
 
+def test_an_elector_cannot_escape_the_durations_with_another_key():
+    code = CHALLENGES["handover"].solution.replace('"lease"', '"leader"').replace("> 15", "> 13")
+    creates_it = 'yield Txn([mod_revision("leader") == 0], [Put("leader", "")])\n'
+    assert 'the key "lease"' in verdict_on("handover", creates_it + code).summary
+
+
 def test_electors_that_keep_exiting_gain_no_time(monkeypatch):
     def exits(pod):
         yield Pause(1_000_000)

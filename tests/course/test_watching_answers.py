@@ -204,3 +204,57 @@ def test_an_elector_that_watches_must_not_count_from_its_own_start():
 def test_a_lease_of_etcd_must_last_as_long_as_lease_duration():
     code = ours_with("handover", ('Put("lease", pod.name)', 'Put("lease", pod.name, lease=(yield LeaseGrant(13)).id)'))
     assert "LeaseDuration" in verdict_on("handover", code).summary
+
+
+ELECTOR_WITH_A_LEASE = """
+while not pod.is_stopping:
+    try:
+        kvs = (yield Range("lease")).kvs
+        if not (kvs and kvs[0].value):
+            now = pod.clock()
+            lease = (yield LeaseGrant(15)).id
+            is_unchanged = mod_revision("lease") == (kvs[0].mod_revision if kvs else 0)
+            write = yield Txn([is_unchanged], [Put("lease", pod.name, lease=lease)])
+            if write.succeeded:
+                break
+        elif kvs[0].value.decode() == pod.name:
+            yield LeaseRevoke(kvs[0].lease)
+    except (EtcdError, Unknown):
+        pass
+    yield Pause(2_000_000)
+else:
+    try:
+        yield Txn([value("lease") == pod.name], [Put("lease", "")])
+    except (EtcdError, Unknown):
+        pass
+    return
+deadline = now + 12
+if pod.clock() < deadline:
+    pod.sell_from((yield pod.next_seat(write.revision)), write.revision)
+    pod.work_until(deadline)
+while pod.clock() < deadline and not pod.is_stopping:
+    yield Pause(2_000_000)
+    try:
+        now = pod.clock()
+        if (yield LeaseKeepAlive(lease)).ttl <= 0:
+            return
+        deadline = now + 12
+        pod.work_until(deadline)
+    except (EtcdError, Unknown):
+        pass
+pod.work_until(0)
+while pod.is_printing:
+    yield Pause(100_000)
+try:
+    yield LeaseRevoke(lease)
+except (EtcdError, Unknown):
+    pass
+"""
+
+
+def test_an_elector_with_a_lease_of_etcd_must_notice_that_it_has_expired():
+    imports = "from raft_lab.kv import value\n"
+    imports += "from raft_lab.kv.protocol.requests import LeaseGrant, LeaseKeepAlive, LeaseRevoke\n"
+    assert verdict_on("handover", imports + ELECTOR_WITH_A_LEASE).passed
+    careless = ELECTOR_WITH_A_LEASE.replace(".ttl <= 0", " is None")
+    assert verdict_on("handover", imports + careless).summary.startswith("Two pods lead")

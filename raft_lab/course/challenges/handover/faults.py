@@ -19,6 +19,7 @@ class Kind(Enum):
     CUT = auto()
     SLOW_TICKETS = auto()
     LATE_TICKET = auto()
+    FREEZE = auto()
     FREEZE_BEFORE = auto()
     FREEZE_AFTER = auto()
     LOST_ANSWER = auto()
@@ -78,7 +79,8 @@ def _for_the_leader() -> Iterator[Script]:
         yield Script((stop, Fault(5, kind, spared)))
     for kind, spared in itertools.product((Kind.FREEZE_BEFORE, Kind.FREEZE_AFTER), range(2)):
         yield Script((Fault(3, kind, spared), Fault(22.5, Kind.STOP)))  # it wakes up, and finds the Lease free
-    for spared in range(2):  # an elector that watches may write without a read
+    yield Script((Fault(3, Kind.FREEZE),))  # between two requests
+    for spared in range(3):  # the write that wins may be its first request, or a later one
         yield Script((Fault(0, Kind.LOST_ANSWER, spared), Fault(1, Kind.STOP)))  # it does not know that it has won
 
 

@@ -165,6 +165,9 @@ class HandoverRun(Run):
             case Kind.CUT:
                 pod.cut_until = self._now + _LONG_S
                 self._disturb(pod, _LONG_S + _TIMEOUT_S, f"{pod.name} cannot reach etcd for {_LONG_S} s.")
+            case Kind.FREEZE:
+                pod.frozen_until = self._now + _LONG_S
+                self._disturb(pod, _LONG_S, f"{pod.name} freezes for {_LONG_S} s.")
             case Kind.CRASH:
                 self._disturb(pod, 0, f"{pod.name} crashes.")
                 self._end(pod)
@@ -209,6 +212,9 @@ class HandoverRun(Run):
         outcome = None
         yields_at_once = 0
         while pod.is_running:
+            if pod.frozen_until - self._now > _ONE_WAY_S:
+                yield pod.frozen_until - self._now
+                continue
             self._update_watches(pod)
             clock = pod.clock_at_start + self._now
             has_ended, yielded, orders = resume(outcome, name, clock, pod.is_stopping, pod.is_printing)
@@ -335,7 +341,8 @@ class HandoverRun(Run):
             return response
         self._holders[-1].period.end_s = self._now
         self._holders.append(Holder(after, Period(self._now, math.inf)))
-        self._tell(f"{pod.name} {'takes' if after else 'empties'} the Lease, at revision {self._store.revision}.")
+        if not isinstance(request, LeaseExpire):  # no pod has sent that
+            self._tell(f"{pod.name} {'takes' if after else 'empties'} the Lease, at revision {self._store.revision}.")
         for worker in self._workers():
             if worker is not pod and not after:
                 raise Harm(f"{pod.name} erases the name of {worker.name}, which is still working.", "Releasing")
@@ -400,6 +407,8 @@ class HandoverRun(Run):
             self._tell(f"{pod.name} starts to work, with a deadline in {end - self._now:.0f} s.")
             if others:
                 raise Harm(f"Two pods lead: {pod.name} starts while {others[0].name} is still working.")
+            if not any(holder.name for holder in self._holders):
+                raise Harm(f'{pod.name} starts to work, but no pod has written its name into the key "lease".')
             self._start(self._sell(pod, pod.work[-1]))
 
     def _sell(self, pod: _PodState, work: Period) -> Activity:
