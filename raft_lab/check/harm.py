@@ -2,15 +2,18 @@
 
 Most invariants say how Raft keeps its promises, and a changed Raft may keep them in another way. Harm is what no design
 may do: elect two leaders in a term, lose or replace a committed command, or give a client a wrong answer. So commands
-are compared here, and not their terms, the no-ops between them, or what the servers note about each other.
+are compared here, and not their terms, the no-ops between them, or what the servers note about each other. And
+a read is stale only if the clients can tell; see `stale_reads.py`.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 
+from raft_lab.check.stale_reads import Performed, what_clients_notice
 from raft_lab.raft import Applied, Command, Log, Noop, Server, State
 from raft_lab.raft.clients import ANSWERED, EXPIRED
 from raft_lab.raft.state import Answer, ReadDone
-from raft_lab.sim import Action, Transition, Violation, World
+from raft_lab.sim import Violation, World
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.ghosts import SESSION_METHODS, Ghosts
 from raft_lab.sim.invariants.of_raft import election_safety
@@ -22,6 +25,7 @@ from raft_lab.sim.invariants.registry import INVARIANTS
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.violations import broken_among
 
+FRESH_READS = "Fresh Reads"
 _MAX_DATA_CHARS = 60
 _LOST = "a new leader lacks a committed entry"
 _REPLACED = "servers commit different entries at the same index"
@@ -35,7 +39,7 @@ HARMS = {
     "Same Commands": _REPLACED,
     "State Is the Fold": "a server has the wrong data",
     "Same Data": "the servers' data drifts apart",
-    "Fresh Reads": "a client reads stale data",
+    FRESH_READS: "a client reads stale data",
     "Stored Reply": _WRONG_ANSWER,
     "Linearizability": _WRONG_ANSWER,
 } | {invariant.name: "a customer is cheated" for invariant in SHOP_INVARIANTS}
@@ -43,7 +47,7 @@ HARMS = {
 
 _ALSO_ABOUT_SESSIONS = ("State Is the Fold", "Stored Reply")  # they demand Raft's own way to keep sessions
 JUDGED_BY_VALUES = frozenset(
-    {"Election Safety", "Leader Completeness", "State Machine Safety", "Fresh Reads", *_ALSO_ABOUT_SESSIONS}
+    {"Election Safety", "Leader Completeness", "State Machine Safety", FRESH_READS, *_ALSO_ABOUT_SESSIONS}
 )
 """The invariants that also break over terms, indexes or no-ops. `HarmCheck` compares only values."""
 
@@ -68,19 +72,36 @@ class HarmCheck:
         server = ServerTraits(behaviour).server
         self._has_own_sessions = any(getattr(server, name) is not getattr(Server, name) for name in SESSION_METHODS)
 
-    def of_action(self, before: World, action: Action, done: Transition) -> list[Violation]:
-        """Return the harm that an action has done, also to a shop's customers or to a user's own invariants."""
-        harm = self.of_step(before, done.world, action.actor, done.answers)
+    def of_last_action(self, run: Sequence[Performed]) -> list[Violation]:
+        """Return the harm of a run's last action, also to a shop's customers or to a user's own invariants."""
+        before, action, done = run[-1]
+        harm = self.of_step(before, done.world, action.actor, done.answers, lambda: run)
         if harm is not None:
             return [harm]
         return [] if self._others is None else broken_among(self._others, before, action, done)
 
-    def of_step(self, before: World, after: World, actor: str, answers: Sequence[Answer]) -> Violation | None:
-        """Return the harm that a step of the server `actor` has done to logs, data or answers, or None."""
+    def of_step(
+        self,
+        before: World,
+        after: World,
+        actor: str,
+        answers: Sequence[Answer],
+        whole_run: Callable[[], Sequence[Performed]],
+    ) -> Violation | None:
+        """Return the harm that a step of the server `actor` has done to logs, data or answers, or None.
+
+        `whole_run` returns the run up to and with this step. It is only called if a read looks stale.
+        """
         if actor not in after.servers or (after.servers is before.servers and not answers):
             return None
-        harms = self._harms(before, after, after.servers[actor], answers)
-        return next((harm for harm in harms if harm.invariant in self._judged), None)
+        for harm in self._harms(before, after, after.servers[actor], answers):
+            if harm.invariant not in self._judged:
+                continue
+            if harm.invariant != FRESH_READS:
+                return harm
+            if noticed := what_clients_notice(whole_run()):
+                return replace(harm, reason=f"{harm.reason} The clients can tell: {noticed}")
+        return None
 
     def _harms(self, before: World, after: World, state: State, answers: Sequence[Answer]) -> Iterator[Violation]:
         ghosts = after.ghosts
@@ -136,7 +157,7 @@ def _wrong_answers(state: State, answers: Sequence[Answer], after: World) -> Ite
             if is_committed and all(answer.data != ghosts.machine(index).data for index in since):
                 found, expected = _data_in_words(answer.data), _data_in_words(ghosts.machine(since.start).data)
                 reason = f"{state.id} answered a read with {found}, but {expected} was committed before the read began."
-                yield Violation("Fresh Reads", reason, (state.id,))
+                yield Violation(FRESH_READS, reason, (state.id,))
         elif isinstance(answer, Applied) and committed.first_index <= answer.index <= committed.last_index:
             returned = ghosts.reply(answer.index, after.behaviour)
             is_open = returned in (ANSWERED, EXPIRED)  # another design may remember more than Raft does

@@ -111,7 +111,8 @@ def _decisions(old: State, own: State, usual: State) -> Iterator[str]:
     stores_fewer = own.log.snapshot == usual.log.snapshot and usual.log.same_prefix(own.log, own.log.last_index)
     if own.log.configuration not in (old.log.configuration, usual.log.configuration) and not stores_fewer:
         yield "takes another list of members"
-    if isinstance(own.role, Candidate) and isinstance(usual.role, Candidate):
+    is_same_election = own.current_term == usual.current_term  # a class that ignores a timeout keeps its old votes
+    if is_same_election and isinstance(own.role, Candidate) and isinstance(usual.role, Candidate):
         own_saved_vote = {own.id} if own.disk is None else set()
         if own.role.votes - usual.role.votes - own_saved_vote:
             yield "counts a further vote"

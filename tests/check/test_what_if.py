@@ -31,6 +31,7 @@ from raft_lab.check.fuzz.generation import performances
 from raft_lab.check.fuzz.generation.random_run import scenario
 from raft_lab.check.fuzz.pace import worst_delay
 from raft_lab.check.harm import HARMS, HarmCheck
+from raft_lab.check.stale_reads import Performed
 from raft_lab.one_page import Raft
 from raft_lab.raft.state import Rejected
 
@@ -325,7 +326,10 @@ def test_ending_a_session_sooner_than_raft_is_no_harm():
         cluster.propose("add x 1", client=client, seq=seq)
     step = cluster.now
     assert "Stored Reply" in {violation.invariant for violation in step.violations}
-    assert HarmCheck(ForgetsOtherSessions).of_action(step.parent.world, step.action, step.transition) == []
+    assert (
+        HarmCheck(ForgetsOtherSessions).of_last_action([Performed(step.parent.world, step.action, step.transition)])
+        == []
+    )
 
 
 @pytest.mark.slow

@@ -89,6 +89,20 @@ def snapshot_overtaken(run: HarmTrial) -> None:
         overthrow(follower)
 
 
+def snapshot_after_a_newer_one(run: HarmTrial) -> None:
+    """Delay a snapshot until S3 has helped to commit a later entry, and has taken a snapshot of its own."""
+    run.elect(S1, S2).sync(S1, S2, S3).order(S1).send_heartbeats(S1).deliver_latest(S1, S3).ask_latest(S1, S2)
+    run.do(Compact(S1))
+    run.send_heartbeats(S1).deliver_latest(S3, S1).sell(S1, S3)
+    for is_compacted in (False, True):
+        follower = run.fork()
+        if is_compacted:
+            follower.do(Compact(S3))
+        for message in [m for m in run.sent if isinstance(m, InstallSnapshot)]:
+            follower.do(Deliver(message))
+        overthrow(follower)
+
+
 # Members
 
 
@@ -217,6 +231,19 @@ def late_successor(run: HarmTrial) -> None:
         read(asked.exchange((S2, S3)).sell(S3, S2), S1, "lease")
 
 
+def promise_outlives_its_term(run: HarmTrial) -> None:
+    """Let S1's lease rest on S2, which then hears of a higher term in a late reply. S3 asks for its vote at once."""
+    run.timeout(S2)
+    late_requests = [m for m in run.pending if m.dst == S3]
+    run.lose_all().elect(S1, S3).sell(S1, S2, S3).wait(PROMISE_US)
+    run.timeout(S3).wait(PROMISE_US)
+    run.sync(S1, S2)
+    for request in late_requests:
+        run.ask_with(request)
+    run.awaits_silence = False
+    read(run.elect(S3, S2).sell(S3, S2), S1, "lease")
+
+
 # Sessions
 
 
@@ -254,6 +281,7 @@ def lost_request(run: HarmTrial) -> None:
 
 def _request(run: HarmTrial, name: str, seq: int) -> HarmTrial:
     """Let the client send its command with this number. Number 0 opens its session."""
-    op = ServerTraits(run.world.behaviour).command_to_log(f"add y {seq}" if seq else "hello", seq)
+    shows_a_repeat = f"buy any {_CLIENT}" if run.world.is_shop else f"add y {seq}"
+    op = ServerTraits(run.world.behaviour).command_to_log(shows_a_repeat if seq else "hello", seq)
     run.do(Propose(name, op, _CLIENT, seq))
     return run

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Self
 
@@ -16,15 +16,18 @@ from raft_lab.check.directed_runs.promises.every_step import mistakes_in
 from raft_lab.check.directed_runs.server_step import ServerStep, useful_actions
 from raft_lab.check.directed_runs.trial import Broken, Trial, event_of
 from raft_lab.check.harm import HarmCheck
+from raft_lab.check.stale_reads import Performed
 from raft_lab.compare.baseline import Baseline
 from raft_lab.raft import Message, Noop, Outcome, Server, State
 from raft_lab.raft.messages import PreVote, RequestVote
+from raft_lab.raft.own_messages import is_own
 from raft_lab.raft.state import Follower
 from raft_lab.sim import Transition, World
 from raft_lab.sim.actions import (
     Action,
     Compact,
     Crash,
+    Cut,
     Deliver,
     Duplicate,
     Propose,
@@ -39,6 +42,9 @@ from raft_lab.sim.violations import broken_by
 
 _DELIVERIES = 4  # that Raft needs at most for each entry and server, with some to spare
 _OWN_ENTRIES = 12  # that leaders add unasked. More earn no deliveries, or a log that feeds itself would explode.
+_TIMEOUTS = 20  # in a row, for a class that ignores some. limits.md advises counting them, in place of a longer timer.
+_LONGEST_TIMEOUT_US = 300_000
+_OWN_MESSAGES = 40  # that may arrive before an election
 IN_DANGER = "a commit is in danger"  # the name of a lead
 SMALL_MESSAGES = "one entry a message"
 
@@ -55,8 +61,13 @@ def broken_promises(step: ServerStep) -> Iterator[str]:
 def broken_invariants(step: ServerStep) -> Iterator[str]:
     """Yield the invariants that a step breaks."""
     if step.after is not step.before or step.outcome.answers:
-        done = Transition(step.after, step.outcome.messages, answers=step.outcome.answers)
-        yield from (violation.invariant for violation in broken_by(step.before, step.action, done))
+        yield from (violation.invariant for violation in broken_by(*_as_performed(step)))
+
+
+def _as_performed(step: ServerStep) -> Performed:
+    return Performed(
+        step.before, step.action, Transition(step.after, step.outcome.messages, answers=step.outcome.answers)
+    )
 
 
 def _endangers_a_commit(step: ServerStep) -> bool:
@@ -86,17 +97,43 @@ class EndlessLoop(Exception):
         self.reason = reason
 
 
+@dataclass
+class Elections:
+    """How far the elections of a directed run have got, in all its forks.
+
+    Attributes:
+        have_winner: whether any server has become the leader.
+        lack_candidate: whether a server has ignored all its timeouts, so that the run gave up on it.
+        were_cut_short: whether a handler's failure has ended the run. That is judged by itself.
+    """
+
+    have_winner: bool = False
+    lack_candidate: bool = False
+    were_cut_short: bool = False
+
+    @property
+    def idleness(self) -> str:
+        """Why the run has tested too little to count, or ''."""
+        if self.were_cut_short:
+            return ""
+        if not self.have_winner:
+            return "they could not make the class elect a leader"
+        return "a server ignored its election timer" if self.lack_candidate else ""
+
+
 class HarmTrial(Trial):
     """Directs a run, and raises `Harmed` when it does harm. It raises `Broken` only if a handler fails.
 
     The directed runs know only Figure 2. So this class adds the steps that optional rules need: the pre-votes before an
-    election, the silence before a vote, and the writes of a slow disk.
+    election, the silence before a vote, and the writes of a slow disk. It also repeats a timeout that a class ignores,
+    and delivers the messages of its own with which a class prepares an election.
 
     Attributes:
         compacts_after: the kinds of actions after which a server takes a snapshot, if it can.
         now_us: what all clocks show. It is 0 until the directed run waits.
         writes_disk: whether a slow disk finishes its write after each step.
         awaits_silence: whether a follower's promise to its leader runs out before a candidate asks it.
+        elections: how far they have got. All forks share this.
         leads: for each inner rule that has broken, the first run that broke it. All forks share them.
         stalls: the runs in which a leader got no further, each with the servers that it could reach. Forks share them.
         suspects: the runs that have done harm or failed in an `aside`. Forks share them.
@@ -119,19 +156,22 @@ class HarmTrial(Trial):
         self.now_us = 0
         self.writes_disk = True
         self.awaits_silence = True
+        self.elections = Elections()
         self.leads: dict[str, Steps] = {}
         self.stalls: list[tuple[HarmTrial, tuple[str, ...]]] = []
         self.suspects: list[Steps] = []
         self.taken: dict[tuple[State, Action, int], Outcome] = {}
         self.watch = self.watch_for_harm
         self._harm = HarmCheck(server)
+        self._past: Sequence[Performed] = ()  # what has happened before the first step
         self._of_raft: set[int] = set()  # the ids of those outcomes in `taken` that are Raft's. Forks share them.
 
     @classmethod
-    def at(cls, world: World) -> Self:
-        """Return a trial that goes on from a world in which all servers run, and all links work."""
+    def at(cls, world: World, past: Sequence[Performed]) -> Self:
+        """Return a trial that goes on from a world in which all servers run and all links work, after this `past`."""
         run = cls(ServerTraits(world.behaviour).server, len(world.servers))
         run.names = tuple(world.servers)
+        run._past = past
         run.world = replace(world, network=FrozenMap())
         run.sent, run.pending = dict.fromkeys(world.network), dict.fromkeys(world.network)
         return run
@@ -140,6 +180,7 @@ class HarmTrial(Trial):
         """Return a fork for a new directed run, which reuses the steps that earlier directed runs have computed."""
         run = self.fork()
         run.leads, run.stalls, run.suspects = {}, [], []
+        run.elections = Elections()
         run.keeps_ledger = leads_in is broken_promises
         # The promises know only Figure 2. With other rules, Raft's own steps break them, and so give leads.
         is_in_figure_2 = set(ServerTraits(run.world.behaviour).rules_on) <= {SMALL_MESSAGES}
@@ -162,7 +203,11 @@ class HarmTrial(Trial):
     def watch_for_harm(self, steps: Sequence[ServerStep]) -> None:
         """Raise `Harmed` if the last of these steps has done harm."""
         step = steps[-1]
-        if harm := self._harm.of_step(step.before, step.after, step.new.id, step.outcome.answers):
+
+        def whole_run() -> list[Performed]:
+            return [*self._past, *map(_as_performed, steps)]
+
+        if harm := self._harm.of_step(step.before, step.after, step.new.id, step.outcome.answers, whole_run):
             raise Harmed(steps, harm)
 
     def _watch_for_harm_and_leads(self, leads_in: LeadsIn, trusts_raft: bool, steps: Sequence[ServerStep]) -> None:
@@ -194,7 +239,42 @@ class HarmTrial(Trial):
             raise
 
     def _take(self, action: Action) -> tuple[Message, ...]:
-        """Perform an action, with the steps that optional rules add. Return the messages that the server sends."""
+        """Perform an action, with the steps that a design adds. Return the messages that the server sends."""
+        if isinstance(action, Timeout):
+            return self._after_pre_votes(self._after_own_messages(self._time_out(action)))
+        return self._take_once(action)
+
+    def _time_out(self, timeout: Timeout) -> tuple[Message, ...]:
+        """Let a timer run out until its server reacts. If the class reads its clock, time passes in between."""
+        name = timeout.actor
+        for _ in range(_TIMEOUTS):
+            old = self[name]
+            sent = self._take_once(timeout)
+            if sent or self[name].current_term != old.current_term or not self._is_possible(timeout):
+                return sent
+            if self[name].waiting != old.waiting:  # its requests wait for a slow disk
+                return sent
+            if ServerTraits(self.world.behaviour).reads_its_clock:
+                self.wait(_LONGEST_TIMEOUT_US)
+            elif self[name] == old:  # it does not even count
+                break
+        self.elections.lack_candidate = True
+        return ()
+
+    def _after_own_messages(self, sent: tuple[Message, ...]) -> tuple[Message, ...]:
+        """If a class has sent only messages of its own, deliver them and their replies. Return what follows."""
+        if not sent or not all(map(is_own, sent)):
+            return sent
+        following = list(sent)
+        for _ in range(_OWN_MESSAGES):
+            message = next(filter(is_own, following), None)
+            if message is None:
+                break
+            following.remove(message)
+            following += self.do(Deliver(message))
+        return tuple(following)
+
+    def _take_once(self, action: Action) -> tuple[Message, ...]:
         actor = action.actor
         role = self[actor].role
         m = action.message if isinstance(action, Deliver) else None
@@ -210,7 +290,7 @@ class HarmTrial(Trial):
             sent += super()._take(WriteDisk(actor))
         if isinstance(action, self.compacts_after) and self._is_possible(Compact(actor)):
             super()._take(Compact(actor))
-        return self._after_pre_votes(sent) if isinstance(action, Timeout) else sent
+        return sent
 
     def _after_pre_votes(self, sent: tuple[Message, ...]) -> tuple[Message, ...]:
         """Let all servers answer the pre-votes among these messages, the willing ones first. Return what follows."""
@@ -255,6 +335,7 @@ class HarmTrial(Trial):
     def follow(self, step: ServerStep) -> None:
         is_by_a_server = bool(step.action.actor)
         step.has_departed = self._has_departed or (is_by_a_server and not self.is_rafts(step.outcome))
+        self.elections.have_winner |= step.new.is_leader
         super().follow(step)
 
     def exchange(self, group: Collection[str], copies: int = 1) -> Self:
@@ -275,10 +356,17 @@ class HarmTrial(Trial):
     def wait(self, us: int) -> None:
         """Let time pass, in which nothing happens."""
         self.now_us += us
-        last = self.steps[-1]
-        self.follow(
-            ServerStep(Stall(us), None, last.new, last.new, Outcome(last.new), self.world, self.world, last.ledger)
-        )
+        self._happen(Stall(us))
+
+    def cut(self, first: str, second: str) -> None:
+        """Cut the link between two servers, in both directions."""
+        self._happen(Cut(first, second))
+        self._happen(Cut(second, first))
+
+    def _happen(self, action: Action) -> None:
+        """Perform an action in which no server takes a step."""
+        last, after = self.steps[-1], action.perform(self.world, self.now_us).world
+        self.follow(ServerStep(action, None, last.new, last.new, Outcome(last.new), self.world, after, last.ledger))
 
     def order(self, name: str, count: int = 1, command: str = "") -> Self:
         """Give a server commands. Each appends another number to x, so the data shows which ones were applied."""

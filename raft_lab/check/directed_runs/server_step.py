@@ -77,11 +77,12 @@ def sending_step(steps: Sequence[ServerStep]) -> ServerStep | None:
 
 
 def useful_actions(steps: Sequence[ServerStep]) -> list[Action]:
-    """Return the actions without those that neither changed a server nor sent a message that arrived."""
+    """Return the actions but those that changed no server, answered no client, and sent nothing that arrived."""
     arrived = {step.message for step in steps}
 
     def is_useful(step: ServerStep) -> bool:
         lets_time_pass = not step.action.actor
-        return step.after is not step.before or lets_time_pass or not arrived.isdisjoint(step.outcome.messages)
+        has_effect = step.after is not step.before or bool(step.outcome.answers)
+        return has_effect or lets_time_pass or not arrived.isdisjoint(step.outcome.messages)
 
     return [step.action for step in (*filter(is_useful, steps[:-1]), *steps[-1:])]

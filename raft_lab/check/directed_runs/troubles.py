@@ -157,6 +157,13 @@ def interrupted_change(run: HarmTrial) -> None:
     run.ask_latest(S1, *run.others(S1)).lose_all().do(Crash(S1))
 
 
+def one_loyal_follower(run: HarmTrial) -> None:
+    """The leader of four servers reaches only S2, but the other three reach each other."""
+    run.elect(S1, S2, S3).sell(S1, *run.others(S1)).lose_all()
+    run.cut(S1, S3)
+    run.cut(S1, S4)
+
+
 _OF_THREE_SERVERS = (
     calm, at_work, one_down, leader_down, split_vote, loser, half_copied, stray_tail, high_term, blackout,
     far_behind, far_behind_a_new_leader,

@@ -74,6 +74,8 @@ def _average_ms(directed_run: Performance, tries: int) -> float | None:
     with suppress(Harmed, Broken):  # the directed run itself has reported that
         directed_run.play(run)
     stepper = after_trouble(start, run, run.names).stepper
+    if stepper.world.cuts:  # then the command need not reach all running servers
+        return None
     times_us = []
     for seed in range(tries):
         recovery = recover(stepper.fork(), PROGRESS, PATIENCE, seed)

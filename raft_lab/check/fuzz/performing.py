@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from math import ceil
 from typing import TypeVar
 
@@ -79,8 +80,9 @@ class DirectedRunPlayer:
             has_no_op = not lacks_no_op_of(performance.server, self._server)
             self._starts[key] = HarmTrial(*key, Baseline.of(performance.server, has_no_op), self.allowance)
             self._starts[key].notes_floods = has_no_op  # a change may rely on the no-op
+        trial = self._starts[key].begin(performance.leads_in)
         worst = None
-        for run, severity in self._findings(performance, self._starts[key]):
+        for run, severity in self._findings(performance, self._starts[key], trial):
             if worst is None or severity < worst[1]:
                 worst = run, severity
             if severity is Severity.HARM:
@@ -88,12 +90,14 @@ class DirectedRunPlayer:
         new_steps = self._different_steps - steps_before
         found, severity_found = worst or (None, None)
         cut_short = CUT_SHORT if self.allowance.is_spent else self._endless_loop
-        return RunResult(seed, new_steps, {}, found, severity_found, _flood=self.allowance.flood, _cut_short=cut_short)
+        result = RunResult(
+            seed, new_steps, {}, found, severity_found, _flood=self.allowance.flood, _cut_short=cut_short
+        )
+        return result if performance.is_trouble else replace(result, _idleness=trial.elections.idleness)
 
-    def _findings(self, performance: Performance, start: HarmTrial) -> Found:
+    def _findings(self, performance: Performance, start: HarmTrial, run: HarmTrial) -> Found:
         # A change may rely on the no-op. Without it, only harm counts, and neither an error nor a standstill.
         is_as_given = not lacks_no_op_of(performance.server, self._server)
-        run = start.begin(performance.leads_in)
         run.compacts_after = performance.compacts_after
         try:
             with suppress(*_OFF_SCRIPT, OutOfSteps):
@@ -101,9 +105,11 @@ class DirectedRunPlayer:
         except Harmed as harmed:
             yield from _replayed(start.world, harmed.steps)
         except Broken as broken:
+            run.elections.were_cut_short = True
             if is_as_given:
                 yield from _replayed(start.world, broken.steps)
         except EndlessLoop as loop:
+            run.elections.were_cut_short = True
             if is_as_given:  # this ends the search even if the lab's clocks prevent the loop
                 self._endless_loop = f"an endless loop made the search stop early. {loop.reason}"
                 yield from _replayed(start.world, loop.steps)

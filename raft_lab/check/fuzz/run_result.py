@@ -29,6 +29,7 @@ class RunResult(Value):
     _shortcuts: Mapping[Shortcut, Situation] = FrozenMap()  # where the class has dared more than Raft
     _flood: str = ""  # sentences about a flood of messages, if one is known
     _cut_short: str = ""  # why the run, or the search that it belongs to, could not go on
+    _idleness: str = ""  # why a directed run has tested too little to count
 
     @property
     def violation(self) -> Violation | None:

@@ -22,6 +22,7 @@ from raft_lab.check.fuzz.campaign import AHEAD, TASK, random_runs
 from raft_lab.check.fuzz.external import FuzzableProgram
 from raft_lab.check.fuzz.mixes import USUAL_COMMANDS, Mix
 from raft_lab.check.fuzz.report import Finding, FuzzReport
+from raft_lab.check.fuzz.variants import is_changed_raft
 from raft_lab.check.own_commands import check_commands
 from raft_lab.compare.purity import impurity
 from raft_lab.raft import Server, base
@@ -119,7 +120,7 @@ def fuzz(
         check_commands(server)
 
     is_open_question = isinstance(seeds, int) and mix is None and invariants is None
-    if is_open_question and not plan.is_program and (base(server) is not Server or server.rules_off):
+    if is_open_question and not plan.is_program and (base(server) is not Server or is_changed_raft(server)):
         from raft_lab.check.fuzz.what_if import what_if  # the lessons' checks need no directed runs
 
         return what_if(plan, None if seeds is DEFAULT_SEEDS else numbers, findings, executor, progress)

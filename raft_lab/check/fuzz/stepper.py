@@ -3,13 +3,11 @@
 from collections.abc import Collection, Iterable
 from copy import copy
 from dataclasses import fields, replace
-from typing import Any
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.check.harm import HarmCheck
+from raft_lab.check.stale_reads import Performed, why_not_linearizable
 from raft_lab.compare.baseline import Baseline, ComparedRun
-from raft_lab.histories.linearizability import check_linearizable
-from raft_lab.histories.models import machine
 from raft_lab.histories.recorder import recorder_for
 from raft_lab.raft import Message
 from raft_lab.sim import Timing, Transition, UnknownName, Violation, World, actions as act
@@ -18,7 +16,6 @@ from raft_lab.sim.violations import broken_by
 
 NO_HANDLER_FAILS = "No Handler Fails"  # the violation if a handler raises an error or leaves something that is no value
 LINEARIZABILITY = "Linearizability"  # the violation if no order of the clients' operations explains their answers
-LINEARIZABILITY_STEPS = 20_000  # if the search for that order takes more, the run counts as correct
 
 
 class Stepper:
@@ -31,6 +28,7 @@ class Stepper:
         clients: the record of what clients asked, and of their answers.
         also: names of invariants of consensus, to check even if the class does not list them.
         harm: if only harm counts, what finds it. With None, all invariants are checked.
+        past: if only harm counts, the run so far. Unlike `clients`, a fork keeps it.
         last_was_rafts: whether Raft is known to do the same as the class in the last action. See `compare_with`.
     """
 
@@ -39,6 +37,7 @@ class Stepper:
     ) -> None:
         self.also = also
         self.harm = HarmCheck(world.behaviour) if only_harm else None
+        self.past: list[Performed] = []
         self.last_was_rafts = False
         self._compared: ComparedRun | None = None
         self.world = world
@@ -51,6 +50,7 @@ class Stepper:
         """Return a stepper that goes on from the present world and time. It has no record of earlier clients."""
         other = Stepper(self.world, self.timing, self.also)
         other.harm = self.harm
+        other.past = self.past.copy()
         other._compared = copy(self._compared)
         other.now_us = self.now_us
         other._timer_started_us = dict(self._timer_started_us)
@@ -110,6 +110,8 @@ class Stepper:
             self._keep_time(action, done)
         self.world = done.world
         self.clients.record(before, action, done)
+        if self.harm is not None:
+            self.past.append(Performed(before, action, done))
 
     def _keep_time(self, action: Action, done: Transition) -> None:
         if isinstance(action, act.Stall):
@@ -125,18 +127,13 @@ class Stepper:
         except HandlerError as error:
             return None, [Violation(NO_HANDLER_FAILS, str(error), failure_kind=error.kind)]
         if self.harm is not None:
-            return done, self.harm.of_action(before, action, done)
+            return done, self.harm.of_last_action(self.past)
         return done, broken_by(before, action, done, self.also)
 
     def check_clients(self) -> Violation | None:
         """Return a violation if no order explains the clients' answers. Local reads promise nothing."""
-        history = self.clients.history(with_local_reads=False)
-        server: Any = self.world.behaviour
-        model = machine(server, history.start)
-        verdict = check_linearizable(history, model, budget=LINEARIZABILITY_STEPS)
-        if verdict.linearizable is False:  # None means that the search gave up, and then the run counts as correct
-            return Violation(LINEARIZABILITY, self.clients.explained(verdict.reason, model))
-        return None
+        reason = why_not_linearizable(self.clients, self.world.behaviour)
+        return Violation(LINEARIZABILITY, reason) if reason else None
 
     def adapt(self, action: Action) -> Action | None:
         """Return an action from another run as it can happen here, or None if it cannot.

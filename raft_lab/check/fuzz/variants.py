@@ -3,9 +3,21 @@
 import functools
 from typing import Any
 
+from raft_lab.clauses.catalogue import struck_in
 from raft_lab.raft import Server, base
 from raft_lab.raft.switching import without
 from raft_lab.sim.traits import ServerTraits
+
+
+def is_changed_raft(server: object) -> bool:
+    """Return whether a class means to be Raft, but has other handlers, or lacks a rule.
+
+    That includes an optional rule without another one that it needs, as stickiness needs check-quorum.
+    """
+    traits = ServerTraits(server)
+    if traits.is_changed_raft:
+        return True
+    return bool(traits.rules_on and not traits.is_relative and struck_in(traits.server))
 
 
 @functools.lru_cache(maxsize=8)

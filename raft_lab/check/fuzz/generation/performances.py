@@ -18,7 +18,7 @@ from raft_lab.check.directed_runs.harm_trial import (
 )
 from raft_lab.check.directed_runs.wandering import random_directed_runs
 from raft_lab.check.fuzz.generation.relatives import applicable
-from raft_lab.check.fuzz.variants import without_no_op
+from raft_lab.check.fuzz.variants import is_changed_raft, without_no_op
 from raft_lab.raft import Server, with_rules
 from raft_lab.sim.actions import Action, Propose, Reconfigure, Timeout
 from raft_lab.sim.traits import ServerTraits
@@ -98,7 +98,7 @@ def can_play_directed_runs(server: type[Server]) -> bool:
     """Return whether a class is a changed Raft. The runs say nothing about its relatives or a new state machine."""
     traits = ServerTraits(server)
     takes_text = str in traits.command_types or bool(traits.example_commands)
-    return traits.is_changed_raft and takes_text and not traits.program
+    return is_changed_raft(server) and takes_text and not traits.program
 
 
 @functools.lru_cache(maxsize=8)
@@ -128,6 +128,11 @@ def _all_performances(server: type[Server]) -> Iterator[Performance]:
         yield from (_with_rules(play, size, rules, server) for play, size, rules in _WITH_OPTIONAL_RULES)
         yield from _with_snapshots(server)
     yield from (performance._replace(is_trouble=True) for performance in _troubles(server))
+    yield Performance(troubles.one_loyal_follower, server, 4, is_trouble=True)
+    if has_more_than_figure_2:
+        yield _with_rules(troubles.one_loyal_follower, 4, _CALM_ELECTIONS, server)._replace(is_trouble=True)
+        yield Performance(beyond.snapshot_after_a_newer_one, server, 3)
+        yield _with_rules(beyond.promise_outlives_its_term, 3, ("leader stickiness",), server)
 
 
 def _with_snapshots(server: type[Server]) -> Iterator[Performance]:

@@ -12,6 +12,7 @@ from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import inflected, names
 from raft_lab.check.directed_runs.floods import flood_in_words
 from raft_lab.check.fuzz.stepper import Stepper
+from raft_lab.check.fuzz.variants import is_changed_raft
 from raft_lab.guard.explaining import explained
 from raft_lab.raft import Accepted, Candidate, Configuration, Leader, Server, State
 from raft_lab.raft.messages import AppendEntries, InstallSnapshot
@@ -165,11 +166,27 @@ def servers_that_owe_progress(stepper: Stepper) -> frozenset[str]:
     Otherwise, a class would be excused if its servers refuse to campaign, or are wrong about their members.
     """
     world = stepper.world
-    if stepper.harm is not None and ServerTraits(world.behaviour).is_changed_raft:
-        group = healthy_servers(replace(world, behaviour=Server))
+    if stepper.harm is not None and is_changed_raft(world.behaviour):
+        group = healthy_servers(replace(world, behaviour=Server)) or _all_but_a_stranded_server(world)
         if is_enough_for_raft(world, group):
             return group
     return healthy_servers(world)
+
+
+def _all_but_a_stranded_server(world: World) -> frozenset[str]:
+    """Return the other servers if all run, and only one has lost links, too many to lead. Otherwise, return none.
+
+    That server can disturb the others through its remaining links, but it cannot keep Raft from making progress.
+    """
+    if world.crashed or not world.cuts:
+        return frozenset()
+    for name, state in world.servers.items():
+        others = frozenset(world.servers) - {name}
+        lost = {other for other in others if not _are_linked(world, name, other)}
+        are_the_only_cuts = world.cuts == {*product([name], lost), *product(lost, [name])}
+        if are_the_only_cuts and not state.log.configuration.has_quorum(frozenset(world.servers) - lost):
+            return others
+    return frozenset()
 
 
 class _Leadership(NamedTuple):

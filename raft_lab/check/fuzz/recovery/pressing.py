@@ -12,6 +12,6 @@ def press_aside(stepper: Stepper) -> Continuation:
     """Heal all servers in a copy of the run, let its leaders go on, and try every rival. Return the harm, if any."""
     replay = Replay(stepper.fork())
     harm = replay.perform([Heal(), *map(Restart, sorted(stepper.world.crashed))])
-    if harm is None and (harmed := press_on(HarmTrial.at(replay.stepper.world))):
+    if harm is None and (harmed := press_on(HarmTrial.at(replay.stepper.world, replay.stepper.past))):
         harm = replay.perform(as_actions(harmed.steps))
     return Continuation(replay.actions, harm)

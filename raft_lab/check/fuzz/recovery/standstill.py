@@ -137,7 +137,11 @@ def _outline_in_words(before: World, after: World, healthy: frozenset[str]) -> s
     leaders = len(after.ghosts.leader_of) - len(before.ghosts.leader_of)
     turnover = f", but {leaders:,} leaders come and go" if leaders > _FEW_LEADERS else ""
     lines = [f"Then no more faults happen{turnover}. Much later:"]
-    for name in sorted(healthy):
+    running = set(after.servers) - after.crashed
+    in_touch = {name for name in running if any((name, other) not in after.cuts for other in healthy)}
+    if in_touch - healthy:
+        lines.insert(0, f"The links stay cut, but {names(sorted(healthy))} reach each other, and are a majority.")
+    for name in sorted(healthy | in_touch):
         state = after.servers[name]
         entries = f"{counted(state.log.last_index, 'entry', 'entries')}, {state.commit_index} committed"
         lines.append(f"  {name} is a {after.role(name)} in term {state.current_term}, with {entries}.")
