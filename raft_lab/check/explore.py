@@ -105,6 +105,9 @@ class Report(Value):
     is_empty: bool = False
     _struck_clauses: tuple[str, ...] = field(default=(), repr=False)
     _untested: tuple[str, ...] = field(default=(), repr=False)  # handlers for own messages that no run called
+    _reads_its_clock: bool = field(default=False, repr=False)  # then higher bounds may not help
+    _is_only_raft: bool = field(default=False, repr=False)  # whether a changed class never differed from Raft
+    _unreached: tuple[str, ...] = field(default=(), repr=False)  # sentences on what could not happen to such a class
 
     @property
     def states_per_second(self) -> int:
@@ -125,10 +128,10 @@ class Report(Value):
         finding = self.counterexample or self.failure or self.found  # a search ends with at most one of these
         if finding:
             return f"{finding}\n({self._effort()}.)"
-        lines = [self._nothing_is_broken()]
-        if self.is_empty:
+        lines = [self._nothing_is_broken(), *self._unreached]
+        if self.is_empty and not self._reads_its_clock:
             lines.append(_ALLOW_MORE)
-        elif self.missing:
+        elif self.missing and not self.is_empty:
             lines.append(f"Never happened, and therefore not tested: {', '.join(self.missing)}.")
         if self._untested:
             lines.append(f"Never called, and therefore not tested: {', '.join(self._untested)}.")
@@ -143,7 +146,7 @@ class Report(Value):
             lines.append("None of these runs makes your condition (until=…) true.")
         if missed := [name for name, came_true in self.reached.items() if not came_true]:
             lines.append(f"Never reached: {', '.join(missed)}.")
-        if self.hit & {"depth", "states"} and not self.is_empty:
+        if self.hit & {"depth", "states"} and not (self.is_empty or self._is_only_raft):
             lines.append(_START_LATER)
         return "\n".join([*lines, *map(reminder_of, self._struck_clauses)])
 
@@ -162,6 +165,8 @@ class Report(Value):
             return f"{extent}: {interrupted}there is no verdict, because no run elected a leader or committed an entry."
         if self.interrupted:
             return f"{extent}: interrupted; no invariant is broken."
+        if self._is_only_raft:
+            return f"{extent}: no invariant is broken, but no run has reached a step that differs from Raft."
         return f"{extent}: no invariant is broken."
 
     __repr__ = __str__
@@ -207,7 +212,8 @@ def explore(
             a question or an invariant of yours may name a server. There must be at most five servers, which have 120
             renamings.
         single_steps: whether to compare single steps first. Searches with questions or chosen invariants never do, nor
-            do searches of Paxos or of other quorum sizes.
+            do searches of Paxos or of other quorum sizes. If nothing breaks, the report also says whether any run has
+            reached your change, and names the bound that was missing.
         **limits: single bounds by name, as in `explore(cluster, crashes=1)`.
 
     Returns:
@@ -261,8 +267,21 @@ def explore(
     report = _Exploration(system, reach or {}, until, cluster.code()).run()
     if not report.failure and (why := impurity(world.behaviour)):  # what such a class did proves nothing
         report = replace(report, counterexample=None, found=None, failure=why)
+    if single_steps and not (report.counterexample or report.failure or report.found or report.interrupted):
+        report = _with_what_is_unreached(report, system)
     promises = what_was_checked(world.behaviour, chosen)
     return replace(report, difference=difference, has_goal=until is not None, promises=promises, refused=refused)
+
+
+def _with_what_is_unreached(report: Report, system: RaftSystem) -> Report:
+    """Add to an all-clear what the search could not test of a changed class."""
+    traits = ServerTraits(system.start.behaviour)
+    if not (traits.is_changed_raft or traits.reads_its_clock):
+        return report
+    from raft_lab.check.unreached import unreached_by  # the lessons' checks need no directed runs
+
+    is_only_raft, advice = unreached_by(system.behaviour.outcomes, traits.server, report.bounds)
+    return replace(report, _reads_its_clock=traits.reads_its_clock, _is_only_raft=is_only_raft, _unreached=advice)
 
 
 # Arguments

@@ -139,6 +139,7 @@ LOADED_LATER = (
     "course/scenes/capstone.py",
     "course/capstone/",
     "check/directed_runs/",
+    "check/unreached.py",
     "one_page/",
     "course/copies/committed.py",
     "course/copies/earlier_work.py",
