@@ -239,6 +239,7 @@ CLAUSES = (
         start=_S3_IS_DUE_FIRST,
         script=_unseat_a_healthy_leader,
         harm=Harm.NO_ANSWER,
+        protects="Fresh Reads",  # a follower's promise ends too early, so a lease can outlast it
         condition="If heartbeats restart no timer",
         reason="No leader lasts longer than a timeout, and each election can erase the orders that are under way.",
     ),

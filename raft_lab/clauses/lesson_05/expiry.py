@@ -93,6 +93,7 @@ CLAUSES = (
         script=_apply_two_seconds_later,
         harm=SOLD_TWICE,
         protects=TWO_TICKETS,
+        caveat="Each state machine then notes another time, so “State Is the Fold” breaks even without a session.",
         condition="If each server uses its own clock",
         reason="Servers apply an entry at different times, so they would treat the same entry differently.",
     ),
