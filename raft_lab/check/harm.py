@@ -110,7 +110,7 @@ class HarmCheck:
         has_new_commit = ghosts.committed is not before.ghosts.committed  # it can contradict any server
         for affected in after.servers.values() if has_new_commit else [state]:
             yield from _lost_entries(affected, ghosts)
-        for violation in (*_wrong_data(state, ghosts), *_wrong_answers(state, answers, after)):
+        for violation in (*_wrong_data(state, after), *_wrong_answers(state, answers, after)):
             if not (self._has_own_sessions and _disputes_a_session(after)):
                 yield violation
 
@@ -136,14 +136,17 @@ def _differences(log: Log, committed: Log, last: int) -> Iterator[int]:
             yield index
 
 
-def _wrong_data(state: State, ghosts: Ghosts) -> Iterator[Violation]:
-    index = state.last_applied
+def _wrong_data(state: State, world: World) -> Iterator[Violation]:
+    ghosts, index = world.ghosts, state.last_applied
     if not ghosts.committed.snapshot.last_included_index <= index <= ghosts.committed.last_index:
         return
     expected = ghosts.machine(index).data
     if state.machine.data != expected:
         found = f"After entry {index}, {state.id} has the data {_data_in_words(state.machine.data)}"
         reason = f"{found}, but each committed command, applied once, gives {_data_in_words(expected)}."
+        applied = range(ghosts.committed.first_index, index + 1)
+        if refused := [entry for entry in applied if ghosts.reply(entry, world.behaviour) == EXPIRED]:
+            reason += f" That leaves out entry {refused[-1]}, whose session has expired."
         yield Violation("State Is the Fold", reason, (state.id,))
 
 

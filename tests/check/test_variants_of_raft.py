@@ -67,6 +67,26 @@ def test_the_run_of_a_stale_read_is_not_linearizable(server, options):
     assert "The clients can tell" in str(report)
 
 
+@pytest.mark.parametrize(
+    ("clause", "fact"),
+    [
+        ("Sessions: no second execution", "is_same_request"),
+        ("Sessions: older numbers", "is_older_request"),
+        ("Sessions: in snapshots", "leaves_out_session"),
+    ],
+)
+def test_the_story_of_a_wrong_session_has_the_deciding_fact(clause, fact):
+    steps = fuzz(without(Server, clause), progress=False).counterexample.cluster().history
+
+    assert {"is_first_in_session", fact} <= {told.kind for step in steps for told in step.sentence.facts}
+
+
+def test_the_story_says_that_a_session_has_expired():
+    assert "whose session has expired" in str(
+        fuzz(without(Server, "Sessions expire: unknown sessions"), progress=False)
+    )
+
+
 # --- Classes that ignore timeouts --------------------------------------------------------------------------------
 
 

@@ -172,6 +172,15 @@ def votes_in(s, half):
     return len([name for name in s.new.role.votes if name in half]), votes_needed(s, half)
 
 
+def known_numbers(s, client):
+    """Return the numbers of a client's requests that were in the server's log or sessions, or committed."""
+    logs = (s.old.log, s.before.ghosts.committed)
+    commands = [entry.value for log in logs for _, entry in log if isinstance(entry.value, Command)]
+    machines = (s.old.machine, *(log.snapshot.machine for log in logs))
+    sessions = [machine.sessions[client] for machine in machines if client in machine.sessions]
+    return {command.seq for command in commands if command.client == client} | {session.seq for session in sessions}
+
+
 def appends(s, f):
     new, index = s.new.log, f["index"]
     return isinstance(new.entry(index).value, Command) and new.term(index) == f["term"] and s.old.log.last_index < index
@@ -474,6 +483,10 @@ CHECKS = {
     "refuses_snapshot": lambda s, f: s.old.commit_index < f["index"] and s.new.log == s.old.log,
     # Clients
     "appends_command": appends,
+    "is_first_in_session": lambda s, f: (s.action.client, s.action.seq) == (f["client"], 0),
+    "is_same_request": lambda s, f: s.action.seq == f["seq"] and f["seq"] in known_numbers(s, f["client"]),
+    "is_older_request": lambda s, f: s.action.seq == f["seq"] < f["latest"] in known_numbers(s, f["client"]),
+    "leaves_out_session": lambda s, f: f["client"] not in s.new.log.snapshot.machine.sessions,
     "appends_for_later": lambda s, f: appends(s, f) and not s.done.sent,
     "refuses_propose": lambda s, f: reason(s, f) and s.new.log == s.old.log and not s.old.is_leader,
     "leader_refuses_command": lambda s, f: reason(s, f) and s.new.log == s.old.log and s.old.is_leader,

@@ -229,6 +229,13 @@ STORIES = {
     ],
     "learns_one_commit": [elect, lambda c: c.heartbeat("S1"), lambda c: c.deliver("S1", "S2")],
     "appends_command": [elect, lambda c: c.propose("set x 1")],
+    "is_first_in_session": [elect, lambda c: c.propose("hello", client="ada", seq=0)],
+    "is_same_request": [elect, *[lambda c: c.propose("add x 1", client="ada", seq=1)] * 2],
+    "is_older_request": [
+        elect,
+        lambda c: c.propose("add x 2", client="ada", seq=2),
+        lambda c: c.propose("add x 1", client="ada", seq=1),
+    ],
     "names_leader": [elect, lambda c: c.propose("set x 1", "S2")],
     "refuses_propose": [lambda c: c.propose("set x 1", "S2")],
     "crashes": [lambda c: c.crash("S1")],

@@ -9,6 +9,7 @@ from raft_lab.sim.actions import Propose, Read, Reconfigure, TransferLeadership
 from raft_lab.sim.narration.facts.commits import commits
 from raft_lab.sim.narration.facts.paxos_state import noop_index
 from raft_lab.sim.narration.facts.server_step import ServerStep
+from raft_lab.sim.narration.facts.sessions import place_in_session
 from raft_lab.sim.narration.facts.state_changes import changes, compaction
 from raft_lab.sim.narration.wording import Fact, shortened
 
@@ -24,7 +25,7 @@ def request_arrives(step: ServerStep, request: Request) -> list[Fact]:
         return [*_refusal(step, request, reply), *changes(step)]
     match request:
         case Propose():
-            return _command(step, shortened(str(request.op)))
+            return _command(step, request)
         case Read():
             return _read(step, request.how)
         case TransferLeadership():
@@ -66,12 +67,13 @@ def _refused_command(step: ServerStep, op: str, reason: str, named_leader: str |
 # Commands
 
 
-def _command(step: ServerStep, op: str) -> list[Fact]:
-    reply = step.done.reply
+def _command(step: ServerStep, request: Propose) -> list[Fact]:
+    reply, op = step.done.reply, shortened(str(request.op))
     if isinstance(reply, Accepted):
         kind = "appends_for_later" if _waits_for_batch(step) else "appends_command"
         appended = step.fact(kind, op=op, index=reply.index, term=reply.term)
-        return [appended, *(commit.fact for commit in commits(step)), *compaction(step)]
+        committed = [commit.fact for commit in commits(step)]
+        return [appended, *committed, *compaction(step), *place_in_session(step, request)]
     if step.changes_data_without_log():
         facts = [step.fact("carries_out", op=op)]
         if step.done.sent:

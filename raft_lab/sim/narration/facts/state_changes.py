@@ -13,6 +13,7 @@ from raft_lab.sim.narration.facts.paxos_elections import term_ownership
 from raft_lab.sim.narration.facts.paxos_logs import paxos_log_changes
 from raft_lab.sim.narration.facts.rival_leaders import meets_rival
 from raft_lab.sim.narration.facts.server_step import ServerStep
+from raft_lab.sim.narration.facts.sessions import sessions_left_out
 from raft_lab.sim.narration.wording import Entries, Fact
 
 
@@ -135,7 +136,7 @@ def _votes_received(step: ServerStep) -> frozenset[str]:
 def compaction(step: ServerStep) -> list[Fact]:
     """Say that the server has taken a snapshot of its own, if it has."""
     if _has_later_snapshot(step) and not isinstance(step.message, rpc.InstallSnapshot):
-        return [step.fact("compacts", index=step.new.log.snapshot.last_included_index)]
+        return [step.fact("compacts", index=step.new.log.snapshot.last_included_index), *sessions_left_out(step)]
     return []
 
 
@@ -150,7 +151,8 @@ def _log_changes(step: ServerStep) -> list[Fact]:
         return paxos_log_changes(step)
     if not step.diff.changes_log:
         return []
-    if isinstance(message, rpc.InstallSnapshot) and _has_later_snapshot(step):
+    snapshot_ends = {state.log.snapshot.last_included_index for state in (step.old, step.new)}
+    if isinstance(message, rpc.InstallSnapshot) and len(snapshot_ends) > 1:  # a wrong handler may install an older one
         return list(_installed_snapshot(step, message.src))
     return _deleted_and_appended(step)
 
