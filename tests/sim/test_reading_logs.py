@@ -125,6 +125,17 @@ def test_in_a_table_every_row_needs_a_name():
     assert names_in("---\nS1: 1") == names_in(["1 1"]) == "S1"
 
 
+def test_indexes_that_begin_later_are_the_reason_to_refuse_a_table_whatever_its_names_are():
+    for written in (
+        "| | 60 | 61 |\n| S2 | 1 | 1 |\n| S3 | 1 | 1 |",
+        "| | 60 | 61 |\n| 1 | 1 | 1 |\n| 2 | 1 | 1 |",
+        "| S1 | 1 | 1 |\n| | 60 | 61 |",
+        "| | 60 |\n| S1 | 1 |",
+    ):
+        assert "begins at 60" in refusal_of(written)
+    assert "has no name" in refusal_of("| S1 | 2 |\n| | 2 |")
+
+
 def test_a_number_after_a_word_such_as_server_may_belong_to_the_name():
     assert 'as in "node 1: 1 1 2"' in refusal_of("node 2  1 1")
     assert names_in("node 1 1") == "node"

@@ -14,6 +14,7 @@ from raft_lab.sim.given_logs.rows import HOW, Row, gap_in
 
 _INDEXES = re.compile(r"(log )?(index|indexes|indices|idx|slot)", re.IGNORECASE)
 _CORNER = re.compile(r"(log )?(entry|entries|position|pos|slots)|servers?|nodes?|name|#", re.IGNORECASE)
+_EMPTY_CORNER = re.compile(r"\s*(\|\s*\||&)")
 _NO_SERVER = re.compile(
     r"term\b|index|commit|vote[ds]|applied|majority|quorum|^(logs|terms|servers|nodes|(figure|question) .*)$",
     re.IGNORECASE,
@@ -58,6 +59,8 @@ def _is_row_of_indexes(rows: Sequence[Row], place: int) -> bool:
     if _INDEXES.fullmatch(row.name):
         return True
     is_at_edge = place in (0, len(rows) - 1)
+    if is_at_edge and others and _has_later_indexes(row, others):
+        return True
     if row.mark == "key" or not (is_at_edge and _counts(row) and others and all(other.name for other in others)):
         return False
     if row.name:
@@ -66,6 +69,17 @@ def _is_row_of_indexes(rows: Sequence[Row], place: int) -> bool:
         return others[0].name != "S2" or any(other.name == "S1" for other in others)  # otherwise it is the log of S1
     is_below_entries = bool(row.cells and rows[0].cells) and _is_aligned(_columns(row)[0], _columns(rows[0])[0])
     return is_below_entries and _is_longest(row, others)
+
+
+def _has_later_indexes(row: Row, others: Sequence[Row]) -> bool:
+    """Return whether a table's row has an empty corner, and then counts on from another number than 1.
+
+    Such a row is refused anyway. But a name would not help, and could turn the indexes into a log.
+    """
+    if not (_EMPTY_CORNER.match(row.text) and row.numbers and row.numbers[0] != 1):
+        return False
+    is_above_all_terms = all(term < row.numbers[0] for other in others for term in other.numbers or ())
+    return _counts(row) or (len(row.numbers) == 1 and is_above_all_terms)
 
 
 def _unnamed_indexes(first: Row, others: Sequence[Row], *, has_lines: bool) -> Iterator[str]:
