@@ -28,6 +28,8 @@ WARM_UP = "import plotly.express, raft_lab; raft_lab.styled(plotly.express.strip
 """Python compiles a module when it is first imported. For pandas and plotly, that takes seconds."""
 
 _RECORD = ".venv/raft_lab.txt"
+_CHECKED = "\nThe packages were checked.\n"
+"""The end of a record. Up to version 1.8, it is missing, and the installer may have put the packages elsewhere."""
 _LOCK = ".venv.lock"
 
 
@@ -38,6 +40,7 @@ def installed(checkout: Path, extra: str = "serve") -> str:
         return python
     try:
         with _one_at_a_time(checkout):
+            _check_old_record(checkout)
             if not _is_up_to_date(checkout, extra):  # another terminal may have done it
                 _install(checkout, _with_unfinished(checkout, extra))
     except (StepFailed, OSError) as failure:
@@ -52,6 +55,20 @@ def _is_up_to_date(checkout: Path, extra: str) -> bool:
     if (checkout / ".venv" / UNFINISHED).exists():
         return False
     return _recorded(checkout) in [_record_of(checkout, sufficient) for sufficient in _extras_including(extra)]
+
+
+def _check_old_record(checkout: Path) -> None:
+    """Confirm a record that was written without a look at the packages, or delete it if it is false."""
+    recorded = _recorded(checkout)
+    extra = next((extra for extra in EXTRAS if recorded.startswith(f"{checkout}\n{extra}\n")), None)
+    if extra is None or recorded.endswith(_CHECKED):
+        return
+    try:
+        Installers(checkout / ".venv", extra, Steps(checkout)).check()
+    except StepFailed:
+        (checkout / _RECORD).unlink()
+    else:
+        (checkout / _RECORD).write_text(recorded + _CHECKED, encoding="utf-8")
 
 
 def _with_unfinished(checkout: Path, extra: str) -> str:
@@ -84,7 +101,7 @@ def _record_of(checkout: Path, extra: str) -> str:
     project = (checkout / "pyproject.toml").read_text(encoding="utf-8")
     versions = checkout / TESTED_VERSIONS
     tested = versions.read_text(encoding="utf-8") if versions.exists() else ""
-    return f"{checkout}\n{extra}\n{project}{tested}"
+    return f"{checkout}\n{extra}\n{project}{tested}{_CHECKED}"
 
 
 def _install(checkout: Path, extra: str) -> None:

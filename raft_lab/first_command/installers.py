@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 from .failures import ABOUT_THE_INDEX, Cause, cause_of
-from .pip_settings import needs_pip, options_for_uv, read_settings, uses_an_index, variables_for_uv
+from .pip_settings import needs_pip, options_for_uv, read_settings, uses_an_index, variables_for_pip, variables_for_uv
 from .pythons import python_in
 from .steps import StepFailed, Steps, say
 
@@ -24,7 +24,10 @@ _ONLY_WHEELS = ("--only-binary=:all:", "--no-binary=raft_lab", "--no-binary=etcd
 """The slower tests use the last two. They have no wheels, but are pure Python."""
 _PIP_INSTALL = ("-m", "pip", "install", "--disable-pip-version-check", "--no-user", "--no-compile")
 """Python compiles the few modules that are used. Compiling all of them would double the wait."""
-_LISTING = {"PIP_QUIET": "0"}  # a quiet pip would list no settings
+_ONLY_OWN_PACKAGES = {"PYTHONPATH": ""}
+"""Packages in that variable's folders would count as installed, but editors start their kernels without it."""
+_LIST_SETTINGS = str(Path(__file__).with_name("list_settings.py"))
+_MISSING_PACKAGES = str(Path(__file__).with_name("missing_packages.py"))
 _TESTS_NEED_X64 = (
     "The tests need the package grpcio, which has no wheel for Windows on ARM. The lessons work without it. "
     "For the tests, install the x64 version of Python, delete the folder .venv, and run this command with that Python."
@@ -40,6 +43,7 @@ class Installers:
         self._python = python_in(environment)
         self._steps = steps
         self._settings: dict[str, str] = {}
+        self._for_pip: dict[str, str] = {}  # if its settings cannot be read, pip keeps them, and says what is wrong
         self._own_uv = shutil.which("uv")
         self._uv: str | None = None
 
@@ -55,6 +59,11 @@ class Installers:
             self._try_each_way(arguments)
             say("The tested versions of some packages were not available, so you have others. They usually work, too.")
 
+    def check(self) -> None:
+        """Raise `StepFailed` unless the environment has the checkout and its extra."""
+        command = [self._python, "-P", _MISSING_PACKAGES, self._requirement()]
+        self._steps.run("Checking the packages", command, _ONLY_OWN_PACKAGES)
+
     def _requirement(self) -> str:
         """Return what to install. The path is relative, because uv would misread a "#" in it."""
         say_platform = "import sysconfig; print(sysconfig.get_platform())"
@@ -67,11 +76,18 @@ class Installers:
     def _prepare(self) -> None:
         """Read pip's settings, and get uv. If that fails, either of the two installers is enough."""
         with contextlib.suppress(StepFailed):
-            for python in self._pythons_with_pip():  # each can have a file of settings in its own folder
-                listing = self._steps.run("Reading pip's settings", [python, "-m", "pip", "config", "list"], _LISTING)
+            for python in self._pythons_with_settings():
+                listing = self._steps.run("Reading pip's settings", [python, "-P", _LIST_SETTINGS])
                 self._settings |= read_settings(listing)
+            self._for_pip = variables_for_pip(self._settings)
             if not needs_pip(self._settings):
                 self._uv = self._own_uv or self._fetch_uv(python)
+
+    def _pythons_with_settings(self) -> list[str]:
+        """Return the Pythons whose pip we ask. Each can have a file of settings in its own folder."""
+        pythons = self._pythons_with_pip()
+        has_own_file = any((self._environment / name).exists() for name in ("pip.conf", "pip.ini"))
+        return pythons if has_own_file else pythons[:1]
 
     def _pythons_with_pip(self) -> list[str]:
         """Return at least one Python that has pip. To give the environment its own takes several seconds."""
@@ -81,18 +97,18 @@ class Installers:
         return [self._python]
 
     def _has_pip(self, python: str) -> bool:
-        return self._steps.succeeds("Looking for pip", [python, "-c", "import pip.__main__"])
+        variables = _ONLY_OWN_PACKAGES if python == self._python else {}
+        return self._steps.succeeds("Looking for pip", [python, "-c", "import pip.__main__"], variables)
 
     def _add_pip(self) -> None:
-        self._steps.run("Setting up pip", [self._python, "-m", "ensurepip", "--default-pip"])
+        self._steps.run("Setting up pip", [self._python, "-m", "ensurepip", "--default-pip"], _ONLY_OWN_PACKAGES)
 
     def _fetch_uv(self, python: str) -> str | None:
         """Return the path of our own uv. It has a folder to itself, so it never hides a uv that the user gets later."""
         folder = self._environment / UV.replace("==", "-")
         if not folder.exists():
             options = ["--only-binary=:all:", "--retries=0", "--timeout=15", "--target", str(folder)]
-            into_a_folder = {"PIP_REQUIRE_VIRTUALENV": "0"}  # this changes nothing in the Python that runs it
-            self._steps.run("Getting the installer uv", [python, *_PIP_INSTALL, *options, UV], into_a_folder)
+            self._steps.run("Getting the installer uv", [python, *_PIP_INSTALL, *options, UV], self._for_pip)
         return shutil.which("uv", path=folder / "bin") or shutil.which("uv", path=folder / "Scripts")
 
     def _try_each_way(self, arguments: list[str]) -> None:
@@ -128,7 +144,8 @@ class Installers:
         if not self._has_pip(self._python):
             self._add_pip()
         command = [self._python, *_PIP_INSTALL, *arguments]
-        self._change_packages("Installing packages with pip, which can take a few minutes", command, {})
+        variables = self._for_pip | _ONLY_OWN_PACKAGES
+        self._change_packages("Installing packages with pip, which can take a few minutes", command, variables)
 
     def _change_packages(self, title: str, command: list[str], variables: dict[str, str]) -> None:
         """Run an installer. If one stops halfway, a package can count as installed, and lack files. So leave a mark."""
@@ -141,6 +158,7 @@ class Installers:
             if was_whole and cause_of(str(failure)) in (*ABOUT_THE_INDEX, Cause.NO_WHEEL, Cause.CONFLICT):
                 unfinished.unlink()  # it has not come as far as writing
             raise
+        self.check()
         unfinished.unlink()
 
     def _may_other_versions_help(self, cause: Cause) -> bool:

@@ -1,7 +1,8 @@
-"""Give pip's settings to uv, which does not read them.
+"""Give the same settings to uv, which does not read those of pip, and to pip, which would obey too many of them.
 
 On many campuses, packages come only through a mirror or a proxy. Without these settings, uv would wait for PyPI.
-Each setting is translated, or does not apply here. With any other, including one that pip adds later, pip installs.
+Each setting is translated, matters only to pip, or does not apply here. With any other, including one that pip adds
+later, pip installs.
 """
 
 import ast
@@ -30,18 +31,23 @@ _VARIABLES = {
 }
 _CONSTRAINTS = ("constraint", "build-constraint")
 _TRANSLATED = {*_VARIABLES, *_CONSTRAINTS, "no-index", "cert", "proxy"}
-_NOT_APPLICABLE = {
+_ONLY_FOR_PIP = {
     # What pip prints and asks:
     *("quiet", "verbose", "debug", "log", "log-file", "local-log", "report", "progress-bar", "no-color", "no-input"),
     *("disable-pip-version-check", "no-python-version-warning", "no-warn-script-location", "no-warn-conflicts"),
     *("root-user-action", "exists-action", "format"),
     # How pip itself works:
-    *("config-file", "use-feature", "resume-retries", "no-clean", "compile", "no-compile"),
+    *("use-feature", "resume-retries", "no-clean", "compile", "no-compile"),
+}
+_NOT_APPLICABLE = {
+    # Where the settings come from:
+    *("config-file", "isolated"),
     # We install into `.venv`, for its Python:
     *("user", "no-user", "target", "prefix", "root", "src", "source", "source-dir", "source-directory"),
     *("python", "python-version", "platform", "implementation", "abi", "ignore-requires-python"),
     *("require-virtualenv", "require-venv", "break-system-packages"),
-    # We install all that the checkout needs, from wheels:
+    # We install what the checkout needs, from wheels. The checkout itself is a folder, which has no hash.
+    *("requirement", "requirements-from-script", "editable", "group", "require-hashes"),
     *("dry-run", "no-deps", "no-dependencies", "only-deps", "only-dependencies"),
     *("upgrade", "upgrade-strategy", "force-reinstall", "ignore-installed"),
     *("only-binary", "no-binary", "prefer-binary", "use-pep517", "no-build-isolation", "check-build-dependencies"),
@@ -49,7 +55,7 @@ _NOT_APPLICABLE = {
 
 
 def read_settings(listing: str) -> dict[str, str]:
-    """Return the settings that apply to `pip install`, from the output of `pip config list`."""
+    """Return the settings that apply to `pip install`, from the output of `list_settings.py`."""
     settings = {}
     for section in _SECTIONS:
         for name, quoted in re.findall(rf"^{section}\.([\w-]+)=(['\"].*['\"])\s*$", listing, re.MULTILINE):
@@ -66,7 +72,7 @@ def uses_an_index(settings: Mapping[str, str]) -> bool:
 def needs_pip(settings: Mapping[str, str]) -> bool:
     """Return whether uv would ignore or misread one of the settings."""
     return (
-        bool(settings.keys() - _TRANSLATED - _NOT_APPLICABLE)
+        bool(settings.keys() - _TRANSLATED - _ONLY_FOR_PIP - _NOT_APPLICABLE)
         or "," in settings.get("find-links", "")  # uv would split the path there
         or _has_several_servers(settings)  # if one of them is down, pip goes on, but uv waits and fails
     )
@@ -76,6 +82,18 @@ def _has_several_servers(settings: Mapping[str, str]) -> bool:
     """Return whether pip asks other servers besides its main index."""
     other_sources = [*settings.get("extra-index-url", "").split(), *settings.get("find-links", "").split()]
     return any(source.startswith(("http:", "https:")) for source in other_sources)
+
+
+def variables_for_pip(settings: Mapping[str, str]) -> dict[str, str]:
+    """Return variables with which pip has the settings that apply here, and no others.
+
+    No option undoes a setting such as `prefix`. So pip reads none of its files, and the user's variables become empty.
+    """
+    variables = {name: "" for name in os.environ if name.startswith("PIP_")}
+    for name, value in settings.items():
+        if name not in _NOT_APPLICABLE:
+            variables[f"PIP_{name.upper().replace('-', '_')}"] = value
+    return variables | {"PIP_CONFIG_FILE": os.devnull}
 
 
 def options_for_uv(settings: Mapping[str, str]) -> list[str]:

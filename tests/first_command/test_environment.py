@@ -38,6 +38,8 @@ class Checkout:
         self.settings_of_pip = ""
         self.python_is_usable = True
         self.has_tested_versions = True
+        self.installs_elsewhere = set()
+        self.has_packages = False
         (folder / "pyproject.toml").write_text("dependencies = []", encoding="utf-8")
 
     def which(self, program, path=None):
@@ -48,9 +50,12 @@ class Checkout:
             self.create_environment()
         elif "-e" in command:
             self.install_packages(command)
+        elif any(word.endswith("missing_packages.py") for word in command):
+            if not self.has_packages:
+                raise self.failure
         elif not self.python_is_usable or not Path(pythons.python_in(self.folder / ".venv")).exists():
             raise self.failure
-        return self.settings_of_pip if "config" in command else self.platform
+        return self.settings_of_pip if command[-1].endswith("list_settings.py") else self.platform
 
     def create_environment(self):
         self.done.append("venv")
@@ -65,6 +70,7 @@ class Checkout:
         self.installations.append(command)
         if tool in self.failing or ("--constraint" in command and not self.has_tested_versions):
             raise self.failure
+        self.has_packages = tool not in self.installs_elsewhere
         self.requirement = command[command.index("-e") + 1]
 
     def install(self, extra="serve"):
@@ -148,6 +154,23 @@ def test_a_failed_first_installation_leaves_no_environment(checkout):
     assert not (checkout.folder / ".venv").exists()
     checkout.failing = set()
     assert checkout.install() == ["venv", "pip"]
+
+
+def test_an_installer_that_only_reports_success_has_failed(checkout):
+    checkout.has_uv, checkout.installs_elsewhere = True, {"uv", "pip"}
+    with pytest.raises(SystemExit):
+        checkout.install()
+    checkout.installs_elsewhere = {"uv"}
+    assert checkout.install() == ["venv", "uv", "pip"]
+
+
+@pytest.mark.parametrize(("has_packages", "done"), [(True, []), (False, ["pip"])])
+def test_a_record_of_version_1_8_counts_only_if_the_packages_are_there(checkout, has_packages, done):
+    checkout.create_environment()
+    checkout.has_packages = has_packages
+    (checkout.folder / ".venv" / "raft_lab.txt").write_text(f"{checkout.folder}\nserve\ndependencies = []", "utf-8")
+    assert checkout.install() == done
+    assert environment._is_up_to_date(checkout.folder, "serve")
 
 
 def test_a_later_failure_of_the_network_leaves_the_environment_that_worked(checkout):

@@ -9,6 +9,7 @@ import ssl
 import subprocess
 import sys
 import threading
+import venv
 import zipfile
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -66,13 +67,13 @@ class Laptop:
             (self.checkout / name).parent.mkdir(exist_ok=True)
             (self.checkout / name).write_text(text, encoding="utf-8")
 
-    def start(self, others=(), **settings):
+    def start(self, others=(), *, program=sys.executable, **settings):
         """Type the first command. Without these settings of pip, each request for PyPI ends at a closed port."""
         variables = {name: os.environ[name] for name in ("SYSTEMROOT", "TEMP") if name in os.environ}
         variables |= {"PATH": "", "HOME": str(self.home), "HTTPS_PROXY": self.dead_end, "UV_NO_CONFIG": "1"}
         variables |= {"PIP_CONFIG_FILE": os.devnull, "PIP_RETRIES": "1", "PIP_NO_CACHE_DIR": "1", **dict(others)}
         variables |= {f"PIP_{name.upper()}": value for name, value in settings.items()}
-        command = [sys.executable, "raft_lab", "lessons"]
+        command = [program, "raft_lab", "lessons"]
         return subprocess.run(command, cwd=self.checkout, env=variables, capture_output=True, text=True, check=False)
 
 
@@ -172,6 +173,50 @@ def test_uv_leaves_out_what_was_uploaded_too_late_or_is_ruled_out_for_builds(lap
 def test_with_a_setting_that_is_not_translated_uv_is_not_even_fetched(laptop):
     assert laptop.start(index_url=laptop.mirror, pre="yes").stdout == "1 from pip\n"
     assert not list(laptop.checkout.glob(".venv/uv-*"))
+
+
+@pytest.mark.parametrize("installer", ["uv", pytest.param("pip", marks=pytest.mark.nightly)])
+def test_settings_that_would_install_elsewhere_or_nothing_are_left_out(laptop, installer):
+    elsewhere = str(laptop.home / "elsewhere")
+    in_file = f"[global]\nindex-url = {laptop.mirror}\nuser = yes\n[install]\ntarget = {elsewhere}\nno-deps = yes\n"
+    (laptop.home / "pip.conf").write_text(in_file, encoding="utf-8")
+    settings = dict.fromkeys(("prefix", "root", "python"), elsewhere) | {"dry_run": "1", "require_hashes": "1"}
+    if installer == "pip":
+        settings["keyring_provider"] = "import"
+
+    done = laptop.start(config_file=str(laptop.home / "pip.conf"), **settings)
+
+    assert done.stdout == f"1 from {installer}\n", done.stderr
+    assert not Path(elsewhere).exists()
+
+
+@pytest.mark.nightly
+@pytest.mark.skipif(sys.platform != "linux", reason="other systems have other places for pip's files")
+def test_the_mirror_of_the_starting_python_wins_over_that_of_the_user(laptop):
+    own = laptop.home / "a python"
+    venv.create(own, symlinks=True, with_pip=True)
+    (laptop.home / "config" / "pip").mkdir(parents=True)
+    for folder, index in ((own, laptop.mirror), (laptop.home / "config" / "pip", laptop.dead_end)):
+        (folder / "pip.conf").write_text(f"[global]\nindex-url = {index}\nkeyring-provider = import", encoding="utf-8")
+
+    others = {"XDG_CONFIG_HOME": str(laptop.home / "config")}
+    done = laptop.start(others, program=pythons.python_in(own), config_file="no such file")
+
+    assert done.stdout == "1 from pip\n", done.stderr
+
+
+def test_an_empty_environment_that_version_1_8_has_recorded_as_finished_is_filled(laptop):
+    venv.create(laptop.checkout / ".venv", symlinks=os.name == "posix")
+    record = f"{laptop.checkout}\nserve\n{PROJECT}ticket==1"
+    (laptop.checkout / ".venv" / "raft_lab.txt").write_text(record, encoding="utf-8")
+    assert laptop.start(index_url=laptop.mirror).stdout == "1 from uv\n"
+
+
+@pytest.mark.nightly
+def test_if_its_own_settings_keep_uv_from_installing_all_packages_pip_does_it(laptop):
+    (laptop.home / "uv.toml").write_text("[pip]\nno-deps = true", encoding="utf-8")
+    others = {"UV_NO_CONFIG": "0", "UV_CONFIG_FILE": str(laptop.home / "uv.toml")}
+    assert laptop.start(others, index_url=laptop.mirror).stdout == "1 from pip\n"
 
 
 def test_uv_uses_the_proxy_of_pip(laptop):
