@@ -238,7 +238,8 @@ class KV(KeyCalls):
         """Return a lock for a `with` statement, which waits until this client holds it.
 
         The holder can lose the lock without noticing, if its lease expires. To be safe, the protected resource must
-        check `turn.revision`, which grows from holder to holder, and refuse earlier holders.
+        check `turn.revision`, which grows from holder to holder, and refuse earlier holders. If the lock was lost, the
+        end of the `with` block gives a warning.
 
         Args:
             name: the name of the lock.

@@ -51,7 +51,7 @@ class Election:
 
     @property
     def turn(self) -> Turn | None:
-        """The proof that this client has won; None before it has won, and after it has resigned."""
+        """The proof that this client has won; None before that, and after it has resigned or `proclaim` has failed."""
         return None if self.lease._has_lost_its_id() else self._store.connection.turns.get(self._key)
 
     @turn.setter

@@ -239,7 +239,8 @@ class KeyCalls:
             prev_kv: include the previous key and value in each event.
             filters: the event types to leave out: `NOPUT`, `NODELETE`.
             member: the server to connect to. If it crashes, the watch continues at another one, unless this client has
-                a `member` of its own. Then the watch waits for the restart.
+                a `member` of its own. Then the watch waits for the restart. With `KV.connect`, give one of the
+                client's addresses.
 
         Raises:
             ValueError: if you give more than one of `range_end`, `prefix` and `from_key`.

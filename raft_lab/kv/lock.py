@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import AbstractContextManager, ContextDecorator, contextmanager
+from contextlib import AbstractContextManager, contextmanager
+from dataclasses import dataclass
+from functools import wraps
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
+from typing import TYPE_CHECKING, Any, NoReturn, TypeVar, cast
 
 from raft_lab.base.usage_warnings import warn
 from raft_lab.kv.clients.concurrency import Turn, release
@@ -16,11 +18,26 @@ from raft_lab.kv.protocol.errors import LEASE_NOT_FOUND, EtcdError
 if TYPE_CHECKING:
     from raft_lab.kv.client import KV
 
-Holding = AbstractContextManager[Turn]
 F = TypeVar("F", bound=Callable[..., Any])
 
 
-class Lock(ContextDecorator):
+@dataclass
+class Holding:
+    """One `with` block of a lock.
+
+    Attributes:
+        turn: the proof that the client has got the lock.
+        was_released: whether the block has ended, and the client still had the lock then.
+    """
+
+    turn: Turn
+    was_released: bool = False
+
+
+Hold = AbstractContextManager[Holding]
+
+
+class Lock:
     """A lock of etcd. The client holds it only inside a `with` block, or inside a function that it decorates.
 
     Get one from `KV.lock`, which has an example.
@@ -30,28 +47,40 @@ class Lock(ContextDecorator):
         hold: a function that returns a context manager, which takes the lock and releases it.
     """
 
-    def __init__(self, name: str | bytes, hold: Callable[[], Holding]) -> None:
+    def __init__(self, name: str | bytes, hold: Callable[[], Hold]) -> None:
         self.name = name
         self._hold = hold
-        self._holdings: list[Holding] = []  # one for each `with` block that has not ended yet
+        self._holdings: list[tuple[Hold, Holding]] = []  # one for each `with` block that has not ended yet
         self._needs_reminder = True
 
     def __enter__(self) -> Turn:
         self._needs_reminder = False
-        holding = self._hold()
-        turn = holding.__enter__()
-        self._holdings.append(holding)
-        return turn
+        hold = self._hold()
+        holding = hold.__enter__()
+        self._holdings.append((hold, holding))
+        return holding.turn
 
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
-    ) -> bool | None:
-        return self._holdings.pop().__exit__(kind, error, traceback)
+    ) -> None:
+        hold, holding = self._holdings.pop()
+        hold.__exit__(kind, error, traceback)
+        if error is None and not holding.was_released:
+            warn(
+                f"The lease of the lock {self.name!r} ended inside the `with` block, or its key was deleted. "
+                "So another client may have taken the lock."
+            )
 
     def __call__(self, function: F) -> F:
         """Return a function that holds the lock during each call."""
         self._needs_reminder = False
-        return super().__call__(function)
+
+        @wraps(function)
+        def with_lock(*by_place: Any, **by_name: Any) -> Any:
+            with self:
+                return function(*by_place, **by_name)
+
+        return cast(F, with_lock)
 
     def __getattr__(self, name: str) -> NoReturn:
         """Explain `lock.acquire()` and the like, which other libraries have."""
@@ -78,23 +107,23 @@ class Lock(ContextDecorator):
 
 
 @contextmanager
-def hold_lock(store: KV, name: str | bytes, lease: LeaseHandle) -> Iterator[Turn]:
+def hold_lock(store: KV, name: str | bytes, lease: LeaseHandle) -> Iterator[Holding]:
     """Wait for a lock, and release it after the `with` block."""
-    turn = wait_for_turn(store, name, lease)
+    holding = Holding(wait_for_turn(store, name, lease))
     try:
-        yield turn
+        yield holding
     finally:
         if not lease._has_lost_its_id():
-            store.run(release(turn))
+            holding.was_released = store.run(release(holding.turn))
 
 
 @contextmanager
-def hold_lock_with_new_lease(store: KV, name: str | bytes, ttl: int) -> Iterator[Turn]:
+def hold_lock_with_new_lease(store: KV, name: str | bytes, ttl: int) -> Iterator[Holding]:
     """Do the same with a lease that is kept alive during the block, and revoked afterwards."""
     lease = store.lease(ttl)
     try:
-        with hold_lock(store, name, lease.keep_alive()) as turn:
-            yield turn
+        with hold_lock(store, name, lease.keep_alive()) as holding:
+            yield holding
     finally:
         lease.let_go()  # so that the lock becomes free even if no server answers now
     try:
@@ -102,7 +131,6 @@ def hold_lock_with_new_lease(store: KV, name: str | bytes, ttl: int) -> Iterator
     except EtcdError as error:
         if error != LEASE_NOT_FOUND:
             raise
-        warn(f"The lease of the lock {name!r} ended inside the `with` block, so another client may have taken it.")
 
 
 def warn_of_forgotten(locks: Iterable[Lock]) -> None:

@@ -197,7 +197,7 @@ def test_after_an_error_the_lock_is_free_and_its_lease_is_left_to_expire(cluster
 def test_a_holder_that_has_lost_the_lock_does_not_release_a_later_turn(store):
     lease = store.lease(5, id=7)
 
-    with store.lock("door", lease):
+    with pytest.warns(UserWarning, match="'door'"), store.lock("door", lease):
         store.delete("door/7")
         store.put("door/7")
 
@@ -248,6 +248,21 @@ def test_a_number_in_place_of_a_lease_is_refused(store, method):
         getattr(store, method)("door", 10)
 
 
+def test_a_lock_that_was_lost_gives_one_warning_at_the_users_line(store):
+    def outlast_the_lease():
+        with store.lock("door", store.lease(2)):
+            store.wait(4)
+
+    @store.lock("door")
+    def delete_the_key():
+        store.delete("door/", prefix=True)
+
+    for lose_the_lock in (outlast_the_lease, delete_the_key):
+        with pytest.warns(UserWarning, match="another client may have taken") as warnings:
+            lose_the_lock()
+        assert [warning.filename for warning in warnings] == [__file__]
+
+
 # Elections
 
 
@@ -284,6 +299,15 @@ def test_a_leader_whose_lease_has_ended_has_nothing_to_proclaim_or_to_give_up(st
     election.lease.revoke()
 
     assert (election.lease.ttl, election.proclaim("back"), election.resign()) == (60, False, False)
+
+
+def test_a_leader_forgets_its_turn_when_it_learns_that_it_leads_no_longer(store):
+    election = store.election("boss")
+    election.campaign("mia")
+    election.lease.revoke()
+
+    assert (election.proclaim("back"), election.turn) == (False, None)
+    assert "won" not in repr(election)
 
 
 def test_resigning_removes_the_key_of_an_interrupted_campaign(store):

@@ -20,8 +20,9 @@ from kv.mock_members import (
     MockEtcd,
     WatchCall,
 )
-from raft_lab import ActionRefused
+from raft_lab import ActionRefused, UnknownName
 from raft_lab.kv import KV, EtcdError, Event, KeyValue, Pause, Put, Range, Unknown, WatchCreate
+from raft_lab.kv.clients.process import Within, one_request
 from raft_lab.kv.protocol.requests import LeaseKeepAlive
 from raft_lab.kv.protocol.responses import WatchResponse
 from raft_lab.kv.remote import failures
@@ -248,6 +249,17 @@ def test_reads_and_renewals_go_round_until_a_member_serves_them_and_then_stay_th
 
     store.ask(request_)
     assert etcd.asked() == [A]
+
+
+def test_members_that_hang_leave_time_to_renew_a_short_lease_at_another(etcd, connect):
+    store = connect()
+    etcd[A].failures = [Failure("DEADLINE_EXCEEDED", seconds=1)]
+    etcd[B].failures = [Failure("DEADLINE_EXCEEDED", seconds=1)]
+
+    store.run(one_request(Within(3_000_000, LeaseKeepAlive(7))))
+
+    assert [timeout for _, timeout, _ in etcd.details] == [1, 1, 1]
+    assert etcd.asked() == [A, B, C]
 
 
 @pytest.mark.parametrize(("seconds", "attempts"), [(4.5, 2), (5, 2), (5.5, 1)])
@@ -486,11 +498,23 @@ def test_a_watch_continues_at_the_next_member_with_the_first_missing_revision(et
     assert [(thread.daemon, thread.is_alive()) for thread in threads] == [(True, False)]
 
 
-@pytest.mark.parametrize("member", [None, "S1"])
-def test_a_watch_begins_at_the_member_in_use(etcd, connect, threads, member):
+def test_a_watch_begins_at_the_member_in_use(etcd, connect, threads):
     etcd[A].failures, etcd[B].watch_calls = [REFUSED], [WatchCall(CREATED, COMPACTED)]
 
-    assert connect().watch("x", member=member).server == B
+    assert connect().watch("x").server == B
+
+
+@pytest.mark.parametrize("member", [f"http://{C}", f" {C}/"])
+def test_the_member_of_a_watch_is_written_as_for_connect(etcd, connect, threads, member):
+    etcd[C].watch_calls = [WatchCall(CREATED, COMPACTED)]
+
+    assert connect().watch("x", member=member).server == C
+
+
+@pytest.mark.parametrize("member", ["S1", "d.invalid:4", 1])
+def test_a_watch_at_an_unknown_member_is_refused(connect, member):
+    with pytest.raises(UnknownName, match=f"{A}, {B}, {C}"):
+        connect().watch("x", member=member)
 
 
 def test_a_watch_renews_the_users_token_first(etcd, connect, threads):

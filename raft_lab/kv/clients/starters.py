@@ -123,6 +123,8 @@ def _run_library_call(call: LibraryCall, program: Program, turns: Turns) -> Prog
             turns[result.key] = result
         case LibraryCall("release", (Turn(key),)) | LibraryCall("leave", (key,)):
             turns.pop(key, None)
+        case LibraryCall("proclaim", (turn, _)) if not result and turns.get(turn.key) == turn:
+            del turns[turn.key]
     return result
 
 

@@ -20,7 +20,7 @@ from raft_lab.kv.protocol.requests import LeaseKeepAlive, Request, WatchCreate, 
 from raft_lab.kv.remote import failures
 from raft_lab.kv.remote.failures import grpc
 from raft_lab.kv.remote.watch import RemoteWatch
-from raft_lab.sim.errors import ActionRefused
+from raft_lab.sim.errors import ActionRefused, UnknownName
 
 _CHANNEL_OPTIONS = [
     ("grpc.max_receive_message_length", -1),
@@ -116,7 +116,10 @@ class RemoteConnection:
         return self._ask_for_write(request)
 
     def _ask_until_timeout(self, request: Request, limit_s: float = math.inf) -> Any:
-        """Ask all members in turn, round after round, for at most `limit_s`. The request must be safe to repeat."""
+        """Ask all members in turn, round after round, for at most `limit_s`. The request must be safe to repeat.
+
+        The members share the time that is left, so one that hangs cannot use it all.
+        """
         started_s = time.monotonic()
         while True:
             errors: list[EtcdError] = []
@@ -124,7 +127,8 @@ class RemoteConnection:
                 left_s = limit_s - (time.monotonic() - started_s)
                 if errors and left_s <= 0:
                     break
-                outcome = self._ask_member(index, request, min(left_s, self.timeout_s))
+                share_s = left_s / (len(self.channels) - len(errors))
+                outcome = self._ask_member(index, request, min(share_s, self.timeout_s))
                 if not isinstance(outcome, EtcdError):
                     return outcome
                 errors.append(outcome)
@@ -282,10 +286,16 @@ class RemoteConnection:
         return handle.result
 
     def watch(self, request: WatchCreate, member: str | None, needs_leader: bool = False) -> RemoteWatch:
-        """Start a watch, at the address `member` first if that is one of ours. `RemoteWatch` explains the rest."""
+        """Start a watch, at the address `member` first if that is given. `RemoteWatch` explains the rest."""
         self._check_open()
-        index = self.addresses.index(member) if member in self.addresses else self._current
+        index = self._current if member is None else self._index_of(member)
         return RemoteWatch(self, request, index, needs_leader)
+
+    def _index_of(self, member: str) -> int:
+        """Return the place of an address among ours. It may be written in any way that `KV.connect` accepts."""
+        with contextlib.suppress(ValueError):
+            return self.addresses.index(_host_and_port(str(member).strip()))
+        raise UnknownName(f"this client has no member {member!r}; its members are {', '.join(self.addresses)}")
 
     def follow(self, watch: Any, listener: Callable[[], object]) -> Callable[[], None]:
         """Call `listener` from the thread of a watch whenever it may have new events. Return a function to end this."""
