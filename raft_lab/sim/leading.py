@@ -3,8 +3,8 @@
 from collections.abc import Collection
 
 from raft_lab.raft import State
+from raft_lab.sim.own_quorums import quorums_in
 from raft_lab.sim.shop.backup import has_backup
-from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 
@@ -41,7 +41,7 @@ def can_work(leader: State, world: World) -> bool:
         return False
     if has_backup(world.behaviour):  # a primary needs no majority
         return True
-    return ServerTraits(world.behaviour).quorums.can_commit(leader.configuration, supporters_of(leader, world))
+    return quorums_in(world).can_commit(leader.configuration, supporters_of(leader, world))
 
 
 def is_known(leader: State, world: World) -> bool:
@@ -52,5 +52,5 @@ def is_known(leader: State, world: World) -> bool:
 
 def is_a_quorum(names: Collection[str], seen_by: State, world: World) -> bool:
     """Return whether these servers are a quorum. With flexible quorums, the smaller one is enough."""
-    quorums = ServerTraits(world.behaviour).quorums
+    quorums = quorums_in(world)
     return quorums.can_elect(seen_by.configuration, names) or quorums.can_commit(seen_by.configuration, names)

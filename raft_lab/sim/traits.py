@@ -47,7 +47,7 @@ class ServerTraits:
 
     @property
     def quorums(self) -> Quorums:
-        """How many servers elect a leader, and how many commit an entry."""
+        """The sizes of quorums that the class declares. `quorums_in` also follows a user's `has_quorum`."""
         quorums = getattr(self.server, "quorums", None)
         return quorums if isinstance(quorums, Quorums) else MAJORITIES
 
@@ -127,6 +127,11 @@ class ServerTraits:
         if self.is_page:
             return True
         return getattr(self.server, "may_vote_for", Server.may_vote_for) is not Server.may_vote_for
+
+    @property
+    def has_own_campaigning_rule(self) -> bool:
+        """Whether a user has written the method `may_campaign`."""
+        return not is_ours(getattr(self.server, "may_campaign", Server.may_campaign))
 
     @property
     def has_standard_commit_rule(self) -> bool:

@@ -19,6 +19,7 @@ from raft_lab.raft.state import Accepted, Answer, Event, Leader, Outcome, Reject
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.errors import NoLeader, UnknownName
 from raft_lab.sim.ghosts import Ghosts
+from raft_lab.sim.own_quorums import quorums_in
 from raft_lab.sim.saved.values import LATER
 from raft_lab.sim.shop.customers import Customers
 from raft_lab.sim.traits import ServerTraits
@@ -104,7 +105,7 @@ class World(ShownValue):
 
     def _obstacle_to_election(self) -> str:
         """Return why too few servers can reach each other to elect a leader, and what helps; or '' if enough can."""
-        quorums = ServerTraits(self.behaviour).quorums
+        quorums = quorums_in(self)
         running = [name for name in self.servers if not self.standstill(name)]
 
         def can_win(candidate: str, cuts: Container[tuple[str, str]]) -> bool:

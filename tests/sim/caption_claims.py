@@ -25,7 +25,7 @@ NEW_LEADER = """leads leads_alone leads_joint leads_by_quorum leads_by_own_vote 
 COMMIT = """commits commits_alone commits_joint commits_by_quorum commits_old_term learns_commit learns_one_commit
     commits_without_majority commits_without_quorum commits_without_joint_majority"""
 TWO_LEADERS = "two_leaders_one_ticket two_leaders_one_majority two_leaders_one_ticket_by_quorum two_leaders_one_quorum"
-PARTITIONS = ("partition", "partition_both", "partition_none", "partition_with_quorums")
+PARTITIONS = ("partition", "partition_both", "partition_none", "partition_with_quorums", "partition_with_own_quorums")
 CLAIMS = []
 
 

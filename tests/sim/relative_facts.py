@@ -198,6 +198,17 @@ def splits(s, f):
     return are_sizes and is_told(f["electing"], votes) and is_told(f["committing"], copies)
 
 
+def splits_by_has_quorum(s, f):
+    def has_quorum(group):
+        running = group - s.before.crashed - s.before.paused
+        return s.before.behaviour(s.before.servers[min(group)]).has_quorum(running)
+
+    able = set(filter(has_quorum, s.action.groups))
+    if f["electing"] == "each side has":
+        return able == set(s.action.groups)
+    return able == {frozenset(side.split(", ")) for side in re.findall(r"\{(.*?)\}", f["electing"])}
+
+
 CHECKS_OF_RELATIVES = {
     "owns_term": lambda s, f: starts(s, f) and owner(s, f["term"]) == s.name,
     "skips_to_own_term": skips,
@@ -247,6 +258,10 @@ CHECKS_OF_RELATIVES = {
     "lost_quorum": lambda s, f: not s.new.is_leader and not can_commit(s, {s.name, *s.old.role.in_touch}),
     "reads_as_quorum": lambda s, f: any(isinstance(a, ReadDone) for a in s.done.answers) and can_commit(s, {s.name}),
     "partition_with_quorums": splits,
+    "partition_with_own_quorums": splits_by_has_quorum,
+    "has_no_quorum": lambda s, f: (
+        f["votes"] == s.new.role.votes and not s.before.behaviour(s.new).has_quorum(f["votes"])
+    ),
 }
 
 

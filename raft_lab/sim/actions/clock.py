@@ -24,9 +24,14 @@ class Timeout(OnServer):
             return f"{state.id} is the leader of term {state.current_term}; a leader has no election timer"
         if ServerTraits(world.behaviour).program and isinstance(state.role, events.Follower):
             return None  # even if it is no member: it has no other way to learn that its leader is silent
-        if "election" not in world.behaviour.timers(state):
+        if "election" in world.behaviour.timers(state):
+            return None
+        traits = ServerTraits(world.behaviour)
+        if not traits.configuration_of(state).is_voter(state.id):
             return f"{state.id} is not a voting member of {state.configuration}, so it never starts an election"
-        return None
+        if traits.has_own_campaigning_rule:
+            return f"{state.id} has no election timer, because its may_campaign() returns False"
+        return f"{state.id} has no election timer, so it starts no election"
 
 
 class Heartbeat(OnServer):

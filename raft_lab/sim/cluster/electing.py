@@ -15,6 +15,7 @@ from raft_lab.sim.flights import Flight
 from raft_lab.sim.tape import Step
 
 _ABOUT_VOTES = (PreVote, PreVoteReply, RequestVote, RequestVoteReply)
+_MOST_TIMEOUTS = 20  # a class may count timeouts, and start an election only after several
 
 
 class Electing(Faults):
@@ -24,6 +25,7 @@ class Electing(Faults):
         """Let a server win an election, and return the step in which it wins. The clock does not move.
 
         Only the votes are delivered. The new leader's first messages stay in flight, and so does everything else.
+        If the server ignores its timeout, the timer runs out again, up to 20 times.
 
         Args:
             server: the name of the candidate.
@@ -62,6 +64,11 @@ class Electing(Faults):
                     f"{server} has not won, but elect delivers only Raft's votes, and not your {names(own)}. "
                     f"Call timeout({server!r}) and deliver_all() instead"
                 )
+            if not _has_reacted(server, self.now, rehearsal.now):
+                raise ActionRefused(
+                    f"{server} starts no election, although its election timer ran out many times. The clock does not "
+                    f"move in elect, so if {server} waits for time to pass, call run_until(leader=True) instead"
+                )
             votes = sorted(getattr(rehearsal.now.world.servers[server].role, "votes", ()))
             got = f"the votes of {names(votes)}" if len(votes) > 1 else "no other vote"
             raise ActionRefused(
@@ -70,10 +77,20 @@ class Electing(Faults):
             )
 
 
+def _has_reacted(server: str, before: Step, after: Step) -> bool:
+    """Return whether a server has sent a message, or changed its term or role, between two steps."""
+    old, new = before.world.servers[server], after.world.servers[server]
+    has_sent = after.schedule.serials > before.schedule.serials or new.waiting != old.waiting
+    return has_sent or (new.current_term, new.role) != (old.current_term, old.role)
+
+
 def _campaign(rehearsal: Rehearsal, server: str, involved: set[str]) -> Step | None:
     """Play one election among some servers. Return the step in which the candidate wins, or None."""
-    earlier_flights = rehearsal.now.schedule.serials
-    steps = [rehearsal.perform(actions.Timeout(server))]
+    start = rehearsal.now
+    earlier_flights = start.schedule.serials
+    steps: list[Step] = []
+    while len(steps) < _MOST_TIMEOUTS and not _has_reacted(server, start, rehearsal.now):
+        steps.append(rehearsal.perform(actions.Timeout(server)))
 
     def votes_in_flight() -> list[Flight]:
         new = (flight for flight in rehearsal.now.schedule.flights if flight.serial > earlier_flights)

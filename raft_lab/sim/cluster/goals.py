@@ -11,8 +11,8 @@ from raft_lab.sim.cluster.handles import Handle
 from raft_lab.sim.cluster.request_goals import CommandCommitted, end_of
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.leading import can_work, is_a_quorum, is_known, newest_leader
+from raft_lab.sim.own_quorums import quorums_in
 from raft_lab.sim.questions import condition_of
-from raft_lab.sim.traits import ServerTraits
 
 _RECENT_PROPOSALS = 20  # the status of each can take a walk through the rest of the run
 _MAX_STEPS_AHEAD = 10_000
@@ -110,7 +110,7 @@ class _Led(Awaited):
         if self._is_a_quorum_running():
             return ""  # they may still hear of this leader, or elect another
         why = self._why_stuck()
-        quorum = "majority" if ServerTraits(self.cluster.world.behaviour).quorums.are_majorities else "quorum"
+        quorum = "majority" if quorums_in(self.cluster.world).are_majorities else "quorum"
         return f"{NEEDS_A_CHANGE} {leader} leads, but no {quorum} knows it. {why}" if why else ""
 
     def why_late(self) -> str:

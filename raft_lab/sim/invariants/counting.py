@@ -1,4 +1,7 @@
-"""Count votes and copies. The sizes of the quorums come from the class of the servers."""
+"""Count votes and copies. The quorums come from the class of the servers.
+
+If a class has its own `has_quorum`, a step is wrong only if it is wrong both by that method and by the declared sizes.
+"""
 
 from collections.abc import Callable, Collection
 
@@ -7,6 +10,7 @@ from raft_lab.raft.quorums import Quorums
 from raft_lab.raft.state import MEMBERS_IN_USE, State
 from raft_lab.sim.invariants.reading import commits
 from raft_lab.sim.invariants.registry import Change, Reason, Reasons
+from raft_lab.sim.own_quorums import sound_quorums_in
 from raft_lab.sim.tape import ViolationKind
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
@@ -45,6 +49,8 @@ def too_few_votes(change: Change, after: World) -> Reasons:
     deciding = _deciding(change, latest=leader.configuration, earlier=leader.log.snapshot.configuration)
     if any(quorums.can_elect(configuration, voters) for configuration in deciding):
         return
+    if sound_quorums_in(after).can_elect(leader.configuration, voters):
+        return
     listed = ", ".join(voters) or "nobody"
     also_unsaved = [name for name in after.servers if after.ghosts.votes.get((name, term)) == leader.id]
     kind = ViolationKind.VOTE_NOT_SAVED if quorums.can_elect(leader.configuration, also_unsaved) else None
@@ -67,12 +73,18 @@ def too_few_votes(change: Change, after: World) -> Reasons:
         )
 
 
+def surely_elect(world: World, configuration: Configuration, servers: Collection[str]) -> bool:
+    """Return whether the votes of these servers are enough to elect a leader."""
+    if not ServerTraits(world.behaviour).quorums.can_elect(configuration, servers):
+        return False
+    return sound_quorums_in(world).can_elect(configuration, servers)
+
+
 def electing_group(world: World, servers: Collection[str]) -> str:
     """Return words for these servers if their votes are enough to elect a leader, and '' otherwise."""
-    quorums = ServerTraits(world.behaviour).quorums
-    if not quorums.can_elect(world.ghosts.committed.configuration, servers):
+    if not surely_elect(world, world.ghosts.committed.configuration, servers):
         return ""
-    return "a majority" if quorums.elect is None else "a group that can elect a leader"
+    return "a majority" if ServerTraits(world.behaviour).quorums.elect is None else "a group that can elect a leader"
 
 
 def commits_as_leader(change: Change) -> bool:
@@ -98,6 +110,8 @@ def too_few_copies(change: Change, after: World, stores: Callable[[State, Log, i
             continue
         if index == leader.commit_index and quorums.can_commit(_configuration_at_commit(change), holders):
             continue  # the leader appended its latest configuration only after this commit
+        if sound_quorums_in(after).can_commit(latest, holders):
+            continue
         shortage, servers = _with_too_few_copies(holders, latest, quorums)
         yield Reason(f"{leader.id} committed entry {index} {shortage}.", [leader.id, *servers])
 

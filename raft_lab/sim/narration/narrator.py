@@ -27,6 +27,7 @@ from raft_lab.sim.narration.facts.requests import Request, request_arrives
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.machine_words import MachineWords, has_own_words, words_of
 from raft_lab.sim.narration.wording import OPENING, Fact, Sentence, entries_text, main_wording, tell
+from raft_lab.sim.own_quorums import OwnQuorums, quorums_in
 from raft_lab.sim.recording import Arrive, Record
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.traits import ServerTraits
@@ -64,7 +65,7 @@ def _explain_environment(before: World, action: Action, done: Transition, on_tap
         fact = on_the_cable(fact, action)
         return _with_caption(Sentence(fact.text, facts=(fact,)), caption_of(fact, details=details))  # no rule of Raft
     caption = _caption_in_condition(fact, before, done.world, on_tape, lambda told: caption_of(told, details=details))
-    return _with_caption(with_rule_of(before.behaviour, tell([fact])), caption)
+    return _with_caption(with_rule_of(before, tell([fact])), caption)
 
 
 def _caption_in_condition(
@@ -105,7 +106,7 @@ def _explain_server_step(step: ServerStep, on_tape: "Step | None", tells_conditi
     caption = _caption(step, [*asks, *facts, *hears], words, on_tape, tells_conditions)
     if has_own_words(step.before.behaviour):
         facts = [*asks, *with_named_entries(step, facts, words), *hears]
-    return _with_caption(with_rule_of(step.before.behaviour, tell(facts)), _with_messages(caption, facts))
+    return _with_caption(with_rule_of(step.before, tell(facts)), _with_messages(caption, facts))
 
 
 def _explain_outside_raft(step: ServerStep) -> Sentence:
@@ -235,10 +236,9 @@ def _regions(world: World, regions: Mapping[str, str]) -> Iterator[str]:
 # --- The rule under a sentence, for servers that do not run Raft with majorities ---
 
 
-def with_rule_of(behaviour: Behaviour, sentence: Sentence) -> Sentence:
+def with_rule_of(world: World, sentence: Sentence) -> Sentence:
     """Return the sentence with the rule that these servers follow. Only a rule of Raft names a section."""
-    traits = ServerTraits(behaviour)
-    quorums = traits.quorums
+    traits, quorums = ServerTraits(world.behaviour), quorums_in(world)
     wording = main_wording(sentence.facts)
     if wording is None:
         return sentence
@@ -248,7 +248,10 @@ def with_rule_of(behaviour: Behaviour, sentence: Sentence) -> Sentence:
         rule = wording.with_quorums
     else:
         return replace(sentence, section="") if traits.algorithm == "Paxos" else sentence
-    rule = rule.format(electors=_quorum_text(quorums.elect), holders=_quorum_text(quorums.commit))
+    if isinstance(quorums, OwnQuorums):
+        rule = rule.format(electors="a quorum", holders="a quorum")
+    else:
+        rule = rule.format(electors=_quorum_text(quorums.elect), holders=_quorum_text(quorums.commit))
     return replace(sentence, rule=rule, section="")
 
 

@@ -11,6 +11,7 @@ from raft_lab.base.words import names
 from raft_lab.raft import Candidate, Configuration, Leader, State, messages as rpc
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.flights import Flight
+from raft_lab.sim.own_quorums import quorums_in
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
@@ -42,7 +43,7 @@ def why_waiting(step: Step, leader: State) -> str:
     counted = {peer for peer in leader.configuration.members if _round_trip_us(step, leader.id, peer) < _NEVER_US}
     if index is not None and isinstance(leader.role, Leader):  # a server that has already stored the entry counts, too
         counted |= {peer for peer, progress in leader.role.progress.items() if progress.match_index >= index}
-    quorums = ServerTraits(step.world.behaviour).quorums
+    quorums = quorums_in(step.world)
     if quorums.can_commit(leader.configuration, counted):
         return ""
     missing = _missing_servers(step.world, leader.configuration, quorums.copies_needed, counted, leader.id)
@@ -63,7 +64,7 @@ def _can_judge(world: World, running: list[State]) -> bool:
     if not _needs_quorums(world.behaviour):
         return False
     running_names = [state.id for state in running]
-    quorums = ServerTraits(world.behaviour).quorums
+    quorums = quorums_in(world)
     is_a_quorum_running = any(
         quorums.can_elect(state.configuration, running_names) or quorums.can_commit(state.configuration, running_names)
         for state in running
@@ -109,7 +110,7 @@ def _next_entry_to_commit(leader: State) -> int | None:
 def _why_no_election(step: Step, running: list[State]) -> str:
     """Say why none of the servers with the best chances can win an election."""
     behaviour = step.world.behaviour
-    quorums = ServerTraits(behaviour).quorums
+    quorums = quorums_in(step.world)
     candidates = running or list(step.world.servers.values())
     if not ServerTraits(behaviour).votes_carry_entries:  # in Paxos, a candidate's log does not matter
         best_rank = max(map(_log_rank, candidates))
@@ -133,7 +134,7 @@ def _why_no_election(step: Step, running: list[State]) -> str:
 def _missing_servers(
     world: World,
     configuration: Configuration,
-    quorum_size: Callable[[Collection[str]], int],
+    quorum_size: Callable[[Collection[str]], int | None],
     counted: Collection[str],
     leader: str = "",
 ) -> str:
@@ -143,14 +144,23 @@ def _missing_servers(
     """
 
     def shortfall(voters: frozenset[str]) -> int:
-        return quorum_size(voters) - len(voters.intersection(counted))
+        return (quorum_size(voters) or 0) - len(voters.intersection(counted))
 
-    old_half_is_short = configuration.is_joint and shortfall(configuration.old) > 0
-    voters = configuration.old if old_half_is_short else configuration.voters
+    is_size_known = quorum_size(configuration.voters) is not None
+    if not is_size_known:
+        voters = configuration.old | configuration.voters
+    elif configuration.is_joint and shortfall(configuration.old) > 0:
+        voters = configuration.old
+    else:
+        voters = configuration.voters
     absent, needed = sorted(voters.difference(counted)), shortfall(voters)
     causes = " or ".join(sorted({_why_absent(world, name, leader) for name in absent}))
+    if not absent:
+        return "a quorum, but not even all voters are one"
     if len(absent) == 1:
         return f"{absent[0]}, which is {causes}"
+    if not is_size_known:
+        return f"one or more of {names(absent)}, which are {causes}"
     if needed == len(absent):
         return f"{names(absent)}, which are {causes}"
     if needed == 1:
@@ -208,7 +218,7 @@ class _Outlook:
         self, server: State, configuration: Configuration, supporters: list[str], hears_a_leader: bool
     ) -> bool:
         """Return whether the server can make progress with these supporters. With majorities, all cases are alike."""
-        quorums = ServerTraits(self._step.world.behaviour).quorums
+        quorums = quorums_in(self._step.world)
         can_elect = quorums.can_elect(configuration, supporters)
         can_commit = quorums.can_commit(configuration, supporters)
         if server.is_leader:
@@ -284,7 +294,7 @@ def _reply_due_us(step: Step, request: Flight) -> int:
 
 def _round_trip_to_quorum_us(step: Step, server: str, configuration: Configuration) -> int:
     """Return the shortest time in which a server can get answers from enough voters to be elected."""
-    quorums = ServerTraits(step.world.behaviour).quorums
+    quorums = quorums_in(step.world)
     trips_us = {peer: _round_trip_us(step, server, peer) for peer in configuration.members}
     for limit_us in sorted(trips_us.values()):
         if quorums.can_elect(configuration, [peer for peer, trip_us in trips_us.items() if trip_us <= limit_us]):

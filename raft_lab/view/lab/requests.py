@@ -12,6 +12,7 @@ from raft_lab.raft.switching import turned
 from raft_lab.sim import ActionRefused, Cluster, Step, UnknownName, World, actions
 from raft_lab.sim.learners import caught_up_learners
 from raft_lab.sim.narration.stuck import why_stuck, why_waiting
+from raft_lab.sim.own_quorums import quorums_in
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.shop.arguments import check_customer, checked_seat
 from raft_lab.sim.shop.orders import order_of
@@ -78,7 +79,8 @@ def _seller(world: World) -> str:
     running = [state for state in world.servers.values() if not world.standstill(state.id)]
     sellers = [state for state in running if role_of(state, world) in ("leader", "primary", "copy")]
     if not sellers:
-        raise ActionRefused("there is no leader to order from now: a majority must elect one first. Or choose a server")
+        voters = "a majority" if quorums_in(world).are_majorities else "a quorum"
+        raise ActionRefused(f"there is no leader to order from now: {voters} must elect one first. Or choose a server")
     return max(sellers, key=lambda state: state.current_term).id
 
 

@@ -117,15 +117,16 @@ def ticket(seat: str) -> str:
 
 
 def _count(count: Json, term: int, is_in_vain: bool) -> Block:
-    """Draw "2 of 5", and a socket for each voter, with a line after the quorum."""
-    members, have, need = count["members"], count["have"], count["need"]
-    is_enough = have >= need and not is_in_vain
+    """Draw "2 of 5", and a socket for each voter, with a line after the quorum if its size is known."""
+    members, have, need = count["members"], count["have"], count.get("need")
+    is_quorum = count["is_quorum"] if need is None else have >= need
+    is_enough = is_quorum and not is_in_vain
     if is_enough:
         verdict = "enough"
-    elif have < need:
-        verdict = f"needs {need}"
-    else:
+    elif is_quorum:
         verdict = "but…"
+    else:
+        verdict = "not yet" if need is None else f"needs {need}"
     group = f"{count['name']}: " if count["name"] else ""
     parts = [
         label(0, 17, f"{group}{have} of {len(members)}", _ROOM - 84, Font(20, True)),
@@ -134,14 +135,16 @@ def _count(count: Json, term: int, is_in_vain: bool) -> Block:
     ]
     pitch = min(_WIDEST_SOCKET, (_ROOM - 6) // len(members))
     for number, member in enumerate(members):
-        x = number * pitch + (6 if number >= need else 0)
+        is_before_line = need is None or number < need
+        x = number * pitch + (0 if is_before_line else 6)
         if not member["counts"]:
-            parts.append(box(x, 25, pitch - 4, 20, 5, fill="none", stroke=SOFT if number < need else LINE))
+            parts.append(box(x, 25, pitch - 4, 20, 5, fill="none", stroke=SOFT if is_before_line else LINE))
             continue
         hue = hue_of(member.get("term", term))
         parts.append(box(x, 25, pitch - 4, 20, 5, fill=hue.colour, stroke=INK))
         font = Font(12, True, hue.text)
         if font.width_of(member["id"]) <= pitch - 6:
             parts.append(label(x + pitch / 2 - 2, 39.5, member["id"], pitch, font, "middle"))
-    parts.append(box(need * pitch, 22, 2, 26, 0))
+    if need is not None:
+        parts.append(box(need * pitch, 22, 2, 26, 0))
     return Block(placed(_PADDING, 0, *parts), 49)

@@ -70,6 +70,8 @@ interface Frame {
   modified?: string;
   /** Present unless the servers run Raft with majorities. */
   relative?: Relative;
+  /** Whether the class has its own `has_quorum`. Then no number says how many servers are enough. */
+  has_own_quorums?: boolean;
   /** For each rule, whether it is on. */
   rules?: Record<string, boolean>;
   /** If the servers are programs of their own, what they do not support: verbs, and "learners". */
@@ -474,7 +476,9 @@ interface Count {
   /** The voters. Those that count come first. In Paxos, each copy of an entry has its own `term`. */
   members: { id: string; counts: boolean; term?: number }[];
   have: number;
-  need: number;
+  /** Missing if the class has its own `has_quorum`. Then only the counts from Python have `is_quorum`. */
+  need?: number;
+  is_quorum?: boolean;
   /** How many copies the shop waits for, if it has a number of its own in place of the majority. */
   plan?: number;
 }

@@ -6,11 +6,10 @@ from raft_lab.relatives.paxos import OwnTerms
 from raft_lab.sim.actions import Crash
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.invariants.alarms import Alarm
-from raft_lab.sim.invariants.counting import has_durable_vote, too_few_votes
+from raft_lab.sim.invariants.counting import has_durable_vote, surely_elect, too_few_votes
 from raft_lab.sim.invariants.reading import begins_to_lead
 from raft_lab.sim.invariants.registry import Change, Reason, Reasons, Scope, raft_invariant
 from raft_lab.sim.tape import ViolationKind
-from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 
@@ -194,7 +193,7 @@ def candidates_term_is_unused(world: World) -> Reasons:
             continue
         term = candidate.current_term
         voters = [name for name in world.servers if world.ghosts.votes.get((name, term)) == candidate.id]
-        if not ServerTraits(world.behaviour).quorums.can_elect(candidate.configuration, voters):
+        if not surely_elect(world, candidate.configuration, voters):
             continue
         for other in world.servers.values():
             index = other.log.last_index_of_term(term)

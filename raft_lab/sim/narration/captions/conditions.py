@@ -13,6 +13,7 @@ from raft_lab.sim.narration.facts.paxos_state import has_created
 from raft_lab.sim.narration.facts.server_step import holders_of
 from raft_lab.sim.narration.machine_words import MachineWords, has_own_words
 from raft_lab.sim.narration.wording import Fact
+from raft_lab.sim.own_quorums import quorums_in
 from raft_lab.sim.shop.customers import Status
 from raft_lab.sim.shop.orders import ANY, Order, order_of
 from raft_lab.sim.shop.words import SeatVocabulary
@@ -93,7 +94,7 @@ def _two_leaders(world: World, words: MachineWords) -> Fact | None:
     pending, committed = next(_pending(world, earlier), None), next(_committed(world, later), None)
     if pending is None or committed is None:
         return None
-    quorums = ServerTraits(world.behaviour).quorums
+    quorums = quorums_in(world)
     if quorums.can_commit(earlier.configuration, _within_reach(world, earlier.id)):
         return None
     has_quorum = quorums.can_commit(later.configuration, _within_reach(world, later.id))
@@ -205,7 +206,7 @@ def _briefly(sent: str, kept: str) -> str:
 def _not_in_both_groups(world: World, words: MachineWords) -> Fact | None:
     """Find a command that most voters have, but that lacks a majority in one group of a joint configuration."""
     leaders = running_leaders(world)
-    if len(leaders) != 1 or not leaders[0].configuration.is_joint:
+    if len(leaders) != 1 or not leaders[0].configuration.is_joint or not quorums_in(world).are_majorities:
         return None
     [leader] = leaders
     pending = next(_pending(world, leader), None)

@@ -354,14 +354,19 @@ class ServerDetails(Details):
         if leader.durable_index >= index:
             known.add(leader.id)
         count = len(known & leader.configuration.voters)
-        if not 0 < count < self.copies_needed:
+        if self.copies_needed is None or not 0 < count < self.copies_needed:
             return ""
         return counted(count, "copy", "copies")
 
     @property
-    def copies_needed(self) -> int:
-        """How many copies on voters commit an entry."""
+    def copies_needed(self) -> int | None:
+        """How many copies on voters commit an entry, or None if the class has its own `has_quorum`."""
         return self._step.quorums.copies_needed(self._step.new.configuration.voters)
+
+    @property
+    def has_own_quorums(self) -> bool:
+        """Whether the class has its own `has_quorum`, so that no number says what is enough."""
+        return self.copies_needed is None
 
     @property
     def counts_majorities(self) -> bool:

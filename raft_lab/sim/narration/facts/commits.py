@@ -48,6 +48,11 @@ def group_without_majority(configuration: Configuration, servers: frozenset[str]
     return frozenset()
 
 
+def quorum_in_words(size: int | None, unit: str, units: str) -> str:
+    """Return "3 votes", or "a quorum" if its size is not known."""
+    return "a quorum" if size is None else counted(size, unit, units)
+
+
 def _commit_of_follower(step: ServerStep, entries: Entries) -> Fact:
     if not isinstance(step.message, rpc.AppendEntries) or step.message.leader_commit < entries.last:
         return step.fact("believes_commit", entries=entries)
@@ -113,7 +118,7 @@ def _commit_by_quorum(step: ServerStep, entries: Entries, configuration: Configu
     index, old_log = entries.last, step.old.log
     holders = _holders_to_name(step, index, configuration)
     is_flexible = not step.quorums.are_majorities
-    needed = counted(step.quorums.copies_needed(configuration.voters), "copy", "copies")
+    needed = quorum_in_words(step.quorums.copies_needed(configuration.voters), "copy", "copies")
     if is_flexible and not step.quorums.can_commit(configuration, holders):
         return step.fact("commits_without_quorum", entries=entries, holders=holders, needed=needed)
     if not is_flexible and (voters := group_without_majority(configuration, holders)):

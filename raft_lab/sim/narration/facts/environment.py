@@ -1,10 +1,13 @@
 """Facts about steps in which no server handles an event: the network, time, clients, and new servers."""
 
+from collections.abc import Callable
+
 from raft_lab.base.words import counted, names
+from raft_lab.raft import Configuration
 from raft_lab.raft.messages import Message
 from raft_lab.sim import actions
 from raft_lab.sim.narration.wording import Fact, message_name
-from raft_lab.sim.traits import ServerTraits
+from raft_lab.sim.own_quorums import quorums_in
 from raft_lab.sim.world import World
 
 _INSTRUCTIONS = {  # the fact for each thing that a user can ask of a client. Everything else is asked of pods.
@@ -85,11 +88,16 @@ def _link(before: World, action: actions.OnLink) -> Fact:
 
 def _partition(before: World, groups: tuple[frozenset[str], ...]) -> Fact:
     sides = names([_in_braces(group) for group in groups])
-    quorums, voters = ServerTraits(before.behaviour).quorums, next(iter(before.servers.values())).configuration.voters
+    quorums, configuration = quorums_in(before), next(iter(before.servers.values())).configuration
     if not quorums.are_majorities:
-        votes, copies = quorums.votes_needed(voters), quorums.copies_needed(voters)
+        able = {
+            "electing": _sides_that(quorums.can_elect, before, groups),
+            "committing": _sides_that(quorums.can_commit, before, groups),
+        }
+        votes, copies = quorums.votes_needed(configuration.voters), quorums.copies_needed(configuration.voters)
+        if votes is None:
+            return Fact("partition_with_own_quorums", data={"sides": sides, **able})
         needs = {"votes": counted(votes, "running server"), "copies": copies}
-        able = {"electing": _sides_with(votes, before, groups), "committing": _sides_with(copies, before, groups)}
         return Fact("partition_with_quorums", data={"sides": sides, **needs, **able})
     with_majority = [group for group in groups if _can_form_majority(before, group)]
     if not with_majority:
@@ -98,9 +106,16 @@ def _partition(before: World, groups: tuple[frozenset[str], ...]) -> Fact:
     return Fact(kind, data={"sides": sides, "side": _in_braces(with_majority[0])})
 
 
-def _sides_with(needed: int, world: World, groups: tuple[frozenset[str], ...]) -> str:
-    """Say which sides have this many running servers: "no side has", "only {S1, S2} has"."""
-    able = [_in_braces(group) for group in groups if len(group - world.crashed - world.paused) >= needed]
+def _sides_that(
+    can_decide: Callable[[Configuration, frozenset[str]], bool], world: World, groups: tuple[frozenset[str], ...]
+) -> str:
+    """Say which sides have enough running servers for a decision: "no side has", "only {S1, S2} has"."""
+
+    def has_enough(group: frozenset[str]) -> bool:
+        running = group - world.crashed - world.paused
+        return any(can_decide(world.servers[name].configuration, running) for name in group)
+
+    able = [_in_braces(group) for group in groups if has_enough(group)]
     if not able:
         return "no side has"
     if len(able) == len(groups):

@@ -54,10 +54,15 @@ def _vote_count(step: ServerStep) -> list[Fact]:
         kind = "has_joint_pre_votes" if configuration.is_joint else "has_pre_votes"
     else:
         return []
+    needed = step.quorums.votes_needed(configuration.voters)
+    if needed is None:
+        return (
+            [] if step.quorums.can_elect(configuration, role.votes) else [step.fact("has_no_quorum", votes=role.votes)]
+        )
     count = step.fact(
         kind,
         votes=len(role.votes & configuration.voters),
-        needed=step.quorums.votes_needed(configuration.voters),
+        needed=needed,
         old_votes=len(role.votes & configuration.old),
         old_needed=len(configuration.old) // 2 + 1,
     )

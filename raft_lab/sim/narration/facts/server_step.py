@@ -7,6 +7,7 @@ from raft_lab.raft.messages import Message
 from raft_lab.raft.state import MEMBERS_IN_USE
 from raft_lab.sim.actions import Action, Deliver
 from raft_lab.sim.narration.wording import Fact
+from raft_lab.sim.own_quorums import quorums_in
 from raft_lab.sim.state_diff import StateDiff
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
@@ -38,7 +39,7 @@ class ServerStep:
         self.diff = StateDiff(self.old, self.new)
         self.message = action.message if isinstance(action, Deliver) else None
         self.traits = ServerTraits(before.behaviour)
-        self.quorums = self.traits.quorums
+        self.quorums = quorums_in(done.world)
         if self.traits.lacks_clause_on_lists:
             self.old, self.new = map(self._with_configuration_in_use, (self.old, self.new))
 

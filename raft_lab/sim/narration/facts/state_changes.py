@@ -2,13 +2,12 @@
 
 from collections.abc import Iterator
 
-from raft_lab.base.words import counted
 from raft_lab.raft import messages as rpc
 from raft_lab.raft.log import Noop
 from raft_lab.raft.own_messages import is_own
 from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate, ReadDone
 from raft_lab.sim import actions
-from raft_lab.sim.narration.facts.commits import commits, group_without_majority
+from raft_lab.sim.narration.facts.commits import commits, group_without_majority, quorum_in_words
 from raft_lab.sim.narration.facts.paxos_elections import term_ownership
 from raft_lab.sim.narration.facts.paxos_logs import paxos_log_changes
 from raft_lab.sim.narration.facts.rival_leaders import meets_rival
@@ -99,9 +98,9 @@ def _election_result(step: ServerStep) -> Fact:
 
 
 def _result_with_quorums(step: ServerStep, votes: frozenset[str]) -> Fact:
-    """Say how the votes of a new leader compare with the number that its class needs."""
+    """Say how the votes of a new leader compare with the quorum that its class needs."""
     term, configuration = step.new.current_term, step.old.configuration
-    needed = counted(step.quorums.votes_needed(configuration.voters), "vote")
+    needed = quorum_in_words(step.quorums.votes_needed(configuration.voters), "vote", "votes")
     if not step.quorums.can_elect(configuration, votes):
         return step.fact("leads_without_quorum", term=term, votes=votes, needed=needed)
     voted_twice = _voted_twice(step, votes)

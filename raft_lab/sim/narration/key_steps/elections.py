@@ -9,6 +9,7 @@ from raft_lab.sim.narration.captions.choice import Caption
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.key_steps.episodes import at_server, election_of
 from raft_lab.sim.narration.key_steps.phrases import contents, listed, numbered, own_list, sentences, they, voters_of
+from raft_lab.sim.own_quorums import OwnQuorums, quorums_in
 from raft_lab.sim.tape import Step
 from raft_lab.sim.world import World
 
@@ -56,6 +57,8 @@ def _is_vote(message: rpc.Message) -> bool:
 
 def _need(candidate: State, world: World) -> str:
     configuration = candidate.configuration
+    if isinstance(quorums_in(world), OwnQuorums):
+        return sentences([own_list(candidate.id, world), "Its has_quorum decides which votes are enough."])
     if configuration.is_joint:
         return f"Raft demands a majority of each list: {voters_of(configuration)}."
     count = len(configuration.voters)
@@ -112,7 +115,7 @@ def _unanswered(candidate: State, world: World) -> Caption | None:
 def _victory(last: ServerStep, refusals: list[ServerStep], so_far: Sequence[Step]) -> Caption | None:
     message, old_role = last.message, last.old.role
     name, world = last.name, last.done.world
-    if isinstance(last.action, actions.Timeout) and (lack := _lack_of_votes(frozenset({name}), last.old)):
+    if isinstance(last.action, actions.Timeout) and (lack := _lack_of_votes(frozenset({name}), last)):
         reason = f"Its election timer ran out, and it has only its own vote. {lack}"
         return Caption(f"{name} makes itself the leader of term {last.new.current_term}.", reason)
     if not (isinstance(message, rpc.RequestVoteReply) and isinstance(old_role, Candidate)):
@@ -125,7 +128,7 @@ def _victory(last: ServerStep, refusals: list[ServerStep], so_far: Sequence[Step
     headline = f"{name} wins term {last.new.current_term}."
     own_vote = "its own vote and " if name in old_role.votes else ""
     votes = f"It counts {own_vote}{'the vote' if len(voters) == 1 else 'the votes'} of {listed(voters)}."
-    count = _lack_of_votes(old_role.votes | voters, last.old) or own_list(name, world)
+    count = _lack_of_votes(old_role.votes | voters, last) or own_list(name, world)
     parts = [
         votes,
         _what_it_lacks(last, voters),
@@ -148,8 +151,10 @@ def _second_votes(last: ServerStep, voters: frozenset[str], so_far: Sequence[Ste
     return ""
 
 
-def _lack_of_votes(votes: frozenset[str], candidate: State) -> str:
-    configuration = candidate.configuration
+def _lack_of_votes(votes: frozenset[str], step: ServerStep) -> str:
+    configuration = step.old.configuration
+    if isinstance(step.quorums, OwnQuorums):
+        return "" if step.quorums.can_elect(configuration, votes) else "That is not a quorum."
     if not configuration.voters or configuration.has_quorum(votes):
         return ""
     if not configuration.is_joint:

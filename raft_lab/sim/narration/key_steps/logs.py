@@ -7,6 +7,7 @@ from raft_lab.raft import Log, Noop, Snapshot
 from raft_lab.sim.narration.captions.choice import Caption
 from raft_lab.sim.narration.facts.server_step import ServerStep, entry_at
 from raft_lab.sim.narration.key_steps.phrases import contents, listed, log_end, numbered, sentences, they, voters_of
+from raft_lab.sim.own_quorums import OwnQuorums
 from raft_lab.sim.world import World
 
 _MAX_KEYS_SHOWN = 3
@@ -39,6 +40,8 @@ def copying_caption(steps: Sequence[ServerStep]) -> Caption | None:
 def _shortfall(step: ServerStep, holders: set[str]) -> str:
     """Say why these copies are too few for a commit, or return '' if they are enough."""
     configuration = step.new.configuration
+    if isinstance(step.quorums, OwnQuorums):
+        return "" if step.quorums.can_commit(configuration, holders) else "That is not a quorum."
     if not configuration.voters or configuration.has_quorum(holders):
         return ""
     if configuration.is_joint:

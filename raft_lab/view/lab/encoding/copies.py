@@ -4,6 +4,7 @@ from collections.abc import Collection
 
 from raft_lab.raft import Configuration, Leader, State
 from raft_lab.sim import World
+from raft_lab.sim.own_quorums import OwnQuorums, quorums_in
 from raft_lab.sim.shop.orders import FREE, look
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.client_requests.requests import SentRequest, Status
@@ -28,9 +29,15 @@ def encode_copies(request: SentRequest, world: World) -> Json | None:
         counts = [_with_terms(count, request.index, world) for count in counts]
     if request.entry is not None and (plan := ServerTraits(world.behaviour).copies_for_a_ticket):
         counts = [count | {"plan": plan} for count in counts]
-    needs_reason = request.is_open and all(count["have"] >= count.get("plan", count["need"]) for count in counts)
+    needs_reason = request.is_open and all(map(_ends_the_wait, counts))
     why = _why_waiting(request, world) if needs_reason else ""
     return {"about": about, "counts": counts, "why": why, "is_committed": request.is_committed}
+
+
+def _ends_the_wait(count: Json) -> bool:
+    if "plan" in count or "need" in count:
+        return bool(count["have"] >= count.get("plan", count.get("need")))
+    return bool(count["is_quorum"])
 
 
 def _copies_of_entry(request: SentRequest, world: World) -> tuple[str, set[str]]:
@@ -85,9 +92,17 @@ def _deciding_server(request: SentRequest, world: World) -> State:
 
 
 def _counts(configuration: Configuration, supporters: Collection[str], world: World) -> list[Json]:
-    if not configuration.is_joint:
-        return [_count("", configuration.voters, supporters, world)]
-    return [_count("old", configuration.old, supporters, world), _count("new", configuration.voters, supporters, world)]
+    quorums = quorums_in(world)
+    if isinstance(quorums, OwnQuorums):
+        count = _count("", configuration.voters | configuration.old, supporters, world)
+        return [count | {"is_quorum": quorums.can_commit(configuration, supporters)}]
+    groups = {"": configuration.voters}
+    if configuration.is_joint:
+        groups = {"old": configuration.old, "new": configuration.voters}
+    return [
+        _count(name, voters, supporters, world) | {"need": quorums.copies_needed(voters)}
+        for name, voters in groups.items()
+    ]
 
 
 def _count(name: str, voters: frozenset[str], supporters: Collection[str], world: World) -> Json:
@@ -97,7 +112,6 @@ def _count(name: str, voters: frozenset[str], supporters: Collection[str], world
         "name": name,
         "members": [{"id": voter, "counts": voter in supporters} for voter in members],
         "have": len(voters.intersection(supporters)),
-        "need": ServerTraits(world.behaviour).quorums.copies_needed(voters),
     }
 
 
@@ -136,7 +150,7 @@ def _why_not_committed(request: SentRequest, world: World) -> str:
     if leader := _later_leader(request, world):
         if request.is_in(leader.log):  # readers of lesson 02 work out the commit rule, so this does not state it
             return f"{leader.id} may not commit it yet."
-        enough = "A majority" if ServerTraits(world.behaviour).quorums.are_majorities else "Enough copies"
+        enough = "A majority" if quorums_in(world).are_majorities else "Enough copies"
         return f"{enough}, but not committed. {leader.id} leads without it."
     if request.entry is not None and request.term_in(world) != request.entry.term:
         return "It was proposed again, but is not committed yet."
@@ -166,7 +180,7 @@ def _lacks_acknowledgements(server: State, request: SentRequest, world: World) -
     if traits.reports_own_state and not role.progress:  # a program need not report what it knows
         return False
     known = {peer for peer, progress in role.progress.items() if progress.match_index >= request.index}
-    return not traits.quorums.can_commit(server.configuration, known | {server.id})
+    return not quorums_in(world).can_commit(server.configuration, known | {server.id})
 
 
 def _later_leader(request: SentRequest, world: World) -> State | None:

@@ -2,20 +2,22 @@
 
 from raft_lab.base.words import counted
 from raft_lab.sim import World
+from raft_lab.sim.own_quorums import OwnQuorums, quorums_in
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.payload import Json
 
 
 def encode_relative(world: World) -> Json:
-    """Return the field "relative" of a frame. Servers that run Raft with majorities have none."""
+    """Return the fields "relative" and "has_own_quorums" of a frame. Raft with majorities has neither."""
+    fields: Json = {"has_own_quorums": True} if isinstance(quorums_in(world), OwnQuorums) else {}
     name = name_of_relative(world)
     if not name:
-        return {}
+        return fields
     quorums, voters = ServerTraits(world.behaviour).quorums, world.servers
     relative: Json = {"name": name, "is_paxos": ServerTraits(world.behaviour).algorithm == "Paxos"}
     if not quorums.are_majorities:
         relative |= {"elect": quorums.votes_needed(voters), "commit": quorums.copies_needed(voters)}
-    return {"relative": relative}
+    return fields | {"relative": relative}
 
 
 def name_of_relative(world: World) -> str:

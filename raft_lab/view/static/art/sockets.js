@@ -21,13 +21,15 @@ const OVERHANG = 4;
  */
 
 /**
- * Describe a majority, with its top left corner at (0, 0).
+ * Describe a majority, with its top left corner at (0, 0). A quorum of unknown size has no finishing line.
  * @param {Count} count
  * @param {SocketStyle} style
  */
-export function socketsPart({ members, need }, { width, height, nameOf, namesLine, refusers = [] }) {
+export function socketsPart(count, { width, height, nameOf, namesLine, refusers = [] }) {
+  const { members, need = members.length } = count;
+  const hasLine = count.need !== undefined;
   const gap = Math.min(4, width / members.length / 5);
-  const gapAtLine = Math.min(9, height / 3);
+  const gapAtLine = hasLine ? Math.min(9, height / 3) : 0;
   const socketWidth = (width - gapAtLine - gap * (members.length - 1)) / members.length;
   const leftOf = (/** @type {number} */ position) => position * (socketWidth + gap) + (position < need ? 0 : gapAtLine);
 
@@ -37,12 +39,16 @@ export function socketsPart({ members, need }, { width, height, nameOf, namesLin
     const place = { x: leftOf(position), y: 0, width: socketWidth, height };
     const name = socketWidth >= NARROWEST_NAMED ? nameOf?.(id) : undefined;
     const isRefusal = hasRefused({ id, counts });
-    const drawing = counts ? filledPart(place, name) : emptyPart(place, position < need, isRefusal);
+    const drawing = counts ? filledPart(place, name) : emptyPart(place, hasLine && position < need, isRefusal);
     return markup`
       <g class="rl-socket" data-voter=${id} data-counts="${counts}" data-refused=${isRefusal}
         data-hue=${term ? hueOf(term) : null}>${drawing}</g>`;
   });
 
+  if (!hasLine) {
+    const note = namesLine && textPart({ x: 0, y: height + 16 }, "has_quorum decides", { colour: SOFT, room: width });
+    return markup`<g class="rl-majority">${sockets}${note}</g>`;
+  }
   const lineX = leftOf(need) - (gap + gapAtLine) / 2;
   const lineEnd = namesLine ? height + 17 : height + OVERHANG / 2;
   return markup`

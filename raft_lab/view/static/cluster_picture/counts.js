@@ -20,6 +20,7 @@ import { BOLD, linesOf, MEDIUM, SMALLEST_SIZE, textPart, textWidth } from "../ar
 import { markup } from "../common/dom.js";
 import { shortName } from "../common/short_names.js";
 import { hueOf } from "../common/theme.js";
+import { isQuorum } from "../run/tallies.js";
 
 const PADDING = 13;
 const LINE_HEIGHT = 16;
@@ -70,7 +71,8 @@ export function spokenCounts({ about, counts, why }) {
   const phrases = counts.map(({ name, members, have, need, plan = need }) => {
     const supporters = members.filter((member) => member.counts).map(({ id }) => id).join(", ");
     const number = `${have} of ${members.length}${name && ` in the ${name} list`}`;
-    return `${number}, ${plan} needed${supporters && `; so far ${supporters}`}`;
+    const goal = plan === undefined ? "" : `, ${plan} needed`;
+    return `${number}${goal}${supporters && `; so far ${supporters}`}`;
   });
   return `${about} ${phrases.join("; ")}. ${why}`.trim();
 }
@@ -132,10 +134,12 @@ function rowOf({ counts }, isLarge) {
 function countPart(count, row, width, names, isInVain) {
   const { name, members, have, need, plan = need } = count;
   const { numberSize, baseline, socketsTop, socketsHeight, namesLine } = row;
-  const isEnough = have >= Math.max(need, plan) && !isInVain;
-  const isDoubtful = have >= plan && have < need;
+  const isAsPlanned = plan === undefined ? isQuorum(count) : have >= plan;
+  const isEnough = isAsPlanned && isQuorum(count) && !isInVain;
+  const isDoubtful = isAsPlanned && !isQuorum(count);
+  const lack = plan === undefined ? "not yet" : `needs ${plan}`;
   const doubt = isDoubtful ? "enough?" : "but…";
-  const verdict = have < plan ? `needs ${plan}` : isEnough ? "enough" : doubt;
+  const verdict = !isAsPlanned ? lack : isEnough ? "enough" : doubt;
   const verdictStyle = { size: 13, weight: isEnough ? BOLD : MEDIUM, room: 58, className: "rl-count-verdict" };
   const number = `${row === ROWS.double ? `${name}: ` : ""}${have} of ${members.length}`;
   const numberRoom = width - textWidth(verdict, verdictStyle) - 30;

@@ -1,5 +1,7 @@
 /** Leave out of the picture what a lab is not about: customers who do nothing, and counts that were settled before it. */
 
+import { isQuorum } from "../run/tallies.js";
+
 /**
  * @param {Frame} frame
  * @param {Frame} opening the first frame of the run
@@ -20,7 +22,7 @@ export function withoutBystanders(frame, opening, showsIdle) {
  * @param {Client | undefined} atFirst
  */
 function isOldNews({ index, copies }, atFirst) {
-  const isStillSafe = copies?.counts.every(({ have, need }) => have >= need) ?? false;
+  const isStillSafe = copies?.counts.every(isQuorum) ?? false;
   return isStillSafe && atFirst?.state === "served" && atFirst.index === index;
 }
 

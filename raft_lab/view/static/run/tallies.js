@@ -29,6 +29,14 @@ export function tallyOf(frame, id) {
 }
 
 /**
+ * Is it known that the servers which count are a quorum?
+ * @param {Count} count
+ */
+export function isQuorum({ have, need, is_quorum = false }) {
+  return need === undefined ? is_quorum : have >= need;
+}
+
+/**
  * Describe a tally in words: "2 votes of 5, 3 needed; so far S1, S3".
  * @param {Tally} tally
  */
@@ -43,7 +51,8 @@ export function tallyWords(tally) {
  * @param {Tally} tally
  */
 function countWords({ name, members, have, need }, { unit, anonymous }) {
-  let words = `${counted(have, unit, PLURALS[unit])} of ${members.length}, ${need} needed`;
+  let words = `${counted(have, unit, PLURALS[unit])} of ${members.length}`;
+  if (need !== undefined) words += `, ${need} needed`;
   if (name) words = `${name} members: ${words}`;
   const supporters = members.filter((member) => member.counts).map(({ id }) => id);
   if (supporters.length && !anonymous) words += `; so far ${supporters.join(", ")}`;
@@ -85,7 +94,7 @@ export function victoryTally(frame, id) {
     const server = frame.servers[voter];
     return server?.voted_for === id && server.term === term && !stillInFlight.has(voter);
   });
-  const showsQuorum = counts.every(({ have, need }) => have >= need);
+  const showsQuorum = counts.every(isQuorum);
   if (!showsQuorum) return undefined; // voters may have moved on to a later term since
   return { about: "votes", unit: "vote", counts: counts.map(withoutSurplus), anonymous: true };
 }
@@ -116,8 +125,9 @@ export function disputedVictoryTally(frame, id) {
  */
 function withoutSurplus(count) {
   // `countQuorum` lists the supporters first, so the first `need` members are a quorum of supporters.
-  const members = count.members.map(({ id, counts }, position) => ({ id, counts: counts && position < count.need }));
-  return { ...count, members, have: Math.min(count.have, count.need) };
+  const { have, need = have } = count;
+  const members = count.members.map(({ id, counts }, position) => ({ id, counts: counts && position < need }));
+  return { ...count, members, have: Math.min(have, need) };
 }
 
 /**
@@ -147,8 +157,10 @@ function copyTally(frame, id) {
 function countQuorums(frame, id, decision, supports) {
   const configuration = configurationOf(frame, id);
   const { old, voters } = configuration;
-  if (!isJoint(configuration)) return [countQuorum("", voters, supports, frame.relative?.[decision])];
-  return [countQuorum("old", old, supports), countQuorum("new", voters, supports)];
+  const counts = isJoint(configuration)
+    ? [countQuorum("old", old, supports), countQuorum("new", voters, supports)]
+    : [countQuorum("", voters, supports, frame.relative?.[decision])];
+  return frame.has_own_quorums ? counts.map((count) => ({ ...count, need: undefined })) : counts;
 }
 
 /**

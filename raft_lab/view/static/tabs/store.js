@@ -130,7 +130,8 @@ function watchItems(store) {
 function readItems(frame) {
   const items = [];
   const needed = frame.relative?.commit;
-  const enough = needed ? counted(needed, "server has", "servers have") : "a majority has";
+  let enough = needed ? counted(needed, "server has", "servers have") : "a majority has";
+  if (frame.has_own_quorums) enough = "a quorum has";
   for (const [id, { reads, progress }] of Object.entries(frame.servers)) {
     const answers = Object.entries(progress).map(([peer, { acked_round = 0 }]) => `${peer} ${acked_round}`).join(", ");
     for (const [read, round] of Object.entries(reads ?? {})) {
