@@ -3,6 +3,7 @@
     world.py, actions/       a world, and everything that can happen to it
     timing.py, schedule.py   the default timeouts and delays, and what the clock does next
     tape.py                  steps, as a tree
+    floods.py                how to notice servers whose messages never end
     cluster/                 the class `Cluster`, which users drive
     invariants/              what must be true after every step; violations.py checks that
     narration/               a step's sentence (wording.toml), and its headline in the lab (captions/)

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 import pytest
+from IPython.lib.pretty import pretty
 
 from raft_lab import Cluster, Server, Shop, Timing
 from raft_lab.sim import scenarios
@@ -132,3 +133,21 @@ def test_a_violation_that_lasts_is_printed_once():
     violations = [violation for _, violation in cluster.violations]
     assert len(violations) > 10 * len(set(violations))
     assert all(str(cluster.violations).count(repr(violation)) == 1 for violation in violations)
+
+
+def test_many_different_violations_print_as_a_few_and_a_count():
+    class Miscounting(Server):
+        def apply(self, data, op):
+            return super().apply(data, f"{op}{self.id}")
+
+    cluster = Cluster(3, server=Miscounting)
+    cluster.elect("S1")
+    for number in range(12):
+        cluster.run_until(cluster.propose(f"set x {number}"))
+    different = list(dict.fromkeys(violation for _, violation in cluster.violations))
+
+    for text in (repr(cluster.violations), pretty(cluster.violations)):
+        assert [violation for violation in different if repr(violation) in text] == different[:5]
+        assert f"{sum(violation in different[5:] for _, violation in cluster.violations)} more violations of" in text
+    shown_with_the_cluster = cluster._repr_mimebundle_()["text/plain"]
+    assert sum(str(violation) in shown_with_the_cluster for violation in different) == 5

@@ -18,6 +18,7 @@ from raft_lab.sim.cluster.long_runs import MAX_STEPS, expected_steps, why_too_lo
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.durations import duration_us
 from raft_lab.sim.errors import ActionRefused
+from raft_lab.sim.floods import STEPS_BETWEEN_CHECKS, stop_at_a_flood
 from raft_lab.sim.narration.stuck import why_stuck
 from raft_lab.sim.schedule import Due
 from raft_lab.sim.tape import Step
@@ -175,7 +176,8 @@ class Clock(Simulation):
             The last of these steps.
 
         Raises:
-            ActionRefused: nothing more will happen by itself, or the run would exceed `step_limit`.
+            ActionRefused: nothing more will happen by itself, the run would exceed `step_limit`, or the servers flood
+                each other with messages.
 
         Example:
             >>> from raft_lab import Cluster
@@ -211,12 +213,18 @@ class Clock(Simulation):
         if due is None or (until_us is not None and due.at_us > until_us):
             return False
         self._check_limit(1)
+        if self.now.id % STEPS_BETWEEN_CHECKS == 0 and not self._is_repeating():
+            stop_at_a_flood(self.now)
         # After a stall or a pause, something can be overdue. It happens now, because the clock never goes back.
         now_us = max(due.at_us, self.schedule.now_us)
         # The schedule delivers only what can arrive. A run from logs takes no new steps at all.
         is_possible = type(due.action) is actions.Deliver and not ServerTraits(self.world.behaviour).is_read_from_logs
         self._do(due.action, timed=True, now_us=now_us, is_possible=is_possible)
         return True
+
+    def _is_repeating(self) -> bool:
+        """Return whether the clock has taken the next step before, on this tape or in a run that was shared."""
+        return self._is_following_a_line or any(step.timed for step in self.tape.children(self.now))
 
     def next_due(self) -> Due | None:
         """Return when something is due next, for a server or a client, and what happens then; None if nothing is."""
@@ -264,8 +272,8 @@ class Clock(Simulation):
 
         Raises:
             TypeError: both `ms` and `seconds` are given, or neither.
-            ActionRefused: the duration is not possible, or the run would exceed `step_limit`. If that shows only on
-                the way, the steps taken stay on the tape.
+            ActionRefused: the duration is not possible, the run would exceed `step_limit`, or the servers flood each
+                other with messages. The steps taken stay on the tape.
 
         Example:
             >>> from raft_lab import Cluster
@@ -360,8 +368,9 @@ class Clock(Simulation):
             The step at which the condition is true, or at which `at_most_ms` have passed.
 
         Raises:
-            ActionRefused: the request was refused, is lost, or has failed in another way. Without `at_most_ms`, also if
-                it cannot happen, or has not happened after `max_steps`. The steps taken stay on the tape.
+            ActionRefused: the request was refused, is lost, or has failed in another way; or the servers flood each
+                other with messages. Without `at_most_ms`, also if it cannot happen, or has not happened after
+                `max_steps`. The steps taken stay on the tape.
             ValueError: there is not exactly one condition, or it is of the wrong kind; or the request went to another
                 cluster, or was undone by going back.
             UnknownName: `leader` names no server.

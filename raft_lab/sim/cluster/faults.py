@@ -12,6 +12,7 @@ from raft_lab.sim.arguments import microseconds, server_set, shown
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.flights import on_link, on_open_links
+from raft_lab.sim.floods import FLOOD, stop_if_endless
 from raft_lab.sim.tape import Step
 
 
@@ -169,7 +170,7 @@ class Faults(Simulation):
             limit: the largest number of messages to deliver.
 
         Raises:
-            ActionRefused: there are still more after `limit` messages.
+            ActionRefused: there are still more after `limit` messages, or the servers flood each other with messages.
 
         Example:
             >>> from raft_lab import Cluster
@@ -187,6 +188,8 @@ class Faults(Simulation):
         with self.as_one_change():
             delivered = 0
             while ready := self._free_to_arrive():
+                if delivered and delivered % FLOOD == 0:
+                    stop_if_endless(ready, self.now)
                 if delivered >= limit:
                     raise ActionRefused(f"{limit} messages were delivered and there are still more; raise the limit?")
                 self.deliver(ready[0])

@@ -10,6 +10,7 @@ from raft_lab.sim.cluster.awaited import NEEDS_A_CHANGE, Awaited, Lull, latest_p
 from raft_lab.sim.cluster.handles import Handle
 from raft_lab.sim.cluster.request_goals import CommandCommitted, end_of
 from raft_lab.sim.cluster.simulation import Simulation
+from raft_lab.sim.floods import STEPS_BETWEEN_CHECKS, stop_at_a_flood
 from raft_lab.sim.leading import can_work, is_a_quorum, is_known, newest_leader
 from raft_lab.sim.own_quorums import quorums_in
 from raft_lab.sim.questions import condition_of
@@ -90,11 +91,13 @@ class _Led(Awaited):
         if step.world._obstacle_to_election():
             return None
         lull = Lull(step)
-        with contextlib.suppress(RaftLabError):  # if a handler fails, the real run should get there and report it
+        with contextlib.suppress(RaftLabError):  # the real run should get to a failure or a flood, and report it
             for steps_ahead in itertools.count():
                 due = step.schedule.next(step.world)
                 if due is None or lull.is_long_at(step) or steps_ahead == _MAX_STEPS_AHEAD:
                     return None
+                if step.id % STEPS_BETWEEN_CHECKS == 0:
+                    stop_at_a_flood(step)
                 now_us = max(due.at_us, step.schedule.now_us)
                 step = self.cluster._after(step, due.action, timed=True, now_us=now_us, number=step.id + 1)
                 leader = newest_leader(step.world)

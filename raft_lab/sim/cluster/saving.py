@@ -313,7 +313,7 @@ class Saving(Clock, TimeTravel):
         for number, (text, move) in enumerate(parts, start=1):
             try:
                 if isinstance(move, int):
-                    with self.as_one_change():
+                    with self.as_one_change(), self._following_a_line():
                         for _ in with_progress(range(move), move):
                             _check(self.step(), limits)
                 else:
@@ -321,6 +321,15 @@ class Saving(Clock, TimeTravel):
             except (RaftLabError, Unreadable) as error:
                 shown = text if text.startswith("step:") else repr(text[:60])
                 raise Unreadable(f"its action {number}, {shown}: {error}") from None
+
+    @contextlib.contextmanager
+    def _following_a_line(self) -> Iterator[None]:
+        """Let no flood stop the clock within this block. A line must open, and its limits already bound the work."""
+        self._is_following_a_line = True
+        try:
+            yield
+        finally:
+            self._is_following_a_line = False
 
 
 def _code_from_line(start: Step) -> str:

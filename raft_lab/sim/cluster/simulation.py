@@ -14,7 +14,7 @@ from raft_lab.base.interrupts import InterruptHandler
 from raft_lab.base.showing import ShownList, print_lines
 from raft_lab.base.usage_warnings import is_called_by_user
 from raft_lab.base.values import T
-from raft_lab.base.words import counted
+from raft_lab.base.words import counted, names
 from raft_lab.raft import Message, Server, State
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
@@ -31,6 +31,8 @@ from raft_lab.sim.tape import Step, Tape, Violation
 from raft_lab.sim.timing import Timing
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
+
+_MAX_VIOLATIONS_SHOWN = 5
 
 
 class Driver(Protocol):
@@ -80,6 +82,7 @@ class Simulation:
     checks_invariants: bool = True
     differs: str = ""
     _acts_as_in_1_7: bool = False  # only while an old share line is repeated; see saving.py
+    _is_following_a_line: bool = False  # only while any share line or way is repeated; see saving.py
     _interrupt_handler: InterruptHandler | None = None  # only during a change with clients
 
     def __init__(self, world: World, schedule: Schedule, origin: str) -> None:
@@ -218,7 +221,8 @@ class Simulation:
     def violations(self) -> list[tuple[Step, Violation]]:
         """The invariants that were broken on the way to the present step, each with its step.
 
-        A violation can last for many steps. The list has all of them, but prints only the first, and counts the others.
+        A violation can last for many steps, and one mistake can cause many violations. The list has all of them. It
+        prints only the first few, each once, and counts the others.
         """
         return _Violations(self._findings(_with_violations))
 
@@ -427,7 +431,7 @@ class _InFlight(ShownList[Message]):
 
 
 class _Violations(list[tuple[Step, Violation]]):
-    """A list of steps and their violations that prints each violation only once."""
+    """A list of steps and their violations that prints only the first few violations, each once."""
 
     def __repr__(self) -> str:
         return f"[{', '.join(self._texts())}]"
@@ -439,10 +443,16 @@ class _Violations(list[tuple[Step, Violation]]):
         steps_of: dict[Violation, list[Step]] = {}
         for step, violation in self:
             steps_of.setdefault(violation, []).append(step)
-        for violation, (first, *later) in steps_of.items():
+        different = list(steps_of)
+        for violation in different[:_MAX_VIOLATIONS_SHOWN]:
+            first, *later = steps_of[violation]
             yield repr((first, violation))
             if later:
                 yield f"… the same {counted(len(later), 'more time')}, up to step {later[-1].id} …"
+        if others := different[_MAX_VIOLATIONS_SHOWN:]:
+            steps = [step.id for violation in others for step in steps_of[violation]]
+            invariants = names(list(dict.fromkeys(violation.invariant for violation in others)))
+            yield f"… {counted(len(steps), 'more violation')} of {invariants}, up to step {max(steps)} …"
 
 
 def _with_violations(

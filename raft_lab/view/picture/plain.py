@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from raft_lab.base.showing import shortened
 from raft_lab.base.words import inflected
 from raft_lab.raft import State
 from raft_lab.raft.switching import HANDLERS_OF
@@ -10,6 +11,7 @@ from raft_lab.view.lab.encoding.badge import YOUR_CODE, badge_of
 from raft_lab.view.lab.encoding.relatives import name_of_relative
 
 _ENTRIES_IN_TEXT = 6  # how many of the latest entries of a log the text shows
+_VIOLATIONS_IN_TEXT = 6
 
 
 def text(cluster: Cluster) -> str:
@@ -25,7 +27,7 @@ def text(cluster: Cluster) -> str:
         vote = f"vote {state.voted_for}" if state.voted_for else "no vote"
         lines.append(f"  {state.id:<4}{role:<10} term {state.current_term:<3} {vote:<9} log {_log_text(state)}")
     violations = dict.fromkeys(str(violation) for _, violation in cluster.violations)  # many steps repeat the same ones
-    notes = [*_network_notes(cluster), *violations]
+    notes = [*_network_notes(cluster), *shortened(list(violations), _VIOLATIONS_IN_TEXT)]
     lines.append("  " + "; ".join(notes))
     return "\n".join(lines)
 
