@@ -24,6 +24,8 @@ Function = TypeVar("Function", bound=Callable[..., Any])
 
 _ANY_OTHER = "*"  # in a table, the advice for all guesses that it does not list
 _BRACKETS = "[]"  # in a table, the advice for `thing[key]`
+_ASSIGNMENT = "[]="  # in a table, the advice for `thing[key] = value` and `del thing[key]`
+_OF_A_STATE = ("role", "log", "machine", "current_term", "voted_for", "commit_index", "last_applied", "is_leader")
 _PACKAGES = ("raft_lab", "raft_lab.kv", "raft_lab.kube", "raft_lab.sim", "raft_lab.raft", "raft_lab.course")
 _IS_GETATTR_SLOW = sys.version_info < (3, 12)  # there, it slows down the attributes that exist, too
 
@@ -53,6 +55,8 @@ def guides_guesses(
         if brackets:
             kind.__getitem__ = _refuse_brackets
             kind.__reversed__ = None  # otherwise, `reversed` would try the brackets
+        if _ASSIGNMENT in _table(kind.__name__):
+            kind.__setitem__ = kind.__delitem__ = _refuse_to_change_an_item
         if not is_in_every_step:
             _guide_methods(kind, hidden)
         return kind
@@ -177,10 +181,10 @@ def advice_on_a_plain_value(error: BaseException) -> str:
             return "A log yields pairs of an index and an entry. Write [entry.value for index, entry in log]."
     if not isinstance(error.obj, str):
         return ""
-    if re.fullmatch(r"S\d+", error.obj):
-        return f"If {error.obj!r} is a server's name, its state is cluster[{error.obj!r}]."
     if re.fullmatch(r"pod-\w+", error.obj):
         return f"If {error.obj!r} is a pod's name, the pod is electors[{error.obj!r}]."
+    if re.fullmatch(r"S\d+", error.obj) or error.name in _OF_A_STATE:
+        return f"If {error.obj!r} is a server's name, its state is cluster[{error.obj!r}]."
     return ""
 
 
@@ -190,6 +194,12 @@ def _refuse_brackets(self: object, _key: object) -> NoReturn:
     if not isinstance(self, Iterable):
         plain += " and not iterable"
     raise TypeError(_Message(plain, lambda: _advice_on(self, _BRACKETS)))
+
+
+def _refuse_to_change_an_item(self: object, *_key_and_value: object) -> NoReturn:
+    """Raise a `TypeError` that says what to write instead."""
+    plain = f"{type(self).__name__!r} object does not support item assignment or deletion"
+    raise TypeError(_Message(plain, lambda: _advice_on(self, _ASSIGNMENT)))
 
 
 def _advice_on(thing: object, guess: str) -> str:

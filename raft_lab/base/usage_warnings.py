@@ -7,7 +7,7 @@ import dis
 import functools
 import sys
 import warnings
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from types import FrameType
 from typing import Any, TypeVar, cast
 
@@ -42,6 +42,16 @@ def is_discarded_by_user() -> bool:
         return False
     later = (instruction for instruction in dis.get_instructions(caller.f_code) if instruction.offset > caller.f_lasti)
     return next(later).opname == "POP_TOP"
+
+
+def is_followed_by(methods: Collection[str]) -> bool:
+    """Return whether a user has called the function that asks this, and names one of the methods later in that line."""
+    caller = _outside_wrappers(sys._getframe(2))
+    if _runs_our_code(caller):
+        return False
+    later = (instruction for instruction in dis.get_instructions(caller.f_code) if instruction.offset > caller.f_lasti)
+    in_that_line = (one for one in later if one.positions and one.positions.lineno == caller.f_lineno)
+    return any(instruction.argval in methods for instruction in in_that_line)
 
 
 def _is_the_users(caller: FrameType) -> bool:

@@ -324,12 +324,21 @@ def freeze(value: Any) -> Any:
     except RecursionError:
         raise
     except Exception:
-        raise HandlerError(
-            f"a server's state must be made of values, and a {type(_culprit_in(value)).__name__} is not one: "
-            "use numbers, strings, tuples, lists, sets, dicts or frozen dataclasses. "
-            "Inside a dataclass or a command, use tuples in place of lists, sets and dicts"
-        ) from None
+        raise HandlerError(_why_no_value(_culprit_in(value))) from None
     return value
+
+
+def _why_no_value(part: Any) -> str:
+    kind = type(part).__name__
+    if isinstance(part, list | set | dict):  # anywhere else, `freeze` would have replaced it
+        return (
+            f"a {kind} can change, so it cannot be a command, or part of a command, a message or a dataclass: "
+            "use a tuple or a frozen dataclass in its place"
+        )
+    return (
+        f"commands, messages and a server's state must be made of values, and a {kind} is not one: "
+        "use numbers, strings, tuples or frozen dataclasses. A server's own fields may also be lists, sets or dicts"
+    )
 
 
 def _culprit_in(value: Any) -> Any:
@@ -337,6 +346,8 @@ def _culprit_in(value: Any) -> Any:
     parts = []
     if isinstance(value, tuple):
         parts = list(value)
+    elif isinstance(value, FrozenMap):
+        parts = list(value.values())
     elif is_dataclass(value) and isinstance(value, Hashable):
         parts = [getattr(value, declared.name) for declared in fields(value)]
     for part in parts:

@@ -16,7 +16,7 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.unsupported import advice_on_several_classes
 
 _MAX_CHARS_SHOWN = 100  # characters of a wrong argument in an error message
-_MAX_DURATION_MS = 1e9
+MAX_SECONDS = 1_000_000  # of a duration
 _LIKE_A_COMMAND = re.compile(
     r"""
     (set|add|get) [\s(:]+ \S                          # our verbs, in another form
@@ -64,10 +64,12 @@ def step_count(count: int) -> int:
 def microseconds(ms: float, method: str, *, may_be_zero: bool = False) -> int:
     """Convert milliseconds that a user gave to `method`. Raise `ActionRefused` if they are not a possible duration."""
     ms = plain_number(ms)
-    is_a_duration = type(ms) in (int, float) and 0 <= ms < _MAX_DURATION_MS
+    is_a_duration = type(ms) in (int, float) and ms >= 0
     if not is_a_duration or (ms == 0 and not may_be_zero):
         lowest = "from 0 up" if may_be_zero else "above 0"
         raise ActionRefused(f"{method} takes a number of milliseconds {lowest}, not {ms!r}")
+    if ms >= MAX_SECONDS * 1000:
+        raise ActionRefused(f"{method} takes fewer than {MAX_SECONDS * 1000:,} milliseconds, not {shown(ms)}")
     return round(ms * 1000)
 
 

@@ -1,9 +1,7 @@
 """Clusters, stores and pods all take a duration as `ms=` or as `seconds=`."""
 
-from raft_lab.sim.arguments import microseconds, plain_number, shown
+from raft_lab.sim.arguments import MAX_SECONDS, microseconds, plain_number, shown
 from raft_lab.sim.errors import ActionRefused
-
-_MAX_SECONDS = 1e6
 
 
 def duration_us(call: str, *, ms: float | None, seconds: float | None, may_be_zero: bool = False) -> int:
@@ -25,8 +23,10 @@ def duration_us(call: str, *, ms: float | None, seconds: float | None, may_be_ze
     if ms is not None:
         return microseconds(ms, method, may_be_zero=may_be_zero)
     number = plain_number(seconds)
-    is_a_duration = type(number) in (int, float) and 0 <= number < _MAX_SECONDS
+    is_a_duration = type(number) in (int, float) and number >= 0
     if not is_a_duration or (number == 0 and not may_be_zero):
         lowest = "from 0 up" if may_be_zero else "above 0"
         raise ActionRefused(f"{method} takes a number of seconds {lowest}, not {shown(seconds)}")
+    if number >= MAX_SECONDS:
+        raise ActionRefused(f"{method} takes fewer than {MAX_SECONDS:,} seconds, not {shown(seconds)}")
     return int(round(number * 1_000_000, 0))

@@ -193,6 +193,9 @@ class Step(Value, _WeaklyReferable):
     def __eq__(self, other: object) -> bool:
         if type(other) in (int, float) and is_called_by_user():
             warn(f"A step never equals a number. {_WHERE_THE_TIME_IS}.")
+        is_its_twin = isinstance(other, Step) and other is not self and other.id == self.id
+        if is_its_twin and is_called_by_user():
+            warn("Steps of different clusters are never equal. Compare their parts, as in one.world == other.world.")
         return self is other
 
     __hash__ = object.__hash__

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from raft_lab.base.guesses import guides_guesses
-from raft_lab.base.usage_warnings import is_called_by_user, warn
+from raft_lab.base.usage_warnings import is_called_by_user, is_followed_by, warn
 from raft_lab.histories.history import History, Operation
 from raft_lab.raft import Accepted, Log, State
 from raft_lab.sim import Cluster, Step
@@ -115,6 +115,11 @@ class Tables:
         if not flights and is_called_by_user() and any(step.schedule.flights for step in self._cluster.history):
             warn(
                 "This table is empty, because no message is in flight now. "
+                "For all messages that were sent so far, use cluster.tables.all_messages."
+            )
+        elif self._cluster.schedule.serials > len(flights) and is_followed_by(_WAYS_TO_COUNT):
+            warn(
+                "This counts only the messages that are in flight now. "
                 "For all messages that were sent so far, use cluster.tables.all_messages."
             )
         rows = [(*_describe(flight), flight.sent_us, flight.due_us, flight.held) for flight in flights]
@@ -229,8 +234,9 @@ class Tables:
 
         A leader counts from the moment it wins, while it runs and is connected both ways to a majority that runs and
         has no later term. So a leader that is cut off does not count, although `cluster.leader` may still name it.
-        Slow or lost messages do not end a period. With flexible quorums, the quorum for commits takes the place of the
-        majority, and a primary needs none. If several leaders count, the table names one with the highest term.
+        Slow or lost messages do not end a period. With flexible quorums or your own `has_quorum`, the quorum for
+        commits takes the place of the majority, and a primary needs none. If several leaders count, the table names one
+        with the highest term.
 
         `term` is the leader's term; for "nobody", it is the highest term that a server reached in that period. `step`
         is the period's first step. The last period is not over yet: its `until_ms` is the present time.
@@ -272,7 +278,9 @@ def _frame(rows: Sequence[Any], columns: list[Any] | None, index: str = "") -> p
     """Return a table. If `columns` is None, pandas chooses them. `index` names the column that labels the rows."""
     import pandas as pd  # it takes long to load
 
-    frame = pd.DataFrame(list(rows), columns=columns)
+    from raft_lab.view.data_frames import as_written
+
+    frame = as_written(pd.DataFrame(list(rows), columns=columns))
     return frame.set_index(index) if index else frame
 
 
@@ -312,6 +320,7 @@ def _ledger_row(state: State) -> dict[int, str]:
 
 # --- Messages ---
 _ABOUT_A_MESSAGE = ("kind", "src", "dst", "term", "text")
+_WAYS_TO_COUNT = ("groupby", "value_counts", "pivot_table")
 
 
 def _describe(flight: Flight) -> tuple[str, str, str, int, str]:

@@ -72,6 +72,8 @@ def guess_in_code(subject, guess):
         return f"{called}({name}=1)", TypeError
     if guess == "[]":
         return f"{OBJECTS[subject]}[1]", TypeError
+    if guess == "[]=":
+        return f"{OBJECTS[subject]}['x'] = 1", TypeError
     return f"{OBJECTS[subject]}.{name}", AttributeError
 
 
@@ -121,6 +123,8 @@ def test_the_advice_does_what_the_guess_was_meant_to_do(guess, outcome):
         ("electors.crash(pod='pod-a')", TypeError, r"'pod'.*\(name\)"),
         ("value, metadata = store.get('x')", TypeError, r"kvs\[0\]"),
         ("cluster['S1'].term", AttributeError, "current_term"),
+        ("del store['x']", TypeError, r"store\.delete"),
+        ("from raft_lab.kube import Election", ImportError, "import Electors"),
         ("from raft_lab import Clustre", ImportError, "import Cluster`"),
     ],
 )
@@ -192,6 +196,9 @@ def test_a_step_that_is_taken_for_a_time_names_the_time(guess):
     [
         ("cluster.now == 500", "cluster.time_ms"),
         ("cluster.run_until(lambda: not cluster.messages); cluster.tables.messages", "all_messages"),
+        ("cluster.heartbeat(cluster.leader); cluster.tables.messages.groupby('kind').size()", "all_messages"),
+        ("cluster.heartbeat(cluster.leader); cluster.tables.messages['kind'].value_counts()", "all_messages"),
+        ("Cluster.from_share(cluster.share()).now == cluster.now", "one.world == other.world"),
         *((f"cluster.propose({op!r})", "set KEY") for op in ("put x 1", "delete x", "x=0", "x += 1", "set(x, 1)")),
     ],
 )
@@ -218,6 +225,22 @@ def test_an_item_of_a_log_that_is_taken_for_an_entry_gets_advice():
         run("[entry.command for entry in cluster['S1'].log]")
 
     assert "for index, entry in log" in advice_on_a_plain_value(raised.value)
+
+
+@pytest.mark.parametrize(
+    "guess",
+    ["cluster.leader.commit_index", "[s.role for s in cluster.servers]", "Cluster(['Oslo']).servers[0].current_term"],
+)
+def test_a_name_that_is_taken_for_a_server_gets_advice(guess):
+    with pytest.raises(AttributeError) as raised:
+        run(guess)
+
+    assert f"cluster[{raised.value.obj!r}]" in advice_on_a_plain_value(raised.value)
+
+
+def test_looking_at_the_messages_in_flight_or_comparing_steps_of_one_run_gets_no_warning():
+    run("cluster.heartbeat(cluster.leader); cluster.tables.messages['kind']")  # a warning is an error here
+    run("assert cluster.now != cluster.now.parent")
 
 
 def test_a_new_store_takes_a_seed():

@@ -160,7 +160,7 @@ def test_what_is_no_value_is_refused_with_a_sentence(value):
 
 
 def test_the_refusal_names_the_list_in_a_command_and_not_the_entry_around_it():
-    with pytest.raises(HandlerError, match=r"a list is not one: .* use tuples in place of lists"):
+    with pytest.raises(HandlerError, match=r"a list can change, .* use a tuple"):
         freeze((Entry(1, Command(["Ben", "Cleo"])),))
 
 

@@ -303,7 +303,7 @@ class OddRole(Server):
         (SendingToSelf, "to another server"),
         (Forgetful, "set self.elections without declaring it. Add a line to Forgetful with its first value: volatile"),
         (Mistyped, "set self.current_term to '1'; it must be int"),
-        (OddRole, "is not one"),
+        (OddRole, "a list can change"),
     ],
 )
 def test_a_handler_that_misbehaves_is_told_how_and_nothing_has_changed(server, sentence):
@@ -538,3 +538,19 @@ def test_waiting_for_a_lost_command_says_that_more_steps_will_not_help():
     for goal in ({"condition": lambda: proposal.status == "committed"}, {"committed": "set x 1"}):
         with pytest.raises(ActionRefused, match=r"'set x 1' .* more steps will not help\. Its status is 'lost'"):
             cluster.run_until(**goal, max_steps=5)
+
+
+@pytest.mark.parametrize("duration", [{"seconds": 1e6}, {"ms": 1e9}, {"seconds": float("inf")}])
+def test_a_duration_that_is_too_long_is_refused_for_its_length(duration):
+    with pytest.raises(ActionRefused, match="fewer than 1,000,000"):
+        Cluster(3).run(**duration)
+
+
+def test_a_dict_as_a_command_is_refused_without_advice_to_use_dicts():
+    class Doors(Server):
+        commands = (dict,)
+
+    cluster = Cluster(3, server=Doors)
+    cluster.elect("S1")
+    with pytest.raises(HandlerError, match=r"a dict can change, so it cannot be a command.*frozen dataclass"):
+        cluster.propose({"door": "north"})
