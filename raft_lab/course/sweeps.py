@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
 from raft_lab import ActionRefused, Cluster, Timing, UnknownName
 from raft_lab.base.browser import on_a_page
+from raft_lab.base.showing import NO_FORMULAS
 from raft_lab.base.values import Value
 from raft_lab.view.plain_charts import PlainChart, Point, rising_lines
 
@@ -177,8 +178,10 @@ class Sweep(Value):
         """One row for each trial, with the code that repeats it."""
         import pandas as pd
 
+        from raft_lab.view.data_frames import as_written
+
         rows = [(trial.setting, trial.seed, trial.value, trial.term, trial.code) for trial in self.trials]
-        return pd.DataFrame(rows, columns=["setting", "seed", "value", "term", "code"])
+        return as_written(pd.DataFrame(rows, columns=["setting", "seed", "value", "term", "code"]))
 
     @property
     def summary(self) -> "pd.DataFrame":
@@ -189,7 +192,9 @@ class Sweep(Value):
         """
         import pandas as pd
 
-        return pd.DataFrame.from_dict(self._rows(), orient="index")
+        from raft_lab.view.data_frames import as_written
+
+        return as_written(pd.DataFrame.from_dict(self._rows(), orient="index"))
 
     @property
     def figure(self) -> "go.Figure":
@@ -235,7 +240,7 @@ class Sweep(Value):
         headings, *rows = self._lines_of_the_table()
         head = "".join(f"<th>{escape(heading)}</th>" for heading in headings)
         body = "".join("<tr>" + "".join(f"<td>{escape(text)}</td>" for text in row) + "</tr>" for row in rows)
-        return f"<table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"
+        return f'<table class="{NO_FORMULAS}"><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>'
 
     def _lines_of_the_table(self) -> list[list[str]]:
         """Return the summary's headings, and then its rows. A page of the site has no pandas to display it with."""

@@ -8,6 +8,7 @@ from importlib import import_module
 from pathlib import Path
 from typing import TypeAlias
 
+from raft_lab.base.showing import NO_FORMULAS
 from raft_lab.base.values import Value
 from raft_lab.kube.pasted.objects import HOW_TO_PRINT, PastedLock, locks_in, locks_in_text
 from raft_lab.kube.pasted.texts import is_text, lines_in, names_a_file
@@ -49,7 +50,7 @@ class Explanation(Value):
             f'<td style="text-align: left">{escape(words)}</td></tr>'
             for name, value, words in self.rows
         )
-        return f"<table>{''.join(rows)}</table>"
+        return f'<table class="{NO_FORMULAS}">{"".join(rows)}</table>'
 
 
 def explain(given: object) -> Explanation:

@@ -10,6 +10,7 @@ from html import escape
 from itertools import cycle, pairwise
 from typing import NamedTuple
 
+from raft_lab.base.showing import NO_FORMULAS
 from raft_lab.view import palette
 
 LINE_COLOURS = tuple(palette.hue_of(term).colour for term in (5, 2, 3, 4, 1))
@@ -82,7 +83,8 @@ class PlainChart:
 
     def _repr_html_(self) -> str:
         return (
-            f'<figure class="plain-chart" style="max-width:820px;margin:0 auto;font:13px/1.4 {palette.FONT}">'
+            f'<figure class="plain-chart {NO_FORMULAS}" '
+            f'style="max-width:820px;margin:0 auto;font:13px/1.4 {palette.FONT}">'
             f'<figcaption style="font-size:15px;font-weight:700">{escape(self._title)}</figcaption>'
             f'<div style="display:flex;flex-wrap:wrap;gap:2px 16px;margin:4px 0 14px">{self._key}</div>'
             f'<div style="margin:0 16px 0 48px"><svg width="100%" height="{self._height + _BELOW}" role="img" '

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple, TypeAlias, TypedDict, Unpack
 
 from raft_lab import Cluster, RaftLabError
 from raft_lab.base.browser import on_a_page
+from raft_lab.base.showing import NO_FORMULAS
 from raft_lab.base.usage_warnings import true_with_warning
 from raft_lab.base.values import Value
 from raft_lab.course.exercises.check_modes import is_recording
@@ -111,7 +112,8 @@ class Standing(Value):
             sign = "✓" if is_reached else "○"
             items += f"<li style='list-style:none;margin:2px 0'>{sign} {escape(milestone)}</li>"
         return (
-            f"<div style='border-left:4px solid {colour};padding:2px 14px;margin:8px 0;max-width:760px'>"
+            f"<div class='{NO_FORMULAS}' "
+            f"style='border-left:4px solid {colour};padding:2px 14px;margin:8px 0;max-width:760px'>"
             f"<p style='margin:6px 0'><strong>{escape(headline)}</strong></p>"
             f"<ul style='margin:4px 0;padding:0'>{items}</ul>{self._hand_in_html()}</div>"
         )

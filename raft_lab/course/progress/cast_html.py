@@ -5,6 +5,7 @@ from html import escape
 from itertools import groupby
 
 from raft_lab.base.browser import on_a_page
+from raft_lab.base.showing import NO_FORMULAS
 from raft_lab.base.words import inflected
 from raft_lab.course.progress import look, places
 from raft_lab.course.progress.dry_run import Handler
@@ -25,7 +26,7 @@ def as_html(handlers: Sequence[Handler]) -> str:
     columns = "".join(_column(number, list(group)) for number, group in by_lesson)
     remarks = "".join(f'<div style="margin-top:8px">{escape(remark)}</div>' for remark in _remarks(handlers))
     return (
-        f'<div style="{look.FRAME};max-width:none;margin-top:8px;padding:12px 16px">'
+        f'<div class="{NO_FORMULAS}" style="{look.FRAME};max-width:none;margin-top:8px;padding:12px 16px">'
         f'<div style="font-size:15px;font-weight:700">{escape(_headline(handlers))}</div>'
         f'<div style="display:flex;flex-wrap:wrap;gap:8px 24px;margin-top:8px">{columns}</div>{remarks}</div>'
     )

@@ -12,6 +12,7 @@ from IPython.core.displaypub import CapturingDisplayPublisher
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.browser import on_a_page
+from raft_lab.base.showing import NO_FORMULAS
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task, task_of
@@ -167,7 +168,8 @@ def _output(record: Record) -> dict[str, str]:
         return {"text/html": record.html(), "text/plain": ""}
     why = f"The grader may not be able to run this answer, because {record.warning} {_WHAT_TO_DO}"
     alert = (
-        "<div role='alert' style='border-left:4px solid #E69F00;padding:2px 14px;max-width:760px'>"
+        f"<div role='alert' class='{NO_FORMULAS}' "
+        "style='border-left:4px solid #E69F00;padding:2px 14px;max-width:760px'>"
         f"<p style='margin:6px 0'><strong>⚠ {MAY_GET_NO_POINTS}.</strong></p>"
         f"<p style='margin:6px 0'>{escape(why)}</p></div>"
     )

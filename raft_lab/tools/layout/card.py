@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterable
 from html import escape
 
+from raft_lab.base.showing import NO_FORMULAS
 from raft_lab.base.words import printable
 from raft_lab.tools.layout.sections import Bar, LabelledRow, Quotation, Section, Stretch
 
@@ -58,7 +59,7 @@ def as_html(sections: Iterable[Section]) -> str:
         ]
         parts.append(_div(f"padding:8px 0;border-top:{_LINE if parts else 'none'}", "".join(content)))
     # Without this class, Jupyter would take the text between two dollar signs for a formula.
-    return f'<div class="mathjax_ignore" style="{_FRAME}">{"".join(parts)}</div>'
+    return f'<div class="{NO_FORMULAS}" style="{_FRAME}">{"".join(parts)}</div>'
 
 
 def _div(style: str, content: str) -> str:

@@ -48,7 +48,9 @@ class PodTables:
         """
         import pandas as pd  # it takes long to load
 
-        return pd.DataFrame(_periods(self._electors), columns=list(Period._fields))
+        from raft_lab.view.data_frames import as_written
+
+        return as_written(pd.DataFrame(_periods(self._electors), columns=list(Period._fields)))
 
 
 def _periods(electors: PodState) -> list[Period]:

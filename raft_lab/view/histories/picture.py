@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from itertools import chain
 from pathlib import Path
 
+from raft_lab.base.showing import NO_FORMULAS
 from raft_lab.base.words import counted, inflected
 from raft_lab.histories.history import History
 from raft_lab.histories.linearizability import Linearizability
@@ -77,7 +78,7 @@ def html(history: History, verdict: Linearizability | None = None) -> str:
         f'<div class="rh-scroll" tabindex="0"{at_end}>{svg(layout, history, verdict)}</div></div>'
     )
     return (
-        f'<div class="raft-history"><style>{_STYLE}</style>{_headline(verdict)}'
+        f'<div class="raft-history {NO_FORMULAS}"><style>{_STYLE}</style>{_headline(verdict)}'
         f'<div class="rh-stage">{_notes(layout, history, verdict)}{picture}{_legend(layout, verdict)}</div>'
         f"{_table(layout, history)}</div>"
     )

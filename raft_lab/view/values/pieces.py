@@ -7,7 +7,7 @@ brings its own ground, so it is readable in light and dark themes. An argument n
 from collections.abc import Iterable, Mapping, Sequence
 from html import escape
 
-from raft_lab.base.showing import Unquoted
+from raft_lab.base.showing import NO_FORMULAS, Unquoted
 from raft_lab.base.words import printable
 from raft_lab.view import palette
 from raft_lab.view.paper import paper_for
@@ -33,7 +33,7 @@ def safe(text: object, longest: int = _MAX_TEXT_CHARS) -> str:
     words = str(text)
     if len(words) > longest:
         words = f"{words[: longest - 1]}…"
-    return escape(printable(words)).replace("$", "<span>$</span>")  # notebooks read $…$ as a formula
+    return escape(printable(words))
 
 
 def code(text: object) -> str:
@@ -105,4 +105,4 @@ def table(columns: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
 def card(title: str, *sections: str) -> str:
     """Return a frame around a title and the sections that are not empty."""
     below = "".join(f'<div style="margin-top:4px">{section}</div>' for section in sections if section)
-    return f'<div><div class="raft-value" style="{_FRAME}"><div>{title}</div>{below}</div></div>'
+    return f'<div><div class="raft-value {NO_FORMULAS}" style="{_FRAME}"><div>{title}</div>{below}</div></div>'

@@ -13,6 +13,7 @@ from html import escape
 from typing import TYPE_CHECKING
 
 from raft_lab.base.browser import on_a_page
+from raft_lab.base.showing import NO_FORMULAS
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.guard.explaining import parts_of
 
@@ -71,7 +72,7 @@ def boxed(content: str, *, is_stressed: bool = False, invisible: str = "") -> st
     border = f"2px solid {LINK}" if is_stressed else f"1px solid {LINE}"
     box = f"box-sizing:border-box;margin:4px 0;padding:12px 18px;border:{border};border-radius:14px"
     style = f"{box};font:{_FONT};overflow-wrap:anywhere"
-    return f'<div class="raft-verdict" data-card="{_id_of(content)}" style="{style}">{html}</div>'
+    return f'<div class="raft-verdict {NO_FORMULAS}" data-card="{_id_of(content)}" style="{style}">{html}</div>'
 
 
 def with_inline_styles(content: str) -> str:

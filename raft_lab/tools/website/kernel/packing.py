@@ -98,6 +98,7 @@ ADVANCED = (
     "sim/scenarios/relatives.py",
     "view/charts.py",
     "view/charts.toml",
+    "view/data_frames.py",
     "view/histories/",
     "view/leaders.py",
     "view/pair.py",
