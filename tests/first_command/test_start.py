@@ -91,13 +91,14 @@ def test_a_value_means_the_same_to_uv(monkeypatch, listing, variable, value):
     assert variables_for_uv(read_settings(listing))[variable] == value
 
 
-@pytest.mark.parametrize("name", ["keyring-provider", "no-proxy-env", "require-hashes", "pre", "find-links", "future"])
+@pytest.mark.parametrize("name", ["keyring-provider", "no-proxy-env", "pre", "find-links", "future"])
 def test_what_uv_would_ignore_or_misread_leads_to_pip(name):
     assert needs_pip({name: "a,b"})
 
 
 def test_settings_that_do_not_apply_keep_uv():
     assert not needs_pip({"user": "yes", "target": "elsewhere", "quiet": "1", "break-system-packages": "yes"})
+    assert not needs_pip({"require-hashes": "yes"})
 
 
 @pytest.mark.parametrize(

@@ -197,9 +197,13 @@ def test_after_an_error_the_lock_is_free_and_its_lease_is_left_to_expire(cluster
 def test_a_holder_that_has_lost_the_lock_does_not_release_a_later_turn(store):
     lease = store.lease(5, id=7)
 
-    with pytest.warns(UserWarning, match="'door'"), store.lock("door", lease):
+    @store.lock("door", lease)
+    def lose_the_turn_and_join_again():
         store.delete("door/7")
         store.put("door/7")
+
+    with pytest.warns(UserWarning, match="'door'"):
+        lose_the_turn_and_join_again()
 
     assert queue_of(store) == [b"door/7"]
 
