@@ -10,9 +10,10 @@ from collections.abc import Callable, Collection, Iterable
 from dataclasses import replace
 from functools import lru_cache
 from itertools import combinations
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from raft_lab.base.authorship import is_ours
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Candidate, Configuration, Log, Server, State
 from raft_lab.raft.log import Snapshot
 from raft_lab.raft.quorums import Quorums
@@ -77,18 +78,22 @@ def quorums_in(world: World) -> AnyQuorums:
         return traits.quorums
     states = world.servers.values()
     latest = _most_in_charge(states)
-    voters = Configuration(latest.configuration.voters | latest.configuration.old)
-    sample = State("", latest.current_term, None, Log(Snapshot(voters)), extra=latest.extra)
-    survey = _survey(server, sample)
+    survey = _survey(server, _all_voters(latest), latest.current_term, latest.extra)
     return traits.quorums if survey.is_as_declared else OwnQuorums(server, states, survey.overlap)
 
 
 def sound_quorums_in(world: World) -> AnyQuorums:
-    """Return the quorums that the invariants accept. A wrong `has_quorum` must not approve of its own mistakes."""
-    quorums = quorums_in(world)
-    if isinstance(quorums, OwnQuorums) and not quorums.overlap:
-        return ServerTraits(world.behaviour).quorums
-    return quorums
+    """Return the quorums that the invariants accept. A wrong `has_quorum` must not approve of its own mistakes.
+
+    So a class is held to sizes that it declares. And its quorums must overlap with its extra fields as they were at
+    first, too: a field that keeps an outdated list of voters does not make a new kind of quorum.
+    """
+    quorums, traits = quorums_in(world), ServerTraits(world.behaviour)
+    if not (isinstance(quorums, OwnQuorums) and quorums.overlap and traits.quorums.are_majorities):
+        return traits.quorums
+    latest = _most_in_charge(world.servers.values())
+    at_first = _survey(traits.server, _all_voters(latest), latest.current_term, FrozenMap())
+    return quorums if at_first.overlap and not at_first.is_as_declared else traits.quorums
 
 
 def forget_quorums() -> None:
@@ -104,10 +109,10 @@ class _Survey(NamedTuple):
 
 
 @lru_cache(maxsize=256)
-def _survey(server: type[Server], sample: State) -> _Survey:
-    """Ask a class about every group of the voters in a `sample` state. With too many voters, believe the class."""
-    configuration, declared = sample.configuration, ServerTraits(server).quorums
-    voters = configuration.voters
+def _survey(server: type[Server], voters: frozenset[str], term: int, fields: FrozenMap[str, Any]) -> _Survey:
+    """Ask a server with this term and these extra fields about every group of `voters`. With too many, believe it."""
+    configuration, declared = Configuration(voters), ServerTraits(server).quorums
+    sample = State("", term, None, Log(Snapshot(configuration)), extra=fields)
     if len(voters) > _MOST_VOTERS_TO_TRY:
         return _Survey(is_as_declared=False, overlap=True)
     groups = [frozenset(group) for size in range(1, len(voters) + 1) for group in combinations(sorted(voters), size)]
@@ -126,6 +131,10 @@ def _survey(server: type[Server], sample: State) -> _Survey:
             committing.add(group)
     overlap = all(voters - group not in electing for group in electing | committing)
     return _Survey(is_as_declared=False, overlap=overlap)
+
+
+def _all_voters(state: State) -> frozenset[str]:
+    return state.configuration.voters | state.configuration.old
 
 
 def _most_in_charge(states: Iterable[State]) -> State:

@@ -105,6 +105,20 @@ def test_quorums_that_do_not_overlap_excuse_nothing():
         assert "Elected by a Majority" in {violation.invariant for _, violation in split(server).violations}
 
 
+def test_a_field_with_outdated_voters_excuses_nothing():
+    class Outdated(ByGroups):
+        volatile = {"counted": ("S1", "S2", "S3", "S4", "S5")}
+
+        def on_election_timeout(self):
+            self.counted = ("S1", "S2", "S3")
+            super().on_election_timeout()
+
+        def has_quorum(self, servers):
+            return 2 * len(set(servers) & set(self.counted)) > len(self.counted)
+
+    assert "Elected by a Majority" in {violation.invariant for _, violation in split(Outdated).violations}
+
+
 def test_a_class_that_counts_majorities_in_its_own_way_keeps_rafts_words():
     class Mine(Server):
         def has_quorum(self, servers):
