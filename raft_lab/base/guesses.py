@@ -25,7 +25,7 @@ Function = TypeVar("Function", bound=Callable[..., Any])
 _ANY_OTHER = "*"  # in a table, the advice for all guesses that it does not list
 _BRACKETS = "[]"  # in a table, the advice for `thing[key]`
 _ASSIGNMENT = "[]="  # in a table, the advice for `thing[key] = value` and `del thing[key]`
-_OF_A_STATE = ("role", "log", "machine", "current_term", "voted_for", "commit_index", "last_applied", "is_leader")
+_OF_A_STATE = ("role", "machine", "current_term", "voted_for", "commit_index", "last_applied", "is_leader")
 _PACKAGES = ("raft_lab", "raft_lab.kv", "raft_lab.kube", "raft_lab.sim", "raft_lab.raft", "raft_lab.course")
 _IS_GETATTR_SLOW = sys.version_info < (3, 12)  # there, it slows down the attributes that exist, too
 

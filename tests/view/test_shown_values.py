@@ -62,7 +62,7 @@ def reached_by_tab(variables: Mapping[str, object]) -> Iterator[tuple[str, objec
             parts = {f".{name}": getattr(value, name, None) for name in names}
         for name, part in parts.items():
             alike = seen.setdefault((type(value), name, type(part)), set())
-            is_a_table = type(part).__module__.startswith("pandas")
+            is_a_table = any(kind.__module__.startswith("pandas") for kind in type(part).__mro__)
             if len(alike) < 3 and id(part) not in alike and not callable(part) and not is_a_table:
                 alike.add(id(part))
                 waiting.append((code + name, part))
