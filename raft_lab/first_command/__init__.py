@@ -5,7 +5,6 @@
     commands.py          which packages a command needs, and what then runs
     environment.py       the folder `.venv`: when it is created, updated or left alone
     installers.py        uv and pip, and the order in which they are tried
-    list_settings.py     a script that prints pip's settings
     pip_settings.py      which of pip's settings apply, and how uv and pip get them
     missing_packages.py  a script that checks whether `.venv` has what an installer was asked for
     steps.py             running a program quietly, behind one line of progress

@@ -9,7 +9,15 @@ import sys
 from pathlib import Path
 
 from .failures import ABOUT_THE_INDEX, Cause, cause_of
-from .pip_settings import needs_pip, options_for_uv, read_settings, uses_an_index, variables_for_pip, variables_for_uv
+from .pip_settings import (
+    LIST_SETTINGS,
+    needs_pip,
+    options_for_uv,
+    read_settings,
+    uses_an_index,
+    variables_for_pip,
+    variables_for_uv,
+)
 from .pythons import python_in
 from .steps import StepFailed, Steps, say
 
@@ -26,7 +34,6 @@ _PIP_INSTALL = ("-m", "pip", "install", "--disable-pip-version-check", "--no-use
 """Python compiles the few modules that are used. Compiling all of them would double the wait."""
 _ONLY_OWN_PACKAGES = {"PYTHONPATH": ""}
 """Packages in that variable's folders would count as installed, but editors start their kernels without it."""
-_LIST_SETTINGS = str(Path(__file__).with_name("list_settings.py"))
 _MISSING_PACKAGES = str(Path(__file__).with_name("missing_packages.py"))
 _TESTS_NEED_X64 = (
     "The tests need the package grpcio, which has no wheel for Windows on ARM. The lessons work without it. "
@@ -77,7 +84,7 @@ class Installers:
         """Read pip's settings, and get uv. If that fails, either of the two installers is enough."""
         with contextlib.suppress(StepFailed):
             for python in self._pythons_with_settings():
-                listing = self._steps.run("Reading pip's settings", [python, "-P", _LIST_SETTINGS])
+                listing = self._steps.run("Reading pip's settings", [python, "-P", "-c", LIST_SETTINGS])
                 self._settings |= read_settings(listing)
             self._for_pip = variables_for_pip(self._settings)
             if not needs_pip(self._settings):

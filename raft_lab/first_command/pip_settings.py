@@ -15,6 +15,22 @@ import urllib.request
 from collections.abc import Mapping
 from datetime import datetime
 
+LIST_SETTINGS = """
+from pip._internal.configuration import Configuration
+configuration = Configuration(isolated=False)
+configuration.load()
+settings = {}
+for name, value in configuration.items():
+    settings |= value if isinstance(value, dict) else {name: value}  # newer versions group them by file
+for name, value in settings.items():
+    print(f"{name}={value!r}")
+"""
+"""A program for the user's Python. It prints pip's settings in the format of `pip config list`.
+
+That command will not do. It obeys settings such as `user` and `python`, and then hides others. And if two files set the
+same name, newer versions do not show which of them wins. If this program fails, pip installs with its own settings.
+"""
+
 _SECTIONS = ("global", "install", ":env:")  # the later one wins
 _SYNONYMS = {"default-timeout": "timeout", "pypi-url": "index-url"}
 _VARIABLES = {
@@ -55,7 +71,7 @@ _NOT_APPLICABLE = {
 
 
 def read_settings(listing: str) -> dict[str, str]:
-    """Return the settings that apply to `pip install`, from the output of `list_settings.py`."""
+    """Return the settings that apply to `pip install`, from the output of `LIST_SETTINGS`."""
     settings = {}
     for section in _SECTIONS:
         for name, quoted in re.findall(rf"^{section}\.([\w-]+)=(['\"].*['\"])\s*$", listing, re.MULTILINE):

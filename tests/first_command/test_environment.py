@@ -18,6 +18,7 @@ import pytest
 
 from raft_lab.first_command import commands, environment, pythons
 from raft_lab.first_command.installers import TESTED_VERSIONS, Installers
+from raft_lab.first_command.pip_settings import LIST_SETTINGS
 from raft_lab.first_command.steps import StepFailed, Steps
 
 PACKAGE = Path(pythons.__file__).parents[1]
@@ -55,7 +56,7 @@ class Checkout:
                 raise self.failure
         elif not self.python_is_usable or not Path(pythons.python_in(self.folder / ".venv")).exists():
             raise self.failure
-        return self.settings_of_pip if command[-1].endswith("list_settings.py") else self.platform
+        return self.settings_of_pip if LIST_SETTINGS in command else self.platform
 
     def create_environment(self):
         self.done.append("venv")
