@@ -122,7 +122,8 @@ def fitted(mix: Mix, server: type[Server]) -> Mix:
     """Return the mix without what a class leaves out. For Raft, return the mix itself."""
     is_relative = ServerTraits(server).is_relative
     left_out = _left_out(_ACTIONS, server)
-    if not is_relative and not left_out:
+    optional_rules = (*mix.rules, *mix.options)
+    if not is_relative and not left_out and applicable(optional_rules, server) == optional_rules:
         return mix
     weights = {kind: weight for kind, weight in mix.weights.items() if kind not in left_out}
     weights |= {kind: 0 for kind in left_out if kind in USUAL_WEIGHTS}
