@@ -9,6 +9,7 @@ from dataclasses import field, replace
 from typing import Literal
 
 from raft_lab.base.errors import FailureKind, HandlerError, ImpureHandler, RaftLabError
+from raft_lab.base.guesses import guides_arguments
 from raft_lab.base.usage_warnings import true_with_warning
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample, Run, as_wrapping_html
@@ -175,6 +176,7 @@ class Report(Value):
         return as_wrapping_html(str(self))
 
 
+@guides_arguments("explore")
 def explore(
     cluster: Cluster,
     *,

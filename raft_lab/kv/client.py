@@ -310,8 +310,10 @@ class KV(KeyCalls):
             TypeError: if you give both units, or neither.
         """
         seconds = without_numpy(in_seconds("store.wait", ms=ms, seconds=seconds))
-        if not (isinstance(seconds, int | float) and 0 < seconds < MAX_SECONDS):
+        if not (isinstance(seconds, int | float) and seconds > 0):
             raise ActionRefused(f"wait takes a number of seconds above 0, not {seconds!r}")
+        if seconds >= MAX_SECONDS:
+            raise ActionRefused(f"wait takes fewer than {MAX_SECONDS:,} seconds, not {seconds!r}")
         self.connection.wait(seconds)
 
     def status(self) -> pd.DataFrame:

@@ -7,7 +7,7 @@ import pytest
 from IPython.lib.pretty import pretty
 
 import raft_lab
-from raft_lab import KV, Cluster, Electors, HandlerError, Server, Timing
+from raft_lab import KV, Cluster, Electors, HandlerError, Server, Timing, fuzz
 from raft_lab.base.guesses import advice_on_a_plain_value, guides_guesses, tables
 
 MADE_BY = {
@@ -48,7 +48,7 @@ OBJECTS = {
 
 def run(code, variables=None):
     """Run code in a notebook that has the usual objects, as far as the code names them. Return its variables."""
-    variables = variables or {"Cluster": Cluster, "KV": KV, "Electors": Electors, "Timing": Timing}
+    variables = variables or {"Cluster": Cluster, "KV": KV, "Electors": Electors, "Timing": Timing, "fuzz": fuzz}
     for name, making in MADE_BY.items():
         if name not in variables and re.search(rf"(?<![.\w]){name}\b", code):
             variables[name] = None

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable
 
 from raft_lab.raft import Message
 from raft_lab.sim import World
-from raft_lab.sim.floods import FLOOD, flood_from, flood_in_words as flood_in_words
+from raft_lab.sim.floods import FLOOD, flood_from
 
 STEPS_AFTER_A_FLOOD = 30_000
 ENTRIES_PER_STEP = 25  # a page copies its log in each step, so a step with a longer log counts as several

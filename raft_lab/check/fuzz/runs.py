@@ -5,6 +5,7 @@ from concurrent.futures import Executor
 from dataclasses import replace
 
 from raft_lab.base.garbage import seldom_collecting
+from raft_lab.base.guesses import guides_arguments
 from raft_lab.base.values import FrozenMap
 from raft_lab.check.fuzz.arguments import (
     DEFAULT_ACTIONS,
@@ -32,6 +33,7 @@ __all__ = ["AHEAD", "TASK", "Finding", "FuzzReport", "fuzz"]
 _NO_RUNS = FuzzReport(runs=0, actions=0, seen=FrozenMap(), missing=())
 
 
+@guides_arguments("fuzz")
 def fuzz(
     server: type[Server] = Server,
     seeds: int | Iterable[int] = DEFAULT_SEEDS,

@@ -10,7 +10,6 @@ from typing import NamedTuple, cast
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import inflected, names
-from raft_lab.check.directed_runs.floods import flood_in_words
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.check.fuzz.variants import is_changed_raft
 from raft_lab.guard.explaining import explained
@@ -32,6 +31,7 @@ from raft_lab.sim.actions import (
     Stall,
     Timeout,
 )
+from raft_lab.sim.floods import flood_in_words
 from raft_lab.sim.schedule import Schedule, draw
 from raft_lab.sim.tape import ViolationKind
 from raft_lab.sim.timing import Timing
