@@ -147,7 +147,7 @@ class Report(Value):
             lines.append("None of these runs makes your condition (until=…) true.")
         if missed := [name for name, came_true in self.reached.items() if not came_true]:
             lines.append(f"Never reached: {', '.join(missed)}.")
-        if self.hit & {"depth", "states"} and not (self.is_empty or self._is_only_raft):
+        if self.hit & {"depth", "states"} and not self.is_empty:
             lines.append(_START_LATER)
         return "\n".join([*lines, *map(reminder_of, self._struck_clauses)])
 

@@ -141,13 +141,25 @@ def _wrong_data(state: State, world: World) -> Iterator[Violation]:
     if not ghosts.committed.snapshot.last_included_index <= index <= ghosts.committed.last_index:
         return
     expected = ghosts.machine(index).data
-    if state.machine.data != expected:
+    if state.machine.data != expected and not _has_applied_ahead(state, world):
         found = f"After entry {index}, {state.id} has the data {_data_in_words(state.machine.data)}"
         reason = f"{found}, but each committed command, applied once, gives {_data_in_words(expected)}."
         applied = range(ghosts.committed.first_index, index + 1)
         if refused := [entry for entry in applied if ghosts.reply(entry, world.behaviour) == EXPIRED]:
             reason += f" That leaves out entry {refused[-1]}, whose session has expired."
         yield Violation("State Is the Fold", reason, (state.id,))
+
+
+def _has_applied_ahead(state: State, world: World) -> bool:
+    """Return whether a server's data already includes later entries of its log. It may keep them from its clients."""
+    machine = world.ghosts.machine(state.last_applied)
+    server = ServerTraits(world.behaviour).server(State("", 0, None, state.log, machine=machine))
+    for index, entry in state.log:
+        if index > state.last_applied and isinstance(entry.value, Command):
+            server.apply_command(entry.value)
+            if server.machine.data == state.machine.data:
+                return True
+    return False
 
 
 def _wrong_answers(state: State, answers: Sequence[Answer], after: World) -> Iterator[Violation]:
@@ -178,13 +190,25 @@ def _data_in_words(data: object) -> str:
 def _disputes_a_session(world: World) -> bool:
     """Return whether a class and Raft may both be right, and still disagree about whether a session exists."""
     ghosts, committed = world.ghosts, world.ghosts.committed
-    if _has_command_without_session(committed):
+    if _has_command_without_session(committed) or _refuses_a_new_command(world):
         return True
     own = ServerTraits(world.behaviour).server(State("", 0, None, committed, machine=committed.snapshot.machine))
     commands = [(index, entry.value) for index, entry in committed if isinstance(entry.value, Command)]
     # A class may end sessions sooner than Raft, for example to make room for others.
     refused = [index for index, command in commands if own.apply_command(command) == EXPIRED]
     return any(ghosts.reply(index, world.behaviour) != EXPIRED for index in refused)
+
+
+def _refuses_a_new_command(world: World) -> bool:
+    """Return whether Raft refuses a command that is no retry, as its session has expired. A class may apply that."""
+    seen = set()
+    for index, entry in world.ghosts.committed:
+        if isinstance(entry.value, Command) and entry.value.client:
+            request = (entry.value.client, entry.value.seq)
+            if request not in seen and world.ghosts.reply(index, world.behaviour) == EXPIRED:
+                return True
+            seen.add(request)
+    return False
 
 
 def _has_command_without_session(committed: Log) -> bool:

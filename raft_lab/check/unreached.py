@@ -14,13 +14,14 @@ from raft_lab.base.words import inflected, names
 from raft_lab.check.directed_runs.harm_trial import HarmTrial
 from raft_lab.check.directed_runs.server_step import ServerStep
 from raft_lab.check.directed_runs.trial import Broken, event_of
-from raft_lab.check.fuzz.generation.performances import performances
+from raft_lab.check.fuzz.generation.performances import Performance, performances
 from raft_lab.check.fuzz.variants import added_rules, lacks_no_op_of
 from raft_lab.compare.baseline import are_equal_but_for_own_fields
 from raft_lab.compare.designs import plain_raft
 from raft_lab.compare.situations.situation import Situation
 from raft_lab.compare.situations.topics import Topic, topics_of
 from raft_lab.raft import Event, Outcome, Server, State
+from raft_lab.raft.switching import turned
 from raft_lab.search.moves import Bounds
 from raft_lab.sim import actions as act
 from raft_lab.sim.shop.server import Shop
@@ -99,16 +100,24 @@ def _has_differed(outcomes: Mapping[tuple[State, Event], Outcome], server: type[
 def _run_to_a_difference(server: type[Server]) -> Sequence[ServerStep]:
     """Return a directed run up to its first step that differs from Raft's. If there is none, return no steps."""
     for performance in performances(server, None):  # type: ignore[arg-type]  # classes are hashable
-        if lacks_no_op_of(performance.server, server):
+        if lacks_no_op_of(performance.server, server) or not _until_it_differs(performance):
             continue
-        run = HarmTrial(performance.server, performance.size)
-        run.compacts_after = performance.compacts_after
-        run.watch = _stop_at_a_difference
-        try:
-            with suppress(StopIteration, LookupError, Broken):  # the run does not fit this class
-                performance.play(run)
-        except _Differs as differs:
-            return differs.steps
+        for rule in added_rules(performance.server, server):  # the advice should name no rule that does not matter
+            plainer = performance._replace(server=turned(performance.server, rule, on=False))
+            performance = plainer if _until_it_differs(plainer) else performance
+        return _until_it_differs(performance)
+    return ()
+
+
+def _until_it_differs(performance: Performance) -> Sequence[ServerStep]:
+    run = HarmTrial(performance.server, performance.size)
+    run.compacts_after = performance.compacts_after
+    run.watch = _stop_at_a_difference
+    try:
+        with suppress(StopIteration, LookupError, Broken):  # the run does not fit this class
+            performance.play(run)
+    except _Differs as differs:
+        return differs.steps
     return ()
 
 

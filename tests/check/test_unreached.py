@@ -29,7 +29,6 @@ def test_it_names_the_bound_that_kept_it_from_a_struck_clause(clause, bound):
 
     assert NOT_REACHED in report.splitlines()[0]
     assert f"explore(cluster, {bound})" in report
-    assert "start later" not in report
 
 
 def test_it_does_the_same_for_a_class_that_is_written_by_hand():
@@ -39,6 +38,13 @@ def test_it_does_the_same_for_a_class_that_is_written_by_hand():
 
     assert "explore(cluster, compactions=1)" in report_on(NeverCompacts)
     assert NOT_REACHED not in report_on(NeverCompacts, compactions=1)
+
+
+def test_it_names_only_the_optional_rules_that_matter():
+    report = report_on(without(Server, "Lease reads: counting from the sending"))
+
+    assert "“leader stickiness”" in report
+    assert "slow disk" not in report
 
 
 def test_the_advice_leads_to_the_mistake():

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from raft_lab import Envelope, Server, Shop, check_linearizable, fuzz, history_of, with_rules, without
+from raft_lab import Command, Envelope, Server, Shop, check_linearizable, fuzz, history_of, with_rules, without
 from raft_lab.check.directed_runs import beyond, directed, troubles
 from raft_lab.clauses.catalogue import course_rules
 from raft_lab.clauses.clause import Harm, OwnHarm
@@ -72,6 +72,7 @@ def test_the_run_of_a_stale_read_is_not_linearizable(server, options):
     [
         ("Sessions: no second execution", "is_same_request"),
         ("Sessions: older numbers", "is_older_request"),
+        ("Sessions expire: unknown sessions", "is_same_request"),
         ("Sessions: in snapshots", "leaves_out_session"),
     ],
 )
@@ -79,6 +80,31 @@ def test_the_story_of_a_wrong_session_has_the_deciding_fact(clause, fact):
     steps = fuzz(without(Server, clause), progress=False).counterexample.cluster().history
 
     assert {"is_first_in_session", fact} <= {told.kind for step in steps for told in step.sentence.facts}
+
+
+class AppliesAhead(Server):
+    """The leader's data includes a command as soon as it is in its log. Clients see only the committed copy."""
+
+    volatile = {"committed_copy": None}
+
+    def _handle(self, event):
+        self.machine = self.committed_copy or self.machine
+        super()._handle(event)
+        self.committed_copy = self.machine if self.is_leader else None
+        for index, entry in self.log:
+            if self.is_leader and index > self.last_applied and isinstance(entry.value, Command):
+                self.apply_command(entry.value)
+
+
+class KeepsSessionsForever(Server):
+    def apply_command(self, command):
+        return super().apply_command(replace(command, time_us=0))
+
+
+@pytest.mark.parametrize("server", [AppliesAhead, KeepsSessionsForever])
+def test_data_that_differs_from_rafts_is_no_harm_by_itself(server, only_directed_runs):
+    only_directed_runs(directed.rivals, beyond.retries, beyond.expired_session, beyond.new_reader)
+    assert not first_line(server, seeds=1, actions=50).startswith("Not safe")
 
 
 def test_the_story_says_that_a_session_has_expired():

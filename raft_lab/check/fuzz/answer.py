@@ -50,6 +50,12 @@ def is_all_clear(report: "FuzzReport") -> bool:
     return verdict_of(report) in (NO_HARM, SLOWER)
 
 
+def shows_its_run(report: "FuzzReport") -> bool:
+    """Return whether the answer tells the report's counterexample."""
+    verdict = verdict_of(report)
+    return verdict in (NOT_SAFE, GETS_STUCK) or (verdict == UNDECIDED and _has_telling_run(report))
+
+
 def answer_in_words(report: "FuzzReport") -> str:
     """Return the answer, then the run that shows it if there is one, and then what was tried."""
     verdict, worst = verdict_of(report), report._worst
@@ -57,7 +63,7 @@ def answer_in_words(report: "FuzzReport") -> str:
         return f"{UNDECIDED}: {with_full_stop(report.failure)}"
     if is_all_clear(report):
         return "\n".join([*_all_clear(report), *report._slips, _tried(report, verdict)])
-    if verdict == UNDECIDED and not _has_telling_run(report):
+    if not shows_its_run(report):
         lines = [f"{UNDECIDED}: {with_full_stop(_why_undecided(report))}", report.lead]
         if report._untested and not report.interrupted:
             lines.append(f"{HOW_TO_REACH_A_HANDLER} If you have done that, try more seeds.")
