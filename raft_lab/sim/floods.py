@@ -3,7 +3,7 @@
 Without timers and requests, Raft's servers soon have nothing left to send. Many messages in flight are no flood yet:
 thousands of writes at once cause them, too. A conversation that never ends is none either while the clock runs, because
 servers may pass a token around. So the clock stops only if both come together: one kind of message piles up, and a few
-of that kind, delivered beside the tape, cause more of it without end.
+of that kind, delivered beside the tape, cause more of it without end. It also stops if a single timer sends a flood.
 """
 
 from collections import Counter
@@ -105,6 +105,17 @@ def stop_at_a_flood(step: Step) -> None:
         later_half = flood.arrived[len(flood.arrived) // 2 :]
         if any(type(message) is kind for message in later_half):
             raise _refusal(flood, step)
+
+
+def stop_at_a_burst(step: Step) -> None:
+    """Raise `ActionRefused` if a timer has sent far more than any log needs. Each later one may send even more."""
+    sent = step.transition.sent
+    if len(sent) > FLOOD and len(sent) > FLOOD + _MESSAGES_PER_ENTRY * _entries_to_catch_up(step.world.servers):
+        [(kind, _)] = Counter(type(message).__name__ for message in sent).most_common(1)
+        raise ActionRefused(
+            f"{sent[0].src} floods the others. When its timer ran out, it sent {len(sent):,} messages, "
+            f"most often {kind}. The run has stopped at {step.time_ms:.1f} ms."
+        )
 
 
 def stop_if_endless(messages: Sequence[Message], step: Step) -> None:

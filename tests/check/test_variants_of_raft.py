@@ -268,6 +268,7 @@ def test_a_stranded_leader_is_shown_beside_the_servers_that_wait(only_directed_r
 
     assert report.startswith("Gets stuck")
     assert "S1 is a leader in term 1" in report
+    assert "without “check-quorum”" in report
 
 
 def test_runs_do_without_an_optional_rule_that_a_class_leaves_out():

@@ -93,7 +93,8 @@ def test_a_compaction_answers_with_the_present_revision(store):
         (call("run", 5), TypeError, r"use store\.wait"),
         (call("get", ""), EtcdError, "key is not provided"),
         (call("txn", success=Put("")), EtcdError, "key is not provided"),
-        *[(call("wait", wrong), ActionRefused, "wait takes a number") for wrong in (0, -1, 10**6, 10**6 + 1, "1")],
+        *[(call("wait", wrong), ActionRefused, "wait takes a number") for wrong in (0, -1, "1")],
+        *[(call("wait", wrong), ActionRefused, "fewer than 1,000,000 seconds") for wrong in (10**6, 10**6 + 1)],
     ],
     ids=lambda value: value if isinstance(value, str) else "",
 )

@@ -33,7 +33,10 @@ def test_a_number_of_steps_is_whole_and_at_least_one():
 def test_a_duration_is_rounded_to_microseconds_and_is_below_a_billion_milliseconds():
     assert [arguments.microseconds(ms, "run") for ms in (0.0016, 1, 999_999_999)] == [2, 1000, 999_999_999_000]
     assert arguments.microseconds(0, "run", may_be_zero=True) == 0
-    for ms in (0, -0.5, 10**9, 10**9 + 1, True):
+    for ms in (10**9, 10**9 + 1):
+        with pytest.raises(ActionRefused, match="wait takes fewer than 1,000,000,000 milliseconds"):
+            arguments.microseconds(ms, "wait")
+    for ms in (0, -0.5, True):
         with pytest.raises(ActionRefused, match="wait takes a number of milliseconds above 0"):
             arguments.microseconds(ms, "wait")
 

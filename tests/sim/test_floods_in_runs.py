@@ -111,3 +111,25 @@ def test_many_writes_at_once_are_no_flood(server, trouble, monkeypatch):
     cluster.run_until(writes[-1])
 
     assert writes[-1].status == "committed"
+
+
+def test_a_run_stops_if_each_heartbeat_sends_twice_as_much():
+    class Nudge(Envelope):
+        pass
+
+    class Doubles(Server):
+        volatile = {"nudges": 300}
+
+        def on_heartbeat_timeout(self):
+            super().on_heartbeat_timeout()
+            for _ in range(self.nudges):
+                self.send(Nudge(self.id, self.peers[0], self.current_term))
+            self.nudges *= 4
+
+        def on_nudge(self, m):
+            pass
+
+    cluster = Cluster(3, server=Doubles)
+    cluster.elect("S1")
+    with pytest.raises(ActionRefused, match=r"S1 floods the others.*1,202 messages, most often Nudge"):
+        cluster.run(2000)

@@ -25,6 +25,7 @@ _STANDSTILLS: dict[ViolationKind | None, str] = {
     ViolationKind.STAYS_JOINT: "a change of members never ends",
     None: "a client never gets its answer",
 }
+_NEEDS_CHECK_QUORUM = "Leader stickiness: check-quorum"  # a clause that users lack without having struck it
 _NO_OP_TAKEN_AWAY = (
     "A new leader first appends an empty entry, the no-op, which can hide mistakes. "
     "Figure 2 of the Raft paper is safe without that entry, so fuzz also tries your code without it. "
@@ -74,6 +75,8 @@ def answer_in_words(report: "FuzzReport") -> str:
     caveats = [_NO_OP_TAKEN_AWAY] if worst._lacks_no_op else []
     lines = [f"{verdict}: {what}{_conditions(worst)}.", *caveats, *report._slips, ""]
     lines += _run_in_lines(worst.counterexample) if worst.counterexample else [str(worst)]
+    if verdict == GETS_STUCK and _NEEDS_CHECK_QUORUM in report._struck_clauses:
+        lines.append("The class has “leader stickiness” without “check-quorum”. That alone can make it get stuck.")
     return "\n".join([*lines, "", _tried(report, verdict)])
 
 

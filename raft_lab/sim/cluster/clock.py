@@ -18,7 +18,7 @@ from raft_lab.sim.cluster.long_runs import MAX_STEPS, expected_steps, why_too_lo
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.durations import duration_us
 from raft_lab.sim.errors import ActionRefused
-from raft_lab.sim.floods import STEPS_BETWEEN_CHECKS, stop_at_a_flood
+from raft_lab.sim.floods import STEPS_BETWEEN_CHECKS, stop_at_a_burst, stop_at_a_flood
 from raft_lab.sim.narration.stuck import why_stuck
 from raft_lab.sim.schedule import Due
 from raft_lab.sim.tape import Step
@@ -219,7 +219,10 @@ class Clock(Simulation):
         now_us = max(due.at_us, self.schedule.now_us)
         # The schedule delivers only what can arrive. A run from logs takes no new steps at all.
         is_possible = type(due.action) is actions.Deliver and not ServerTraits(self.world.behaviour).is_read_from_logs
+        is_a_new_timer = isinstance(due.action, actions.Heartbeat | actions.Timeout) and not self._is_repeating()
         self._do(due.action, timed=True, now_us=now_us, is_possible=is_possible)
+        if is_a_new_timer:
+            stop_at_a_burst(self.now)
         return True
 
     def _is_repeating(self) -> bool:
