@@ -9,10 +9,11 @@ a read is stale only if the clients can tell; see `stale_reads.py`.
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
+from raft_lab.base.errors import HandlerError
 from raft_lab.check.stale_reads import Performed, what_clients_notice
 from raft_lab.raft import Applied, Command, Log, Noop, Server, State
 from raft_lab.raft.clients import ANSWERED, EXPIRED
-from raft_lab.raft.state import Answer, ReadDone
+from raft_lab.raft.state import Answer, ReadDone, ReadRequest
 from raft_lab.sim import Violation, World
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.ghosts import SESSION_METHODS, Ghosts
@@ -141,7 +142,7 @@ def _wrong_data(state: State, world: World) -> Iterator[Violation]:
     if not ghosts.committed.snapshot.last_included_index <= index <= ghosts.committed.last_index:
         return
     expected = ghosts.machine(index).data
-    if state.machine.data != expected and not _has_applied_ahead(state, world):
+    if state.machine.data != expected and not _reads_correctly(state, world):
         found = f"After entry {index}, {state.id} has the data {_data_in_words(state.machine.data)}"
         reason = f"{found}, but each committed command, applied once, gives {_data_in_words(expected)}."
         applied = range(ghosts.committed.first_index, index + 1)
@@ -150,16 +151,16 @@ def _wrong_data(state: State, world: World) -> Iterator[Violation]:
         yield Violation("State Is the Fold", reason, (state.id,))
 
 
-def _has_applied_ahead(state: State, world: World) -> bool:
-    """Return whether a server's data already includes later entries of its log. It may keep them from its clients."""
-    machine = world.ghosts.machine(state.last_applied)
-    server = ServerTraits(world.behaviour).server(State("", 0, None, state.log, machine=machine))
-    for index, entry in state.log:
-        if index > state.last_applied and isinstance(entry.value, Command):
-            server.apply_command(entry.value)
-            if server.machine.data == state.machine.data:
-                return True
-    return False
+def _reads_correctly(state: State, world: World) -> bool:
+    """Return whether a local read gets the right data. A design may apply early or late, and hide that."""
+    try:
+        answers = world.behaviour.step(state, ReadRequest("probe", "local"), 0).answers
+    except HandlerError:
+        return False
+    ghosts = world.ghosts
+    known = range(ghosts.committed.snapshot.last_included_index, ghosts.committed.last_index + 1)
+    reads = (answer for answer in answers if isinstance(answer, ReadDone) and answer.index in known)
+    return any(read.data == ghosts.machine(read.index).data for read in reads)
 
 
 def _wrong_answers(state: State, answers: Sequence[Answer], after: World) -> Iterator[Violation]:

@@ -106,6 +106,8 @@ def doubt_about(shortcuts: Mapping[Shortcut, Situation]) -> str:
 def _decisions(old: State, own: State, usual: State) -> Iterator[str]:
     if own.commit_index > max(old.commit_index, usual.commit_index):
         yield "commits further entries"
+    if own.last_applied > max(old.last_applied, own.commit_index):
+        yield "applies entries that it does not know to be committed"
     if own.is_leader and not (usual.is_leader or old.is_leader):
         yield "becomes the leader"
     stores_fewer = own.log.snapshot == usual.log.snapshot and usual.log.same_prefix(own.log, own.log.last_index)
@@ -154,7 +156,7 @@ def _with_reads(own: Outcome, usual: Outcome) -> Iterator[str]:
         for read in own.state.role.reads:
             usual_read = usual_reads.get(read.id, read)
             if read.round < usual_read.round or 0 < read.index < (usual_read.index or own.state.log.last_index):
-                yield "lets a read wait for less"
+                yield "lets a read wait for an earlier entry or round of heartbeats"
 
 
 def _with_leases(old: State, own: Outcome, usual: Outcome) -> Iterator[str]:

@@ -96,15 +96,37 @@ class AppliesAhead(Server):
                 self.apply_command(entry.value)
 
 
+class AppliesLate(Server):
+    """Keeps the old data until the next event, which first brings in the new data."""
+
+    volatile = {"newer": None}
+
+    def _handle(self, event):
+        self.machine = before = self.newer or self.machine
+        super()._handle(event)
+        self.newer, self.machine = self.machine, before
+
+
 class KeepsSessionsForever(Server):
     def apply_command(self, command):
         return super().apply_command(replace(command, time_us=0))
 
 
-@pytest.mark.parametrize("server", [AppliesAhead, KeepsSessionsForever])
+@pytest.mark.parametrize("server", [AppliesAhead, AppliesLate, KeepsSessionsForever])
 def test_data_that_differs_from_rafts_is_no_harm_by_itself(server, only_directed_runs):
     only_directed_runs(directed.rivals, beyond.retries, beyond.expired_session, beyond.new_reader)
     assert not first_line(server, seeds=1, actions=50).startswith("Not safe")
+
+
+def test_to_apply_an_uncommitted_tail_after_a_snapshot_gets_no_all_clear():
+    class AppliesItsTail(Server):
+        def on_install_snapshot(self, m):
+            super().on_install_snapshot(m)
+            commit_index, self.commit_index = self.commit_index, self.log.last_index
+            self.apply_committed()
+            self.commit_index = commit_index
+
+    assert first_line(AppliesItsTail, seeds=1).startswith(("Not safe", "Undecided"))
 
 
 def test_the_story_says_that_a_session_has_expired():

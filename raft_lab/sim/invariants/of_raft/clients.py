@@ -130,7 +130,7 @@ def stored_reply(change: Change) -> Reasons:
             replied = f"{name} {verb} {reply_in_words(answer.reply)} to the command in entry {answer.index}"
             returned = reply_in_words(expected)
             if expected == EXPIRED:
-                yield f"{replied}, but its session had expired, so it had to be refused."
+                yield f"{replied}, but its client had no open session, so it had to be refused."
             if first := _first_commit_of(committed, answer.index):
                 yield f"{replied}, but this command was sent before, in entry {first}, and returned {returned}."
             yield f"{replied}, but the command returned {returned}."
