@@ -10,7 +10,8 @@ from raft_lab.clauses.catalogue import course_rules, find, struck_in
 from raft_lab.view import palette
 from raft_lab.view.assets import STATIC
 from raft_lab.view.strips.facts import Tally
-from raft_lab.view.strips.strip import python_for, strips_of
+from raft_lab.view.strips.recipe import python_for
+from raft_lab.view.strips.strip import strips_of
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 
 pytestmark = pytest.mark.slow

@@ -19,7 +19,8 @@ from raft_lab.view.payload import Json
 from raft_lab.view.request_numbers import RequestNumbers
 from raft_lab.view.strips.figure import figure
 from raft_lab.view.strips.panel import description_of, drawing_of, svg_of
-from raft_lab.view.strips.strip import Strip, Strips, recipe_for, rule_in_words, strips_of
+from raft_lab.view.strips.recipe import recipe_for
+from raft_lab.view.strips.strip import Strip, Strips, rule_in_words, strips_of
 from raft_lab.view.widget import Picture
 
 

@@ -7,7 +7,8 @@ from raft_lab.clauses.clause import Clause
 from raft_lab.view.palette import ACCENT, ALARM, INK, LINE, PAPER, SOFT
 from raft_lab.view.picture.pen import MARGIN, QUIET, Block, Font, box, element, escaped, paragraph, placed, stacked
 from raft_lab.view.strips.panel import drawing_of, svg_of
-from raft_lab.view.strips.strip import Strip, Strips, recipe_for, rule_in_words, strips_of
+from raft_lab.view.strips.recipe import recipe_for
+from raft_lab.view.strips.strip import Strip, Strips, rule_in_words, strips_of
 
 _WIDTH_WITHOUT_STRIP = 990
 _GAP = 8
