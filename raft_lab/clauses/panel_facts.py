@@ -1,5 +1,6 @@
 """What a panel shows. Servers, the store and the pods all fit into the same rows."""
 
+from enum import Enum
 from typing import NamedTuple
 
 
@@ -55,6 +56,42 @@ class Customer(NamedTuple):
     fate: str
 
 
+class BarKind(Enum):
+    """What a bar on a time axis stands for. The value names a bar that has no words."""
+
+    WORK = "works"
+    TIMER = "waits"
+    FAULT = "is disturbed"
+
+
+class Bar(NamedTuple):
+    """A span of time in one lane of an axis. Without a duration, it marks an event.
+
+    Attributes:
+        lane: whose it is, such as "pod-a". The bars of a lane must not overlap.
+        words: what it is, such as "promise".
+        start: when it begins, in the axis's unit.
+        end: when it ends. A timer can end in the future.
+        kind: how it looks.
+        colour: for work, the term whose colour it has.
+    """
+
+    lane: str
+    words: str
+    start: float
+    end: float
+    kind: BarKind = BarKind.TIMER
+    colour: int = 0
+
+
+class Stopwatches(NamedTuple):
+    """A time axis with its `bars`, the present time `now`, and the `unit` of both, which is "s" or "ms"."""
+
+    bars: tuple[Bar, ...]
+    now: float
+    unit: str
+
+
 class Facts(NamedTuple):
     """What a panel shows of its step.
 
@@ -64,6 +101,8 @@ class Facts(NamedTuple):
         tears: the rows above which the network is torn.
         customers: those who have come so far, apart from those who only fill the logs.
         is_disaster: whether the shop has broken a promise to them.
+        stopwatches: the time axis below the rows, or None.
+        first_index: the index of the rows' first slips, if the panel numbers them; otherwise 0.
     """
 
     rows: tuple[Row, ...]
@@ -71,3 +110,5 @@ class Facts(NamedTuple):
     tears: tuple[int, ...]
     customers: tuple[Customer, ...]
     is_disaster: bool
+    stopwatches: Stopwatches | None = None
+    first_index: int = 0

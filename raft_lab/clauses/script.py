@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Any, NamedTuple, Self
 
-from raft_lab.clauses.panel_facts import Facts
+from raft_lab.clauses.panel_facts import Facts, Stopwatches
 from raft_lab.raft import Command, Configuration, Entry, Message, State
 from raft_lab.sim import Cluster, Step, World
 from raft_lab.sim.actions import Deliver
@@ -80,6 +80,7 @@ class Moment(NamedTuple):
         waiting: the customers who have come to wait for a server that can sell.
         is_disaster: whether the script has found its own harm by now, and that is more than a wait.
         facts: what the panel shows, unless that is the servers of the step.
+        stopwatches: the panel's time axis, or None.
     """
 
     step: Step
@@ -87,6 +88,7 @@ class Moment(NamedTuple):
     waiting: tuple[str, ...]
     is_disaster: bool
     facts: Facts | None
+    stopwatches: Stopwatches | None
 
 
 class Script(Director):
@@ -107,6 +109,7 @@ class Script(Director):
         variant: this run's side of the clause's `Line` or `Part`.
         is_harmed: what `judge` has found.
         measured: the figure that `judge` was given.
+        shows_indexes: whether the panels number the entries, as they must if a caption names an index.
         key: what the signs in the panels mean, if these do not show logs.
     """
 
@@ -119,6 +122,7 @@ class Script(Director):
         self.lists: Mapping[str, frozenset[str]] = {}
         self.column = Column.NONE
         self.earlier_entries = 0
+        self.shows_indexes = False
         self.patience_s = patience_s
         self.variant: Any = None
         self.is_harmed = False
@@ -143,11 +147,18 @@ class Script(Director):
         if not caption.fact or (caption.arrow and caption.arrow not in self._links_just_used()):
             raise AssertionError(f"this caption does not fit its run: {caption.headline} {caption.reason}")
         is_disaster = self.is_harmed and not self.measured  # a measured wait breaks no promise
-        self.moments.append(Moment(self.cluster.now, caption, tuple(self._came_ms), is_disaster, self.own_facts()))
+        waiting = tuple(self._came_ms)
+        self.moments.append(
+            Moment(self.cluster.now, caption, waiting, is_disaster, self.own_facts(), self.stopwatches())
+        )
         return self.say(caption.headline, caption.reason)
 
     def own_facts(self) -> Facts | None:
         """Return what a panel shows now. None stands for the servers, which can be read from the step later."""
+        return None
+
+    def stopwatches(self) -> Stopwatches | None:
+        """Return the time axis that a panel shows now. Only a rule about time has one."""
         return None
 
     def line(self, **names: object) -> Any:

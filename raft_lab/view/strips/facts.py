@@ -31,13 +31,15 @@ class Tally(NamedTuple):
 def facts_at(moment: Moment, script: Script) -> Facts:
     """Return what there is to see at a moment."""
     if moment.facts:
-        return moment.facts._replace(is_disaster=moment.is_disaster)
+        return moment.facts._replace(is_disaster=moment.is_disaster, stopwatches=moment.stopwatches)
     world = moment.step.world
     rows = tuple(_row(world.servers[name], world, script) for name in script.rows)
     tears = tuple(row for row in range(1, len(rows)) if _is_torn(script.rows[:row], script.rows[row:], world))
     names = dict.fromkeys([*moment.waiting, *world.customers.visits])
     customers = tuple(_customer(name, world) for name in names if not _only_fills_the_log(name, world))
-    return Facts(rows, script.column, tears, customers, is_disaster=moment.is_disaster or bool(harms(world)))
+    is_disaster = moment.is_disaster or bool(harms(world))
+    first_index = script.earlier_entries + 1 if script.shows_indexes else 0
+    return Facts(rows, script.column, tears, customers, is_disaster, moment.stopwatches, first_index)
 
 
 def _only_fills_the_log(customer: str, world: World) -> bool:

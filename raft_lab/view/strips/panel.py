@@ -15,6 +15,7 @@ from raft_lab.view.picture.cards import slip_paper
 from raft_lab.view.picture.clients import customer_head, ticket
 from raft_lab.view.picture.pen import BOLD, CROWN, PLAIN, QUIET, SMALLEST_SIZE, Font, box, element, label, placed
 from raft_lab.view.strips.facts import Tally
+from raft_lab.view.strips.stopwatches import TimeAxis, describe_times
 
 _PADDING = 8
 _GAP = 2.5
@@ -23,8 +24,8 @@ _ROW_HEIGHT = 26
 _SLIP_HEIGHT = 22
 _BASELINE = 15.5  # of the words in a row
 _TEAR_HEIGHT = 9
-_CARD_WIDTH = 80
-_WIDE_CARD_WIDTH = 112  # for a longer name than a server's
+_CARD_WIDTH = 88
+_WIDE_CARD_WIDTH = 122  # for a longer name than a server's
 _TERM_WIDTH = 14  # the coloured end of a slip
 _COLUMN_WIDTH = 32  # beside the logs, at least
 _ARROW_WIDTH = 16
@@ -61,7 +62,7 @@ class Layout:
     def __init__(self, panels: Sequence[Panel]) -> None:
         rows = [row for panel in panels for row in panel.facts.rows]
         columns = zip_longest(*map(_widths_of_places, rows), fillvalue=0)
-        self.card_width = _CARD_WIDTH if rows[0].state is None else _WIDE_CARD_WIDTH
+        self.card_width = _CARD_WIDTH if all(row.state is None for row in rows) else _WIDE_CARD_WIDTH
         self.lefts = list(
             accumulate((max(column) + _GAP for column in columns), initial=_PADDING + self.card_width + 4)
         )
@@ -74,11 +75,15 @@ class Layout:
 
         tears = {tear for panel in panels for tear in panel.facts.tears}
         self.tops = []
-        y = _PADDING + (_HEADING_HEIGHT - 4 if self.has_column else 0)
+        y = _PADDING + (_HEADING_HEIGHT - 4 if self.has_column or panels[0].facts.first_index else 0)
         for number in range(len(panels[0].facts.rows)):
             y += _TEAR_HEIGHT if number in tears else 0
             self.tops.append(y)
             y += _ROW_HEIGHT
+        watches = [panel.facts.stopwatches for panel in panels if panel.facts.stopwatches]
+        self.axis = TimeAxis(watches, _PADDING, self.width - _PADDING) if watches else None
+        self.axis_top = y + 3
+        y += self.axis.height + 3 if self.axis else 0
         self.count_top = y
         self.customers_top = y + (_COUNT_HEIGHT if any(panel.tallies for panel in panels) else 0)
         has_customers = any(panel.facts.customers for panel in panels)
@@ -111,7 +116,7 @@ def _tag_width(slip: Slip) -> int:
 
 
 def _slip_width(slip: Slip) -> int:
-    return _tag_width(slip) + round(PLAIN.width_of(slip.words) * 0.9) + 5 if slip.words else _NO_OP_WIDTH
+    return _tag_width(slip) + round(PLAIN.width_of(slip.words)) + 5 if slip.words else _NO_OP_WIDTH
 
 
 def _note_width(words: str) -> float:
@@ -130,6 +135,10 @@ def drawing_of(panel: Panel, layout: Layout, *, is_parting: bool) -> str:
     parts = [box(1.5, 1.5, layout.width - 3, layout.height - 3, 12, fill=ground, **frame)]
     if layout.has_column:
         parts.append(label(layout.width - _PADDING, _HEADING_HEIGHT + 2, facts.column, layout.width, QUIET, "end"))
+    if facts.first_index:
+        parts.append(_indexes(facts, layout))
+    if layout.axis and facts.stopwatches:
+        parts.append(placed(0, layout.axis_top, layout.axis.drawing_of(facts.stopwatches)))
     for row, top in zip(facts.rows, layout.tops, strict=True):
         parts.append(placed(0, top, _row(row, panel.notes.get(row.name, ""), layout)))
     parts += [_tear(layout.tops[row] - _TEAR_HEIGHT / 2 - 2, layout.width) for row in facts.tears]
@@ -163,6 +172,16 @@ def svg_of(drawing: str, width: float, height: float, **attributes: str) -> str:
     )
 
 
+def _indexes(facts: Facts, layout: Layout) -> str:
+    """Number the places of the logs, above the first row."""
+    y = _HEADING_HEIGHT + 2
+    parts = [label(layout.lefts[0] - 4, y, "entry", layout.card_width, QUIET, "end")]
+    for place in range(max(row.places for row in facts.rows)):
+        left, right = layout.lefts[place : place + 2]
+        parts.append(label((left + right - _GAP) / 2, y, str(facts.first_index + place), right - left, QUIET, "middle"))
+    return "".join(parts)
+
+
 def _row(row: Row, note: str, layout: Layout) -> str:
     parts = [placed(_PADDING, 0, _card(row, layout.card_width))]
     edges = [layout.lefts[place] for place in accumulate((slip.places for slip in row.slips), initial=0)]
@@ -188,10 +207,10 @@ def _card(row: Row, width: float) -> str:
     parts = [
         box(0, 0, width, _SLIP_HEIGHT, 6, fill=paper, stroke=SOFT if row.is_down else INK),
         label(5, _BASELINE, row.name, name_room, Font(is_bold=True, colour=ink)),
-        label(width - 4, _BASELINE, state, width - name_room - 14, Font(colour=ink), "end"),
+        label(width - 4, _BASELINE, state, width - name_room - (23 if row.leads else 12), Font(colour=ink), "end"),
     ]
     if row.leads:
-        parts.append(placed(name_room + 9.5, 11, element("g", CROWN.replace(PAPER, ink), transform="scale(.85)")))
+        parts.append(placed(name_room + 12, 11, element("g", CROWN.replace(PAPER, ink), transform="scale(.85)")))
     return "".join(parts)
 
 
@@ -201,7 +220,7 @@ def _slip(slip: Slip, width: float) -> str:
         slip_paper(width, _SLIP_HEIGHT, slip.term, slip.is_committed),
         box(2, 2.5, end - 2, _SLIP_HEIGHT - 5, 4.5, fill=hue.colour),
         label(end / 2 + 1, _BASELINE, slip.tag or str(slip.term), end, Font(colour=hue.text), "middle"),
-        label((end + width) / 2, _BASELINE, slip.words or _NO_OP, width, PLAIN, "middle"),
+        label((end + width) / 2, _BASELINE, slip.words or _NO_OP, width - end - 3, PLAIN, "middle"),
     ]
     return element("g", "".join(parts), data_slip="true", data_hue=str((slip.term - 1) % _HUES))
 
@@ -254,6 +273,10 @@ def description_of(panel: Panel) -> str:
         alike[_describe_row(row, facts.column, panel.notes.get(row.name, ""))].append(row.name)
     sentences = [f"{names(servers)}: {description}." for description, servers in alike.items()]
     sentences += [f"Cut off from the rest: {names([row.name for row in facts.rows[tear:]])}." for tear in facts.tears]
+    if facts.first_index:
+        sentences.append(f"These logs begin at entry {facts.first_index}.")
+    if facts.stopwatches:
+        sentences.append(describe_times(facts.stopwatches))
     if panel.arrow:
         sentences.append("A message from {} has reached {}.".format(*panel.arrow))
     for tally in panel.tallies:
