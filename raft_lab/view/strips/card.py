@@ -134,4 +134,5 @@ def _encode_strip(strip: Strip) -> Json:
         {"description": description_of(panel), "headline": headline, "reason": reason}
         for panel, (headline, reason) in zip(strip.panels, strip.captions, strict=True)
     ]
-    return {"panels": panels, "headline": strip.headline, "reason": strip.reason}
+    ending = {"headline": strip.headline, "reason": strip.reason, "breaks_a_promise": strip.breaks_a_promise}
+    return {"panels": panels, **ending}

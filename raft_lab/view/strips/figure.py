@@ -4,7 +4,7 @@ import re
 
 from raft_lab.clauses.catalogue import CourseRule
 from raft_lab.clauses.clause import Clause
-from raft_lab.view.palette import ACCENT, ALARM, INK, LINE, PAPER, SOFT
+from raft_lab.view.palette import ACCENT, ALARM, FLOOR, INK, LINE, PAPER, SOFT
 from raft_lab.view.picture.pen import MARGIN, QUIET, Block, Font, box, element, escaped, paragraph, placed, stacked
 from raft_lab.view.strips.panel import drawing_of, svg_of
 from raft_lab.view.strips.recipe import recipe_for
@@ -31,7 +31,7 @@ def figure(rule: CourseRule, clause: Clause | None, *, is_struck: bool = True) -
             _panels(strip, strips),
             paragraph(MARGIN, strips.key, room, QUIET),
             paragraph(MARGIN, str(recipe_for(rule, clause)) if is_struck and not clause.is_switch else "", room, QUIET),
-            _band(strip, room, is_loud=is_struck),
+            _band(strip, room, is_struck=is_struck),
         ]
         whole = stacked(*blocks, gap=_GAP, padding=MARGIN)
     paper = box(1, 1, width - 2, whole.height - 2, 14, fill=PAPER, stroke=LINE)
@@ -75,10 +75,11 @@ def _panels(strip: Strip, strips: Strips) -> Block:
     return Block("".join(drawings), max(column.height for column in columns))
 
 
-def _band(strip: Strip, room: float, *, is_loud: bool) -> Block:
+def _band(strip: Strip, room: float, *, is_struck: bool) -> Block:
+    is_loud = is_struck and strip.breaks_a_promise
     ink, soft = (PAPER, PAPER) if is_loud else (INK, SOFT)
     headline = paragraph(2 * MARGIN, strip.headline, room - 2 * MARGIN, Font(20, True, ink))
     words = stacked(headline, paragraph(2 * MARGIN, strip.reason, room - 2 * MARGIN, Font(14, colour=soft)), padding=10)
-    fill, border = (ALARM, None) if is_loud else (PAPER, LINE)
+    fill, border = (ALARM, None) if is_loud else (FLOOR if is_struck else PAPER, LINE)
     ground = box(MARGIN, 0, room, words.height, 9, fill=fill, stroke=border)
     return Block(ground + words.drawing, words.height)

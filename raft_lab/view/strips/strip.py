@@ -28,6 +28,11 @@ class Strip(NamedTuple):
     headline: str
     reason: str
 
+    @property
+    def breaks_a_promise(self) -> bool:
+        """Whether the run ends with a wrong ticket or answer. A wait is only a cost, however long it is."""
+        return self.panels[-1].facts.is_disaster
+
 
 class Strips(NamedTuple):
     """Both runs of a clause.

@@ -16,7 +16,7 @@ import { innerLabModel, labWidget } from "./inner_lab.js";
  * From `view/strips/card.py`.
  * @typedef {{whole: string[], struck: string[]}} Drawings the panels of a clause, as SVG
  * @typedef {{description: string, headline: string, reason: string}} Panel
- * @typedef {{panels: Panel[], headline: string, reason: string}} Strip
+ * @typedef {{panels: Panel[], headline: string, reason: string, breaks_a_promise: boolean}} Strip
  * @typedef {{words: string, code: string, old_code: string}} Recipe
  * @typedef {{words: string, switch: string, recipe: Recipe, key: string, parting: number, panel_width: number,
  *   is_switch: boolean, has_lab: boolean, whole: Strip, struck: Strip}} Clause
@@ -126,7 +126,8 @@ class RuleWithStrip {
         <p class="rl-sr">${clause && this.#isStruck ? `Struck out: “${clause.words}”.` : ""}</p>
       </div>`;
     frame.band.hidden = !clause;
-    frame.showDisaster(Boolean(clause) && this.#isStruck);
+    frame.showDisaster(Boolean(clause?.struck.breaks_a_promise) && this.#isStruck);
+    frame.band.classList.toggle("strip-cost", clause?.struck.breaks_a_promise === false && this.#isStruck);
     this.#paintNotice();
     if (!clause) return fill(frame.picture)``;
 
