@@ -8,12 +8,14 @@ class Line(NamedTuple):
 
     Both are text, because the card shows them. `Script.line` runs that very text, so the card cannot show other code
     than the code that did the harm. Neither may be a line of a task's solution. `where` comes before them on the
-    card. Give it if the reader has this code, or can type it in.
+    card. Give it if the reader has this code, or can type it in. If it `starts_the_pods`, the card also offers
+    their run in a lab.
     """
 
     whole: str
     struck: str
     where: str = "In a client’s code, as a sketch:"
+    starts_the_pods: bool = False
 
 
 class Part(NamedTuple):

@@ -49,7 +49,7 @@ CLAUSES = (
     pod_clause(
         name="ending the process",
         words="exits",
-        struck=Line(pods_with(), pods_with(time_to_stop=20), "Try it, and cut pod-a off:"),
+        struck=Line(pods_with(), pods_with(time_to_stop=20), "Without this clause:", starts_the_pods=True),
         script=partial(
             outstay_the_gap,
             struck_reason="Its elector gave up at 12 s. But the thread that prints takes 20 s more to stop.",

@@ -10,7 +10,7 @@ CLAUSES = (
     pod_clause(
         name="leaving a gap",
         words="RetryPeriod + RenewDeadline < LeaseDuration",
-        struck=Line(pods_with(), pods_with(renew_deadline=14), "Try it, and cut pod-a off:"),
+        struck=Line(pods_with(), pods_with(renew_deadline=14), "Without this clause:", starts_the_pods=True),
         script=partial(
             outstay_the_gap, struck_reason="It has waited 2 s, and tries to renew for 14 s. So it works until 16 s."
         ),

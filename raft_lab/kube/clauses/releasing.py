@@ -113,7 +113,7 @@ CLAUSES = (
     pod_clause(
         name="erasing its name",
         words="may empty holderIdentity",
-        struck=Line(_RELEASES, pods_with(), "Try it, and stop pod-a:"),
+        struck=Line(_RELEASES, pods_with(), "Without this clause:", starts_the_pods=True),
         script=_leave_the_name,
         harm=OwnHarm("Ben waits {} s", "Ben waits only {} s"),
         condition="Without a release",
@@ -122,7 +122,9 @@ CLAUSES = (
     pod_clause(
         name="stopping first",
         words="only after all its work has stopped",
-        struck=Line(_RELEASES, pods_with(release_on_cancel=True, time_to_stop=6), "Try it, and stop pod-a:"),
+        struck=Line(
+            _RELEASES, pods_with(release_on_cancel=True, time_to_stop=6), "Without this clause:", starts_the_pods=True
+        ),
         script=_release_beside_unfinished_work,
         condition="If the release comes first",
         reason="Another pod’s next read may come at once, so no gap protects work that is still under way.",
@@ -130,7 +132,12 @@ CLAUSES = (
     pod_clause(
         name="a release that hangs",
         words="must time out within the gap",
-        struck=Line(pods_with(release_on_cancel=True, request_timeout=2), _RELEASES, "Try it, and cut pod-a off:"),
+        struck=Line(
+            pods_with(release_on_cancel=True, request_timeout=2),
+            _RELEASES,
+            "Without this clause:",
+            starts_the_pods=True,
+        ),
         script=partial(
             outstay_the_gap,
             struck_reason="At 12 s, it tries to erase its name. It works until that request times out, here for 5 s.",

@@ -45,7 +45,7 @@ CLAUSES = (
     store_clause(
         name="no blind repeat",
         words="must not simply send it again",
-        struck=Line('store.get("colour")', 'store.put("colour", "pink")', "After the timeout:"),
+        struck=Line('store.get("colour")', 'store.put("colour", "pink")', "In a client’s code:"),
         script=_repeat_a_put,
         harm=OwnHarm("Jonas’s change is lost", "Jonas’s change stays"),
         condition="If Ada repeats her put",
