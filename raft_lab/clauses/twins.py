@@ -7,6 +7,7 @@ from raft_lab.clauses.changes import Line, Part
 from raft_lab.clauses.clause import Clause, Harm, OwnHarm
 from raft_lab.clauses.script import SEAT, Script
 from raft_lab.raft.switching import with_rules, without
+from raft_lab.sim import Cluster, step_notes
 from raft_lab.sim.shop.server import Shop
 
 PATIENCE_S = 2
@@ -35,6 +36,14 @@ def play(rule: CourseRule, clause: Clause, *, is_struck: bool, patience_s: int =
 def play_both(rule: CourseRule, clause: Clause, patience_s: int = PATIENCE_S) -> Twins:
     """Play both runs of a clause."""
     return Twins(*(play(rule, clause, is_struck=is_struck, patience_s=patience_s) for is_struck in (False, True)))
+
+
+def at_first_moment(script: Script) -> Cluster:
+    """Take a finished script's cluster back to its first moment. A lab then leads through the other moments."""
+    cluster = script.cluster
+    step_notes.stories[cluster.tape.start] = tuple(moment.step.id for moment in script.moments)
+    cluster.goto(script.moments[0].step)
+    return cluster
 
 
 def outcome_in_words(clause: Clause, twins: Twins) -> str:

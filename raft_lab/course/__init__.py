@@ -9,7 +9,7 @@ progress/            ticks, the map of the course, and the folder `my_raft`
 problems/            practice questions, made from a seed
 examining/           `examine`
 card/, proof/        the rule card, and the proofs of lessons 02 and 13
-rules.py             a rule whose clauses the reader can strike out
+rules.py             a rule whose clauses the reader can strike out, and their runs
 records/, proxies/   how an answer gets to the grader, and runs there in another process
 quiz/, homework.py   a quiz in a student's notebook, and an instructor's own tasks
 """

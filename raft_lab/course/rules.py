@@ -1,8 +1,20 @@
 """Show a rule of the course by its name. `clauses/` has the rules, and `view/strips/` draws them."""
 
+from typing import TYPE_CHECKING, cast
+
 from raft_lab.base.errors import RaftLabError
 from raft_lab.clauses import catalogue
+from raft_lab.clauses.twins import at_first_moment, play
+from raft_lab.sim import Cluster
 from raft_lab.view.strips.card import RuleWithStrip
+from raft_lab.view.strips.recipe import has_pods, has_shop
+
+if TYPE_CHECKING:
+    from raft_lab.kube.clauses.pod_script import PodScript
+    from raft_lab.kube.pods.electors import Electors
+
+_AFTER_THE_STRIP_S = 0.5
+"""A strip ends as the second pod begins to work. After this time, the overlap is visible, and not yet over."""
 
 
 def rule(name: str) -> RuleWithStrip:
@@ -23,10 +35,46 @@ def rule(name: str) -> RuleWithStrip:
         >>> print(str(card).splitlines()[3])
           1. S1 gives three empty servers a vote. S4, S5 and S6 have just started. A majority of six is four.
     """
+    return RuleWithStrip(*_named(name))
+
+
+def run_of(name: str, *, struck: bool = True) -> "Cluster | Electors":
+    """Return the run that a clause's strip shows, so that you can go on with it in Python or in its `lab()`.
+
+    In lessons 01 to 05, you get a cluster at the strip's first moment. In its lab, "Next" leads through the other
+    moments. If a clause of lesson 07 is a setting of the pods, you get these pods just after the strip's last moment.
+
+    Args:
+        name: a clause's name, as in "Joint consensus: each list". A rule's name stands for its main clause.
+        struck: False gives the same moves with the clause put back.
+
+    Raises:
+        RaftLabError: if there is no such clause, or no lab can show its run.
+
+    Example:
+        >>> from raft_lab import course
+        >>> shop = course.run_of("The commit rule: its own term")
+        >>> lab = shop.lab()  # a notebook shows it at the end of a cell
+        >>> shop.world.behaviour.rules_off
+        ('The commit rule: its own term',)
+    """
+    its_rule, clause = _named(name)
+    clause = clause or its_rule.clauses[0]
+    if not (has_shop(clause) or has_pods(clause)):
+        raise RaftLabError(f"no lab can show the run of {name!r}; to see its strip, call course.rule({name!r})")
+    script = play(its_rule, clause, is_struck=struck)
+    if has_shop(clause):
+        return at_first_moment(script)
+    pods = cast("PodScript", script).electors
+    pods.run(_AFTER_THE_STRIP_S)
+    return pods
+
+
+def _named(name: str) -> catalogue.Named:
     if not isinstance(name, str):
         raise RaftLabError(f"give the rule by its name, such as 'Joint consensus', not as {name!r:.100}")
     if named := catalogue.find(name):
-        return RuleWithStrip(*named)
+        return named
     if any(name.casefold() == switch.rule.name for switch in catalogue.switches()):
         raise RaftLabError(f"{name!r} is a switch of the lab, but no rule of the course, so it has no card")
     raise catalogue.unknown(name)

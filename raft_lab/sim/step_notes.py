@@ -16,6 +16,9 @@ prologues: WeakKeyDictionary[Step, Step] = WeakKeyDictionary()
 endings: WeakKeyDictionary[Step, int] = WeakKeyDictionary()
 """For the first step of a run that a search has found, the number of its last step."""
 
+stories: WeakKeyDictionary[Step, tuple[int, ...]] = WeakKeyDictionary()
+"""For the first step of a clause's run, the numbers of the steps that its strip shows. Each has a caption."""
+
 
 def copy_caption(original: Step, copy: Step) -> None:
     """Give a repeated step the caption of its original, if that has one."""

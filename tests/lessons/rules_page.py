@@ -15,8 +15,8 @@ This list collects the rules of lessons 01 to 07, so it gives their answers away
 what goes wrong without each of its parts. Its lesson has the whole argument. A sign such as §5.2 names a section of \
 [the Raft paper](https://raft.github.io/raft.pdf).
 
-`course.rule` takes each name in the tables below, and shows its run. To strike out a clause of Raft in your own \
-cluster, pass that name to `without`. \
+`course.rule` takes each name in the tables below, and shows its run. `course.run_of` hands that run over to \
+you, if a lab can show it. To strike out a clause of Raft in your own cluster, pass that name to `without`. \
 [The reference](reference/rules.md) lists all switches."""
 
 

@@ -5,12 +5,11 @@ from xml.etree import ElementTree
 
 import pytest
 
-from raft_lab import Cluster, RaftLabError, Shop, course
-from raft_lab.clauses.catalogue import course_rules, find, struck_in
+from raft_lab import RaftLabError, course
+from raft_lab.clauses.catalogue import course_rules, find
 from raft_lab.view import palette
 from raft_lab.view.assets import STATIC
 from raft_lab.view.strips.facts import Tally
-from raft_lab.view.strips.recipe import python_for
 from raft_lab.view.strips.strip import strips_of
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 
@@ -68,15 +67,6 @@ def test_a_figure_has_the_rule_and_its_captions_and_cuts_nothing_short(rule, str
         assert all(reason in words for _, reason in (strips.struck if struck else strips.whole).captions)
         assert "…" not in words
         assert ("line-through" in file.read_text(encoding="utf-8")) is struck
-
-
-@each_rule
-def test_the_code_below_a_strip_strikes_out_no_other_clause(rule):
-    for clause in rule.switchable:
-        cluster = eval(python_for(rule, clause), {"Cluster": Cluster, "Shop": Shop})
-        is_plain_raft = rule.name.lower() == clause.struck in clause.setting
-
-        assert struck_in(cluster.world.behaviour) == ([] if is_plain_raft else [rule.name_of(clause)])
 
 
 @each_rule

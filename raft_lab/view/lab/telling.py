@@ -13,6 +13,7 @@ from raft_lab.sim.narration.key_steps.summaries import opening_caption
 from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.client_requests.client_record import record_of
+from raft_lab.view.lab.client_requests.disasters import Gravity
 from raft_lab.view.lab.encoding.frames import Recording
 from raft_lab.view.payload import Json
 
@@ -40,13 +41,17 @@ def _encoded(key_step: KeyStep) -> Json:
 
 
 def background(cluster: Cluster, *, has_task: bool) -> Json:
-    """Return the option "past" or "prologue", if the lab has something to explain.
+    """Return the option "story", "past" or "prologue", if the lab has something to explain.
+
+    The run of a clause is told by the moments of its strip.
 
     A run that a search has found, or that has broken a promise, is explained by its own steps. So is the situation of a
     task, unless its scene was set up on another tape. That run then goes to the browser as a prologue.
     """
     if cluster.driver is not None or ServerTraits(cluster.world.behaviour).is_read_from_logs:
         return {}
+    if not has_task and (story := _story(cluster)):
+        return {"story": story}
     if ending := step_notes.endings.get(cluster.tape.start):
         return {"past": _past(cluster.tape[ending])}
     if cluster.violations and cluster.now.parent:
@@ -57,6 +62,25 @@ def background(cluster: Cluster, *, has_task: bool) -> Json:
         tape = Recording(prologue).whole(title="")
         return {"prologue": {"at": cluster.now.id, "tape": tape, "past": _past(prologue.now)}}
     return {"past": _past(cluster.now)} if has_a_story(cluster.now.path()[1:]) else {}
+
+
+def _story(cluster: Cluster) -> Json:
+    """Return the moments of a clause's run, unless the cluster has none, or has gone another way."""
+    moments = [cluster.tape[number] for number in step_notes.stories.get(cluster.tape.start, ())]
+    if not moments or cluster.now not in moments[-1].path():
+        return {}
+    captions = {step.id: Caption(*step_notes.captions[step]) for step in moments}
+    stops = [{"step": number, **caption._asdict()} for number, caption in captions.items()]
+    return {"stops": stops, "inner_alarms": _inner_alarms(moments[-1])}
+
+
+def _inner_alarms(last: Step) -> list[str]:
+    """Return the stamps of a run's disasters, apart from the customer's harm with which it ends."""
+    stamps = {disaster.stamp for step in last.path() if (disaster := record_of(step).disaster)}
+    ending = record_of(last).disaster
+    if ending and ending.gravity >= Gravity.WRONG_ANSWER:
+        stamps.remove(ending.stamp)
+    return sorted(stamps)
 
 
 def _past(last: Step, climax: Step | None = None) -> Json:

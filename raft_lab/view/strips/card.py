@@ -10,16 +10,15 @@ from pathlib import Path
 from raft_lab.base.files import write_whole
 from raft_lab.clauses.catalogue import CourseRule
 from raft_lab.clauses.clause import Clause
-from raft_lab.clauses.script import Script
-from raft_lab.clauses.twins import play
-from raft_lab.view.assets import Script as WidgetScript
+from raft_lab.clauses.twins import at_first_moment, play
+from raft_lab.view.assets import Script
 from raft_lab.view.lab.encoding.frames import compress
 from raft_lab.view.lab.session import LabSession
 from raft_lab.view.payload import Json
 from raft_lab.view.request_numbers import RequestNumbers
 from raft_lab.view.strips.figure import figure
 from raft_lab.view.strips.panel import description_of, drawing_of, svg_of
-from raft_lab.view.strips.recipe import recipe_for
+from raft_lab.view.strips.recipe import has_shop, recipe_for
 from raft_lab.view.strips.strip import Strip, Strips, rule_in_words, strips_of
 from raft_lab.view.widget import Picture
 
@@ -74,20 +73,16 @@ class RuleWithStrip(Picture):
                 self._numbers.read(request)
                 if 0 <= number < len(self._rule.clauses):
                     opened = self._open_lab(self._rule.clauses[number], is_struck)
-                    script = str(WidgetScript("lab/lab.js")) if more.get("needs_script") else ""
+                    script = str(Script("lab/lab.js")) if more.get("needs_script") else ""
                     self.send(self._numbers.stamped({"opened": opened, "script": script}))
 
     def _open_lab(self, clause: Clause, is_struck: bool) -> Json:
         """Play a run again for a lab of its own, which opens at the first moment. Return that lab's state."""
-        script = play(self._rule, clause, is_struck=is_struck)
-        script.cluster.goto(script.moments[0].step)
-        while script.cluster.violations:  # a lab that opens on a disaster looks as if its story were over
-            script.cluster.back()
         self._lab = LabSession(
-            script.cluster,
+            at_first_moment(play(self._rule, clause, is_struck=is_struck)),
             send=lambda message: self.send({"lab": message}),
             publish=lambda _name, _value: None,  # it has neither a question nor a goal
-            show=["large-logs", "next-event", "commands", "network", "members"],
+            show=["logs", "commands", "network", "members"],
         )
         return {"tape": self._lab.tape(), "options": self._lab.options}
 
@@ -120,7 +115,7 @@ def _encode_clause(rule: CourseRule, clause: Clause) -> Json:
         "switch": rule.name_of(clause),
         "recipe": recipe_for(rule, clause)._asdict(),
         "is_switch": clause.is_switch,
-        "has_lab": clause.director is Script,  # a lab has no web page, no workers and no printer
+        "has_lab": has_shop(clause),
         "key": strips.key,
         "parting": strips.parting,
         "panel_width": strips.layout.width,

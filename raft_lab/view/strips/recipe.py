@@ -6,11 +6,11 @@ from typing import NamedTuple
 from raft_lab.clauses.catalogue import CourseRule
 from raft_lab.clauses.changes import Line, Part
 from raft_lab.clauses.clause import Clause
-from raft_lab.clauses.twins import play_both
+from raft_lab.clauses.script import Script
 
 
 class Recipe(NamedTuple):
-    """How a reader can strike out a clause: a few `words`, and perhaps some `code`, which may replace `old_code`."""
+    """A few `words`, and perhaps some `code`. That opens a lab, unless it replaces `old_code` in a client."""
 
     words: str
     code: str = ""
@@ -21,21 +21,32 @@ class Recipe(NamedTuple):
         return f"{self.words} {change}".strip()
 
 
+def has_pods(clause: Clause) -> bool:
+    """Return whether the pods' lab can show a clause's run."""
+    return isinstance(clause.struck, Line) and clause.struck.starts_the_pods
+
+
+def has_shop(clause: Clause) -> bool:
+    """Return whether a cluster's lab can show a clause's run. It has no web page, no workers and no printer."""
+    return clause.director is Script
+
+
 def recipe_for(rule: CourseRule, clause: Clause) -> Recipe:
     """Return the line below a clause's strip."""
-    if isinstance(clause.struck, Line):
-        return Recipe(clause.struck.where, clause.struck.struck, old_code=clause.struck.whole)
-    if isinstance(clause.struck, Part):
-        return Recipe(clause.struck.note)
-    return Recipe("Turn it on:" if rule.is_extra else "Try it:", python_for(rule, clause))
+    change = clause.struck
+    if isinstance(change, Part):
+        return Recipe(change.note)
+    if isinstance(change, Line) and not (has_shop(clause) or has_pods(clause)):
+        return Recipe(change.where, change.struck, old_code=change.whole)
+    code = _python_for(rule, clause)
+    if isinstance(change, Line):
+        return Recipe(f"{change.where} {change.struck}. Try it:", code)
+    if rule.is_extra:  # every cluster lacks it, so say how to turn it on
+        return Recipe(f"rules={json.dumps(clause.setting)} turns it on. Try it without:", code)
+    return Recipe("Try it:", code)
 
 
-def python_for(rule: CourseRule, clause: Clause) -> str:
-    """Return the code for a cluster without a clause. It needs only the imports of a lesson's first cell."""
-    if rule.is_extra:  # every cluster lacks it, so show how to turn it on
-        return f"Cluster(3, server=Shop, rules={json.dumps(clause.setting)})"
-    rest_of_the_rule = [name for name in clause.setting if name not in (*clause.needs, clause.struck)]
-    is_plain_raft = clause.struck in clause.setting and not clause.needs
-    rules = f"rules={json.dumps(rest_of_the_rule)}, " if rest_of_the_rule and not is_plain_raft else ""
-    servers = max(len(play_both(rule, clause).whole.cluster.history[0].world.servers["S1"].configuration.voters), 3)
-    return f'Cluster({servers}, server=Shop, {rules}without=["{rule.name_of(clause)}"])'
+def _python_for(rule: CourseRule, clause: Clause) -> str:
+    """Return the code that opens a clause's run. It needs only `course`, and overwrites no variable of a lesson."""
+    name = "pods" if has_pods(clause) else "shop"
+    return f'{name} = course.run_of("{rule.name_of(clause)}"); {name}.lab()'

@@ -46,9 +46,10 @@ export class Alarm {
    * @param {Tape} tape
    * @param {number} stepId
    * @param {boolean} isAnimated
+   * @param {boolean} [isQuiet] whether this step's disaster is not to be announced
    */
-  update(tape, stepId, isAnimated) {
-    const disaster = disasterOf(tape.frame(stepId));
+  update(tape, stepId, isAnimated, isQuiet = false) {
+    const disaster = isQuiet ? undefined : disasterOf(tape.frame(stepId));
     const isNew = disaster !== undefined && this.#disaster === undefined;
     if (stepId !== this.#stepId || !disaster) this.cancel();
     this.#disaster = disaster;

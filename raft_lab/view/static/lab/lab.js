@@ -24,6 +24,7 @@ import { Prediction } from "./prediction.js";
 import { rulesDrawer } from "./rules.js";
 import { Sentence } from "./sentence.js";
 import { shareDrawer } from "./share.js";
+import { Story } from "./story.js";
 import { showGoal } from "./tasks.js";
 import { Tour } from "./tour.js";
 import { showVerdict } from "./verdict.js";
@@ -64,6 +65,7 @@ export class Lab {
       ...frameOptions,
     });
     this.root = this.widgetFrame.root;
+    this.story = new Story(session, options.story);
     /** @type {Painter} */
     this.painter = new Painter(this);
     const past = new Past(this, (recording, holder) => new Lab(recording, holder, { label: "How this happened" }));
@@ -141,9 +143,11 @@ export class Lab {
       this.transport.toolbar.close,
       listenTo(model, { "change:options": updateQuestion, "change:progress": updateGoal }),
       session.listen((news) => this.painter.onNews(news)),
+      session.listen(() => this.story.update()),
     ];
     session.attach(model, () => isDisconnected(this.root));
     this.#arrangeParts();
+    this.story.update();
     this.widgetFrame.showNotice(session.notice);
   }
 

@@ -19,6 +19,7 @@ export function nextStepOf({ session, tour, parts, model, narrator }) {
   const mayHideControls = !parts.showsSingleSteps;
 
   if (hasOwnButton) return { asksFor: "", isGuided: false }; // the widget around the lab has the dark button
+  if (session.telling.run.kind === "story" && narrator.action) return { isGuided: false }; // the reader may step in
   if (narrator.action) return { isGuided: mayHideControls && narrator.leadsOn && session.telling.isFollowed };
   if (tour.isOpen) return { asksFor: tour.invited, isGuided: mayHideControls && !tour.hasBeenLeft };
   if (goal?.task && !goal.solved && !guide.action?.isReady) {

@@ -132,8 +132,9 @@ export class Painter {
    * @param {number} stepId
    */
   #momentOf(stepId) {
-    const { session: { tape }, parts, tour } = this.lab;
+    const { session: { tape }, parts, tour, story } = this.lab;
     const moment = momentOf(tape, stepId);
+    if (story.innerAlarmOf(moment.frame)) moment.frame = { ...moment.frame, disaster: undefined };
     if (parts.showsAll) return moment;
     const sendsCustomers = tour.plan?.moves.some(({ at }) => at in (moment.frame.clients ?? {}));
     const hasTask = sendsCustomers || Boolean(this.lab.model.get("progress")?.task);
@@ -191,7 +192,7 @@ export class Painter {
     this.#changes = before ? changesBetween(before, frame) : undefined;
     const changed = changedFieldsOf(this.#changes ?? {});
 
-    this.#alarm.update(tape, cursor, animate);
+    this.#alarm.update(tape, cursor, animate, this.lab.story.innerAlarmOf(frame) !== "");
     const moment = this.#momentOf(cursor);
     this.lab.layout.update(moment.frame);
     this.lab.clusterPicture.show({ ...moment, focus }, { animate, replyDelayMs });
@@ -237,7 +238,8 @@ export class Painter {
     const hasGoal = !this.lab.layout.goal.hidden;
     const verdict = this.lab.widgetFrame.aside.querySelector(".rl-verdict")?.textContent ?? "";
     const clock = this.lab.transport.toolbar.loneClockPart();
-    const aside = { hasGoal, verdict, clock, showsSingleSteps: this.lab.parts.showsSingleSteps };
+    const innerAlarm = this.lab.story.innerAlarmOf(this.lab.session.tape.frame(this.#shownStep));
+    const aside = { hasGoal, verdict, clock, innerAlarm, showsSingleSteps: this.lab.parts.showsSingleSteps };
     const texts = captionOfStep(this.lab.session, this.#shownStep, this.#alarm, aside);
     this.lab.widgetFrame.caption.show(this.pace.readablePart(this.#shownStep, texts));
     this.lab.narrator.caption = texts;

@@ -15,9 +15,10 @@ import { LONGEST_REASON, reasonBelow, sentencesOf, wordsOf } from "../run/key_st
  * @param {string} aside.verdict the text of a verdict, or "". The band does not repeat what it says of a disaster.
  * @param {boolean} aside.showsSingleSteps then the timeline is where the count of key steps would be
  * @param {Value} aside.clock the step's number and time, if the lab shows them here
+ * @param {string} aside.innerAlarm the headline of a disaster that the band only mentions, or ""
  * @returns {import("../frame/caption.js").CaptionTexts}
  */
-export function captionOfStep(session, stepId, alarm, { hasGoal, verdict, showsSingleSteps, clock }) {
+export function captionOfStep(session, stepId, alarm, { hasGoal, verdict, showsSingleSteps, clock, innerAlarm }) {
   const { tape, title, guide, telling, playing, speed, live } = session;
   const { disaster, isAnnouncing, isImminent } = alarm;
   const keyStep = telling.stop?.step === stepId ? telling.stop : undefined;
@@ -38,6 +39,7 @@ export function captionOfStep(session, stepId, alarm, { hasGoal, verdict, showsS
   let note = isLong ? "" : title;
   if (telling.progress) note = showsSingleSteps ? `Key ${telling.progress}` : "";
   if (disaster && !isAnnouncing) note = withNames(servers, disaster.headline);
+  if (innerAlarm) note = `Warning: ${withNames(servers, innerAlarm)}`;
   return {
     note,
     badges: isLong || !(labels || clock) ? undefined : [labels, clock],

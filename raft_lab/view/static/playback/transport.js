@@ -125,7 +125,8 @@ export class Transport {
     if (guide.action && (guide.action.isReady || this.#next.isGuided)) return guide.action;
     // One press too many on "Next" must not lead past the end of the run.
     const isAtLastKeyStep = telling.progress !== "" && telling.run.kind !== "move" && this.#next.asksFor === "";
-    const hasStoryEnded = this.#isAtDisaster || this.#isAtFinalStep || isAtLastKeyStep;
+    const isAtLastMoment = telling.run.kind === "story" && telling.stop !== undefined; // others have "Next"
+    const hasStoryEnded = this.#isAtDisaster || this.#isAtFinalStep || isAtLastKeyStep || isAtLastMoment;
     const canWatchAgain = hasStoryEnded && !live && step.parent !== NO_STEP;
     if (canWatchAgain) return { label: "Watch again", run: () => this.narrator.tellAgain() || this.#watchAgain() };
     return this.parts.leadsWith("next-event") ? { label: "Next event", run: this.shortcuts.n } : undefined;

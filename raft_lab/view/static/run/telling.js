@@ -9,7 +9,7 @@ import { NO_STEP } from "./tape.js";
 
 /**
  * @typedef {object} ToldRun
- * @property {"answer" | "other answer" | "move" | "past" | ""} kind
+ * @property {"answer" | "other answer" | "move" | "past" | "story" | ""} kind
  * @property {number} from the step at which it begins
  * @property {import("./key_steps.js").Stop[]} stops two of them may share a step
  */
