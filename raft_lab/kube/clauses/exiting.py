@@ -4,13 +4,14 @@ from functools import partial
 
 from raft_lab.clauses.changes import Line
 from raft_lab.clauses.script import SEAT, Caption
-from raft_lab.kube.clauses.overlap import outstay_the_gap
+from raft_lab.kube.clauses.overlap import WithDeadline, outstay_the_gap
 from raft_lab.kube.clauses.pod_script import PodScript, pod_clause, pods_with
 
 
 def _lead_again(s: PodScript) -> None:
+    s.close_up, s.shows_handovers = "pod-a", False
     s.three_pods(restart_after=None).electors.cut("pod-a")
-    s.await_work("pod-b").sell("Ben", "pod-b")
+    s.await_work("pod-b").sell("Ben", "pod-b").run_to(19)
     s.moment(
         Caption(
             "pod-b takes over, and sells to Ben.",
@@ -22,21 +23,20 @@ def _lead_again(s: PodScript) -> None:
     s.electors.crash("pod-c")
     s.electors.mend("pod-a")
     s.electors.restart("pod-a")
-    s.await_work("pod-a")
+    s.await_work("pod-a").electors.run(3)
     seat = s.next_seats["pod-a"] = s.line(printer=s.printer, remembered_seat=s.next_seats["pod-a"])
-    notes = {"pod-a": f"next seat: {seat}"}
     s.moment(
         Caption(
             "Later, pod-a leads again.",
             "The others have crashed. It remembers nothing, so it asks the printer.",
             fact=seat == SEAT + 1,
-            notes=notes,
+            notes={"pod-a": f"asks, and hears {seat}"},
         ),
         Caption(
             "Later, pod-a leads again.",
             "The others have crashed. It goes on counting where it had stopped.",
             fact=seat == SEAT,
-            notes=notes,
+            notes={"pod-a": f"remembers seat {seat}"},
         ),
     )
     s.sell("Cleo", "pod-a").count_tickets(
@@ -50,6 +50,7 @@ CLAUSES = (
         name="ending the process",
         words="exits",
         struck=Line(pods_with(), pods_with(time_to_stop=20), "Without this clause:", starts_the_pods=True),
+        director=WithDeadline,
         script=partial(
             outstay_the_gap,
             struck_reason="Its elector gave up at 12 s. But the thread that prints takes 20 s more to stop.",

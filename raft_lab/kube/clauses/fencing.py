@@ -19,6 +19,7 @@ class FencedPrinter(Printer):
 class _WithTokens(PodScript):
     key = f"{PodScript.key} The number on a box is its pod’s token."
     shows_tokens = True
+    shows_handovers = False
 
 
 _fence_clause = partial(pod_clause, director=_WithTokens)
@@ -30,7 +31,7 @@ def _in_the_printer(struck: type[Printer]) -> Part:
 
 def _replace_a_frozen_leader(s: PodScript) -> None:
     s.electors.pause("pod-a", 60)
-    s.await_work("pod-b")
+    s.await_work("pod-b").electors.run(3)
 
 
 def _pod_b_sells(s: PodScript) -> None:
@@ -63,6 +64,7 @@ def _print_everything(s: PodScript) -> None:
             "pod-a leads.",
             "Its next seat is 14. The printer takes no notice of tokens.",
             fact=not s.printer.highest_token,
+            notes={"printer": "ignores tokens"},
         ),
     )
     _pod_b_sells(s)
@@ -80,11 +82,13 @@ def _read_without_a_token(s: PodScript) -> None:
             headline,
             "It has replaced the frozen pod-a, and shows its token. The printer says “seat 14”.",
             fact=has_seen_it,
+            notes={"printer": "read with token"},
         ),
         Caption(
             headline,
             "It has replaced the frozen pod-a, but shows no token. The printer says “seat 14”.",
             fact=not has_seen_it,
+            notes={"printer": "read without token"},
         ),
     )
     s.electors.resume("pod-a")
@@ -121,12 +125,13 @@ def _restart_the_printer(s: PodScript) -> None:
             "The printer restarts.",
             "It finds pod-b’s token on its disk.",
             fact=s.printer.highest_token == s.token_of("pod-b"),
+            notes={"printer": "restarted"},
         ),
         Caption(
             "The printer restarts.",
             "pod-b’s token was only in its memory.",
             fact=not s.printer.highest_token,
-            notes={"printer": "no token"},
+            notes={"printer": "forgot it"},
         ),
     )
     _pod_a_wakes_up(s, "The printer knows no higher token, so it accepts the old one again.")
@@ -157,13 +162,13 @@ def _print_a_stuck_job(s: PodScript) -> None:
             headline,
             "pod-a has sent it, for seat 14. The printer has not checked it yet.",
             fact=is_stuck,
-            notes={"printer": "stuck"},
+            notes={"printer": "stuck, not checked"},
         ),
         Caption(
             headline,
             "pod-a has sent it, for seat 14. Its token has already passed the check.",
             fact=is_stuck,
-            notes={"printer": "checked"},
+            notes={"printer": "checked, then stuck"},
         ),
     )
     _pod_b_sells(s)

@@ -3,7 +3,7 @@
 from functools import partial
 
 from raft_lab.clauses.changes import Line
-from raft_lab.kube.clauses.overlap import outstay_the_gap
+from raft_lab.kube.clauses.overlap import WithDeadline, outstay_the_gap
 from raft_lab.kube.clauses.pod_script import pod_clause, pods_with
 
 CLAUSES = (
@@ -11,6 +11,7 @@ CLAUSES = (
         name="leaving a gap",
         words="RetryPeriod + RenewDeadline < LeaseDuration",
         struck=Line(pods_with(), pods_with(renew_deadline=14), "Without this clause:", starts_the_pods=True),
+        director=WithDeadline,
         script=partial(
             outstay_the_gap, struck_reason="It has waited 2 s, and tries to renew for 14 s. So it works until 16 s."
         ),

@@ -12,7 +12,7 @@ from raft_lab.kv.protocol.requests import Compare
 _IN_THE_LESSON = "In the lesson’s elector:"
 
 
-def _race(s: StoreScript, starts_work: Callable[[Compare, Put], bool], struck_reason: str) -> None:
+def _race(s: StoreScript, starts_work: Callable[[Compare, Put], bool], struck_reason: str, note: str) -> None:
     def write(pod: str, customer: str) -> None:
         works = starts_work(mod_revision("lease") == read.kvs[0].mod_revision, Put(b"lease", pod.encode()))
         s.show(pod, "works" if works else "standby")
@@ -40,7 +40,7 @@ def _race(s: StoreScript, starts_work: Callable[[Compare, Put], bool], struck_re
     s.judge(is_harmed=s.buyers == ["Ben", "Cleo"])
     s.moment(
         Caption("pod-b stays on standby.", "Its write asks for revision 2, and fails.", fact=s.buyers == ["Ben"]),
-        Caption("A moment later, pod-b sells, too.", struck_reason, fact=s.is_harmed),
+        Caption("A moment later, pod-b sells, too.", struck_reason, fact=s.is_harmed, notes={"pod-b": note}),
     )
 
 
@@ -48,7 +48,7 @@ def _write_without_a_condition(s: StoreScript) -> None:
     def starts_work(unchanged: Compare, put: Put) -> bool:
         return s.store.txn(s.line(unchanged=unchanged), put).succeeded
 
-    _race(s, starts_work, "Its name overwrites pod-a’s, but pod-a works until its deadline.")
+    _race(s, starts_work, "Its name overwrites pod-a’s, but pod-a works until its deadline.", "no condition")
 
 
 def _ignore_the_response(s: StoreScript) -> None:
@@ -56,6 +56,7 @@ def _ignore_the_response(s: StoreScript) -> None:
         s,
         lambda unchanged, put: s.line(write=s.store.txn(unchanged, put)),
         "Its write has failed, but it has not looked at the response.",
+        "ignores the failure",
     )
 
 

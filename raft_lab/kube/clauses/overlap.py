@@ -1,9 +1,19 @@
 """The script in which a leader that is cut off works for too long. Three rules each prevent one way to that."""
 
+from raft_lab.clauses.panel_facts import Bar
 from raft_lab.clauses.script import Caption
+from raft_lab.kube.clauses.pod_bars import last_steps_of
 from raft_lab.kube.clauses.pod_script import PodScript
 
-_CUT_OFF = {"pod-a": "cut off"}
+_CUT_OFF = {"Lease": "pod-a cut off"}
+
+
+class WithDeadline(PodScript):
+    """Also shows the timer of pod-a, which is cut off."""
+
+    def bars_of(self, pod: str) -> list[Bar]:
+        timer = last_steps_of(self.electors, pod) if pod == "pod-a" else ()
+        return [*super().bars_of(pod), *timer]
 
 
 def outstay_the_gap(
@@ -24,7 +34,7 @@ def outstay_the_gap(
         Caption("pod-a has stopped.", whole_reason, fact=not s.electors.workers, notes=_CUT_OFF),
         Caption("pod-a still works.", struck_reason, fact=s.works("pod-a"), notes=_CUT_OFF),
     )
-    s.await_work("pod-b").sell("Ben", "pod-b").sell("Cleo", "pod-a")
+    s.await_work("pod-b").sell("Ben", "pod-b").sell("Cleo", "pod-a").run_to(22)
     s.count_tickets(
         whole=("pod-b takes over, and works alone.", "It has seen no change for 15 s, and sells seat 14 to Ben."),
         struck=(

@@ -1,4 +1,4 @@
-"""Play a clause's run with client-go's electors. A panel shows the Lease, the pods and the printer.
+"""Play a clause's run with client-go's electors. A panel shows the Lease, the printer, and the pods over time.
 
 The script sells for a pod, but only while that pod's elector lets it work.
 """
@@ -7,16 +7,15 @@ from functools import partial
 from typing import Any, Self
 
 from raft_lab.clauses.clause import SOLD_TWICE, Clause, new_shop
-from raft_lab.clauses.panel_facts import Customer, Facts, Row, Slip
+from raft_lab.clauses.panel_facts import Bar, Customer, Facts, Row, Slip, Stopwatches
 from raft_lab.clauses.script import SEAT, Caption, Script
 from raft_lab.kube import scenarios
+from raft_lab.kube.clauses.pod_bars import clock_s, colour_of, handovers, life_of
 from raft_lab.kube.clauses.printer import Printer, PrintJob
-from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.sim import Cluster
 
-_FIRST_PODS_COLOUR = 3  # as in the pods' lab
-_OTHERS_COLOUR = 1
+_OTHERS_COLOUR = 0  # grey, so that each colour stands for a pod
 
 _QUICK_READS = 0.07
 """The jitter with which a pod on standby reads just after its 15 s have ended."""
@@ -28,11 +27,6 @@ def pods_with(**settings: object) -> str:
     return f"scenarios.three_pods({arguments})"
 
 
-def colour_of(pod: str) -> int:
-    """Return the term whose colour a pod has in every picture."""
-    return _FIRST_PODS_COLOUR + scenarios.PODS.index(pod)
-
-
 class PodScript(Script):
     """A script with three pods, of which pod-a leads first.
 
@@ -40,9 +34,17 @@ class PodScript(Script):
         electors: the pods. `three_pods` starts them.
         printer: where they print.
         next_seats: the seat that each pod believes to be the first free one.
+        lanes: the pods on the time axis.
+        close_up: a pod that also gets a row, for a caption's note, or ''.
+        shows_handovers: whether the axis has a lane for gaps and overlaps.
     """
 
-    key = "A new leader asks the printer once for the next free seat, and then counts by itself."
+    key = (
+        "A new leader asks the printer once for the next free seat, and then counts by itself. "
+        "A pod works during the bars in its colour. White: a wait. Black: trouble. "
+        "The pods’ reads are staged to make takeovers quick."
+    )
+    shows_handovers = True
     shows_tokens = False  # the lesson first asks which number a token can be
     electors: Electors
 
@@ -51,13 +53,13 @@ class PodScript(Script):
         self.printer = Printer()
         self.next_seats: dict[str, int] = {}
         self._customers: dict[str, str] = {}
-        self._began_us = 0
+        self.lanes: tuple[str, ...] = ("pod-a", "pod-b")
+        self.close_up = ""
 
     def three_pods(self, **settings: Any) -> Self:
         """Start the pods, on an etcd of one member, which is quick. The strip's clock starts when pod-a wins."""
         self.electors = scenarios.three_pods(servers=1, work_every=0, **{"jitter": _QUICK_READS, **settings})
         self.cluster = self.electors.cluster
-        self._began_us = self.electors.leases[0].us
         return self.ask_the_printer("pod-a")
 
     def start_by_the_line(self) -> Self:
@@ -68,7 +70,7 @@ class PodScript(Script):
     @property
     def time_s(self) -> float:
         """The seconds since pod-a took the Lease."""
-        return (self.electors.now_us - self._began_us) / SECOND
+        return clock_s(self.electors, self.electors.now_us)
 
     @property
     def holder(self) -> str:
@@ -139,14 +141,24 @@ class PodScript(Script):
         fence = f"token {self.printer.highest_token}" if self.printer.highest_token else ""
         rows = (
             lease,
-            *map(self._row_of, self.electors.pods),
+            *([self._row_of(self.close_up)] if self.close_up else []),
             Row("printer", _OTHERS_COLOUR, slips=tickets, state=fence),
         )
         seats = {job.customer: str(job.seat) for job in self.printer.printed}
         customers = (
             Customer(name, seats.get(name, ""), fate == "waits", fate) for name, fate in self._customers.items()
         )
-        return Facts(rows, f"at {self.time_s:.1f} s", (), tuple(customers), is_disaster=False)
+        return Facts(rows, "", (), tuple(customers), is_disaster=False)
+
+    def stopwatches(self) -> Stopwatches:
+        bars = [bar for pod in self.lanes for bar in self.bars_of(pod)]
+        if self.shows_handovers:
+            bars += handovers(self.electors)
+        return Stopwatches(tuple(bars), self.time_s, "s")
+
+    def bars_of(self, pod: str) -> list[Bar]:
+        """Return what the time axis shows of a pod."""
+        return life_of(self.electors, pod)
 
     def _slip(self, words: str, pod: str, token: int) -> Slip:
         return Slip(colour_of(pod), words, True, tag=str(token) if self.shows_tokens else pod.removeprefix("pod-"))

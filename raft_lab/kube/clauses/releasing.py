@@ -5,7 +5,7 @@ from functools import partial
 from raft_lab.clauses.changes import Line, Part
 from raft_lab.clauses.clause import OwnHarm
 from raft_lab.clauses.script import Caption
-from raft_lab.kube.clauses.overlap import outstay_the_gap
+from raft_lab.kube.clauses.overlap import WithDeadline, outstay_the_gap
 from raft_lab.kube.clauses.pod_script import PodScript, pod_clause, pods_with
 from raft_lab.kube.election.elector import LeaderElector
 from raft_lab.kube.records import LeaderElectionRecord
@@ -24,7 +24,12 @@ def _leave_the_name(s: PodScript) -> None:
     stopped_s = s.time_s
     s.moment(
         Caption("Ada stops pod-a on purpose.", "It erases its name, and exits.", fact=not s.holder),
-        Caption("Ada stops pod-a on purpose.", "It exits, and leaves its name in the Lease.", fact=s.holder == "pod-a"),
+        Caption(
+            "Ada stops pod-a on purpose.",
+            "It exits, and leaves its name in the Lease.",
+            fact=s.holder == "pod-a",
+            notes={"Lease": "not erased"},
+        ),
     )
     s.run_to(3)
     s.moment(
@@ -37,7 +42,7 @@ def _leave_the_name(s: PodScript) -> None:
     )
     s.await_work("pod-b").sell("Ben", "pod-b")
     waited_s = round(s.time_s - stopped_s)
-    s.judge(is_harmed=waited_s > _LONGEST_READ_INTERVAL_S, measured=waited_s)
+    s.judge(is_harmed=waited_s > _LONGEST_READ_INTERVAL_S, measured=waited_s).run_to(19)
     s.moment(
         Caption(
             f"Ben has his ticket after {waited_s} s.", "pod-b is the only pod that works.", fact=s.has_ticket("Ben")
@@ -57,6 +62,7 @@ def _release_beside_unfinished_work(s: PodScript) -> None:
             "Ada stops pod-a on purpose.",
             "It erases its name at once, but its work needs 6 s to stop.",
             fact=not s.holder and s.works("pod-a"),
+            notes={"Lease": "erased early"},
         ),
     )
     s.await_work("pod-b").sell("Ben", "pod-b")
@@ -67,7 +73,7 @@ def _release_beside_unfinished_work(s: PodScript) -> None:
             fact=s.has_ticket("Ben"),
         )
     )
-    s.sell("Cleo", "pod-a").count_tickets(
+    s.sell("Cleo", "pod-a").run_to(9).count_tickets(
         whole=("pod-a sells nothing more.", "Cleo has to order from pod-b."),
         struck=("pod-a finishes Cleo’s order.", "Its next seat is still 14."),
     )
@@ -81,6 +87,7 @@ class ChecksTheName(LeaderElector):
 
 
 def _release_late(s: PodScript) -> None:
+    s.lanes = ("pod-a", "pod-b", "pod-c")
     s.three_pods(release_on_cancel=True, elector=s.variant)
     s.electors.pause("pod-a", 60)
     s.electors.stop("pod-a")
@@ -100,10 +107,11 @@ def _release_late(s: PodScript) -> None:
             "pod-a wakes up, and erases the name.",
             "It reads first, so its compare-and-swap succeeds. But it ignores the name that it has read.",
             fact=not s.holder,
+            notes={"Lease": "erased by pod-a"},
         ),
     )
     s.electors.run(1)
-    s.sell("Cleo", "pod-c").sell("Ben", "pod-b").count_tickets(
+    s.sell("Cleo", "pod-c").sell("Ben", "pod-b").run_to(23).count_tickets(
         whole=("Only pod-b sells.", "pod-c stays on standby."),
         struck=("pod-c starts, and both sell.", "pod-c has found no holder. pod-b works on until its RenewDeadline."),
     )
@@ -115,7 +123,7 @@ CLAUSES = (
         words="may empty holderIdentity",
         struck=Line(_RELEASES, pods_with(), "Without this clause:", starts_the_pods=True),
         script=_leave_the_name,
-        harm=OwnHarm("Ben waits {} s", "Ben waits only {} s"),
+        harm=OwnHarm("Ben waits {} s in this staged run", "Ben waits only {} s in this staged run"),
         condition="Without a release",
         reason="Nothing is sold twice, but a planned stop costs as much time as a crash.",
     ),
@@ -138,6 +146,7 @@ CLAUSES = (
             "Without this clause:",
             starts_the_pods=True,
         ),
+        director=WithDeadline,
         script=partial(
             outstay_the_gap,
             struck_reason="At 12 s, it tries to erase its name. It works until that request times out, here for 5 s.",

@@ -19,6 +19,7 @@ def _start(s: PodScript) -> None:
 
 
 def _set_a_clock_ahead(s: PodScript) -> None:
+    s.close_up = "pod-b"
     _start(s)
     s.electors.set_clock("pod-b", step=_HOUR_S)
     ahead = {"pod-b": "clock: 1 h ahead"}
@@ -42,13 +43,13 @@ def _set_a_clock_ahead(s: PodScript) -> None:
             "pod-b takes the Lease.",
             "To its clock, the latest renewal looks an hour old.",
             fact=s.holder == "pod-b",
-            notes=ahead,
+            notes={"pod-b": "Lease looks 1 h old"},
         ),
     )
-    s.sell("Ben", "pod-a").sell("Cleo", "pod-b")
+    s.sell("Ben", "pod-a").sell("Cleo", "pod-b").run_to(7)
     s.count_tickets(
         whole=("Only pod-a sells.", "The time of day has played no part."),
-        struck=("Both pods sell seat 14.", "pod-a has not noticed anything yet."),
+        struck=("Both pods sell seat 14.", "pod-a works on until its RenewDeadline."),
     )
 
 
@@ -62,10 +63,13 @@ def _wait_for_a_dead_leader(s: PodScript) -> None:
     s.moment(
         Caption("pod-b takes the Lease.", "It has seen no change for 15 s.", fact=s.holder == "pod-b"),
         Caption(
-            "The others stay on standby.", "They never count how long it has been silent.", fact=s.holder == "pod-a"
+            "The others stay on standby.",
+            "They never count how long it has been silent.",
+            fact=s.holder == "pod-a",
+            notes={"Lease": "never too old"},
         ),
     )
-    s.await_work("pod-b", at_most_s=14).sell("Ben", "pod-b").judge(is_harmed=not s.has_ticket("Ben"))
+    s.await_work("pod-b", at_most_s=14).sell("Ben", "pod-b").run_to(31).judge(is_harmed=not s.has_ticket("Ben"))
     s.moment(
         Caption("Ben gets his ticket.", "The sale goes on.", fact=s.has_ticket("Ben")),
         Caption("Ben finds nobody who sells.", "The Lease still names the dead pod-a.", fact=not s.electors.workers),

@@ -38,7 +38,7 @@ def _ben_counts_first(s: StoreScript) -> KeyValue:
     return cleos
 
 
-def _cleo_has_counted(s: StoreScript, struck_reason: str) -> None:
+def _cleo_has_counted(s: StoreScript, struck_reason: str, note: str) -> None:
     s.show("Cleo", "done").judge(is_harmed=s.contents() != {"visits": "43"})
     s.moment(
         Caption(
@@ -46,7 +46,9 @@ def _cleo_has_counted(s: StoreScript, struck_reason: str) -> None:
             "Its check for mod_revision 2 has failed, so it has read again.",
             fact=not s.is_harmed,
         ),
-        Caption("Cleo’s worker writes 42, too.", struck_reason, fact=s.contents() == {"visits": "42"}),
+        Caption(
+            "Cleo’s worker writes 42, too.", struck_reason, fact=s.contents() == {"visits": "42"}, notes={"Cleo": note}
+        ),
     )
 
 
@@ -55,7 +57,7 @@ def _write_without_a_check(s: StoreScript) -> None:
     if not s.line(store=s.store, unchanged=unchanged, put=Put(b"visits", b"42")).succeeded:
         again = _read(s, "Cleo")
         _count(s, again, int(again.value) + 1)
-    _cleo_has_counted(s, "Nothing tells it that its 41 is out of date.")
+    _cleo_has_counted(s, "Nothing tells it that its 41 is out of date.", "did not check")
 
 
 def _retry_with_the_old_value(s: StoreScript) -> None:
@@ -63,7 +65,9 @@ def _retry_with_the_old_value(s: StoreScript) -> None:
     if not _count(s, first, 42):
         latest = _read(s, "Cleo")
         _count(s, latest, s.line(first=first, latest=latest))
-    _cleo_has_counted(s, "Its check has failed. It retries with the new mod_revision, but with its old sum.")
+    _cleo_has_counted(
+        s, "Its check has failed. It retries with the new mod_revision, but with its old sum.", "retried with old sum"
+    )
 
 
 CLAUSES = (

@@ -1,11 +1,13 @@
 """The clauses of "Leases". The workers of Ben and Cleo take a lock before they print a ticket."""
 
+from functools import partial
 from typing import Any
 
 from raft_lab.clauses.changes import Line
 from raft_lab.clauses.clause import SOLD_TWICE, OwnHarm
 from raft_lab.clauses.script import Caption
 from raft_lab.kv import KVServer, Put, create_revision
+from raft_lab.kv.clauses.lock_script import BENS_LEASE, LockScript
 from raft_lab.kv.clauses.store_script import StoreScript, in_etcd, store_clause
 from raft_lab.kv.protocol.requests import LeaseGrant, LeaseRevoke
 from raft_lab.kv.store.leases import expire
@@ -13,6 +15,7 @@ from raft_lab.raft import Command, Entry
 
 _TTL_S = 5
 _LOCKED_OUT = OwnHarm("Cleo never gets a ticket", "Cleo gets her ticket")
+_lease_clause = partial(store_clause, director=LockScript)
 
 
 def _lock(s: StoreScript, customer: str, lease_id: int) -> bool:
@@ -36,7 +39,7 @@ def _cleo_keeps_trying(s: StoreScript, lease_id: int, struck_reason: str) -> Non
 
 
 def _crash_with_the_lock(s: StoreScript) -> None:
-    s.store.ask(s.line(Put=Put, customer="Ben", lease=s.store.lease(_TTL_S)))
+    s.store.ask(s.line(Put=Put, customer="Ben", lease=s.store.lease(_TTL_S, id=BENS_LEASE)))
     s.waiting["Cleo"] = "waits"
     s.show("worker", "down").moment(
         Caption(
@@ -68,7 +71,7 @@ class ExpiresByItsOwnClock(KVServer):
 def _apply_on_both_sides_of_the_end(s: StoreScript) -> None:
     s.cluster.swap(s.variant)
     s.members = s.cluster.servers
-    s.store.put("lock", "Ben", lease=s.store.lease(_TTL_S))
+    s.store.put("lock", "Ben", lease=s.store.lease(_TTL_S, id=BENS_LEASE))
     cleos_lease = s.store.lease(60).keep_alive()
     s.store.wait(_TTL_S - 0.1)
     has_lock = _lock(s, "Cleo", cleos_lease.id)
@@ -116,7 +119,7 @@ class CountsFromTheGrant(KVServer):
 def _hold_the_lock_across_an_election(s: StoreScript) -> None:
     s.cluster.swap(s.variant)
     s.members = s.cluster.servers
-    bens_lease = s.store.lease(_TTL_S, id=1).keep_alive()
+    bens_lease = s.store.lease(_TTL_S, id=BENS_LEASE).keep_alive()
     _lock(s, "Ben", bens_lease.id)
     s.store.wait(_TTL_S + 1)
     s.moment(
@@ -155,7 +158,7 @@ def _hold_the_lock_across_an_election(s: StoreScript) -> None:
 
 
 CLAUSES = (
-    store_clause(
+    _lease_clause(
         name="attached keys",
         words="deletes all keys attached to it",
         struck=Line('Put("lock", customer, lease=lease.id)', 'Put("lock", customer)', "In the lesson’s sell:"),
@@ -164,7 +167,7 @@ CLAUSES = (
         condition="If the lock has no lease",
         reason="A crashed worker cannot unlock, so etcd has to do it.",
     ),
-    store_clause(
+    _lease_clause(
         name="the leader's clock",
         words="Only the leader's clock decides",
         struck=in_etcd(ExpiresByItsOwnClock),
@@ -173,7 +176,7 @@ CLAUSES = (
         condition="If each member uses its own clock",
         reason="Members apply an entry at different times, so the same log leads to different stores.",
     ),
-    store_clause(
+    _lease_clause(
         name="the full TTL again",
         words="its full TTL again",
         struck=in_etcd(CountsFromTheGrant),

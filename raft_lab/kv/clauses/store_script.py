@@ -13,7 +13,7 @@ from raft_lab.raft import Server
 from raft_lab.sim import Cluster, Timing
 
 _QUIET = Timing(latency_ms=(1, 1), heartbeat_ms=250, election_timeout_ms=(1e6, 2e6))  # only a script starts elections
-_STORE_COLOUR, _CLIENT_COLOUR = 1, 2
+STORE_COLOUR, _CLIENT_COLOUR = 1, 2
 
 
 def quiet_etcd(_server: type[Server]) -> Cluster:
@@ -39,7 +39,10 @@ class StoreScript(Script):
         waiting: those who have asked for one, with what has become of that.
     """
 
-    key = "Each box is a key with its value. Its number is the revision that last wrote it."
+    key = (
+        "Each box is a key with its value. Its number is the revision that last wrote it. "
+        "Blue belongs to etcd, and orange to a client."
+    )
 
     def __init__(self, cluster: Cluster, is_struck: bool, patience_s: int) -> None:
         super().__init__(cluster, is_struck, patience_s)
@@ -74,10 +77,10 @@ class StoreScript(Script):
 
     def _member(self, title: str, name: str) -> Row:
         if name in self.cluster.world.crashed:
-            return Row(title, _STORE_COLOUR, is_down=True, state="down")
+            return Row(title, STORE_COLOUR, is_down=True, state="down")
         store = self.cluster[name].machine.data
         leads = bool(self.members) and self.leads(name)
-        return Row(title, _STORE_COLOUR, leads, slips=_slips(store.keys, _STORE_COLOUR), state=f"rev. {store.revision}")
+        return Row(title, STORE_COLOUR, leads, slips=_slips(store.keys, STORE_COLOUR), state=f"rev. {store.revision}")
 
 
 def _slips(keys: Iterable[KeyValue], colour: int) -> tuple[Slip, ...]:

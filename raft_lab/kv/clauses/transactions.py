@@ -19,11 +19,13 @@ def _tell(s: StoreScript, customer: str, *, has_seat: bool) -> None:
         s.buyers.append(customer)
 
 
-def _cleo_comes_second(s: StoreScript, struck_reason: str) -> None:
+def _cleo_comes_second(s: StoreScript, struck_reason: str, note: str) -> None:
     s.judge(is_harmed=s.buyers == ["Ben", "Cleo"])
     s.moment(
         Caption("Cleo’s condition fails.", "When her entry is applied, the key exists.", fact=s.buyers == ["Ben"]),
-        Caption("Cleo’s put overwrites Ben’s.", struck_reason, fact=s.contents() == {"seat14": "Cleo"}),
+        Caption(
+            "Cleo’s put overwrites Ben’s.", struck_reason, fact=s.contents() == {"seat14": "Cleo"}, notes={"etcd": note}
+        ),
     )
 
 
@@ -44,7 +46,7 @@ def _write_without_a_condition(s: StoreScript) -> None:
     sell("Ben")
     s.moment(Caption("Ben’s worker writes first.", "It prints his ticket.", fact=s.buyers == ["Ben"]))
     sell("Cleo")
-    _cleo_comes_second(s, "Her worker relies on its read, which is out of date by now.")
+    _cleo_comes_second(s, "Her worker relies on its read, which is out of date by now.", "no condition")
 
 
 class ChecksOnArrival(KVServer):
@@ -78,13 +80,13 @@ def _arrive_together(s: StoreScript) -> None:
             "Both transactions pass the check.",
             "Ben’s is not applied yet when Cleo’s arrives, so the seat still looks free.",
             fact=not s.contents(),
-            notes={"etcd": "checks now"},
+            notes={"etcd": "checks on arrival"},
         ),
     )
     _apply_next(s, "Ben")
     s.moment(Caption("Ben’s entry is applied.", "He gets his ticket.", fact=s.contents() == {"seat14": "Ben"}))
     _apply_next(s, "Cleo")
-    _cleo_comes_second(s, "Her condition is not checked again.")
+    _cleo_comes_second(s, "Her condition is not checked again.", "no new check")
 
 
 def _crash_in_between(s: StoreScript) -> None:
@@ -103,7 +105,12 @@ def _crash_in_between(s: StoreScript) -> None:
         Caption(
             "One request makes both changes.", "Nothing can come between them.", fact=s.contents() == {"seat14": "Ben"}
         ),
-        Caption("The first request frees seat 7.", "The put is to follow in a second request.", fact=not s.contents()),
+        Caption(
+            "The first request frees seat 7.",
+            "The put is to follow in a second request.",
+            fact=not s.contents(),
+            notes={"worker": "sent request 1 of 2"},
+        ),
     )
     s.show("worker", "down").judge(is_harmed=not s.contents())
     s.waiting["Ben"] = "has no seat"

@@ -51,6 +51,7 @@ def _skip_the_compacted(s: StoreScript) -> None:
             "etcd cancels the page’s watch.",
             "A compaction at revision 6 has erased the only record that Ben left.",
             fact=watch.ended and revision == 6,
+            notes={"etcd": "compacted"},
         )
     )
     _follow(s, s.line(store=s.store, old_copy=old.kvs), s.store.watch("seat", prefix=True, revision=revision + 1))
