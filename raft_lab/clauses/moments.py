@@ -1,5 +1,7 @@
 """The moments with which many scripts begin or end. Each function makes its moves, and notes one moment."""
 
+from collections.abc import Mapping
+
 from raft_lab.clauses.script import Caption, Column, Count, Script
 
 # Beginnings
@@ -17,15 +19,15 @@ def the_leader_crashes(s: Script) -> None:
     )
 
 
-def ben_buys_without_s3(s: Script) -> None:
-    """Let S1 commit Ben's order with S2, which does not hear of the commit."""
+def ben_buys_without_s3(s: Script, *, is_counted: bool = True) -> None:
+    """Let S1 commit Ben's order with S2, which does not hear of the commit. The panel can count its copies."""
     s.tear("S3").take_orders("S1", "Ben").talk("S1", "S2")
     s.moment(
         Caption(
             "Ben buys seat 14.",
             "S1 and S2 store his order, but only S1 knows that it is committed. S3 is cut off.",
             fact=s.has_ticket("Ben") and s.copies_of("Ben") == ["S1", "S2"] and not s.owner_on("S2"),
-            count=Count("Ben"),
+            count=Count("Ben") if is_counted else None,
         )
     )
 
@@ -75,11 +77,12 @@ def s3_asks_s2(s: Script, *, struck: str) -> None:
     cleo_orders(s, "S3", whole="S1 crashes. S3 lacks Ben’s order, so S2 refuses to elect it.", struck=struck)
 
 
-def ben_waits_in_vain(s: Script, *, whole: str, struck: str) -> None:
-    """Let time pass. Only with the clause does Ben get a ticket."""
+def ben_waits_in_vain(s: Script, *, whole: str, struck: str, cause: Mapping[str, str] | None = None) -> None:
+    """Let time pass. Only with the clause does Ben get a ticket. Without it, the servers have the notes in `cause`."""
     s.run_until_served("Ben")
     s.moment(
-        served(s, whole), Caption(f"After {s.patience_s} s, Ben still waits.", struck, fact=not s.has_ticket("Ben"))
+        served(s, whole),
+        Caption(f"After {s.patience_s} s, Ben still waits.", struck, fact=not s.has_ticket("Ben"), notes=cause or {}),
     )
 
 

@@ -92,6 +92,13 @@ class Stopwatches(NamedTuple):
     unit: str
 
 
+class SessionRow(NamedTuple):
+    """What some `servers` have stored about Dan in their tables of sessions. `words` is '' if they have no row."""
+
+    servers: tuple[str, ...]
+    words: str
+
+
 class Facts(NamedTuple):
     """What a panel shows of its step.
 
@@ -103,6 +110,7 @@ class Facts(NamedTuple):
         is_disaster: whether the shop has broken a promise to them.
         stopwatches: the time axis below the rows, or None.
         first_index: the index of the rows' first slips, if the panel numbers them; otherwise 0.
+        sessions: Dan's row on the running servers, if he orders within a session.
     """
 
     rows: tuple[Row, ...]
@@ -112,3 +120,4 @@ class Facts(NamedTuple):
     is_disaster: bool
     stopwatches: Stopwatches | None = None
     first_index: int = 0
+    sessions: tuple[SessionRow, ...] = ()

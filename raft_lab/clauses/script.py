@@ -110,6 +110,8 @@ class Script(Director):
         is_harmed: what `judge` has found.
         measured: the figure that `judge` was given.
         shows_indexes: whether the panels number the entries, as they must if a caption names an index.
+        read_times: reads the panels' time axis from the run, or None.
+        legend: a sentence that explains this axis.
         key: what the signs in the panels mean, if these do not show logs.
     """
 
@@ -123,6 +125,8 @@ class Script(Director):
         self.column = Column.NONE
         self.earlier_entries = 0
         self.shows_indexes = False
+        self.read_times: Callable[[], Stopwatches] | None = None
+        self.legend = ""
         self.patience_s = patience_s
         self.variant: Any = None
         self.is_harmed = False
@@ -159,7 +163,7 @@ class Script(Director):
 
     def stopwatches(self) -> Stopwatches | None:
         """Return the time axis that a panel shows now. Only a rule about time has one."""
-        return None
+        return self.read_times() if self.read_times else None
 
     def line(self, **names: object) -> Any:
         """Run this run's side of the clause's `Line` with these names, and return its value."""

@@ -31,7 +31,10 @@ def _order_from_a_lonely_leader(s: Script) -> None:
         ),
     )
     moments.ben_waits_in_vain(
-        s, whole="He has tried another server.", struck="S3 could sell him the seat, but nothing tells him to go there."
+        s,
+        whole="He has tried another server.",
+        struck="S3 could sell him the seat, but nothing tells him to go there.",
+        cause={"S1": "never steps down"},
     )
 
 

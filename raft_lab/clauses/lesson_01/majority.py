@@ -198,7 +198,7 @@ CLAUSES = (
         script=_stay_a_candidate,
         harm=Harm.LONG_WAIT,
         condition="If the loser does not give up",
-        reason="It can no longer win this term, and its next election unseats a healthy leader.",
+        reason="It can no longer win this term, and its next election unseats a healthy leader. We staged Ben’s arrival for that moment.",
     ),
     Clause(
         name="keeping its vote",

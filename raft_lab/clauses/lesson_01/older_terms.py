@@ -100,6 +100,7 @@ class CountsOldReplies(Server):
 
 
 def _count_an_old_reply(s: Script) -> None:
+    s.shows_indexes = True
     s.begin().take_orders("S1", "Mia", "Dan").lose_all().take_orders("S1", "Eva")
     s.deliver("S1", "S3").hold("S3", "S1").lose_all()
     s.moment(

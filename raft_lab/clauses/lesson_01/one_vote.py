@@ -102,7 +102,7 @@ def _ask_again_and_again(s: Script) -> None:
         ),
         Caption(
             "S3 asks first, five times in a row.",
-            "It happens to draw short timeouts. S2 refuses, and restarts its own timer each time.",
+            "We give it the shortest timeout each time. S2 refuses, and restarts its own timer.",
             fact=s.term_of("S2") == 6 and s.cluster.leader is None,
             notes={"S2": "timer restarts"},
             arrow=("S3", "S2"),
@@ -133,7 +133,7 @@ CLAUSES = (
         script=_lose_the_first_yes,
         harm=Harm.LONG_WAIT,
         condition="If a yes is never repeated",
-        reason="The first reply may have been lost. Repeating it is safe, because it is still the same vote.",
+        reason="The first reply may have been lost. Repeating it is safe, because it is still the same vote. We staged that loss.",
         caveat="Our candidates ask only once per term, so this matters only if the network repeats a request.",
     ),
     Clause(
@@ -143,6 +143,6 @@ CLAUSES = (
         script=_ask_again_and_again,
         harm=Harm.LONG_WAIT,
         condition="If a refusal restarts the timer",
-        reason="Each request of a hopeless candidate delays the servers that can win.",
+        reason="Each request of a hopeless candidate delays the servers that can win. We staged five in a row, which is rare.",
     ),
 )

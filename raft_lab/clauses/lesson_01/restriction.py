@@ -8,7 +8,7 @@ from raft_lab.clauses.script import Caption, Script
 from raft_lab.raft import Server
 
 
-def _elect_s3(s: Script, struck_reason: str) -> None:
+def _elect_s3(s: Script, struck_reason: str, struck_note: str) -> None:
     moments.ben_buys_without_s3(s.begin())
     s.crash("S1").elect("S3", "S2", tries=1)
     s.moment(
@@ -20,7 +20,11 @@ def _elect_s3(s: Script, struck_reason: str) -> None:
             arrow=("S2", "S3"),
         ),
         Caption(
-            "S1 crashes, and S2 elects S3.", struck_reason, fact=s.leads("S3"), notes={"S2": "yes"}, arrow=("S2", "S3")
+            "S1 crashes, and S2 elects S3.",
+            struck_reason,
+            fact=s.leads("S3"),
+            notes={"S2": struck_note},
+            arrow=("S2", "S3"),
         ),
     )
     moments.cleo_orders(
@@ -101,7 +105,9 @@ CLAUSES = (
         name="comparing logs",
         words="only for a candidate",
         struck="election restriction",
-        script=partial(_elect_s3, struck_reason="S2 does not look at the candidate’s log."),
+        script=partial(
+            _elect_s3, struck_reason="S2 does not look at the candidate’s log.", struck_note="yes to any log"
+        ),
         harm=Harm.SOLD_TWICE,
         condition="If any log can win",
         reason="Followers copy their leader’s log, so a leader without Ben’s order erases it everywhere.",
@@ -123,6 +129,7 @@ CLAUSES = (
         script=partial(
             _elect_s3,
             struck_reason="S2 leaves Ben’s order out of the comparison, because it has not heard of the commit.",
+            struck_note="yes: skips dashed",
         ),
         harm=Harm.SOLD_TWICE,
         condition="If only known commits count",
@@ -141,7 +148,11 @@ CLAUSES = (
         name="the longer log",
         words="the longer log",
         struck=ComparesOnlyTerms,
-        script=partial(_elect_s3, struck_reason="Both logs end in term 1, and S2 does not compare their lengths."),
+        script=partial(
+            _elect_s3,
+            struck_reason="Both logs end in term 1, and S2 does not compare their lengths.",
+            struck_note="yes: same term",
+        ),
         harm=Harm.SOLD_TWICE,
         condition="If only the term counts",
         reason="Both logs come from the same leader, so the shorter one lacks an entry that may be committed.",

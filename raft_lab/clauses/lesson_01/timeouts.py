@@ -44,7 +44,12 @@ def _ignore_the_silence(s: Script) -> None:
             notes={"S2": "does nothing"},
         ),
     )
-    moments.ben_waits_in_vain(s, whole="S2 has replaced S1.", struck="No server has asked for a vote.")
+    moments.ben_waits_in_vain(
+        s,
+        whole="S2 has replaced S1.",
+        struck="No server has asked for a vote.",
+        cause=dict.fromkeys(("S2", "S3"), "never asks"),
+    )
 
 
 class CampaignsOnce(Server):
@@ -71,6 +76,7 @@ def _split_the_vote(s: Script) -> None:
         s,
         whole="A candidate has tried again, in a term with new votes.",
         struck="Both candidates wait for a vote of term 2, and there is none left.",
+        cause=dict.fromkeys(("S2", "S3"), "never asks again"),
     )
 
 
@@ -162,6 +168,7 @@ def _unseat_a_healthy_leader(s: Script) -> None:
             "Ben orders from S1.",
             "Nothing has failed. Each heartbeat has restarted S3’s timer.",
             fact=_ms_left(s, "S3") > 50,
+            notes={"S3": "timer restarted"},
         ),
         Caption(
             "Ben orders from S1.",
@@ -230,7 +237,7 @@ CLAUSES = (
         script=_compete_with_the_winner,
         harm=Harm.LONG_WAIT,
         condition="If a voter’s timer runs on",
-        reason="The voter competes with the candidate that it has just supported.",
+        reason="The voter competes with the candidate that it has just supported. We staged the run so that its timer is nearly due.",
     ),
     Clause(
         name="waiting after a heartbeat",

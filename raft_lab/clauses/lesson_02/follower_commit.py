@@ -19,7 +19,8 @@ class CommitsBeyondTheMessage(Server):
 
 
 def _apply_the_old_orders(s: Script) -> None:
-    moments.s3_replaces_s1(s.begin(column=Column.OWNER), "Mia", "Dan")
+    s.shows_indexes = True  # and no `begin`, which would hide entry 1
+    moments.s3_replaces_s1(s, "Mia", "Dan")
     s.crash("S3").elect("S2", "S1").ask("S2", "S1").deliver("S2", "S1")
     has_old_orders = s.orders_in("S1") == ["Mia", "Dan"]
     s.moment(

@@ -32,7 +32,12 @@ def _restart_without_seats(s: Script) -> None:
     )
     s.restart("S2").heartbeat("S1")
     s.moment(
-        Caption("S2 restarts.", "It loads Ben’s seat from the snapshot.", fact=s.owner_on("S2") == "Ben"),
+        Caption(
+            "S2 restarts.",
+            "It loads Ben’s seat from the snapshot.",
+            fact=s.owner_on("S2") == "Ben",
+            notes={"S2": "restarted"},
+        ),
         Caption(
             "S2 restarts with an empty table.",
             "It has nothing to replay. Its log ends where S1’s does, so S1 sends nothing.",

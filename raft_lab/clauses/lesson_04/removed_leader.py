@@ -61,6 +61,7 @@ def _replace_all_three(s: Script) -> None:
             f"S1 sells, and hands over to {second}.",
             "The new list is committed, so the old servers are no longer needed.",
             fact=second in _NEW_THREE and s.leads(second) and s.has_ticket("Ben"),
+            arrow=("S1", second),
         ),
         Caption(
             f"{second} wins, and steps down, too.",
@@ -156,7 +157,7 @@ CLAUSES = (
         script=_replace_all_three,
         harm=Harm.LONG_WAIT,
         condition="If the leader steps down at once",
-        reason="Until the new list is committed, old servers can win. Each turn stops sales for an election timeout.",
+        reason="Until the new list is committed, old servers can win. Each turn stops sales for an election timeout. We staged one such turn.",
         setting=("leader stickiness", "check-quorum"),  # or the removed servers would unseat the new leader later
     ),
     Clause(

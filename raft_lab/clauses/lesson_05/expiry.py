@@ -33,6 +33,7 @@ def _apply_two_seconds_later(s: Script) -> None:
             "After 59 idle seconds, Dan buys.",
             "His session lasts 60 s, so S1 and S2 execute his order. S3 is cut off.",
             fact=s.only_buyer_is("Dan"),
+            notes={"S1": "at 59 s"},
         )
     )
     s.cluster.stall(seconds=2)
@@ -42,12 +43,14 @@ def _apply_two_seconds_later(s: Script) -> None:
             "S3 applies the order at 61 s.",
             "The entry says “59 s”, so S3 executes it, too.",
             fact=his_seats(s, "S3") == 1,
+            notes={"S3": "the log says 59 s"},
             arrow=("S1", "S3"),
         ),
         Caption(
             "S3 applies the order at 61 s.",
             "By its own clock, the session is over. So it refuses what the others have executed.",
             fact=s.orders_in("S3") == ["Dan"] and not his_seats(s, "S3"),
+            notes={"S3": "its clock says 61 s"},
             arrow=("S1", "S3"),
         ),
     )
@@ -72,6 +75,7 @@ def _retry_after_a_minute(s: Script) -> None:
             "A minute later, his session ends.",
             "Mia’s order carries the leader’s time. When they apply it, the servers delete Dan’s row.",
             fact="Dan" not in s.cluster["S2"].machine.sessions,
+            notes={"S2": "at 61 s"},
         )
     )
     dan_orders(s, "S2").judge(is_harmed=his_seats(s, "S2") == 2)

@@ -7,6 +7,7 @@ from raft_lab.base.values import NEVER
 from raft_lab.clauses import moments
 from raft_lab.clauses.changes import Line
 from raft_lab.clauses.clause import Clause, OwnHarm, new_shop
+from raft_lab.clauses.lesson_05.lease_times import show_the_lease
 from raft_lab.clauses.lesson_05.reading import STALE_READ, judge_her_answer
 from raft_lab.clauses.script import SEAT, Caption, Column, Script
 from raft_lab.raft import Message, Server
@@ -17,6 +18,7 @@ from raft_lab.sim.shop.harms import TOLD_FREE
 from raft_lab.sim.shop.orders import FREE
 
 _AFTER_THE_PROMISE_MS = 160
+_DURING_THE_PROMISE_MS = 60
 
 _lease_clause = partial(
     Clause,
@@ -40,13 +42,12 @@ def _let_the_promises_end(s: Script, *servers: str) -> None:
 
 
 def _s1_has_a_lease(s: Script) -> None:
-    s.begin(column=Column.OWNER).heartbeat("S1")
+    show_the_lease(s).begin(column=Column.OWNER).heartbeat("S1")
     s.moment(
         Caption(
             "S1 has a lease.",
             "S2 and S3 have answered its heartbeat. They will vote for nobody for 150 ms.",
             fact=_has_promised(s, "S2") and _has_promised(s, "S3"),
-            notes=dict.fromkeys(("S2", "S3"), "promises"),
         )
     )
 
@@ -63,8 +64,8 @@ def _s3_sells_after_the_promises(s: Script) -> None:
     )
 
 
-def _mia_asks(s: Script, server: str = "S1", *, whole: str, struck: str) -> None:
-    s.cluster.ask("Mia", SEAT, server, how="lease")
+def _mia_asks(s: Script, *, whole: str, struck: str) -> None:
+    s.cluster.ask("Mia", SEAT, "S1", how="lease")
     judge_her_answer(s, whole=whole, struck=struck)
 
 
@@ -84,11 +85,13 @@ def _wait_for_a_round(s: Script) -> None:
             "S1 answers Mia from memory.",
             "While the promises last, no other server can have sold the seat.",
             fact=read.status == "done",
+            notes={"S1": "uses its lease"},
         ),
         Caption(
             "S1 lets Mia wait.",
             "It sends a round of heartbeats, although no rival can have won.",
             fact=read.status == "pending",
+            notes={"S1": "ignores its lease"},
         ),
     )
     s.cluster.run_until(read)
@@ -111,7 +114,7 @@ class UsesItsLeaseAtOnce(Server):
 
 
 def _ask_a_new_leader(s: Script) -> None:
-    moments.ben_buys_without_s3(s.begin(column=Column.OWNER))
+    moments.ben_buys_without_s3(show_the_lease(s, "S2", "S3").begin(column=Column.OWNER), is_counted=False)
     _let_the_promises_end(s.crash("S1"), "S2", "S3")
     s.elect("S2", "S3").ask("S2", "S3")
     s.moment(
@@ -119,15 +122,16 @@ def _ask_a_new_leader(s: Script) -> None:
             "S2 takes over, and gets a lease.",
             "S3 promises, but lacks Ben’s entry. So S2 cannot commit its no-op, or apply the sale.",
             fact=_has_promised(s, "S3") and not s.owner_on("S2"),
-            notes={"S3": "promises"},
+            notes={"S2": "no commit yet"},
             arrow=("S3", "S2"),
         )
     )
-    _mia_asks(
+    s.cluster.ask("Mia", SEAT, "S2", how="lease")
+    judge_her_answer(
         s,
-        "S2",
         whole="S2 lets her wait until its no-op is committed.",
         struck="S2 really leads, but its table lacks Ben’s sale.",
+        cause={"S2": "no commit yet"},
     )
 
 
@@ -139,7 +143,7 @@ class CountsFromTheReply(Server):
 
 
 def _count_from_a_slow_reply(s: Script) -> None:
-    s.begin(column=Column.OWNER).attempt("heartbeat", "S1").deliver("S1", "S2").hold("S2", "S1")
+    show_the_lease(s).begin(column=Column.OWNER).attempt("heartbeat", "S1").deliver("S1", "S2").hold("S2", "S1")
     s.moment(
         Caption(
             "S2 answers a heartbeat.",
@@ -149,11 +153,13 @@ def _count_from_a_slow_reply(s: Script) -> None:
         )
     )
     _s3_sells_after_the_promises(s)
-    s.heal().deliver_late()
-    _mia_asks(
+    s.heal().deliver_late().cluster.ask("Mia", SEAT, "S1", how="lease")
+    judge_her_answer(
         s,
         whole="The slow reply arrives, but its heartbeat left too long ago. S1 has no lease.",
         struck="The slow reply arrives, and S1 starts a new lease. Then she asks S1.",
+        cause={"S1": "counts from the reply"},
+        arrow=("S2", "S1"),
     )
 
 
@@ -177,15 +183,15 @@ def _use_a_slow_clock(s: Script) -> None:
 def _only_s2_promises(s: Script) -> None:
     _let_the_promises_end(s.begin(column=Column.OWNER).tear("S3"), "S3")
     _let_the_promises_end(s.attempt("timeout", "S3"))  # so that its next timeout can come at once
-    s.heartbeat("S1")
+    show_the_lease(s).heartbeat("S1")
     s.moment(
         Caption(
             "S1’s lease rests on S2.",
             "S2 promises to vote for nobody for 150 ms. S3 is cut off, and has timed out.",
             fact=_has_promised(s, "S2") and not _has_promised(s, "S3"),
-            notes={"S2": "promises"},
         )
     )
+    s.cluster.stall(_DURING_THE_PROMISE_MS)
 
 
 def _s3_asks_early(s: Script, event: str, struck_reason: str) -> None:
@@ -195,7 +201,7 @@ def _s3_asks_early(s: Script, event: str, struck_reason: str) -> None:
             f"S2 {event}, and ignores S3.",
             "It keeps its promise, so S3 cannot sell to Ben yet.",
             fact=not s.has_ticket("Ben"),
-            notes={"S2": "promises"},
+            notes={"S2": event},
         ),
         Caption(f"S2 {event}, and elects S3.", struck_reason, fact=s.has_ticket("Ben"), arrow=("S2", "S3")),
     )
@@ -250,12 +256,15 @@ class KeepsLeaseInATransfer(Server):
 
 def _hand_over(s: Script) -> None:
     _s1_has_a_lease(s)
+    s.cluster.stall(_DURING_THE_PROMISE_MS)
     s.attempt("transfer_leadership", "S3").deliver("S1", "S3").talk("S2", "S3").tear("S1").sell("Ben", "S3")
     s.moment(
         Caption(
             "S1 hands over, and S3 sells to Ben.",
             "TimeoutNow has lifted S2’s promise. S1 is cut off before it hears of the result.",
             fact=s.has_ticket("Ben") and s.leads("S1"),
+            notes={"S1": "hands over"},
+            arrow=("S1", "S3"),
         )
     )
     _mia_asks(

@@ -22,6 +22,7 @@ def _ask_a_follower(s: Script) -> None:
         s,
         whole="S3 refuses to answer, so her app must ask the leader.",
         struck="S3 answers from its own table, although Ben had his ticket before she asked.",
+        cause={"S3": "local read"},
     )
 
 

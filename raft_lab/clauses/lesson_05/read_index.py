@@ -27,7 +27,10 @@ def _ask_a_replaced_leader(s: Script) -> None:
     moments.s3_replaces_s1(s)
     s.cluster.ask("Mia", SEAT, "S1")
     judge_her_answer(
-        s, whole="She asks S1, whose heartbeats get no reply.", struck="She asks S1, which answers from its own table."
+        s,
+        whole="She asks S1, whose heartbeats get no reply.",
+        struck="She asks S1, which answers from its own table.",
+        cause={"S1": "asks nobody"},
     )
 
 
@@ -48,6 +51,8 @@ def _ask_a_new_leader(s: Script) -> None:
         s,
         whole="S2 has first committed its no-op, and with it Ben’s order.",
         struck="S3’s reply confirms that S2 leads. But S3 lacks Ben’s entry, so S2 has committed nothing.",
+        cause={"S2": "no commit yet"},
+        arrow=("S3", "S2"),
     )
 
 
@@ -75,6 +80,8 @@ def _count_a_slow_reply(s: Script) -> None:
         s,
         whole="She asks S1. Then the slow reply arrives, but it belongs to an earlier round.",
         struck="She asks S1. Then the slow reply arrives, and S1 takes it as proof that it still leads.",
+        cause={"S1": "counts old reply"},
+        arrow=("S2", "S1"),
     )
 
 

@@ -73,10 +73,12 @@ def _retry_at_another_leader(s: Script) -> None:
             "S2 restarts, and S3 takes over.",
             "S3 has built Dan’s row by itself, as it applied the log.",
             fact=number == 1,
-            notes={"S3": "knows #1"},
         ),
         Caption(
-            "S2 restarts, and S3 takes over.", "Dan’s number was only in the memory of the leader S2.", fact=number == 0
+            "S2 restarts, and S3 takes over.",
+            "Dan’s number was only in the memory of the leader S2.",
+            fact=number == 0,
+            notes={"S2": "restarted"},
         ),
     )
     dan_orders(s, "S3").judge(is_harmed=his_seats(s, "S3") == 2)
@@ -155,13 +157,16 @@ def _restart_without_sessions(s: Script) -> None:
     knows_him = "Dan" in s.cluster["S3"].machine.sessions
     s.moment(
         Caption(
-            "S3 restarts from a snapshot.", "Dan has opened a session, and the snapshot has his row.", fact=knows_him
+            "S3 restarts from a snapshot.",
+            "Dan has opened a session, and the snapshot has his row.",
+            fact=knows_him,
+            notes={"S3": "loads its snapshot"},
         ),
         Caption(
             "S3 restarts from a snapshot.",
             "Dan has opened a session, but the snapshot lacks his row.",
             fact=not knows_him,
-            notes={"S3": "no row for Dan"},
+            notes={"S3": "loads its snapshot"},
         ),
     )
     dan_orders(s, "S1")

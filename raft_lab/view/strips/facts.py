@@ -1,15 +1,17 @@
 """Read from a moment of a script what its panel shows. Everything here is a fact of that step."""
 
+from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from raft_lab.clauses.panel_facts import Customer, Facts, Row, Slip
+from raft_lab.clauses.panel_facts import Customer, Facts, Row, SessionRow, Slip
 from raft_lab.clauses.script import MERGED, OTHER_SEATS, Column, Count, Moment, Script, customer_of, owner_in
 from raft_lab.raft import Command, Configuration, Entry, State
+from raft_lab.raft.machine import Session
 from raft_lab.sim import World
 from raft_lab.sim.shop.customers import Status
 from raft_lab.sim.shop.harms import harms
-from raft_lab.sim.shop.orders import owners
+from raft_lab.sim.shop.orders import Ticket, owners
 from raft_lab.sim.traits import ServerTraits
 
 SNAPSHOT = "snapshot"
@@ -39,7 +41,26 @@ def facts_at(moment: Moment, script: Script) -> Facts:
     customers = tuple(_customer(name, world) for name in names if not _only_fills_the_log(name, world))
     is_disaster = moment.is_disaster or bool(harms(world))
     first_index = script.earlier_entries + 1 if script.shows_indexes else 0
-    return Facts(rows, script.column, tears, customers, is_disaster, moment.stopwatches, first_index)
+    sessions = _sessions(world, script) if script.column is Column.DANS_SEATS else ()
+    return Facts(rows, script.column, tears, customers, is_disaster, moment.stopwatches, first_index, sessions)
+
+
+def _sessions(world: World, script: Script) -> tuple[SessionRow, ...]:
+    """Return Dan's row once for all running servers that agree about it."""
+    alike: defaultdict[str, list[str]] = defaultdict(list)
+    for name in script.rows:
+        if name not in world.crashed:
+            alike[_session_in_words(world.servers[name].machine.sessions.get("Dan"))].append(name)
+    return tuple(SessionRow(tuple(servers), words) for words, servers in alike.items())
+
+
+def _session_in_words(session: Session | None) -> str:
+    if session is None:
+        return ""
+    if not session.seq:
+        return "no order yet"
+    reply = f"reply: seat {session.reply.seat}" if isinstance(session.reply, Ticket) else "no reply"
+    return f"#{session.seq}, {reply}"
 
 
 def _only_fills_the_log(customer: str, world: World) -> bool:

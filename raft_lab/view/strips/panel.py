@@ -9,7 +9,7 @@ from itertools import accumulate, pairwise, zip_longest
 from typing import NamedTuple
 
 from raft_lab.base.words import counted, names
-from raft_lab.clauses.panel_facts import Customer, Facts, Row, Slip
+from raft_lab.clauses.panel_facts import Customer, Facts, Row, SessionRow, Slip
 from raft_lab.view.palette import ACCENT, ALARM_GROUND, FLOOR, FONT, INK, OFF, PAPER, SOFT, WIRE, hue_of
 from raft_lab.view.picture.cards import slip_paper
 from raft_lab.view.picture.clients import customer_head, ticket
@@ -31,6 +31,8 @@ _COLUMN_WIDTH = 32  # beside the logs, at least
 _ARROW_WIDTH = 16
 _NO_OP_WIDTH = 26
 _COUNT_HEIGHT = 20
+_SESSION_HEIGHT = 22
+_SESSION_WIDTH = 132
 _CUSTOMERS_HEIGHT = 42
 _CUSTOMER_WIDTH = 146
 _NARROWEST = 312  # three such panels fit into JupyterLab on a laptop, and one into a phone
@@ -84,6 +86,8 @@ class Layout:
         self.axis = TimeAxis(watches, _PADDING, self.width - _PADDING) if watches else None
         self.axis_top = y + 3
         y += self.axis.height + 3 if self.axis else 0
+        self.sessions_top = y
+        y += _SESSION_HEIGHT * max(len(panel.facts.sessions) for panel in panels)
         self.count_top = y
         self.customers_top = y + (_COUNT_HEIGHT if any(panel.tallies for panel in panels) else 0)
         has_customers = any(panel.facts.customers for panel in panels)
@@ -145,6 +149,8 @@ def drawing_of(panel: Panel, layout: Layout, *, is_parting: bool) -> str:
     if panel.arrow:
         start, end = (layout.tops[row] + _SLIP_HEIGHT / 2 for row in _rows_of_arrow(panel))
         parts.append(_arrow(layout.arrow_left(panel) + 3, start, end))
+    for number, session in enumerate(facts.sessions):
+        parts.append(placed(0, layout.sessions_top + number * _SESSION_HEIGHT, _session(session, layout.width)))
     if panel.tallies:
         parts.append(label(_PADDING, layout.count_top + 13, _count_in_words(panel), layout.width - 2 * _PADDING))
     for number, customer in enumerate(facts.customers):
@@ -225,6 +231,18 @@ def _slip(slip: Slip, width: float) -> str:
     return element("g", "".join(parts), data_slip="true", data_hue=str((slip.term - 1) % _HUES))
 
 
+def _whose_session(session: SessionRow) -> str:
+    return f"Dan’s row on {', '.join(session.servers)}"
+
+
+def _session(session: SessionRow, width: float) -> str:
+    left = width - _PADDING - _SESSION_WIDTH
+    parts = [label(_PADDING, _BASELINE, _whose_session(session), left - _PADDING, QUIET)]
+    if session.words:
+        parts.append(box(left, 1.5, _SESSION_WIDTH, _SESSION_HEIGHT - 3, 2, fill=PAPER, stroke=INK, stroke_width=1))
+    return "".join(parts) + label(left + 5, _BASELINE, session.words or "none", _SESSION_WIDTH - 8, BOLD)
+
+
 def _tear(y: float, width: float) -> str:
     tooth = 12
     teeth = int(width - 2 * _PADDING) // (2 * tooth)
@@ -277,6 +295,7 @@ def description_of(panel: Panel) -> str:
         sentences.append(f"These logs begin at entry {facts.first_index}.")
     if facts.stopwatches:
         sentences.append(describe_times(facts.stopwatches))
+    sentences += [f"{_whose_session(session)}: {session.words or 'none'}." for session in facts.sessions]
     if panel.arrow:
         sentences.append("A message from {} has reached {}.".format(*panel.arrow))
     for tally in panel.tallies:

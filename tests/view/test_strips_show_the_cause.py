@@ -1,0 +1,102 @@
+"""A strip of lessons 01 to 05 draws what its captions speak of: an index, a lease, or a session's row."""
+
+import re
+
+import pytest
+
+from raft_lab.clauses.catalogue import course_rules, find
+from raft_lab.clauses.clause import Harm
+from raft_lab.view.strips.panel import description_of, drawing_of
+from raft_lab.view.strips.strip import strips_of
+
+pytestmark = pytest.mark.slow
+
+RAFT_RULES = [rule for rule in course_rules() if rule.lesson <= "05"]
+LEASE_READS, _ = find("Lease reads")
+NAMED_INDEX = re.compile(r"(?:entry|entries|index|up to|I have) (\d+)(?: (?:and|to) (\d+))?", re.IGNORECASE)
+each_rule = pytest.mark.parametrize("rule", RAFT_RULES, ids=lambda rule: rule.name)
+
+
+def indexes_shown(facts):
+    places = max(row.places for row in facts.rows) if facts.first_index else 0
+    return set(range(facts.first_index, facts.first_index + places))
+
+
+def last_bars(strip):
+    return [(bar.lane, bar.words, bar.start, bar.end) for bar in strip.panels[-1].facts.stopwatches.bars]
+
+
+@each_rule
+def test_a_panel_shows_every_index_that_its_caption_names(rule):
+    for clause in rule.clauses:
+        strips = strips_of(rule, clause)
+        for strip in (strips.whole, strips.struck):
+            for panel, caption in zip(strip.panels, strip.captions, strict=True):
+                named = {int(index) for found in NAMED_INDEX.findall(" ".join(caption)) for index in found if index}
+                assert named <= indexes_shown(panel.facts), caption
+
+
+@each_rule
+def test_the_legend_explains_the_number_on_an_entry(rule):
+    for clause in rule.clauses:
+        strips = strips_of(rule, clause)
+        if any(row.slips for panel in strips.struck.panels for row in panel.facts.rows):
+            assert "number and colour show its term" in strips.key
+
+
+def test_a_staged_wait_says_so():
+    waits = [clause for rule in RAFT_RULES for clause in rule.clauses if clause.harm is Harm.LONG_WAIT]
+
+    assert [clause.name for clause in waits if "We staged" not in clause.reason] == []
+
+
+LEASE, PROMISE = ("S1", "lease: 135 ms", 0, 135), ("S2", "promise", 0, 150)
+SHORT_PROMISE = ("S2", "promise", 0, 60)
+
+
+@pytest.mark.parametrize(
+    ("name", "bars"),
+    [
+        ("ending in time", [("S1", "lease: 300 ms", 0, 300), PROMISE]),
+        ("equal clock speeds", [("S1", "lease: 135 ms on a slow clock", 0, 270), PROMISE]),
+        ("counting from the sending", [LEASE, ("S1", "lease: 135 ms", 160, 295), PROMISE]),
+        ("surviving a restart", [LEASE, SHORT_PROMISE, ("S2", "lost in a restart", 60, 60)]),
+        ("surviving a new term", [LEASE, SHORT_PROMISE, ("S2", "ended by term 2", 60, 60)]),
+        ("ending at a transfer", [LEASE, SHORT_PROMISE, ("S2", "ended by a transfer", 60, 60)]),
+    ],
+)
+def test_the_time_axis_shows_why_the_lease_outlasts_the_promise(name, bars):
+    assert last_bars(strips_of(*find(f"Lease reads: {name}")).struck) == bars
+
+
+@pytest.mark.parametrize("clause", LEASE_READS.clauses, ids=lambda clause: clause.name)
+def test_mia_is_answered_only_while_the_drawn_lease_lasts(clause):
+    strips = strips_of(LEASE_READS, clause)
+    for strip in (strips.whole, strips.struck):
+        facts = strip.panels[-1].facts
+        [mia] = [customer for customer in facts.customers if customer.name == "Mia"]
+        leases = [bar for bar in facts.stopwatches.bars if bar.words.startswith("lease")]
+        lease_lasts = any(bar.start <= facts.stopwatches.now < bar.end for bar in leases)
+        must_commit_first = clause.name == "an entry of its own term" and strip is strips.whole
+
+        assert mia.is_waiting == (must_commit_first or not lease_lasts)
+
+
+@pytest.mark.parametrize(
+    ("name", "position", "rows"),
+    [
+        ("Sessions: on every server", 0, [(("S2",), "#1, reply: seat 14"), (("S3",), "no order yet")]),
+        ("Sessions: storing the reply", 0, [(("S2", "S3"), "#1, no reply")]),
+        ("Sessions: older numbers", 1, [(("S1", "S2", "S3"), "#2, reply: seat 15")]),
+        ("Sessions: in snapshots", 0, [(("S1", "S2"), "no order yet"), (("S3",), "")]),
+        ("Sessions expire: unknown sessions", 1, [(("S2",), ""), (("S3",), "#1, reply: seat 14")]),
+    ],
+)
+def test_a_strip_about_sessions_shows_dans_row(name, position, rows):
+    strips = strips_of(*find(name))
+    panel = strips.struck.panels[position]
+
+    assert list(panel.facts.sessions) == rows
+    for _, words in rows:
+        assert (words or "none") in drawing_of(panel, strips.layout, is_parting=False)
+        assert (words or "none") in description_of(panel)
