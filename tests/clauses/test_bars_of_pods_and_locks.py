@@ -75,4 +75,4 @@ def test_a_lock_ends_with_its_lease_only_if_it_is_attached():
 def test_a_new_leader_extends_the_lease_or_ends_it_early():
     whole, struck = twins("Leases: the full TTL again")
 
-    assert (lane(whole, "lease")[-1], lane(struck, "lease")[-1]) == (("with lock", 6, 12), ("ended early", 5, 6))
+    assert (lane(whole, "lease")[-1], lane(struck, "lease")[-1]) == (("with lock", 6, 12), ("ended early", 6, 6))

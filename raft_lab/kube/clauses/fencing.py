@@ -46,9 +46,14 @@ def _pod_b_sells(s: PodScript) -> None:
     )
 
 
+def _refusal(s: PodScript) -> str:
+    return f"refuses {s.token_of('pod-a')}"
+
+
 def _pod_a_wakes_up(s: PodScript, struck_reason: str) -> None:
     s.electors.resume("pod-a")
-    s.sell("Cleo", "pod-a").count_tickets(
+    s.sell("Cleo", "pod-a").run_to(s.time_s + 2).count_tickets(
+        refusal=_refusal(s),
         whole=("pod-a wakes up, and is refused.", "The printer has seen a higher token."),
         struck=("pod-a wakes up, and sells to Cleo.", struck_reason),
     )
@@ -92,7 +97,7 @@ def _read_without_a_token(s: PodScript) -> None:
         ),
     )
     s.electors.resume("pod-a")
-    s.sell("Cleo", "pod-a")
+    s.sell("Cleo", "pod-a").run_to(s.time_s + 2)
     s.moment(
         Caption(
             "pod-a wakes up, and is refused.", "The printer has seen a higher token.", fact=not s.has_ticket("Cleo")
@@ -174,6 +179,7 @@ def _print_a_stuck_job(s: PodScript) -> None:
     _pod_b_sells(s)
     s.printer.print(job)
     s.count_tickets(
+        refusal=_refusal(s),
         whole=("Cleo’s ticket is refused.", "The printer checks it now, and has seen a higher token."),
         struck=("Cleo’s ticket is printed at last.", "The printer does not check it again."),
     )

@@ -35,7 +35,7 @@ def life_of(electors: Electors, pod: str) -> list[Bar]:
 
 
 def _without_cramped_words(bar: Bar, *, is_last: bool) -> Bar:
-    """Leave a short bar without words, unless it is a fault, whose words can follow it. The legend explains the rest."""
+    """Leave a short bar without words, unless it is a fault, whose words can follow it."""
     has_room = bar.end - bar.start >= _ROOM_FOR_WORDS_S or (is_last and bar.kind is BarKind.FAULT)
     return bar if has_room else bar._replace(words="")
 

@@ -40,9 +40,8 @@ class PodScript(Script):
     """
 
     key = (
-        "A new leader asks the printer once for the next free seat, and then counts by itself. "
-        "A pod works during the bars in its colour. White: a wait. Black: trouble. "
-        "The pods’ reads are staged to make takeovers quick."
+        "A new leader asks the printer once for the next free seat, and then counts on. "
+        "Colour: a pod works. White: a wait. Black: trouble. Takeover times are staged."
     )
     shows_handovers = True
     shows_tokens = False  # the lesson first asks which number a token can be
@@ -128,11 +127,12 @@ class PodScript(Script):
         """Return whether the printer has given a customer seat 14."""
         return any((job.seat, job.customer) == (SEAT, customer) for job in self.printer.printed)
 
-    def count_tickets(self, *, whole: tuple[str, str], struck: tuple[str, str]) -> None:
-        """Note the last moment, with a headline and a reason for each run."""
+    def count_tickets(self, *, whole: tuple[str, str], struck: tuple[str, str], refusal: str = "") -> None:
+        """Note the last moment, with a headline and a reason for each run. A fence adds a note on its `refusal`."""
         self.judge(is_harmed=self.is_sold_twice)
         is_sold_once = self.has_ticket("Ben") != self.has_ticket("Cleo")
-        self.moment(Caption(*whole, fact=is_sold_once), Caption(*struck, fact=self.is_harmed))
+        notes = {"printer": refusal} if refusal else {}
+        self.moment(Caption(*whole, fact=is_sold_once, notes=notes), Caption(*struck, fact=self.is_harmed))
 
     def own_facts(self) -> Facts:
         holder = (self._slip(self.holder, self.holder, self.token_of(self.holder)),) if self.holder else ()

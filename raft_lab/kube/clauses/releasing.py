@@ -104,8 +104,8 @@ def _release_late(s: PodScript) -> None:
     s.moment(
         Caption("pod-a wakes up, and exits.", "It finds pod-b’s name, and leaves it there.", fact=s.holder == "pod-b"),
         Caption(
-            "pod-a wakes up, and erases the name.",
-            "It reads first, so its compare-and-swap succeeds. But it ignores the name that it has read.",
+            "pod-a wakes up, and releases.",
+            "It reads first, so its compare-and-swap succeeds. But it ignores pod-b’s name.",
             fact=not s.holder,
             notes={"Lease": "erased by pod-a"},
         ),

@@ -70,7 +70,7 @@ class ExpiresByItsOwnClock(KVServer):
 
 def _apply_on_both_sides_of_the_end(s: StoreScript) -> None:
     s.cluster.swap(s.variant)
-    s.members = s.cluster.servers
+    s.members = ("S1", "S2")
     s.store.put("lock", "Ben", lease=s.store.lease(_TTL_S, id=BENS_LEASE))
     cleos_lease = s.store.lease(60).keep_alive()
     s.store.wait(_TTL_S - 0.1)
@@ -118,7 +118,7 @@ class CountsFromTheGrant(KVServer):
 
 def _hold_the_lock_across_an_election(s: StoreScript) -> None:
     s.cluster.swap(s.variant)
-    s.members = s.cluster.servers
+    s.members = ("S1", "S2")
     bens_lease = s.store.lease(_TTL_S, id=BENS_LEASE).keep_alive()
     _lock(s, "Ben", bens_lease.id)
     s.store.wait(_TTL_S + 1)

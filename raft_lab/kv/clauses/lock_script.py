@@ -28,7 +28,7 @@ class LockScript(StoreScript):
     )
 
     def stopwatches(self) -> Stopwatches:
-        lanes = {f"{member}’s lock": member for member in self.members[:2]} or {"lock": self.cluster.leader}
+        lanes = {f"{member}’s lock": member for member in self.members} or {"lock": self.cluster.leader}
         locks = [bar for lane, member in lanes.items() for bar in self._lock_bars(lane, member)]
         return Stopwatches((*self._lease_bars(), *locks), self._now_s, "s")
 

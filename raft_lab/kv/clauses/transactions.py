@@ -19,13 +19,11 @@ def _tell(s: StoreScript, customer: str, *, has_seat: bool) -> None:
         s.buyers.append(customer)
 
 
-def _cleo_comes_second(s: StoreScript, struck_reason: str, note: str) -> None:
+def _cleo_comes_second(s: StoreScript, struck_reason: str, notes: dict[str, str]) -> None:
     s.judge(is_harmed=s.buyers == ["Ben", "Cleo"])
     s.moment(
         Caption("Cleo’s condition fails.", "When her entry is applied, the key exists.", fact=s.buyers == ["Ben"]),
-        Caption(
-            "Cleo’s put overwrites Ben’s.", struck_reason, fact=s.contents() == {"seat14": "Cleo"}, notes={"etcd": note}
-        ),
+        Caption("Cleo’s put overwrites Ben’s.", struck_reason, fact=s.contents() == {"seat14": "Cleo"}, notes=notes),
     )
 
 
@@ -33,9 +31,11 @@ def _write_without_a_condition(s: StoreScript) -> None:
     def sell(customer: str) -> None:
         sale = s.line(store=s.store, create_revision=create_revision, put=Put(b"seat14", customer.encode()))
         _tell(s, customer, has_seat=sale.succeeded)
+        s.show(customer, "done")
 
     s.waiting = {"Ben": "waits", "Cleo": "waits"}
     reads = [s.store.get("seat14") for _ in s.waiting]
+    s.show("Ben", "has read").show("Cleo", "has read")
     s.moment(
         Caption(
             "Two workers find the seat free.",
@@ -46,7 +46,7 @@ def _write_without_a_condition(s: StoreScript) -> None:
     sell("Ben")
     s.moment(Caption("Ben’s worker writes first.", "It prints his ticket.", fact=s.buyers == ["Ben"]))
     sell("Cleo")
-    _cleo_comes_second(s, "Her worker relies on its read, which is out of date by now.", "no condition")
+    _cleo_comes_second(s, "Her worker relies on its read, which is out of date by now.", {"Cleo": "sent no condition"})
 
 
 class ChecksOnArrival(KVServer):
@@ -86,7 +86,7 @@ def _arrive_together(s: StoreScript) -> None:
     _apply_next(s, "Ben")
     s.moment(Caption("Ben’s entry is applied.", "He gets his ticket.", fact=s.contents() == {"seat14": "Ben"}))
     _apply_next(s, "Cleo")
-    _cleo_comes_second(s, "Her condition is not checked again.", "no new check")
+    _cleo_comes_second(s, "Her condition is not checked again.", {})
 
 
 def _crash_in_between(s: StoreScript) -> None:

@@ -45,13 +45,12 @@ def _skip_the_compacted(s: StoreScript) -> None:
     revision = s.store.put("seat7", "Cleo").revision
     s.store.compact(revision)
     watch = s.store.watch("seat", prefix=True, revision=old.revision + 1)
-    s.show("page", "online", old.kvs)
+    s.show("page", "canceled", old.kvs)
     s.moment(
         Caption(
             "etcd cancels the page’s watch.",
             "A compaction at revision 6 has erased the only record that Ben left.",
             fact=watch.ended and revision == 6,
-            notes={"etcd": "compacted"},
         )
     )
     _follow(s, s.line(store=s.store, old_copy=old.kvs), s.store.watch("seat", prefix=True, revision=revision + 1))
