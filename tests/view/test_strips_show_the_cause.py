@@ -69,6 +69,12 @@ def test_the_time_axis_shows_why_the_lease_outlasts_the_promise(name, bars):
     assert last_bars(strips_of(*find(f"Lease reads: {name}")).struck) == bars
 
 
+def test_with_the_whole_rule_a_transfer_cuts_the_lease_short():
+    bars = last_bars(strips_of(*find("Lease reads: ending at a transfer")).whole)
+
+    assert bars[:2] == [("S1", "lease", 0, 60), ("S1", "ended by a transfer", 60, 60)]
+
+
 @pytest.mark.parametrize("clause", LEASE_READS.clauses, ids=lambda clause: clause.name)
 def test_mia_is_answered_only_while_the_drawn_lease_lasts(clause):
     strips = strips_of(LEASE_READS, clause)
@@ -85,11 +91,11 @@ def test_mia_is_answered_only_while_the_drawn_lease_lasts(clause):
 @pytest.mark.parametrize(
     ("name", "position", "rows"),
     [
-        ("Sessions: on every server", 0, [(("S2",), "#1, reply: seat 14"), (("S3",), "no order yet")]),
-        ("Sessions: storing the reply", 0, [(("S2", "S3"), "#1, no reply")]),
+        ("Sessions: on every server", 0, [(("S2",), "#1, reply: seat 14"), (("S3",), "no number yet")]),
+        ("Sessions: storing the reply", 0, [(("S2", "S3"), "#1, reply: none")]),
         ("Sessions: older numbers", 1, [(("S1", "S2", "S3"), "#2, reply: seat 15")]),
-        ("Sessions: in snapshots", 0, [(("S1", "S2"), "no order yet"), (("S3",), "")]),
-        ("Sessions expire: unknown sessions", 1, [(("S2",), ""), (("S3",), "#1, reply: seat 14")]),
+        ("Sessions: in snapshots", 0, [(("S1", "S2"), "no number yet"), (("S3",), "")]),
+        ("Sessions expire: unknown sessions", 1, [(("S2", "S3"), "")]),
     ],
 )
 def test_a_strip_about_sessions_shows_dans_row(name, position, rows):

@@ -34,7 +34,7 @@ def _order_from_a_lonely_leader(s: Script) -> None:
         s,
         whole="He has tried another server.",
         struck="S3 could sell him the seat, but nothing tells him to go there.",
-        cause={"S1": "never steps down"},
+        cause={"S1": "still leads"},
     )
 
 

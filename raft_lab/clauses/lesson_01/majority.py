@@ -198,7 +198,8 @@ CLAUSES = (
         script=_stay_a_candidate,
         harm=Harm.LONG_WAIT,
         condition="If the loser does not give up",
-        reason="It can no longer win this term, and its next election unseats a healthy leader. We staged Ben’s arrival for that moment.",
+        reason="It can no longer win this term, and its next election unseats a healthy leader. "
+        "We staged Ben’s arrival for that moment.",
     ),
     Clause(
         name="keeping its vote",

@@ -133,7 +133,8 @@ CLAUSES = (
         script=_lose_the_first_yes,
         harm=Harm.LONG_WAIT,
         condition="If a yes is never repeated",
-        reason="The first reply may have been lost. Repeating it is safe, because it is still the same vote. We staged that loss.",
+        reason="The first reply may have been lost. Repeating it is safe, because it is still the same vote. "
+        "We staged that loss.",
         caveat="Our candidates ask only once per term, so this matters only if the network repeats a request.",
     ),
     Clause(
@@ -143,6 +144,7 @@ CLAUSES = (
         script=_ask_again_and_again,
         harm=Harm.LONG_WAIT,
         condition="If a refusal restarts the timer",
-        reason="Each request of a hopeless candidate delays the servers that can win. We staged five in a row, which is rare.",
+        reason="Each request of a hopeless candidate delays the servers that can win. "
+        "We staged five in a row, which is rare.",
     ),
 )

@@ -46,7 +46,8 @@ CLAUSES = (
         script=_return_after_a_second,
         harm=Harm.LONG_WAIT,
         condition="Without pre-vote",
-        reason="With it, a server that gets no majority stays in its term, and disturbs nobody when it returns. We staged Ben’s arrival for that moment.",
+        reason="With it, a server that gets no majority stays in its term, and disturbs nobody when it returns. "
+        "We staged Ben’s arrival for that moment.",
         setting=("pre-vote", "leader stickiness", "check-quorum"),
     ),
 )

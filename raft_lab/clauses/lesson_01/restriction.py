@@ -105,9 +105,7 @@ CLAUSES = (
         name="comparing logs",
         words="only for a candidate",
         struck="election restriction",
-        script=partial(
-            _elect_s3, struck_reason="S2 does not look at the candidate’s log.", struck_note="yes to any log"
-        ),
+        script=partial(_elect_s3, struck_reason="S2 does not look at the candidate’s log.", struck_note="any log"),
         harm=Harm.SOLD_TWICE,
         condition="If any log can win",
         reason="Followers copy their leader’s log, so a leader without Ben’s order erases it everywhere.",
@@ -129,7 +127,7 @@ CLAUSES = (
         script=partial(
             _elect_s3,
             struck_reason="S2 leaves Ben’s order out of the comparison, because it has not heard of the commit.",
-            struck_note="yes: skips dashed",
+            struck_note="skips Ben",
         ),
         harm=Harm.SOLD_TWICE,
         condition="If only known commits count",
@@ -151,7 +149,7 @@ CLAUSES = (
         script=partial(
             _elect_s3,
             struck_reason="Both logs end in term 1, and S2 does not compare their lengths.",
-            struck_note="yes: same term",
+            struck_note="only terms",
         ),
         harm=Harm.SOLD_TWICE,
         condition="If only the term counts",

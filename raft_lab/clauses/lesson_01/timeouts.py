@@ -76,7 +76,7 @@ def _split_the_vote(s: Script) -> None:
         s,
         whole="A candidate has tried again, in a term with new votes.",
         struck="Both candidates wait for a vote of term 2, and there is none left.",
-        cause=dict.fromkeys(("S2", "S3"), "never asks again"),
+        cause=dict.fromkeys(("S2", "S3"), "no second try"),
     )
 
 
@@ -168,7 +168,7 @@ def _unseat_a_healthy_leader(s: Script) -> None:
             "Ben orders from S1.",
             "Nothing has failed. Each heartbeat has restarted S3’s timer.",
             fact=_ms_left(s, "S3") > 50,
-            notes={"S3": "timer restarted"},
+            notes={"S3": "timer restarts"},
         ),
         Caption(
             "Ben orders from S1.",
@@ -237,7 +237,8 @@ CLAUSES = (
         script=_compete_with_the_winner,
         harm=Harm.LONG_WAIT,
         condition="If a voter’s timer runs on",
-        reason="The voter competes with the candidate that it has just supported. We staged the run so that its timer is nearly due.",
+        reason="The voter competes with the candidate that it has just supported. "
+        "We staged the run so that its timer is nearly due.",
     ),
     Clause(
         name="waiting after a heartbeat",

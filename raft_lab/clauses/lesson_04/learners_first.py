@@ -87,7 +87,8 @@ CLAUSES = (
         script=_add_three_empty_voters,
         harm=Harm.LONG_WAIT,
         condition="If empty servers vote",
-        reason="Every sale stops while a majority needs a server that is still copying the log. We staged this with only ten sales.",
+        reason="Every sale stops while a majority needs a server that is still copying the log. "
+        "We staged this with only ten sales.",
         setting=("one entry a message",),
     ),
 )

@@ -157,7 +157,8 @@ CLAUSES = (
         script=_replace_all_three,
         harm=Harm.LONG_WAIT,
         condition="If the leader steps down at once",
-        reason="Until the new list is committed, old servers can win. Each turn stops sales for an election timeout. We staged one such turn.",
+        reason="Until the new list is committed, old servers can win. Each turn stops sales for an election timeout. "
+        "We staged one such turn.",
         setting=("leader stickiness", "check-quorum"),  # or the removed servers would unseat the new leader later
     ),
     Clause(

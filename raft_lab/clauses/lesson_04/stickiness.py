@@ -151,7 +151,8 @@ CLAUSES = (
         script=_unseat_two_leaders,
         harm=Harm.LONG_WAIT,
         condition="If servers listen to a removed one",
-        reason="It never learns that it was removed, so it unseats one leader after another. We staged Ben’s arrival for such a moment.",
+        reason="It never learns that it was removed, so it unseats one leader after another. "
+        "We staged Ben’s arrival for such a moment.",
         setting=_WHOLE_RULE,
     ),
     Clause(
@@ -162,7 +163,8 @@ CLAUSES = (
         script=_unseat_without_a_vote,
         harm=Harm.LONG_WAIT,
         condition="If servers only refuse their votes",
-        reason="A candidate need not win to do harm. Its higher term alone makes the leader step down. We staged Ben’s arrival for that moment.",
+        reason="A candidate need not win to do harm. Its higher term alone makes the leader step down. "
+        "We staged Ben’s arrival for that moment.",
         needs=("leader stickiness",),
         setting=_WHOLE_RULE,
     ),

@@ -43,14 +43,14 @@ def _apply_two_seconds_later(s: Script) -> None:
             "S3 applies the order at 61 s.",
             "The entry says “59 s”, so S3 executes it, too.",
             fact=his_seats(s, "S3") == 1,
-            notes={"S3": "the log says 59 s"},
+            notes={"S3": "log: 59 s"},
             arrow=("S1", "S3"),
         ),
         Caption(
             "S3 applies the order at 61 s.",
             "By its own clock, the session is over. So it refuses what the others have executed.",
             fact=s.orders_in("S3") == ["Dan"] and not his_seats(s, "S3"),
-            notes={"S3": "its clock says 61 s"},
+            notes={"S3": "own clock: 61 s"},
             arrow=("S1", "S3"),
         ),
     )
@@ -69,7 +69,7 @@ class ReopensSessions(Server):
 def _retry_after_a_minute(s: Script) -> None:
     lose_his_reply(s)
     s.cluster.stall(seconds=61)
-    s.sell("Mia", "S2")
+    s.sell("Mia", "S2").heartbeat("S2")
     s.moment(
         Caption(
             "A minute later, his session ends.",

@@ -91,7 +91,7 @@ def _wait_for_a_round(s: Script) -> None:
             "S1 lets Mia wait.",
             "It sends a round of heartbeats, although no rival can have won.",
             fact=read.status == "pending",
-            notes={"S1": "ignores its lease"},
+            notes={"S1": "ignores lease"},
         ),
     )
     s.cluster.run_until(read)
@@ -158,7 +158,7 @@ def _count_from_a_slow_reply(s: Script) -> None:
         s,
         whole="The slow reply arrives, but its heartbeat left too long ago. S1 has no lease.",
         struck="The slow reply arrives, and S1 starts a new lease. Then she asks S1.",
-        cause={"S1": "counts from the reply"},
+        cause={"S1": "from the reply"},
         arrow=("S2", "S1"),
     )
 

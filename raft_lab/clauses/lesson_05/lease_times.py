@@ -29,13 +29,13 @@ def show_the_lease(s: Script, leader: str = "S1", follower: str = "S2") -> Scrip
 
 def _times(s: Script, first: Step, leader: str, follower: str) -> Stopwatches:
     steps = [step for step in s.cluster.history if step.id >= first.id]
-    words = f"lease: {ServerTraits(first.world.behaviour).lease_us // 1000} ms"
+    length = f": {ServerTraits(first.world.behaviour).lease_us // 1000} ms"
     if first.schedule.timing.speeds.get(leader, 1) < 1:
-        words += " on a slow clock"
-    lease = Bar(leader, words, 0, 0, BarKind.WORK, s.term_of(leader))
+        length += " on a slow clock"
+    lease = Bar(leader, "lease", 0, 0, BarKind.WORK, s.term_of(leader))
     bars = (
-        *_lane(lease, steps, partial(_lease_at, leader=leader)),
-        *_lane(Bar(follower, "promise", 0, 0), steps, partial(_promise_at, leader=leader, follower=follower)),
+        *_lane(lease, length, steps, partial(_lease_at, leader=leader)),
+        *_lane(Bar(follower, "promise", 0, 0), "", steps, partial(_promise_at, leader=leader, follower=follower)),
     )
     return Stopwatches(bars, s.cluster.time_ms - first.time_ms, "ms")
 
@@ -60,8 +60,11 @@ def _promise_at(step: Step, leader: str, follower: str) -> _Span | None:
     return _Span(timer.from_us, timer.due_us) if timer and supported in (leader, None) else None
 
 
-def _lane(model: Bar, steps: Sequence[Step], span_at: Callable[[Step], _Span | None]) -> list[Bar]:
-    """Return a bar like `model` for each span. If the last one was cut short, add a mark that says by what."""
+def _lane(model: Bar, length: str, steps: Sequence[Step], span_at: Callable[[Step], _Span | None]) -> list[Bar]:
+    """Return a bar like `model` for each span. If the last one was cut short, add a mark that says by what.
+
+    Only a bar that was not cut short names its `length`.
+    """
     spans: list[_Span] = []
     cut_by = None
     for step in steps:
@@ -77,8 +80,10 @@ def _lane(model: Bar, steps: Sequence[Step], span_at: Callable[[Step], _Span | N
     def on_the_axis(time_us: int) -> int:
         return round(time_us / 1000 - steps[0].time_ms)
 
-    bars = [model._replace(start=on_the_axis(span.start_us), end=on_the_axis(span.end_us)) for span in spans]
+    full = model._replace(words=model.words + length)
+    bars = [full._replace(start=on_the_axis(span.start_us), end=on_the_axis(span.end_us)) for span in spans]
     if cut_by:
+        bars[-1] = bars[-1]._replace(words=model.words)
         bars.append(Bar(model.lane, _cause(cut_by), bars[-1].end, bars[-1].end, BarKind.FAULT))
     return bars
 

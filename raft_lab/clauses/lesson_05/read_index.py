@@ -80,7 +80,7 @@ def _count_a_slow_reply(s: Script) -> None:
         s,
         whole="She asks S1. Then the slow reply arrives, but it belongs to an earlier round.",
         struck="She asks S1. Then the slow reply arrives, and S1 takes it as proof that it still leads.",
-        cause={"S1": "counts old reply"},
+        cause={"S1": "old reply"},
         arrow=("S2", "S1"),
     )
 

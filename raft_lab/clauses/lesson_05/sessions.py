@@ -160,13 +160,13 @@ def _restart_without_sessions(s: Script) -> None:
             "S3 restarts from a snapshot.",
             "Dan has opened a session, and the snapshot has his row.",
             fact=knows_him,
-            notes={"S3": "loads its snapshot"},
+            notes={"S3": "from snapshot"},
         ),
         Caption(
             "S3 restarts from a snapshot.",
             "Dan has opened a session, but the snapshot lacks his row.",
             fact=not knows_him,
-            notes={"S3": "loads its snapshot"},
+            notes={"S3": "from snapshot"},
         ),
     )
     dan_orders(s, "S1")

@@ -58,8 +58,8 @@ def _session_in_words(session: Session | None) -> str:
     if session is None:
         return ""
     if not session.seq:
-        return "no order yet"
-    reply = f"reply: seat {session.reply.seat}" if isinstance(session.reply, Ticket) else "no reply"
+        return "no number yet"
+    reply = f"reply: seat {session.reply.seat}" if isinstance(session.reply, Ticket) else "reply: none"
     return f"#{session.seq}, {reply}"
 
 
