@@ -8,8 +8,8 @@ class Line(NamedTuple):
 
     Both are text, because the card shows them. `Script.line` runs that very text, so the card cannot show other code
     than the code that did the harm. Neither may be a line of a task's solution. `where` comes before them on the
-    card. Give it if the reader has this code, or can type it in. If it `starts_the_pods`, the card also offers
-    their run in a lab.
+    card. Give it if the reader has this code, or can type it in. If it `starts_the_pods`, the card shows
+    the code that opens their lab instead.
     """
 
     whole: str

@@ -13,9 +13,6 @@ if TYPE_CHECKING:
     from raft_lab.kube.clauses.pod_script import PodScript
     from raft_lab.kube.pods.electors import Electors
 
-_AFTER_THE_STRIP_S = 0.5
-"""A strip ends as the second pod begins to work. After this time, the overlap is visible, and not yet over."""
-
 
 def rule(name: str) -> RuleWithStrip:
     """Show a rule of the course. Click one of its clauses to strike it out, and a real run shows who is harmed.
@@ -42,7 +39,7 @@ def run_of(name: str, *, struck: bool = True) -> "Cluster | Electors":
     """Return the run that a clause's strip shows, so that you can go on with it in Python or in its `lab()`.
 
     In lessons 01 to 05, you get a cluster at the strip's first moment. In its lab, "Next" leads through the other
-    moments. If a clause of lesson 07 is a setting of the pods, you get these pods just after the strip's last moment.
+    moments. If a clause of lesson 07 is a setting of the pods, you get these pods at the strip's last moment.
 
     Args:
         name: a clause's name, as in "Joint consensus: each list". A rule's name stands for its main clause.
@@ -55,19 +52,15 @@ def run_of(name: str, *, struck: bool = True) -> "Cluster | Electors":
         >>> from raft_lab import course
         >>> shop = course.run_of("The commit rule: its own term")
         >>> lab = shop.lab()  # a notebook shows it at the end of a cell
-        >>> shop.world.behaviour.rules_off
-        ('The commit rule: its own term',)
+        >>> shop["S1"].is_leader, shop["S3"].is_leader
+        (True, True)
     """
     its_rule, clause = _named(name)
     clause = clause or its_rule.clauses[0]
     if not (has_shop(clause) or has_pods(clause)):
         raise RaftLabError(f"no lab can show the run of {name!r}; to see its strip, call course.rule({name!r})")
     script = play(its_rule, clause, is_struck=struck)
-    if has_shop(clause):
-        return at_first_moment(script)
-    pods = cast("PodScript", script).electors
-    pods.run(_AFTER_THE_STRIP_S)
-    return pods
+    return at_first_moment(script) if has_shop(clause) else cast("PodScript", script).electors
 
 
 def _named(name: str) -> catalogue.Named:

@@ -113,7 +113,7 @@ def _encode_clause(rule: CourseRule, clause: Clause) -> Json:
     return {
         "words": clause.words,
         "switch": rule.name_of(clause),
-        "recipe": recipe_for(rule, clause)._asdict(),
+        "recipe": {field: text for field, text in recipe_for(rule, clause)._asdict().items() if text},
         "is_switch": clause.is_switch,
         "has_lab": has_shop(clause),
         "key": strips.key,

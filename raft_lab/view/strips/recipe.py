@@ -39,6 +39,8 @@ def recipe_for(rule: CourseRule, clause: Clause) -> Recipe:
     if isinstance(change, Line) and not (has_shop(clause) or has_pods(clause)):
         return Recipe(change.where, change.struck, old_code=change.whole)
     code = _python_for(rule, clause)
+    if isinstance(change, Line) and change.starts_the_pods:
+        return Recipe(change.where, code)
     if isinstance(change, Line):
         return Recipe(f"{change.where} {change.struck}. Try it:", code)
     if rule.is_extra:  # every cluster lacks it, so say how to turn it on
