@@ -24,8 +24,8 @@ _ROW_HEIGHT = 26
 _SLIP_HEIGHT = 22
 _BASELINE = 15.5  # of the words in a row
 _TEAR_HEIGHT = 9
-_CARD_WIDTH = 88
-_WIDE_CARD_WIDTH = 122  # for a longer name than a server's
+_CARD_WIDTH = 80
+_WIDE_CARD_WIDTH = 112  # for a longer name than a server's
 _TERM_WIDTH = 14  # the coloured end of a slip
 _COLUMN_WIDTH = 32  # beside the logs, at least
 _ARROW_WIDTH = 16
@@ -120,7 +120,7 @@ def _tag_width(slip: Slip) -> int:
 
 
 def _slip_width(slip: Slip) -> int:
-    return _tag_width(slip) + round(PLAIN.width_of(slip.words)) + 5 if slip.words else _NO_OP_WIDTH
+    return _tag_width(slip) + round(PLAIN.width_of(slip.words) * 0.9) + 5 if slip.words else _NO_OP_WIDTH
 
 
 def _note_width(words: str) -> float:
@@ -197,7 +197,7 @@ def _row(row: Row, note: str, layout: Layout) -> str:
         parts.append(label(layout.lefts[0], _BASELINE, _lack_in_words(row), 2 * _CARD_WIDTH, QUIET))
     if note:
         width = _note_width(note)
-        words = label(width / 2, _BASELINE, note, width + 4, Font(is_bold=True, colour=PAPER), "middle")
+        words = label(width / 2, _BASELINE, note, width - 10, Font(is_bold=True, colour=PAPER), "middle")
         parts.append(placed(layout.note_left(row), 0, box(0, 1, width, _SLIP_HEIGHT - 2, 10, fill=ACCENT), words))
     parts.append(label(layout.width - _PADDING, _BASELINE, row.aside, layout.column_width + 4, BOLD, "end"))
     return "".join(parts)
@@ -213,10 +213,10 @@ def _card(row: Row, width: float) -> str:
     parts = [
         box(0, 0, width, _SLIP_HEIGHT, 6, fill=paper, stroke=SOFT if row.is_down else INK),
         label(5, _BASELINE, row.name, name_room, Font(is_bold=True, colour=ink)),
-        label(width - 4, _BASELINE, state, width - name_room - (23 if row.leads else 12), Font(colour=ink), "end"),
+        label(width - 4, _BASELINE, state, width - name_room - (24 if row.leads else 12), Font(colour=ink), "end"),
     ]
     if row.leads:
-        parts.append(placed(name_room + 12, 11, element("g", CROWN.replace(PAPER, ink), transform="scale(.85)")))
+        parts.append(placed(name_room + 10, 11, element("g", CROWN.replace(PAPER, ink), transform="scale(.85)")))
     return "".join(parts)
 
 
@@ -226,7 +226,7 @@ def _slip(slip: Slip, width: float) -> str:
         slip_paper(width, _SLIP_HEIGHT, slip.term, slip.is_committed),
         box(2, 2.5, end - 2, _SLIP_HEIGHT - 5, 4.5, fill=hue.colour),
         label(end / 2 + 1, _BASELINE, slip.tag or str(slip.term), end, Font(colour=hue.text), "middle"),
-        label((end + width) / 2, _BASELINE, slip.words or _NO_OP, width - end - 3, PLAIN, "middle"),
+        label((end + width - 1) / 2, _BASELINE, slip.words or _NO_OP, width - end - 5, PLAIN, "middle"),
     ]
     return element("g", "".join(parts), data_slip="true", data_hue=str((slip.term - 1) % _HUES))
 
