@@ -111,7 +111,6 @@ class Script(Director):
         measured: the figure that `judge` was given.
         shows_indexes: whether the panels number the entries, as they must if a caption names an index.
         read_times: reads the panels' time axis from the run, or None.
-        legend: a sentence that explains this axis.
         key: what the signs in the panels mean, if these do not show logs.
     """
 
@@ -126,7 +125,6 @@ class Script(Director):
         self.earlier_entries = 0
         self.shows_indexes = False
         self.read_times: Callable[[], Stopwatches] | None = None
-        self.legend = ""
         self.patience_s = patience_s
         self.variant: Any = None
         self.is_harmed = False

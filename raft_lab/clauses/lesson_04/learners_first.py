@@ -87,8 +87,7 @@ CLAUSES = (
         script=_add_three_empty_voters,
         harm=Harm.LONG_WAIT,
         condition="If empty servers vote",
-        reason="Every sale stops while a majority needs a server that is still copying the log. "
-        "We staged this with only ten sales.",
+        reason="Sales stop while a majority needs a server that is still copying. We staged a short log.",
         setting=("one entry a message",),
     ),
 )

@@ -23,7 +23,6 @@ class _Span(NamedTuple):
 def show_the_lease(s: Script, leader: str = "S1", follower: str = "S2") -> Script:
     """Give the strip a time axis that begins now, with a leader's lease and a follower's promise to that leader."""
     s.read_times = partial(_times, s, s.cluster.now, leader, follower)
-    s.legend = f"The bars show {leader}’s lease and {follower}’s promise to it, in real time."
     return s
 
 

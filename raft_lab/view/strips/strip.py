@@ -100,7 +100,7 @@ def _key(script: Script, panels: list[Panel]) -> str:
             sentences.append(
                 "The first no-op is hidden." if script.earlier_entries == 1 else "Earlier entries are hidden."
             )
-        sentences.append("An entry’s number and colour show its term. Dashed: not known to be committed.")
+        sentences.append("An entry’s number is its term. Dashed: not known to be committed.")
     if script.shows_indexes:
         sentences.append("The top line has the indexes.")
     if others := [name for name in OTHER_SEATS if any(slip.words == name for row in rows for slip in row.slips)]:
@@ -109,8 +109,6 @@ def _key(script: Script, panels: list[Panel]) -> str:
         sentences.append("“#1” is Dan’s order number 1.")
     if any(not slip.words for row in rows for slip in row.slips):
         sentences.append("“–” is a no-op.")
-    if script.legend:
-        sentences.append(script.legend)
     return " ".join(sentences)
 
 
