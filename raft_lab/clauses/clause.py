@@ -38,10 +38,12 @@ class OwnHarm(NamedTuple):
     Attributes:
         struck: what happens without the clause, as the end of a sentence.
         whole: what happens with the whole rule. In both, `{}` stands for what the run has measured.
+        is_a_wait: whether customers only wait, however long. Nobody is cheated then, so the strip stays calm.
     """
 
     struck: str
     whole: str
+    is_a_wait: bool = False
 
 
 SOLD_TWICE = OwnHarm(f"seat {SEAT} is sold twice", f"seat {SEAT} is sold only once")

@@ -90,7 +90,7 @@ CLAUSES = (
         words="not seen change for LeaseDuration",
         struck=Line("observed_at", "now", "In the body of your may_take_over:"),
         script=_wait_for_a_dead_leader,
-        harm=OwnHarm("the shop stays closed", "another pod takes over"),
+        harm=OwnHarm("the shop stays closed", "another pod takes over", is_a_wait=True),
         condition="If a silent leader is never replaced",
         reason="A Lease is plain data, which never runs out by itself.",
     ),

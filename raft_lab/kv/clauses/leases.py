@@ -14,7 +14,7 @@ from raft_lab.kv.store.leases import expire
 from raft_lab.raft import Command, Entry
 
 _TTL_S = 5
-_LOCKED_OUT = OwnHarm("Cleo never gets a ticket", "Cleo gets her ticket")
+_LOCKED_OUT = OwnHarm("Cleo never gets a ticket", "Cleo gets her ticket", is_a_wait=True)
 _lease_clause = partial(store_clause, director=LockScript)
 
 

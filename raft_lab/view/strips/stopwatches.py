@@ -10,7 +10,7 @@ from raft_lab.view.picture.pen import BOLD, PLAIN, QUIET, Font, box, element, la
 _LANE_HEIGHT = 20
 _BAR_HEIGHT = 17
 _BASELINE = 12.5
-_AXIS_HEIGHT = 17
+_AXIS_HEIGHT = 19
 _INSET = 3  # between a bar's edge and its words
 _THINNEST = 3  # a bar without a duration marks an event
 _NOW_FONT = Font(is_bold=True, colour=ACCENT)

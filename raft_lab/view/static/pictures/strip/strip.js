@@ -17,7 +17,7 @@ import { innerLabModel, labWidget } from "./inner_lab.js";
  * @typedef {{whole: string[], struck: string[]}} Drawings the panels of a clause, as SVG
  * @typedef {{description: string, headline: string, reason: string}} Panel
  * @typedef {{panels: Panel[], headline: string, reason: string, breaks_a_promise: boolean}} Strip
- * @typedef {{words: string, code: string, old_code: string}} Recipe
+ * @typedef {{words: string, code?: string, old_code?: string}} Recipe
  * @typedef {{words: string, switch: string, recipe: Recipe, key: string, parting: number, panel_width: number,
  *   is_switch: boolean, has_lab: boolean, whole: Strip, struck: Strip}} Clause
  * @typedef {{words: string, clause?: number}} Piece a piece of the rule's text
