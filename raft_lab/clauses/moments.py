@@ -19,15 +19,15 @@ def the_leader_crashes(s: Script) -> None:
     )
 
 
-def ben_buys_without_s3(s: Script, *, is_counted: bool = True) -> None:
-    """Let S1 commit Ben's order with S2, which does not hear of the commit. The panel can count its copies."""
+def ben_buys_without_s3(s: Script) -> None:
+    """Let S1 commit Ben's order with S2, which does not hear of the commit."""
     s.tear("S3").take_orders("S1", "Ben").talk("S1", "S2")
     s.moment(
         Caption(
             "Ben buys seat 14.",
             "S1 and S2 store his order, but only S1 knows that it is committed. S3 is cut off.",
             fact=s.has_ticket("Ben") and s.copies_of("Ben") == ["S1", "S2"] and not s.owner_on("S2"),
-            count=Count("Ben") if is_counted else None,
+            count=Count("Ben"),
         )
     )
 

@@ -13,6 +13,7 @@ pytestmark = pytest.mark.slow
 
 RAFT_RULES = [rule for rule in course_rules() if rule.lesson <= "05"]
 LEASE_READS, _ = find("Lease reads")
+ABOUT_TIME = [clause for clause in LEASE_READS.clauses if clause.name != "an entry of its own term"]
 NAMED_INDEX = re.compile(r"(?:entry|entries|index|up to|I have) (\d+)(?: (?:and|to) (\d+))?", re.IGNORECASE)
 each_rule = pytest.mark.parametrize("rule", RAFT_RULES, ids=lambda rule: rule.name)
 
@@ -75,7 +76,7 @@ def test_with_the_whole_rule_a_transfer_cuts_the_lease_short():
     assert bars[:2] == [("S1", "lease", 0, 60), ("S1", "ended by a transfer", 60, 60)]
 
 
-@pytest.mark.parametrize("clause", LEASE_READS.clauses, ids=lambda clause: clause.name)
+@pytest.mark.parametrize("clause", ABOUT_TIME, ids=lambda clause: clause.name)
 def test_mia_is_answered_only_while_the_drawn_lease_lasts(clause):
     strips = strips_of(LEASE_READS, clause)
     for strip in (strips.whole, strips.struck):
@@ -83,9 +84,8 @@ def test_mia_is_answered_only_while_the_drawn_lease_lasts(clause):
         [mia] = [customer for customer in facts.customers if customer.name == "Mia"]
         leases = [bar for bar in facts.stopwatches.bars if bar.words.startswith("lease")]
         lease_lasts = any(bar.start <= facts.stopwatches.now < bar.end for bar in leases)
-        must_commit_first = clause.name == "an entry of its own term" and strip is strips.whole
 
-        assert mia.is_waiting == (must_commit_first or not lease_lasts)
+        assert mia.is_waiting == (not lease_lasts)
 
 
 @pytest.mark.parametrize(

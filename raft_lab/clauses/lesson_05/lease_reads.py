@@ -42,7 +42,7 @@ def _let_the_promises_end(s: Script, *servers: str) -> None:
 
 
 def _s1_has_a_lease(s: Script) -> None:
-    show_the_lease(s).begin(column=Column.OWNER).heartbeat("S1")
+    show_the_lease(s.begin(column=Column.OWNER)).heartbeat("S1")
     s.moment(
         Caption(
             "S1 has a lease.",
@@ -114,7 +114,7 @@ class UsesItsLeaseAtOnce(Server):
 
 
 def _ask_a_new_leader(s: Script) -> None:
-    moments.ben_buys_without_s3(show_the_lease(s, "S2", "S3").begin(column=Column.OWNER), is_counted=False)
+    moments.ben_buys_without_s3(s.begin(column=Column.OWNER))
     _let_the_promises_end(s.crash("S1"), "S2", "S3")
     s.elect("S2", "S3").ask("S2", "S3")
     s.moment(
@@ -122,7 +122,7 @@ def _ask_a_new_leader(s: Script) -> None:
             "S2 takes over, and gets a lease.",
             "S3 promises, but lacks Ben’s entry. So S2 cannot commit its no-op, or apply the sale.",
             fact=_has_promised(s, "S3") and not s.owner_on("S2"),
-            notes={"S2": "no commit yet"},
+            notes={"S2": "has a lease", "S3": "promises"},
             arrow=("S3", "S2"),
         )
     )
@@ -143,13 +143,13 @@ class CountsFromTheReply(Server):
 
 
 def _count_from_a_slow_reply(s: Script) -> None:
-    show_the_lease(s).begin(column=Column.OWNER).attempt("heartbeat", "S1").deliver("S1", "S2").hold("S2", "S1")
+    show_the_lease(s.begin(column=Column.OWNER)).attempt("heartbeat", "S1").deliver("S1", "S2").hold("S2", "S1")
     s.moment(
         Caption(
             "S2 answers a heartbeat.",
             "Its promise begins now, but its reply is very slow.",
             fact=_has_promised(s, "S2"),
-            notes={"S2": "slow reply"},
+            notes={"S1": "awaits S2’s reply"},
         )
     )
     _s3_sells_after_the_promises(s)
@@ -158,8 +158,7 @@ def _count_from_a_slow_reply(s: Script) -> None:
         s,
         whole="The slow reply arrives, but its heartbeat left too long ago. S1 has no lease.",
         struck="The slow reply arrives, and S1 starts a new lease. Then she asks S1.",
-        cause={"S1": "from the reply"},
-        arrow=("S2", "S1"),
+        cause={"S1": "counts from reply"},
     )
 
 
@@ -201,9 +200,9 @@ def _s3_asks_early(s: Script, event: str, struck_reason: str) -> None:
             f"S2 {event}, and ignores S3.",
             "It keeps its promise, so S3 cannot sell to Ben yet.",
             fact=not s.has_ticket("Ben"),
-            notes={"S2": event},
+            notes={"S3": "ignored by S2"},
         ),
-        Caption(f"S2 {event}, and elects S3.", struck_reason, fact=s.has_ticket("Ben"), arrow=("S2", "S3")),
+        Caption(f"S2 {event}, and elects S3.", struck_reason, fact=s.has_ticket("Ben")),
     )
     _mia_asks(
         s,

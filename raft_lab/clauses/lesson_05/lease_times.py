@@ -20,9 +20,10 @@ class _Span(NamedTuple):
     end_us: int
 
 
-def show_the_lease(s: Script, leader: str = "S1", follower: str = "S2") -> Script:
-    """Give the strip a time axis that begins now, with a leader's lease and a follower's promise to that leader."""
-    s.read_times = partial(_times, s, s.cluster.now, leader, follower)
+def show_the_lease(s: Script) -> Script:
+    """Give the strip a time axis that begins now, with S1's lease and S2's promise. S2's lane replaces its row."""
+    s.read_times = partial(_times, s, s.cluster.now, leader="S1", follower="S2")
+    s.rows = ("S1", "S3")
     return s
 
 

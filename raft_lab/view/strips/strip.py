@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from raft_lab.base.words import names
 from raft_lab.clauses.catalogue import CourseRule
-from raft_lab.clauses.clause import Clause
+from raft_lab.clauses.clause import Clause, OwnHarm
 from raft_lab.clauses.script import JOINT, OTHER_SEATS, Moment, Script
 from raft_lab.clauses.twins import harm_in_words, outcome_in_words, play_both
 from raft_lab.view.strips.facts import facts_at, tallies
@@ -58,7 +58,7 @@ class Strips(NamedTuple):
 def strips_of(rule: CourseRule, clause: Clause) -> Strips:
     """Play both runs of a clause, and return what their strips show."""
     twins = play_both(rule, clause)
-    whole, struck = ([_panel(moment, script) for moment in script.moments] for script in twins)
+    whole, struck = ([_panel(moment, script, clause) for moment in script.moments] for script in twins)
     parting = [
         (one.facts, one.notes) == (other.facts, other.notes) for one, other in zip(whole, struck, strict=True)
     ].index(False)
@@ -73,7 +73,9 @@ def strips_of(rule: CourseRule, clause: Clause) -> Strips:
     )
 
 
-def _panel(moment: Moment, script: Script) -> Panel:
+def _panel(moment: Moment, script: Script, clause: Clause) -> Panel:
+    if isinstance(clause.harm, OwnHarm) and clause.harm.is_a_wait:
+        moment = moment._replace(is_disaster=False)
     world, caption = moment.step.world, moment.caption
     panel = Panel(facts_at(moment, script), caption.notes, "", [], caption.arrow)
     if (count := caption.count) is None:
@@ -91,7 +93,7 @@ def _key(script: Script, panels: list[Panel]) -> str:
     if script.key:
         return script.key
     rows = [row for panel in panels for row in panel.facts.rows]
-    lists = [f"{name} = {names(sorted(voters))}" for name, voters in script.lists.items()]
+    lists = [f"{name} = {_in_brief(voters)}" for name, voters in script.lists.items()]
     if any(row.aside == JOINT for row in rows):
         lists.append(f"{JOINT} = both lists")
     sentences = [f"{'; '.join(lists)}."] if lists else []
@@ -110,6 +112,14 @@ def _key(script: Script, panels: list[Panel]) -> str:
     if any(not slip.words for row in rows for slip in row.slips):
         sentences.append("“–” is a no-op.")
     return " ".join(sentences)
+
+
+def _in_brief(voters: frozenset[str]) -> str:
+    """Name the servers of a list. Three or more in a row become "S1 to S3", so that the key fits into one line."""
+    numbers = sorted(int(name.removeprefix("S")) for name in voters)
+    if len(numbers) > 2 and numbers[-1] - numbers[0] == len(numbers) - 1:
+        return f"S{numbers[0]} to S{numbers[-1]}"
+    return names(sorted(voters))
 
 
 def rule_in_words(rule: CourseRule) -> str:
