@@ -138,7 +138,7 @@ def drawing_of(panel: Panel, layout: Layout, *, is_parting: bool) -> str:
     frame: dict[str, str | float] = {"stroke": ACCENT, "stroke_width": 3} if is_parting else {}
     parts = [box(1.5, 1.5, layout.width - 3, layout.height - 3, 12, fill=ground, **frame)]
     if layout.has_column:
-        parts.append(label(layout.width - _PADDING, _HEADING_HEIGHT + 2, facts.column, layout.width, QUIET, "end"))
+        parts.append(label(layout.width - _PADDING, _HEADING_HEIGHT, facts.column, layout.width, QUIET, "end"))
     if facts.first_index:
         parts.append(_indexes(facts, layout))
     if layout.axis and facts.stopwatches:
@@ -180,7 +180,7 @@ def svg_of(drawing: str, width: float, height: float, **attributes: str) -> str:
 
 def _indexes(facts: Facts, layout: Layout) -> str:
     """Number the places of the logs, above the first row."""
-    y = _HEADING_HEIGHT + 2
+    y = _HEADING_HEIGHT
     parts = [label(layout.lefts[0] - 4, y, "entry", layout.card_width, QUIET, "end")]
     for place in range(max(row.places for row in facts.rows)):
         left, right = layout.lefts[place : place + 2]
@@ -216,7 +216,7 @@ def _card(row: Row, width: float) -> str:
         label(width - 4, _BASELINE, state, width - name_room - (24 if row.leads else 12), Font(colour=ink), "end"),
     ]
     if row.leads:
-        parts.append(placed(name_room + 10, 11, element("g", CROWN.replace(PAPER, ink), transform="scale(.85)")))
+        parts.append(placed(name_room + 11, 11, element("g", CROWN.replace(PAPER, ink), transform="scale(.7)")))
     return "".join(parts)
 
 
@@ -275,7 +275,7 @@ def _customer(customer: Customer, facts: Facts) -> str:
     if customer.seat:
         parts += [
             label(39, 5, customer.name, 34, BOLD),
-            placed(104, 0, element("g", ticket(customer.seat), fill=INK), turn=-5),
+            placed(104, 0, element("g", ticket(customer.seat), fill=INK, transform="scale(.88)"), turn=-5),
         ]
     else:
         room = 100 if len(facts.customers) > 1 else 100 + _CUSTOMER_WIDTH
