@@ -52,13 +52,13 @@ def test_the_timer_shows_why_a_leader_works_beyond_the_gap(name, timer, overlap_
     assert lane(struck, "its timer") == timer
     assert lane(struck, "pod-b") == [("waited 15 s", 0, 15), ("works", 15, 22)]
     assert lane(struck, "shop") == [("overlap", 15, overlap_end)]
-    assert [words for words, _, _ in lane(whole, "shop")] == ["gap"]
+    assert [words for words, _, _ in lane(whole, "shop")] == ["closed"]
 
 
 def test_the_gap_stays_open_if_nobody_takes_over():
     whole, struck = twins("Taking over: after a silence")
 
-    assert (lane(whole, "shop"), lane(struck, "shop")) == ([("gap", 1, 15)], [("gap", 1, 31)])
+    assert (lane(whole, "shop"), lane(struck, "shop")) == ([("closed", 1, 15)], [("closed", 1, 31)])
 
 
 def test_a_frozen_leader_does_not_work():
@@ -68,11 +68,11 @@ def test_a_frozen_leader_does_not_work():
 def test_a_lock_ends_with_its_lease_only_if_it_is_attached():
     whole, struck = twins("Leases: attached keys")
 
-    assert (lane(whole, "lease", panel=2), lane(whole, "lock", panel=2)) == ([("with lock", 0, 5)], [("Ben", 0, 5)])
-    assert (lane(struck, "lease"), lane(struck, "lock")) == ([("no key", 0, 5)], [("Ben", 0, 16)])
+    assert (lane(whole, "lease", panel=2), lane(whole, "lock", panel=2)) == ([("with key", 0, 5)], [("Ben", 0, 5)])
+    assert (lane(struck, "lease"), lane(struck, "lock")) == ([("key not attached", 0, 5)], [("Ben", 0, 16)])
 
 
 def test_a_new_leader_extends_the_lease_or_ends_it_early():
     whole, struck = twins("Leases: the full TTL again")
 
-    assert (lane(whole, "lease")[-1], lane(struck, "lease")[-1]) == (("with lock", 6, 12), ("ended early", 6, 6))
+    assert (lane(whole, "lease")[-1], lane(struck, "lease")[-1]) == (("with key", 6, 12), ("ended early", 6, 6))

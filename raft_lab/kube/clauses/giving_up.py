@@ -13,7 +13,9 @@ CLAUSES = (
         struck=Line(pods_with(), pods_with(renew_deadline=14), "Without this clause:", starts_the_pods=True),
         director=WithDeadline,
         script=partial(
-            outstay_the_gap, struck_reason="It has waited 2 s, and tries to renew for 14 s. So it works until 16 s."
+            outstay_the_gap,
+            struck_note="pod-a still tries",
+            struck_reason="It has waited 2 s, and tries to renew for 14 s. So it works until 16 s.",
         ),
         condition="With a RenewDeadline of 14 s",
         reason="Nobody can tell pod-a to stop, so it must stop by itself before another pod’s 15 s can end.",

@@ -17,7 +17,11 @@ class WithDeadline(PodScript):
 
 
 def outstay_the_gap(
-    s: PodScript, *, struck_reason: str, whole_reason: str = "It has tried to renew from 2 s to 12 s, and has exited."
+    s: PodScript,
+    *,
+    struck_reason: str,
+    struck_note: str,
+    whole_reason: str = "It has tried to renew from 2 s to 12 s, and has exited.",
 ) -> None:
     """Cut pod-a off, and let it sell once more if it still works when pod-b starts."""
     s.start_by_the_line().electors.cut("pod-a")
@@ -32,7 +36,7 @@ def outstay_the_gap(
     s.run_to(14.5)
     s.moment(
         Caption("pod-a has stopped.", whole_reason, fact=not s.electors.workers, notes=_CUT_OFF),
-        Caption("pod-a still works.", struck_reason, fact=s.works("pod-a"), notes=_CUT_OFF),
+        Caption("pod-a still works.", struck_reason, fact=s.works("pod-a"), notes=_CUT_OFF | {"printer": struck_note}),
     )
     s.await_work("pod-b").sell("Ben", "pod-b").sell("Cleo", "pod-a").run_to(22)
     s.count_tickets(

@@ -77,8 +77,8 @@ def handovers(electors: Electors) -> Iterator[Bar]:
     turns = _spans(electors, WORKS)
     for (_, first_end), (second_start, second_end) in pairwise(turns):
         if first_end < second_start:
-            yield Bar("shop", "gap", first_end, second_start)
+            yield Bar("shop", "closed", first_end, second_start)
         else:
             yield Bar("shop", "overlap", second_start, min(first_end, second_end), BarKind.FAULT)
     if not electors.timeline.now(WORKS):
-        yield Bar("shop", "gap", max(end for _, end in turns), clock_s(electors, electors.now_us))
+        yield Bar("shop", "closed", max(end for _, end in turns), clock_s(electors, electors.now_us))

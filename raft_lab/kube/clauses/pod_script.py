@@ -40,8 +40,8 @@ class PodScript(Script):
     """
 
     key = (
-        "A new leader asks the printer once for the next free seat, and then counts on. "
-        "Colour: a pod works. White: a wait. Black: trouble. Takeover times are staged."
+        "A new leader asks the printer once for the next free seat, and then counts. "
+        "Colour: a pod works. White: a wait. Black: trouble. We staged when the pods read."
     )
     shows_handovers = True
     shows_tokens = False  # the lesson first asks which number a token can be
@@ -136,7 +136,7 @@ class PodScript(Script):
 
     def own_facts(self) -> Facts:
         holder = (self._slip(self.holder, self.holder, self.token_of(self.holder)),) if self.holder else ()
-        lease = Row("Lease", _OTHERS_COLOUR, slips=holder, state="names" if holder else "is free")
+        lease = Row("Lease", _OTHERS_COLOUR, slips=holder, state="holder:" if holder else "is free")
         tickets = tuple(self._slip(f"seat {job.seat}", job.pod, job.token) for job in self.printer.printed)
         fence = f"token {self.printer.highest_token}" if self.printer.highest_token else ""
         rows = (

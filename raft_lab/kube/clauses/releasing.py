@@ -149,6 +149,7 @@ CLAUSES = (
         director=WithDeadline,
         script=partial(
             outstay_the_gap,
+            struck_note="pod-a’s release hangs",
             struck_reason="At 12 s, it tries to erase its name. It works until that request times out, here for 5 s.",
             whole_reason="At 12 s, it has tried to erase its name. That request has timed out after only 2 s.",
         ),

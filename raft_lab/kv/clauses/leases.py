@@ -95,6 +95,7 @@ def _apply_on_both_sides_of_the_end(s: StoreScript) -> None:
             headline,
             "By its own clock, the lease is over. So it gives Cleo the lock.",
             fact=s.contents("S2") == {"lock": "Cleo"} != s.contents("S1"),
+            notes={"S2": "by its clock"},
         ),
     )
     _cleo_keeps_trying(

@@ -60,7 +60,7 @@ class LockScript(StoreScript):
         if is_gone and end < deadline:
             yield Bar("lease", "ended early", start, end)
         else:
-            yield Bar("lease", "with lock" if lease.keys else "no key", start, deadline)
+            yield Bar("lease", "with key" if lease.keys else "key not attached", start, deadline)
 
     def _lock_bars(self, lane: str, member: str) -> Iterator[Bar]:
         def holder(world: World) -> str:

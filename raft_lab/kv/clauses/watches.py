@@ -51,6 +51,7 @@ def _skip_the_compacted(s: StoreScript) -> None:
             "etcd cancels the page’s watch.",
             "A compaction at revision 6 has erased the only record that Ben left.",
             fact=watch.ended and revision == 6,
+            notes={"etcd": "compacts"},
         )
     )
     _follow(s, s.line(store=s.store, old_copy=old.kvs), s.store.watch("seat", prefix=True, revision=revision + 1))
@@ -64,6 +65,7 @@ def _skip_the_compacted(s: StoreScript) -> None:
             "The page just starts a new watch.",
             "It gets Eva’s sale, but the page has missed revision 5 for good.",
             fact=s.is_harmed,
+            notes={"etcd": "no new read"},
         ),
     )
 
@@ -91,6 +93,7 @@ def _watch_from_now(s: StoreScript) -> None:
             "The page watches from now on.",
             "It gets Eva’s sale, but the page has missed revision 4 for good.",
             fact=s.is_harmed,
+            notes={"etcd": "late watch"},
         ),
     )
 
