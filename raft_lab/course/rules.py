@@ -39,7 +39,10 @@ def run_of(name: str, *, struck: bool = True) -> "Cluster | Electors":
     """Return the run that a clause's strip shows, so that you can go on with it in Python or in its `lab()`.
 
     In lessons 01 to 05, you get a cluster at the strip's first moment. In its lab, "Next" leads through the other
-    moments. If a clause of lesson 07 is a setting of the pods, you get these pods at the strip's last moment.
+    moments. A move of your own leaves that story; to return, undo it, or call this function again.
+
+    If a clause of lesson 07 is a setting of the pods, you get these pods at the first moment, and need only let time
+    pass. Their lab counts from the start of etcd, so its clock is about 1.6 s ahead of the strip's.
 
     Args:
         name: a clause's name, as in "Joint consensus: each list". A rule's name stands for its main clause.
@@ -60,7 +63,10 @@ def run_of(name: str, *, struck: bool = True) -> "Cluster | Electors":
     if not (has_shop(clause) or has_pods(clause)):
         raise RaftLabError(f"no lab can show the run of {name!r}; to see its strip, call course.rule({name!r})")
     script = play(its_rule, clause, is_struck=struck)
-    return at_first_moment(script) if has_shop(clause) else cast("PodScript", script).electors
+    if has_shop(clause):
+        return at_first_moment(script)
+    script.cluster.goto(script.moments[0].step)
+    return cast("PodScript", script).electors
 
 
 def _named(name: str) -> catalogue.Named:

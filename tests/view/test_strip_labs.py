@@ -51,9 +51,15 @@ def test_a_pods_line_leads_up_to_the_overlap(name):
     only_waits = name == "Releasing: erasing its name"
 
     assert lab.electors is pods
+    assert "pod-b" not in pods.workers
+    assert not pods.overlaps()
+
+    with_the_whole_rule = course.run_of(name, struck=False)
+    for each in (pods, with_the_whole_rule):
+        each.run(22)
     assert "pod-b" in pods.workers
     assert bool(pods.overlaps()) is not only_waits
-    assert not course.run_of(name, struck=False).overlaps()
+    assert not with_the_whole_rule.overlaps()
 
 
 def test_every_other_line_says_whose_code_it_changes():
@@ -107,5 +113,6 @@ def test_the_main_button_leads_through_the_moments_and_only_the_harm_is_loud(pag
         shown.click(lab.get_by_role("button", name="Next", exact=True))
 
     lab.locator(".rl-band", has_text=last_headline).wait_for()
+    assert "Two tickets" not in lab.locator(".rl-band").inner_text()
     lab.get_by_role("button", name="Watch again").wait_for()
     assert (lab.get_attribute("data-disaster") is not None) is ends_loudly

@@ -104,5 +104,5 @@ def test_a_strip_about_sessions_shows_dans_row(name, position, rows):
 
     assert list(panel.facts.sessions) == rows
     for _, words in rows:
-        assert (words or "none") in drawing_of(panel, strips.layout, is_parting=False)
+        assert (words or "no row") in drawing_of(panel, strips.layout, is_parting=False)
         assert (words or "none") in description_of(panel)

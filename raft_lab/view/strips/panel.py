@@ -238,9 +238,11 @@ def _whose_session(session: SessionRow) -> str:
 def _session(session: SessionRow, width: float) -> str:
     left = width - _PADDING - _SESSION_WIDTH
     parts = [label(_PADDING, _BASELINE, _whose_session(session), left - _PADDING, QUIET)]
+    words = label(left + 5, _BASELINE, session.words or "no row", _SESSION_WIDTH - 10, BOLD)
     if session.words:
-        parts.append(box(left, 1.5, _SESSION_WIDTH, _SESSION_HEIGHT - 3, 2, fill=PAPER, stroke=INK, stroke_width=1))
-    return "".join(parts) + label(left + 5, _BASELINE, session.words or "none", _SESSION_WIDTH - 8, BOLD)
+        paper = box(left, 1.5, _SESSION_WIDTH, _SESSION_HEIGHT - 3, 2, fill=PAPER, stroke=INK, stroke_width=1)
+        words = element("g", paper + words, fill=INK)  # it stays white in a dark theme
+    return "".join([*parts, words])
 
 
 def _tear(y: float, width: float) -> str:

@@ -67,9 +67,9 @@ class TimeAxis:
         inside, behind = width - 2 * _INSET, limit - left - width - _INSET
         if PLAIN.width_of(bar.words) > inside and behind > inside:
             words = label(left + width + _INSET, top + _BASELINE, bar.words, behind)
-            return element("g", shape, data_bar=bar.kind.name) + words
+            return element("g", shape, data_bar="true") + words
         words = label(left + width / 2, top + _BASELINE, bar.words, inside, Font(colour=ink), "middle")
-        return element("g", shape + words, data_bar=bar.kind.name)
+        return element("g", shape + words, fill=INK, data_bar="true")  # a bar keeps its colours in a dark theme
 
 
 def _colours_of(bar: Bar) -> tuple[str, str]:

@@ -239,7 +239,8 @@ export class Painter {
     const verdict = this.lab.widgetFrame.aside.querySelector(".rl-verdict")?.textContent ?? "";
     const clock = this.lab.transport.toolbar.loneClockPart();
     const innerAlarm = this.lab.story.innerAlarmOf(this.lab.session.tape.frame(this.#shownStep));
-    const aside = { hasGoal, verdict, clock, innerAlarm, showsSingleSteps: this.lab.parts.showsSingleSteps };
+    const { showsSingleSteps } = this.lab.parts;
+    const aside = { hasGoal, verdict, clock, innerAlarm, showsSingleSteps, tellsAStrip: Boolean(this.lab.story.plan) };
     const texts = captionOfStep(this.lab.session, this.#shownStep, this.#alarm, aside);
     this.lab.widgetFrame.caption.show(this.pace.readablePart(this.#shownStep, texts));
     this.lab.narrator.caption = texts;

@@ -16,16 +16,18 @@ import { LONGEST_REASON, reasonBelow, sentencesOf, wordsOf } from "../run/key_st
  * @param {boolean} aside.showsSingleSteps then the timeline is where the count of key steps would be
  * @param {Value} aside.clock the step's number and time, if the lab shows them here
  * @param {string} aside.innerAlarm the headline of a disaster that the band only mentions, or ""
+ * @param {boolean} aside.tellsAStrip the caption of a strip's moment already names its harm
  * @returns {import("../frame/caption.js").CaptionTexts}
  */
-export function captionOfStep(session, stepId, alarm, { hasGoal, verdict, showsSingleSteps, clock, innerAlarm }) {
+export function captionOfStep(session, stepId, alarm, aside) {
+  const { hasGoal, verdict, showsSingleSteps, clock, innerAlarm, tellsAStrip } = aside;
   const { tape, title, guide, telling, playing, speed, live } = session;
   const { disaster, isAnnouncing, isImminent } = alarm;
   const keyStep = telling.stop?.step === stepId ? telling.stop : undefined;
   const remark = guide.remark?.step === stepId && !(hasGoal && guide.isOpen) ? guide.remark : undefined;
   const own = wordsOf(tape.step(stepId));
   let words = keyStep ?? { headline: remark?.headline || own.headline, reason: remark?.words || own.reason };
-  if (disaster && isAnnouncing) words = announcementOf(disaster, keyStep, verdict);
+  if (disaster && isAnnouncing && !(keyStep && tellsAStrip)) words = announcementOf(disaster, keyStep, verdict);
   if (isImminent) words = { headline: "", reason: "" };
   // The name of a missing rule could give the answer away, so a title takes its place until the reader has guessed.
   const hidesChanges = Boolean(title) && guide.isOpen && !hasGoal;
