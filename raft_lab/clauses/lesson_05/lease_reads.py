@@ -198,7 +198,7 @@ def _s3_asks_early(s: Script, event: str, struck_reason: str) -> None:
     s.moment(
         Caption(
             f"S2 {event}, and ignores S3.",
-            "It keeps its promise, so S3 cannot sell to Ben yet.",
+            "A lease may still rest on it, so it waits. S3 cannot sell to Ben yet.",
             fact=not s.has_ticket("Ben"),
             notes={"S3": "ignored by S2"},
         ),

@@ -53,7 +53,7 @@ CLAUSES = (
         director=WithDeadline,
         script=partial(
             outstay_the_gap,
-            struck_note="pod-a does not exit",
+            struck_note="it does not exit",
             struck_reason="Its elector gave up at 12 s. But the thread that prints takes 20 s more to stop.",
         ),
         condition="If the program runs on",

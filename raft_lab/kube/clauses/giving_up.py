@@ -14,7 +14,7 @@ CLAUSES = (
         director=WithDeadline,
         script=partial(
             outstay_the_gap,
-            struck_note="pod-a still tries",
+            struck_note="it still tries",
             struck_reason="It has waited 2 s, and tries to renew for 14 s. So it works until 16 s.",
         ),
         condition="With a RenewDeadline of 14 s",

@@ -36,7 +36,7 @@ def outstay_the_gap(
     s.run_to(14.5)
     s.moment(
         Caption("pod-a has stopped.", whole_reason, fact=not s.electors.workers, notes=_CUT_OFF),
-        Caption("pod-a still works.", struck_reason, fact=s.works("pod-a"), notes=_CUT_OFF | {"printer": struck_note}),
+        Caption("pod-a still works.", struck_reason, fact=s.works("pod-a"), notes={"Lease": struck_note}),
     )
     s.await_work("pod-b").sell("Ben", "pod-b").sell("Cleo", "pod-a").run_to(22)
     s.count_tickets(

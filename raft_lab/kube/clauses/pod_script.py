@@ -41,7 +41,7 @@ class PodScript(Script):
 
     key = (
         "A new leader asks the printer once for the next free seat, and then counts. "
-        "Colour: a pod works. White: a wait. Black: trouble. We staged when the pods read."
+        "Colour: a pod works. White: its latest wait. Black: trouble. We staged when the pods read."
     )
     shows_handovers = True
     shows_tokens = False  # the lesson first asks which number a token can be

@@ -55,7 +55,7 @@ def _release_beside_unfinished_work(s: PodScript) -> None:
     s.moment(
         Caption(
             "Ada stops pod-a on purpose.",
-            "It ends its work, erases its name, and exits.",
+            "It first ends its work, which is quick here. Then it erases its name.",
             fact=not s.holder and not s.works("pod-a"),
         ),
         Caption(
@@ -149,9 +149,9 @@ CLAUSES = (
         director=WithDeadline,
         script=partial(
             outstay_the_gap,
-            struck_note="pod-a’s release hangs",
+            struck_note="its release hangs",
             struck_reason="At 12 s, it tries to erase its name. It works until that request times out, here for 5 s.",
-            whole_reason="At 12 s, it has tried to erase its name. That request has timed out after only 2 s.",
+            whole_reason="As in client-go, it worked while its release hung. But that timed out after only 2 s.",
         ),
         condition="If a release hangs for too long",
         reason="A leader that is cut off tries to release, too. client-go lets it work until that request ends.",
