@@ -14,6 +14,7 @@ from raft_lab.sim.narration.facts.rival_leaders import meets_rival
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.facts.sessions import sessions_left_out
 from raft_lab.sim.narration.wording import Entries, Fact
+from raft_lab.sim.own_quorums import OwnQuorums
 
 
 def changes(step: ServerStep) -> list[Fact]:
@@ -83,9 +84,11 @@ def _election_result(step: ServerStep) -> Fact:
     votes = _votes_received(step)
     if not votes:
         return step.fact("leads_without_votes", term=term)
-    if not step.quorums.are_majorities:
+    voters = group_without_majority(configuration, votes)
+    is_miscounted = isinstance(step.quorums, OwnQuorums) and not step.quorums.overlap and bool(voters)
+    if not step.quorums.are_majorities and not is_miscounted:  # quorums that can miss each other excuse nothing
         return _result_with_quorums(step, votes)
-    if voters := group_without_majority(configuration, votes):
+    if voters:
         kind = "leads_without_joint_majority" if configuration.is_joint else "leads_without_majority"
         return step.fact(kind, term=term, votes=votes, voters=voters)
     voted_twice = _voted_twice(step, votes)
