@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import Any, ClassVar
 
+from raft_lab.base.errors import with_python
 from raft_lab.raft import Event, State, state as events
 from raft_lab.sim.actions.action import Action, OnServer
 from raft_lab.sim.traits import ServerTraits
@@ -30,7 +31,7 @@ class Timeout(OnServer):
         if not traits.configuration_of(state).is_voter(state.id):
             return f"{state.id} is not a voting member of {state.configuration}, so it never starts an election"
         if traits.has_own_campaigning_rule:
-            return f"{state.id} has no election timer, because its may_campaign() returns False"
+            return with_python(f"{state.id} has no election timer", ", because its may_campaign() returns False")
         return f"{state.id} has no election timer, so it starts no election"
 
 
