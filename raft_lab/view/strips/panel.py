@@ -277,7 +277,7 @@ def _customer(customer: Customer, facts: Facts) -> str:
     if customer.seat:
         parts += [
             label(39, 5, customer.name, 34, BOLD),
-            placed(104, 0, element("g", ticket(customer.seat), fill=INK, transform="scale(.88)"), turn=-5),
+            placed(104, 0, element("g", ticket(customer.seat), fill=INK), turn=-3),
         ]
     else:
         room = 100 if len(facts.customers) > 1 else 100 + _CUSTOMER_WIDTH
