@@ -39,7 +39,7 @@ def test_labs_and_a_slider_reopen_from_a_small_file_in_the_format_of_ipywidgets(
     notebook.await_in_file(holds_step_1)
     saved = notebook.save()
     assert all(isinstance(cell["outputs"][0]["data"][VIEW]["model_id"], str) for cell in saved["cells"][1:])
-    assert notebook.path.stat().st_size < 300_000  # the script alone has 225 kB
+    assert notebook.path.stat().st_size < 300_000  # the script alone has nearly 250 kB
     without_widgets = HTMLExporter(Config({"ClearMetadataPreprocessor": {"enabled": True}}))
     page, _ = without_widgets.from_filename(str(notebook.path))
     assert page.count('src="data:image/svg+xml;base64,') == 2  # a picture of each lab

@@ -79,7 +79,7 @@ def test_a_packed_script_names_its_entry_and_has_no_jsdoc(tmp_path):
     entry = str(written(tmp_path / "main.js", f"/** One line. */\n{code}\n  /**\n   * Several lines.\n   */\n"))
     script = str(Script(entry))
     [packed] = re.findall(r'const packed = "(.*)";', script)
-    assert zlib.decompress(base64.b64decode(packed)).decode().strip() == code
+    assert zlib.decompress(base64.b64decode(packed)).decode().strip() == "const a = (1);\nconst b = 2;"
     assert (entry_of(script), entry_of(code)) == (entry, "")
 
 

@@ -24,6 +24,7 @@ _EXPORT = re.compile(r"^export (?=(?:async )?(?:function\*?|class|const) ([\w$]+
 _DEFAULT_EXPORT = re.compile(r"^export default (?=\{|[\w$]+[(;])", re.MULTILINE)
 _KNOWN_FORMS = re.compile(f"{_IMPORT.pattern}|{_EXPORT.pattern}|{_DEFAULT_EXPORT.pattern}", re.MULTILINE)
 _COMMENT_LINES = re.compile(r"^ *(?:/\*\*[^*]*\*+(?:[^/*][^*]*\*+)*/|// .*)$", re.MULTILINE)
+_TYPE_CAST = re.compile(r"/\*\* @type \{[^*\n]*\} \*/ ?")
 
 _REFUSED = {
     r"^ *import(?: *[{*\"']| [\w$]+(?: from|, [{*]))": (
@@ -46,7 +47,7 @@ class _Export(NamedTuple):
 
 
 def joined_scripts(entry: Path) -> str:
-    """Return one module with the exports of `entry`, and without the comments that have lines of their own.
+    """Return one module with the exports of `entry`, without type casts and comments on lines of their own.
 
     Raises:
         CannotBundle: if a script has a form that cannot be joined, or imports something that does not exist.
@@ -110,7 +111,7 @@ def _without_imports(source: SourceFile, constants: dict[Path, dict[str, str]]) 
         needed = {name: constants[path][name] for path, name in _imported_by(statement, source)}
         return "".join(f"const {name} = {constant};" for name, constant in needed.items() if name != constant)
 
-    return _with_less_space(_IMPORT.sub(aliases, source.text))
+    return _with_less_space(_TYPE_CAST.sub("", _IMPORT.sub(aliases, source.text)))
 
 
 def _with_less_space(script: str) -> str:
