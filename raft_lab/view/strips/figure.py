@@ -80,6 +80,8 @@ def _band(strip: Strip, room: float, *, is_struck: bool) -> Block:
     ink, soft = (PAPER, PAPER) if is_loud else (INK, SOFT)
     headline = paragraph(2 * MARGIN, strip.headline, room - 2 * MARGIN, Font(20, True, ink))
     words = stacked(headline, paragraph(2 * MARGIN, strip.reason, room - 2 * MARGIN, Font(14, colour=soft)), padding=10)
-    fill, border = (ALARM, None) if is_loud else (FLOOR if is_struck else PAPER, LINE)
-    ground = box(MARGIN, 0, room, words.height, 9, fill=fill, stroke=border)
+    if is_loud:
+        ground = box(MARGIN, 0, room, words.height, 9, fill=ALARM, stroke=None)
+    else:
+        ground = box(MARGIN, 0, room, words.height, 9, fill=FLOOR if is_struck else PAPER, stroke=LINE)
     return Block(ground + words.drawing, words.height)
