@@ -26,13 +26,15 @@ def note(text: str, id: str) -> NotebookNode:
 
 
 def add_notes(lesson: Path, *, at_the_end: bool = True) -> None:
-    """Put a note at the start of a lesson, after each cell that ends a sitting, and by default near the end."""
+    """Put a note at the start of a lesson, where a sitting or a part ends, and by default near the end."""
     notebook = nbformat.read(lesson, as_version=4)
     is_tour = lesson.name.startswith("00-")  # it has no graded work, and a visitor should see the shop first
     cells = [] if is_tour else [note(AT_THE_START, "start")]
     for cell in notebook.cells:
         if cell.id.startswith("binder-"):  # from an earlier run
             continue
+        if cell.id.endswith("-part-1-map"):  # students leave through its links
+            cells.append(note(AT_A_BREAK, f"{cell.id}-note"))
         cells.append(cell)
         if cell.id.endswith("-break"):
             cells.append(note(AT_A_BREAK, f"{cell.id}-note"))

@@ -55,7 +55,7 @@ def test_each_lesson_reminds_students_to_download_it_and_is_otherwise_the_same(i
         for folder in (LESSONS, image.home / "lessons")
     )
     notes = [cell for cell in on_binder if "**Download**" in "".join(cell["source"])]
-    breaks = [cell for cell in original if cell["id"].endswith("-break")]
+    breaks = [cell for cell in original if cell["id"].endswith(("-break", "-part-1-map"))]
 
     assert [cell for cell in on_binder if cell not in notes] == original
     assert (on_binder[0] in notes) == (name != "00-start-here")

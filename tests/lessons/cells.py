@@ -18,6 +18,7 @@ LESSONS = sorted(originals.LESSONS.glob("*.ipynb"))
 TOUR = LESSONS[0]
 COURSE = LESSONS[1:8]
 CARD = re.compile(r'course\.rule\("(.+)"\)')
+PART_2 = re.compile(r"(?m)^#+ Part 2\b")
 TOPICS = [module.name for module in pkgutil.iter_modules(scenes.__path__)]
 
 
@@ -27,16 +28,33 @@ def code_cells(lesson):
     return [cell for cell in nbformat.read(lesson, as_version=4).cells if cell.cell_type == "code"]
 
 
-def imports_of(lesson):
-    """Return the lines with which a lesson imports its names. They are in its first cell that is not graded."""
-    first = next(cell for cell in code_cells(lesson) if "nbgrader" not in cell.metadata)
+@functools.cache
+def parts_of(lesson):
+    """Return the cells of each part of a lesson. Without a heading that begins with "Part 2", it has only one."""
+    parts = [[]]
+    for cell in nbformat.read(lesson, as_version=4).cells:
+        if cell.cell_type == "markdown" and PART_2.search(cell.source):
+            parts.append([])
+        parts[-1].append(cell)
+    return parts
+
+
+def ungraded_code(cells):
+    return [cell for cell in cells if cell.cell_type == "code" and "nbgrader" not in cell.metadata]
+
+
+def imports_of(part):
+    """Return the lines with which a part imports its names. They are in its first code cell that is not graded."""
+    first = ungraded_code(part)[0]
     return "\n".join(re.findall(r"(?m)^(?:from|import) .*", first.source))
 
 
 def source_of(cell_id):
-    """Return the code of a cell such as "l2-drive", after the imports of its lesson."""
-    [(lesson, cell)] = [(path, cell) for path in LESSONS for cell in code_cells(path) if cell.id == cell_id]
-    return f"{imports_of(lesson)}\n{cell.source}"
+    """Return the code of a cell such as "l2-drive", after the imports of its part."""
+    [(part, cell)] = [
+        (part, cell) for path in LESSONS for part in parts_of(path) for cell in part if cell.id == cell_id
+    ]
+    return f"{imports_of(part)}\n{cell.source}"
 
 
 def changed(source, old, new):

@@ -2,9 +2,7 @@
 
 import re
 
-import nbformat
-
-from lessons.cells import CARD, LESSONS, with_its_scenes
+from lessons.cells import CARD, LESSONS, parts_of, with_its_scenes
 from raft_lab.course.lessons.graded import GRADED, called
 from raft_lab.course.questions import question
 from raft_lab.game import LEVELS
@@ -22,12 +20,15 @@ LEVEL_MINUTES = 3  # to play a level of the game
 QUESTION_MINUTES = 0.5  # to think, beyond reading the question, its answers and one explanation
 LINE_MINUTES = 0.1  # to read a line of code, and look at its result
 POINT_MINUTES = 2.5
+SHIFT_MINUTES = 5
 PRACTICE_MINUTES = 4  # to get three questions of one kind right in a row
 MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage includes finding its mistakes
     "tour-majorities-picture": 1,
     "tour-drive-cluster": 1,
     "tour-rule-lab": 2,
     "tour-one-list-lab": 3,
+    "l1-majority-picture": 1,
+    "l1-drive-step": 1,
     "l2-matching-proof": 2,
     "l2-completeness-proof": 4,
     "l4-first-lab": 2,
@@ -67,6 +68,7 @@ def _counted_minutes(cell):
     if "# YOUR CODE" in source:
         return total
     total += LINE_MINUTES * sum(bool(line.strip()) and "import " not in line for line in cell.source.splitlines())
+    total += SHIFT_MINUTES * ("-shift-" in cell.id)
     total += LAB_MINUTES * len(LAB.findall(source))
     total += sum(STRIP_MINUTES if ":" in name else RULE_MINUTES for name in CARD.findall(cell.source))
     total += PUZZLE_MINUTES * len(re.findall(r"(?<!raft_lab)\.play\(|review\(|quorum_grid\(", source))
@@ -96,9 +98,18 @@ def _reading(text):
 
 
 def sittings(path):
-    """Return the minutes of each sitting of a lesson. A cell whose id ends with `-break` ends one."""
+    """Return the minutes of each sitting of a lesson. A part ends one, and so does a cell whose id ends in `-break`."""
+    return [sitting for part in parts_of(path) for sitting in _sittings_in(part)]
+
+
+def minutes_of_parts(path):
+    """Return the minutes of each part of a lesson. Its optional practice does not count."""
+    return [sum(_sittings_in(part)) for part in parts_of(path)]
+
+
+def _sittings_in(part):
     found = [0.0]
-    for cell in nbformat.read(path, as_version=4).cells:
+    for cell in part:
         if count := SITTINGS_OF_A_STAGE.get(cell.id):
             found[-1] += minutes(cell) / count
             found += [minutes(cell) / count] * (count - 1) + [0.0]
@@ -110,4 +121,4 @@ def sittings(path):
 
 if __name__ == "__main__":
     for path in LESSONS:
-        print(path.stem, sittings(path))
+        print(path.stem, "parts:", minutes_of_parts(path), "sittings:", sittings(path))

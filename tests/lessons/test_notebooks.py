@@ -8,7 +8,7 @@ import nbformat
 import pytest
 
 from lessons import originals, shipping
-from lessons.cells import LESSONS, marks_of
+from lessons.cells import LESSONS, marks_of, parts_of
 from lessons.running import run
 from lessons.stills import ILLUSTRATED
 from raft_lab.course.copies import shipped
@@ -68,6 +68,15 @@ def test_a_lesson_runs_without_errors(path: Path, tmp_path: Path, monkeypatch: p
     if path.name >= "02":  # each takes seconds, and CI runs it twice anyway: in `experiments/`, and in a browser
         book.cells = [cell for cell in book.cells if not cell.id.endswith("-experiment-chart")]
     book.cells.insert(0, nbformat.v4.new_code_cell(REQUIRE_PORTABLE_CODE))
+
+    run(book, tmp_path)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("path", [lesson for lesson in LESSONS_TO_RUN if len(parts_of(*lesson.values)) == 2])
+def test_a_second_part_runs_by_itself_in_a_new_kernel(path: Path, tmp_path: Path) -> None:
+    book = nbformat.read(path, as_version=4)
+    del book.cells[: len(parts_of(path)[0])]
 
     run(book, tmp_path)
 

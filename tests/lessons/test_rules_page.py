@@ -5,7 +5,7 @@ import re
 import nbformat
 import pytest
 
-from lessons.cells import CARD, COURSE
+from lessons.cells import CARD, COURSE, parts_of
 from lessons.rules_page import PAGE, rules_page
 from raft_lab.clauses.catalogue import course_rules, find
 
@@ -23,11 +23,20 @@ def rules_of(lesson):
     return [rule for rule in course_rules() if rule.lesson == lesson.name[:2]]
 
 
+def cards_in(cells):
+    return [find(name) for cell in cells if cell.cell_type == "code" for name in CARD.findall(cell.source)]
+
+
 @each_lesson
 def test_a_lesson_has_one_card_for_each_of_its_rules(lesson):
-    code = "\n".join(cell.source for cell in cells_of(lesson) if cell.cell_type == "code")
+    """A first part may show a single clause's strip. The second part then need not repeat that card."""
+    *first_parts, last_part = parts_of(lesson)
+    strips = [card for part in first_parts for card in cards_in(part)]
+    cards = [card.rule for card in cards_in(last_part)]
+    shown = [card.rule for card in strips]
 
-    assert [find(name).rule for name in CARD.findall(code)] == rules_of(lesson)
+    assert all(card.clause for card in strips)
+    assert cards == [rule for rule in rules_of(lesson) if rule in cards or rule not in shown]
 
 
 @each_lesson

@@ -8,22 +8,22 @@ import symtable
 import nbformat
 import pytest
 
-from lessons.cells import COURSE, LESSONS, TOUR, code_cells, imports_of
-from lessons.sittings import sittings
+from lessons.cells import COURSE, LESSONS, TOUR, code_cells, imports_of, parts_of, ungraded_code
+from lessons.sittings import minutes_of_parts, sittings
 from raft_lab.tools.website.content.lesson_pages import read_lesson
 
 pytestmark = pytest.mark.slow
 
 GIVEN_BY_A_NOTEBOOK = {"display", *dir(builtins)}
+IN_TWO_PARTS = [lesson for lesson in LESSONS if len(parts_of(lesson)) == 2]
 
 
 def each_of(lessons):
     return pytest.mark.parametrize("lesson", lessons, ids=lambda lesson: lesson.stem)
 
 
-def ungraded_lines(lesson):
-    cells = [cell for cell in code_cells(lesson) if "nbgrader" not in cell.metadata]
-    return [line for cell in cells for line in cell.source.splitlines() if line.strip()]
+def ungraded_lines(cells):
+    return [line for cell in ungraded_code(cells) for line in cell.source.splitlines() if line.strip()]
 
 
 def names_made_by(source):
@@ -46,26 +46,39 @@ def test_a_sitting_takes_at_most_45_minutes(lesson):
 
 
 def test_imports_are_at_most_a_tenth_of_the_courses_ungraded_code():
-    lines = [line for lesson in COURSE for line in ungraded_lines(lesson)]
+    lines = [line for lesson in COURSE for line in ungraded_lines(code_cells(lesson))]
     assert sum(line.lstrip().startswith(("import ", "from ", "needs(")) for line in lines) <= len(lines) / 10
 
 
 @each_of(LESSONS)
-def test_each_name_is_imported_once_outside_graded_cells(lesson):
-    nodes = ast.walk(ast.parse("\n".join(ungraded_lines(lesson))))
-    imported = [node.name for node in nodes if isinstance(node, ast.alias)]
-    assert len(imported) == len(set(imported))
+def test_a_part_imports_each_name_once_outside_graded_cells(lesson):
+    for part in parts_of(lesson):
+        nodes = ast.walk(ast.parse("\n".join(ungraded_lines(part))))
+        imported = [node.name for node in nodes if isinstance(node, ast.alias)]
+        assert len(imported) == len(set(imported))
 
 
 @each_of(LESSONS)
 def test_a_sitting_needs_only_the_imports_and_a_graded_cell_needs_nothing(lesson):
-    known = names_made_by(imports_of(lesson))
-    for cell in nbformat.read(lesson, as_version=4).cells:
-        if cell.id.endswith("-break"):
-            known = names_made_by(imports_of(lesson))
-        if cell.cell_type == "code":
-            assert names_needed_by(cell.source) <= (set() if "nbgrader" in cell.metadata else known), cell.id
-            known |= names_made_by(cell.source)
+    for part in parts_of(lesson):
+        known = names_made_by(imports_of(part))
+        for cell in part:
+            if cell.id.endswith("-break"):
+                known = names_made_by(imports_of(part))
+            if cell.cell_type == "code":
+                assert names_needed_by(cell.source) <= (set() if "nbgrader" in cell.metadata else known), cell.id
+                known |= names_made_by(cell.source)
+
+
+@each_of(IN_TWO_PARTS)
+def test_a_first_part_is_short_and_has_a_shift_but_no_graded_code(lesson):
+    first, _second = parts_of(lesson)
+
+    assert minutes_of_parts(lesson)[0] <= 35
+    assert any("-shift-" in cell.id for cell in ungraded_code(first))
+    assert not any("nbgrader" in cell.metadata for cell in first)
+    assert first[-1].id == f"l{int(lesson.name[:2])}-part-1-map"
+    assert first[-1].source == f'course.course_map("{lesson.name[:2]}", part=1)'
 
 
 @each_of(COURSE)

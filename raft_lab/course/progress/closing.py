@@ -1,14 +1,13 @@
-"""The small cell that closes a lesson: its ticks, the way on, and the whole map behind a fold."""
+"""The small cell that closes a lesson or its first part: its ticks, the way on, and the whole map behind a fold."""
 
+from dataclasses import replace
 from html import escape
 
 from raft_lab.course.progress import folder, look, map_html, places
 from raft_lab.course.progress.map_html import Card, Summary
 
 _GAME = "12"
-_PRACTICE = "13"
 _CAPSTONE = "14"
-_LESSONS_WITH_PRACTICE = ("01", "02")
 _PAGES = {"figure-2.md": "all rules", "glossary.md": "the glossary"}
 
 
@@ -17,12 +16,25 @@ def draw(lesson: Card, cards: tuple[Card, ...], summary: Summary) -> str:
     following = lesson_after(lesson, cards)
     button = look.button(following.address, way_on(following)) if following else ""
     notes = [_more_to_do(lesson, cards), map_html.age_of(summary)]
+    return _frame(headline(lesson), lesson, notes, button, cards, summary)
+
+
+def draw_part_1(lesson: Card, cards: tuple[Card, ...], summary: Summary) -> str:
+    """Return the end of a first part as HTML. It leads to the second part, and to the next lesson."""
+    buttons = look.button(places.address_of_part_2(lesson.stop.notebook), way_to_part_2(lesson))
+    if following := lesson_after(lesson, cards):
+        buttons += look.button(following.address, way_past_part_2(following), is_primary=False)
+    buttons = f'<div style="display:flex;flex-wrap:wrap;gap:8px">{buttons}</div>'
+    return _frame(headline_of_part_1(lesson), part_1_of(lesson), [map_html.age_of(summary)], buttons, cards, summary)
+
+
+def _frame(title: str, lesson: Card, notes: list[str], buttons: str, cards: tuple[Card, ...], summary: Summary) -> str:
     quiet = "".join(f'<div style="{look.QUIET};margin-top:4px">{note}</div>' for note in notes if note)
     return (
         f'<div class="raft-lab-closing" style="{look.FRAME};padding:10px 16px">'
         '<div style="display:flex;flex-wrap:wrap;align-items:center;gap:8px 16px">'
-        f'<div style="flex:1 1 280px"><div style="font-size:16px;font-weight:700">{escape(headline(lesson))}</div>'
-        f"{_items(lesson)}{quiet}{map_html.warnings_of(summary)}</div>{button}</div>"
+        f'<div style="flex:1 1 280px"><div style="font-size:16px;font-weight:700">{escape(title)}</div>'
+        f"{_items(lesson)}{quiet}{map_html.warnings_of(summary)}</div>{buttons}</div>"
         '<details style="margin-top:6px"><summary style="cursor:pointer">Map of the whole course</summary>'
         f"{map_html.draw(cards, summary)}</details></div>"
     )
@@ -33,6 +45,27 @@ def headline(lesson: Card) -> str:
     if lesson.possible_points:
         return f"Lesson {lesson.stop.number}: {lesson.points:g} of {lesson.possible_points:g} points"
     return f"End of lesson {lesson.stop.number}"
+
+
+def headline_of_part_1(lesson: Card) -> str:
+    """Say which part ends here."""
+    return f"Lesson {lesson.stop.number}: end of part 1"
+
+
+def part_1_of(lesson: Card) -> Card:
+    """Return a lesson with only the items of its first part, which are its shifts."""
+    shifts = tuple(item for item in lesson.stop.items if item.name.startswith("shift-"))
+    return replace(lesson, stop=replace(lesson.stop, items=shifts))
+
+
+def way_to_part_2(lesson: Card) -> str:
+    """Return the words that lead from a lesson's first part to its second."""
+    return f"Go on to part 2 ({lesson.stop.parts[-1]} min)"
+
+
+def way_past_part_2(following: Card) -> str:
+    """Return the words that lead from a first part straight to the next lesson."""
+    return f"Or skip to {following.stop.name}{', part 1' if following.stop.has_two_parts else ''}"
 
 
 def lesson_after(lesson: Card, cards: tuple[Card, ...]) -> Card | None:
@@ -67,8 +100,8 @@ def _more_to_do(lesson: Card, cards: tuple[Card, ...]) -> str:
     levels = [str(level.number) for level in LEVELS if level.lesson == int(lesson.stop.number)]
     if len(levels) > 1 and addresses[_GAME]:
         links.append(look.link(addresses[_GAME], f"break these rules in levels {', '.join(levels)} of the game"))
-    if lesson.stop.number in _LESSONS_WITH_PRACTICE and addresses[_PRACTICE]:
-        links.append(look.link(addresses[_PRACTICE], "practise with new logs"))
+    if practice := places.address_of_practice(lesson.stop.notebook):
+        links.append(look.link(practice, "practise with new logs"))
     home = folder.beside_the_notebooks()
     links += [look.link(page, words) for page, words in _PAGES.items() if home and (home / page).is_file()]
     return f"More: {' · '.join(links)}" if links else ""

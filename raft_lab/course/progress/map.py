@@ -41,7 +41,7 @@ class _EndOfLesson(CourseMap):
 
     def __repr__(self) -> str:
         lesson = self._lesson
-        lines = [f"{'✓' if item in lesson.done else '·'} {item.title}" for item in lesson.stop.items]
+        lines = _ticks(lesson)
         if following := closing.lesson_after(lesson, self.cards):
             lines.append(closing.way_on(following))
         return "\n".join([closing.headline(lesson), *lines, *self.summary.warnings])
@@ -50,12 +50,30 @@ class _EndOfLesson(CourseMap):
         return closing.draw(self._lesson, self.cards, self.summary)
 
 
+class _EndOfPart1(_EndOfLesson):
+    """The same for the first of a lesson's two parts."""
+
+    def __repr__(self) -> str:
+        lesson = self._lesson
+        lines = [*_ticks(closing.part_1_of(lesson)), closing.way_to_part_2(lesson)]
+        if following := closing.lesson_after(lesson, self.cards):
+            lines.append(closing.way_past_part_2(following))
+        return "\n".join([closing.headline_of_part_1(lesson), *lines, *self.summary.warnings])
+
+    def _repr_html_(self) -> str:
+        return closing.draw_part_1(self._lesson, self.cards, self.summary)
+
+
+def _ticks(card: Card) -> list[str]:
+    return [f"{'✓' if item in card.done else '·'} {item.title}" for item in card.stop.items]
+
+
 def _line(card: Card) -> str:
     ticks = "".join("✓" if item in card.done else "·" for item in card.stop.items)
     return f"{card.stop.number} {card.stop.title:<20}{ticks}".rstrip()
 
 
-def course_map(lesson: int | str | None = None) -> CourseMap:
+def course_map(lesson: int | str | None = None, *, part: int | None = None) -> CourseMap:
     """Return a map of the course, with your ticks and points, the minutes of each lesson, and where to continue.
 
     Your progress is kept in the folder `my_raft` beside the notebooks. The points are those of your own checks; in a
@@ -63,9 +81,10 @@ def course_map(lesson: int | str | None = None) -> CourseMap:
 
     Args:
         lesson: the number of a lesson, such as "01". Then you see only its ticks, and the map is folded.
+        part: 1 at the end of that lesson's first part. It then leads to part 2, and to the next lesson.
 
     Raises:
-        ValueError: if there is no such lesson.
+        ValueError: if there is no such lesson or part.
 
     Example:
         >>> from raft_lab.course import course_map
@@ -77,12 +96,15 @@ def course_map(lesson: int | str | None = None) -> CourseMap:
     addresses = [places.address_of_lesson(stop.notebook) for stop in stops]
     # If no lesson is found, this notebook is a renamed copy, or a preview. Then no lesson is more absent than another.
     cards = [_card(stop, address, any(addresses)) for stop, address in zip(stops, addresses, strict=True)]
-    if lesson is None:
+    if lesson is None and part is None:
         return CourseMap(cards, _summary(cards))
-    for card in cards:
-        if card.stop.number == str(lesson).zfill(2):
-            return _EndOfLesson(cards, _summary(cards), card)
-    raise ValueError(f"there is no lesson {lesson!r}; the lessons are {stops[0].number} to {stops[-1].number}")
+    card = next((card for card in cards if card.stop.number == str(lesson).zfill(2)), None)
+    if card is None:
+        raise ValueError(f"there is no lesson {lesson!r}; the lessons are {stops[0].number} to {stops[-1].number}")
+    if part not in (None, *range(1, len(card.stop.parts) + 1)):
+        raise ValueError(f"lesson {card.stop.number} has no part {part!r}")
+    ending = _EndOfPart1 if part == 1 and card.stop.has_two_parts else _EndOfLesson
+    return ending(cards, _summary(cards), card)
 
 
 def _card(stop: Stop, address: str, has_other_lessons: bool) -> Card:

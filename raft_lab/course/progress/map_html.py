@@ -143,6 +143,9 @@ def _foot(card: Card) -> str:
     """Return a card's ticks, points and minutes."""
     signs = "".join(sign_of(item, card) for item in card.stop.items)
     facts = card.stop.duration("min")
+    parts = ""
+    if card.stop.has_two_parts:
+        parts = ' title="Part 1 takes {} minutes, and part 2 takes {}."'.format(*card.stop.parts)
     if card.possible_points:
         facts = f"{card.points:g}/{card.possible_points:g} pts · {facts}"
     if card.is_absent:
@@ -151,7 +154,7 @@ def _foot(card: Card) -> str:
     return (
         '<div style="display:flex;flex-wrap:wrap;align-items:center;gap:2px 1px;'
         f'padding:4px 7px 6px">{signs}'
-        f'<span style="{look.QUIET};margin-left:auto;white-space:nowrap">{facts}</span></div>'
+        f'<span{parts} style="{look.QUIET};margin-left:auto;white-space:nowrap">{facts}</span></div>'
     )
 
 

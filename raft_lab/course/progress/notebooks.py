@@ -6,9 +6,9 @@ import re
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from raft_lab.base.files import Unreadable, read_whole
+from raft_lab.base.files import Unreadable
 from raft_lab.base.lessons_folder import original_lessons
-from raft_lab.course.copies.notebook_files import DamagedNotebook, versions_in
+from raft_lab.course.copies.notebook_files import DamagedNotebook, saved_text, versions_in
 from raft_lab.course.exercises.record import Record, records_in
 from raft_lab.course.progress import outline
 
@@ -21,19 +21,22 @@ _DAMAGED = (OSError, Unreadable, ValueError, LookupError, TypeError, AttributeEr
 def heading_above(call: re.Pattern[str], notebook: str, home: Path | None) -> str:
     """Return the last heading above the first cell with a call, or ''. The student's copy in `home` comes first."""
     folders = (home, original_lessons()) if home else (original_lessons(),)
-    headings = (_heading_in(folder / f"{notebook}.ipynb", call) for folder in folders)
+    headings = (heading_in(folder / f"{notebook}.ipynb", call) for folder in folders)
     return next(filter(None, headings), "")
 
 
-def _heading_in(file: Path, call: re.Pattern[str]) -> str:
+def heading_in(file: Path, sought: re.Pattern[str]) -> str:
+    """Return the first heading that begins like `sought`, or the last one above the first code that has it, or ''."""
     heading = ""
     try:
         for cell in versions_in(file)[0]["cells"]:
             source = "".join(cell["source"])
-            if cell["cell_type"] == "code" and call.search(source):
+            if cell["cell_type"] == "code" and sought.search(source):
                 return heading
             if cell["cell_type"] == "markdown" and (found := _HEADING.findall(source)):
-                heading = found[-1].strip()
+                heading = next(filter(sought.match, found), found[-1]).strip()
+                if sought.match(heading):
+                    return heading
     except (DamagedNotebook, TypeError):
         pass
     return ""
@@ -64,7 +67,7 @@ def _progress_in(file: Path) -> _Progress:
 
 @functools.lru_cache(maxsize=128)
 def _read_progress(file: Path, _version: tuple[int, int]) -> _Progress:
-    notebook = json.loads(read_whole(file))
+    notebook = json.loads(saved_text(file))
     outputs = [json.dumps(cell.get("outputs"), ensure_ascii=False) for cell in notebook["cells"]]
     passed = [record for output in outputs for record in records_in(output) if _has_passed(record, output)]
     widgets = notebook.get("metadata", {}).get("widgets", {}).get(_SAVED_WIDGETS, {}).get("state", {})

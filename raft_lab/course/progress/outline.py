@@ -56,6 +56,7 @@ class Stop(Value):
         extra: the names of the items without which it is finished, too.
         shared: the names of the items that earlier lessons also give.
         earlier_goals: the goals that only its earlier editions have. They are not among its items.
+        parts: the minutes of each of its parts. They add up to `minutes`.
     """
 
     notebook: str
@@ -67,14 +68,22 @@ class Stop(Value):
     extra: tuple[str, ...] = ()
     shared: tuple[str, ...] = ()
     earlier_goals: tuple[Item, ...] = ()
+    parts: tuple[int, ...] = ()
 
     @property
     def needed(self) -> tuple[Item, ...]:
         """The items that finish it."""
         return tuple(item for item in self.items if item.name not in self.extra)
 
+    @property
+    def has_two_parts(self) -> bool:
+        """Whether it explains the idea in part 1, and builds it in part 2."""
+        return len(self.parts) == 2
+
     def duration(self, unit: str = "minutes") -> str:
-        """Return about how long it takes, as "70 minutes" or "an afternoon". `unit` is the word for minutes."""
+        """Return "70 minutes", "25 + 45 minutes" for two parts, or "an afternoon". `unit` is the word for minutes."""
+        if self.has_two_parts:
+            return f"{self.parts[0]} + {self.parts[1]} {unit}"
         return "an afternoon" if self.minutes >= _AFTERNOON_MINUTES else f"{self.minutes} {unit}"
 
     @property
@@ -118,17 +127,18 @@ def stop_of(number: str) -> Stop:
     [(notebook, table)] = [(name, table) for name, table in _tables().items() if name.startswith(number)]
     by_name = {task.name: task for task in catalog.tasks_of(number)}
     graded = [_graded(by_name[name]) for name in table.get("order", by_name)]
-    minutes = tomllib.loads(MINUTES.read_text(encoding="utf-8"))
+    parts = tuple(tomllib.loads(MINUTES.read_text(encoding="utf-8"))[notebook])
     return Stop(
         notebook,
         table["title"],
         table["question"],
-        minutes[notebook],
+        sum(parts),
         (*_listed(notebook, "goals"), *_listed(notebook, "puzzles"), *graded),
         is_optional=table.get("optional", False),
         extra=tuple(table.get("extra", ())),
         shared=tuple(table.get("shared", ())),
         earlier_goals=tuple(_listed(notebook, "earlier_goals")),
+        parts=parts,
     )
 
 

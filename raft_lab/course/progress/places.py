@@ -8,6 +8,12 @@ from raft_lab.course.lessons import catalog
 from raft_lab.course.progress import folder, notebooks
 from raft_lab.course.progress.outline import Item
 
+PART_2 = re.compile(r"Part 2\b")
+"""How the heading of a lesson's second part begins."""
+ANCHOR_OF_PART_2 = "part-2"
+"""The id of that heading on the lesson's page."""
+_PRACTICE = re.compile(r'\bpractice\("(win|append|commit|lost|occur)"')
+
 
 def address_of_lesson(notebook: str) -> str:
     """Return the relative address of a lesson's notebook, or '' if the student does not have it."""
@@ -44,7 +50,29 @@ def address_of(item: Item) -> str:
     address = address_of_lesson(item.notebook)
     if address and on_a_page():  # a page has no notebooks in which to look for headings
         return f"{address}#{anchor_of(item.name)}" if item.task else address
-    if address and (heading := heading_of(item)):
-        anchor = heading.replace("`", "").replace(" ", "-")  # as Jupyter makes it
-        return f"{address}#{quote(anchor, safe=':?,')}"
-    return address
+    return _at_heading(address, heading_of(item)) if address else ""
+
+
+def address_of_part_2(notebook: str) -> str:
+    """Return the address of a lesson's second part, or '' if the student does not have it."""
+    address = address_of_lesson(notebook)
+    if address and on_a_page():
+        return f"{address}#{ANCHOR_OF_PART_2}"
+    return _in_own_copy(PART_2, notebook)
+
+
+def address_of_practice(notebook: str) -> str:
+    """Return the address of the practice with new logs in a lesson's notebook, or '' if it has none."""
+    return _in_own_copy(_PRACTICE, notebook)
+
+
+def _in_own_copy(sought: re.Pattern[str], notebook: str) -> str:
+    """The student's copy may be of an earlier edition, so the original's headings would lead nowhere."""
+    home = folder.with_lesson(notebook)
+    heading = notebooks.heading_in(home / f"{notebook}.ipynb", sought) if home else ""
+    return _at_heading(address_of_lesson(notebook), heading) if heading else ""
+
+
+def _at_heading(address: str, heading: str) -> str:
+    anchor = heading.replace("`", "").replace(" ", "-")  # as Jupyter makes it
+    return f"{address}#{quote(anchor, safe=':?,')}" if heading else address

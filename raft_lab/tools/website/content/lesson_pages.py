@@ -54,7 +54,8 @@ class Lesson:
         """Its number and how long it takes, or "" if these are not known."""
         if self.stop is None:
             return ""
-        return f"Lesson {self.stop.number} · about {self.stop.duration()}"
+        parts = " · two parts" if self.stop.has_two_parts else ""
+        return f"Lesson {self.stop.number}{parts} · about {self.stop.duration()}"
 
 
 def read_lesson(path: Path, addresses: Mapping[str, str]) -> Lesson:

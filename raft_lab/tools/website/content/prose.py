@@ -18,6 +18,7 @@ from pygments import formatters, highlight, lexers
 from pygments.util import ClassNotFound
 
 from raft_lab.base.page_links import target_of
+from raft_lab.course.progress.places import ANCHOR_OF_PART_2, PART_2
 from raft_lab.tools.website.content.formulas import Formulas
 from raft_lab.tools.website.content.pasted_pictures import ATTACHMENT, Attachments, with_pasted_pictures
 
@@ -96,6 +97,8 @@ class Prose(mistune.HTMLRenderer):
         level = 1 if is_title else max(level, 2)
         self.headings.append(Heading(level, shown, anchor))
         second_anchor = "" if in_jupyter == anchor or is_repeated else f'<span id="{html.escape(in_jupyter)}"></span>'
+        if PART_2.match(words) and anchor != ANCHOR_OF_PART_2:  # the map links to it, but cannot read a page's headings
+            second_anchor += f'<span id="{ANCHOR_OF_PART_2}"></span>'
         if is_title:
             return f'<span class="title-anchors" id="{anchor}">{second_anchor}</span>\n'
         link = f'<a class="anchor" href="#{anchor}" aria-label="Link to this section"></a>'
