@@ -153,14 +153,17 @@ def test_the_proof_is_built_by_keyboard_and_its_tick_survives_a_restart(page):
 
 @pytest.mark.parametrize("scene", [replication.why_one_comparison_is_enough, replication.why_no_leader_loses_the_order])
 @pytest.mark.parametrize(("size", "problems_of"), [(NOTEBOOK_ON_A_LAPTOP, fit_problems), (PHONE, phone_problems)])
-def test_each_part_of_a_proof_marks_its_entries_and_fits(page, scene, size, problems_of):
+def test_each_part_of_a_proof_appears_in_its_turn_marks_its_entries_and_fits(page, scene, size, problems_of):
     page.set_viewport_size(size)
     shown = Shown(page, scene())
     parts = [part for line in shown.widget.lines for part in line["parts"]]
-    expect(page.locator(".proof-steps p:visible")).to_have_text([part["why"] for part in parts])
     height = shown.root.bounding_box()["height"]
 
-    for part in parts:
+    for count, part in enumerate(parts, start=1):
+        claims = [line["claim"] for line in shown.widget.lines if line["parts"][0] in parts[:count]]
+        expect(page.locator(".proof-steps b:visible")).to_contain_text(claims)
+        expect(page.locator(".proof-steps b:visible")).to_have_count(len(claims))
+        expect(page.locator(".proof-steps p:visible")).to_have_text([told["why"] for told in parts[:count]])
         expect(page.locator("[aria-current=step]")).to_have_text(part["why"])
         expect(page.locator(".proof-label")).to_have_text(list((part["labels"] or {}).values()))
         for number, column in enumerate(page.locator(".proof-column").all(), start=1):
@@ -174,9 +177,24 @@ def test_each_part_of_a_proof_marks_its_entries_and_fits(page, scene, size, prob
     expect_caption(page, parts[1]["headline"])
 
 
-def test_a_click_on_a_claim_shows_its_logs(page):
+def test_the_witness_is_drawn_and_spoken_only_from_its_step_on(page):
+    shown = Shown(page, replication.why_no_leader_loses_the_order())
+    line = shown.widget.lines[1]
+    assert not re.search("witness|voters", shown.root.aria_snapshot())
+
+    press(page, "Next")
+
+    expect(page.locator(".proof-illustrated [aria-live]")).to_have_text(f"{line['claim']} {line['parts'][0]['why']}")
+    expect(page.get_by_role("button", name="Next")).to_be_focused()
+    for evidence in ("voters are S3, S4, S5", "S3: witness"):
+        assert evidence in shown.root.aria_snapshot()
+
+
+def test_a_click_on_an_earlier_claim_shows_its_logs(page):
     Shown(page, replication.why_no_leader_loses_the_order())
+    press(page, "Next", "Next", "Next")
 
     page.locator(".proof-steps b").nth(1).click()
 
     expect(page.locator("[data-label=witness] + .proof-column")).to_contain_text("S3")
+    expect_caption(page, "S3 is in both majorities.")

@@ -16,7 +16,7 @@ EVIDENCE = {
     tour.a_server_without_the_sale: ["S4, follower, term 1, no orders", "S5, follower, term 1, no orders"],
     tour.a_question: ["S1, leader, term 1, no orders", "The network is cut from S1 to S2 and S3."],
     replication.mos_plan: ["S3, follower, term 1, no orders", "S4, follower, term 1, no orders"],
-    replication.why_no_leader_loses_the_order: ["the copies on S1, S2, S3", "voters are S3, S4, S5", "S3: witness"],
+    replication.why_no_leader_loses_the_order: ["the copies on S1, S2, S3", "S4: winner"],
     compaction.a_server_restarts: [
         "It also has the number of applied entries: 4.",
         "entry 3: Cleo, seat 14, too late; entry 4: Mia, seat 7, sold; entry 5: Dan, seat 15, not applied.",

@@ -1,4 +1,4 @@
-/** A whole proof beside the logs of a run. The logs mark what the current part of the argument speaks of. */
+/** A proof that appears one part at a time, beside the logs of a run. They mark what the current part speaks of. */
 
 import { fill, markup } from "../../common/dom.js";
 import { horizontalDirection } from "../../common/keyboard.js";
@@ -51,10 +51,12 @@ class IllustratedProof {
     if (!part) return false;
     this.#position = position;
     const isLast = part === parts.at(-1);
+    const newClaim = data.lines.find((line) => line.parts[0] === part)?.claim;
     fill(frame.picture)`
       <div class="proof-illustrated">
         <ol class="proof-list proof-steps">${data.lines.map((line, at) => this.#linePart(line, at + 1))}</ol>
         ${logsPart(data.moments[part.moment], part, this.longestLog)}
+        <p class="rl-sr" aria-live="polite" aria-atomic="true">${position > 0 && `${newClaim ?? ""} ${part.why}`}</p>
       </div>`;
     fill(frame.buttons)`
       ${buttonPart("Previous", () => this.#goTo(position - 1), { isOff: position === 0 })}
@@ -72,12 +74,15 @@ class IllustratedProof {
   #linePart({ claim, parts }, number) {
     const current = this.parts[this.#position];
     const show = (/** @type {ArgumentPart} */ part) => () => this.#goTo(this.parts.indexOf(part));
+    const isAhead = (/** @type {ArgumentPart} */ part) => this.parts.indexOf(part) > this.#position;
+    const reasons = parts.map((part) => {
+      const mark = part === current && "step";
+      return markup`<p aria-current=${mark} data-ahead=${isAhead(part)} click=${show(part)}>${part.why}</p>`;
+    });
     return markup`
-      <li data-current=${parts.includes(current)}>
+      <li data-current=${parts.includes(current)} data-ahead=${isAhead(parts[0])}>
         <b click=${show(parts[0])}><span>${number}.</span> ${claim}</b>
-        ${
-      parts.map((part) => markup`<p aria-current=${part === current && "step"} click=${show(part)}>${part.why}</p>`)
-    }
+        ${reasons}
       </li>`;
   }
 }
@@ -93,7 +98,8 @@ function logsPart({ servers, confirmed }, { entries, labels }, rows) {
   const copies = confirmed && markup`
     <p class="proof-group proof-confirmed" style="grid-column: 1 / span ${confirmed.length}" role="img"
       aria-label="S1 counted the copies on ${confirmed.join(", ")}">S1 counted these copies</p>`;
-  const voters = votes.length > 0 && markup`
+  const hasWitness = Object.values(labels ?? {}).includes("witness"); // the voters would give it away
+  const voters = hasWitness && votes.length > 0 && markup`
     <p class="proof-group proof-asked" style="grid-column: span ${votes.length} / -1" role="img"
       aria-label="The winner’s voters are ${votes.join(", ")}">the winner’s voters</p>`;
   const columns = servers.map(({ name }, position) => {
