@@ -93,13 +93,15 @@ def test_a_student_cheats_ben_twice_and_then_protects_him(page: Page, jupyter: J
 
     deliver_four_messages(lesson)
 
-    expect(lesson.lab_in("l2-conflict-lab").root).to_contain_text("next_index 3")
+    expect(lesson.lab_in("l2-conflict-lab").root).not_to_contain_text("next_index")
     lesson.expect_wrong_guess("l2-conflict-lab", "Store it in place", "Refuse it")
     lesson.see_it_happen("l2-conflict-lab", "Store it in place")
     expect(lesson.lab_in("l2-conflict-lab").root).to_contain_text("LOGS DIFFER")
 
-    overwrite_bens_order(lesson)
     lesson.expect_wrong_guess("l2-own-term-lab", "from a later term", "S5 cannot win")
+
+    expect(lesson.lab_in("l2-indexes-lab").root).to_contain_text("next_index 3")
+    overwrite_bens_order(lesson)
     read_the_verdict_on_the_draft(lesson)
     write_the_commit_rule(lesson)
 

@@ -102,12 +102,12 @@ def test_figure_8_says_so_as_soon_as_the_no_op_is_on_a_majority() -> None:
     assert BEN_LOSES_HIS_SEAT.progress(cluster).summary.startswith("Too late: three servers would refuse")
 
 
-def test_a_little_later_tells_only_what_has_happened_since_the_puzzle_began() -> None:
+def test_a_little_later_tells_its_whole_story_because_it_comes_before_the_puzzle() -> None:
     lab = replication.a_little_later()
-    worlds = [lab.cluster.history[step["after"]].world for step in lab.options["past"]["key_steps"]]
+    told = [step["headline"] for step in lab.options["prologue"]["past"]["key_steps"]]
 
-    ends = [[world.server(name).log.last_term for name in ("S2", "S3")] for world in worlds]
-    assert ends == [[2, 1], [2, 2], [4, 4], [4, 4]]
+    assert (told[1], told[-1]) == ("Ben’s order reaches only S2.", "S1 crashes, and S5 restarts.")
+    assert [name for name in lab.cluster if lab.cluster[name].log.last_term == 4] == ["S1", "S2", "S3"]
     assert ticket_holders(lab.cluster) == []
 
 

@@ -10,7 +10,7 @@ pytestmark = pytest.mark.browser
 
 
 def test_the_reader_follows_a_refusal_a_retry_and_the_repair(blank_page: Page) -> None:
-    shown = Shown(blank_page, replication.two_logs())
+    shown = Shown(blank_page, replication.two_logs(indexes=False))
     request = shown.root.locator(".rl-ledger-request")
     opened = request.get_attribute("aria-label").strip()
     assert "term 4, prev_log_index 2, prev_log_term 3" in opened

@@ -37,7 +37,7 @@ def _count_an_old_entry(s: Script) -> None:
         ),
     )
     s.crash("S1").heartbeat("S3").elect("S3", "S2")
-    moments.cleo_buys(s, "S3", struck="S1 crashes. S3’s last term beats S2’s, so S3 wins, and overwrites Ben’s order.")
+    moments.cleo_buys(s, "S3", struck="S1 crashes. S3’s log ends in term 2, so S2 elects it. S3 erases Ben’s order.")
 
 
 # Reads and leases call `quorum_min`, too. The next two classes change only how it counts copies.

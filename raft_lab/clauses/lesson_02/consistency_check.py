@@ -23,7 +23,7 @@ def _compare_only_the_length(s: Script) -> None:
         ),
         Caption(
             "S2 takes over, and S1 accepts its no-op.",
-            "S1’s log is long enough. Both logs now end alike, but differ further back.",
+            "S1 ignores the term of the entry before it. The logs now differ further back.",
             fact=s.orders_in("S1") == ["Mia", "Dan"] and s.cluster["S1"].log.last_term == 3,
             arrow=("S2", "S1"),
         ),
@@ -33,7 +33,7 @@ def _compare_only_the_length(s: Script) -> None:
         s,
         "S1",
         whole="S1 wins the next election, and has his order.",
-        struck="Its log looks up to date, so it wins the next election without Ben’s order.",
+        struck="Its log ends in term 3, so it wins the next election without Ben’s order.",
     )
 
 

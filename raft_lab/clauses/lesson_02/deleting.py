@@ -78,7 +78,7 @@ def _keep_an_old_tail(s: Script) -> None:
         s,
         "S2",
         whole="S3 crashes. S2 lacks Ben’s order, so S1 refuses to elect it.",
-        struck="S3 crashes. Eva’s entry makes S1’s log look older than S2’s, so S1 elects S2.",
+        struck="S3 crashes. S1’s log ends in term 1, and S2’s in term 2. So S1 elects S2.",
     )
 
 

@@ -3,6 +3,7 @@
 from raft_lab.course.scenes.replication.labs import (
     a_little_later,
     mos_plan,
+    the_leaders_indexes,
     two_logs,
     why_no_leader_loses_the_order,
     why_one_comparison_is_enough,
@@ -16,6 +17,7 @@ __getattr__ = earlier_scenes(__name__)
 __all__ = [
     "a_little_later",
     "mos_plan",
+    "the_leaders_indexes",
     "two_logs",
     "why_no_leader_loses_the_order",
     "why_one_comparison_is_enough",

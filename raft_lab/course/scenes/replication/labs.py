@@ -4,7 +4,7 @@ from raft_lab import Cluster, Shop
 from raft_lab.course import APPEND_ENTRIES, my_answer, question
 from raft_lab.course.figure_8 import with_five_servers
 from raft_lab.course.scenes.replication.mos_shop import after_bens_ticket
-from raft_lab.sim import actions, scenarios, step_notes
+from raft_lab.sim import actions, scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.view.lab import Lab
 from raft_lab.view.questions import Progress
@@ -25,21 +25,31 @@ def you_deliver_the_messages() -> Lab:
     return after_bens_order().lab(show="network", goal=serving_ben)
 
 
-def two_logs() -> Lab:
-    """Show the figure of the talk, and ask what S2 should do with the leader's first message."""
-    lab = scenarios.log_conflict_start().lab(show=["large-logs", "progress"], ask=question("02-check"))
+def two_logs(*, indexes: bool = True) -> Lab:
+    """Show the figure of the talk, and ask what S2 should do with the leader's first message.
+
+    Args:
+        indexes: whether to show the leader's `next_index` and `match_index` below each log.
+    """
+    show = ["large-logs", "progress"] if indexes else ["large-logs"]
+    return _with_request(scenarios.log_conflict_start().lab(show=show, ask=question("02-check")))
+
+
+def the_leaders_indexes() -> Lab:
+    """Show the figure of the talk with the leader's `next_index` and `match_index`, and without a question."""
+    return _with_request(scenarios.log_conflict_start().lab(show=["large-logs", "progress"]))
+
+
+def _with_request(lab: Lab) -> Lab:
     lab.options = {**lab.options, "show": [*lab.options["show"], "request"]}  # see view/static/tabs/log_request.js
     return lab
 
 
 def a_little_later() -> Lab:
-    """Show Figure 8 (e), in which S1 crashes a few steps later than in the puzzle, and ask what S5 can do."""
+    """Show Figure 8 (e), in which S1 crashes after its no-op has reached a majority, and ask what S5 can do."""
     cluster = with_five_servers()
-    del step_notes.prologues[cluster.now]  # the puzzle has told that part
     director = Director(cluster).ask("S1", "S3", "AppendEntries", times=2)
-    director.say(
-        "S1 copies Ben’s order to S3.", "Three servers have it, as in the puzzle. This time, S1 keeps running."
-    )
+    director.say("S1 copies Ben’s order to S3.", "Three of five servers have it. This time, S1 keeps running.")
     director.ask("S1", "S3", "AppendEntries").attempt("heartbeat", "S1").deliver("S1", "S2")
     director.say("S1’s no-op reaches S3 and S2.", "S2’s reply is still on its way, so Ben has no ticket yet.")
     director.attempt("crash", "S1").lose_all().attempt("restart", "S5")
