@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import email
+import re
 import sys
 import zipfile
 from types import SimpleNamespace
@@ -85,7 +86,8 @@ def test_the_minifier_makes_scripts_smaller(monkeypatch, missing):
         monkeypatch.setitem(sys.modules, module, None)
     needs.package("minify_html")
     script = SITE_STATIC / "worker.js"
-    assert len(minified(script)) < 0.8 * len(bundle(script))
+    without_spaces = re.sub(r"\s(?=\W)|(?<=\W)\s", "", bundle(script))  # the bundler alone cannot get below this
+    assert len(minified(script)) < len(without_spaces)
 
 
 def test_an_old_python_is_refused(tmp_path, monkeypatch):
