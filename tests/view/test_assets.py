@@ -83,6 +83,12 @@ def test_a_packed_script_names_its_entry_and_has_no_jsdoc(tmp_path):
     assert (entry_of(script), entry_of(code)) == (entry, "")
 
 
+def test_a_comment_after_code_is_left_out_unless_it_may_be_text(tmp_path):
+    kept = ['a = "b; // c";', "a = 'b\"; // c';", "a = `b; // c`;", "/* a; // b */", 'a = "https://b";']
+    script = written(tmp_path / "main.js", "\n".join(["if (a) { // it's b", "f(a, // b", "c); // d", "}", *kept]))
+    assert bundle(script).splitlines() == ["if (a) {", "f(a,", "c);", "}", *kept]
+
+
 def test_styles_lose_only_the_spaces_that_mean_nothing(tmp_path):
     written(tmp_path / "a.css", '.a :hover,\n.b {\n  content: "a,  /* b */ ; }"; /* it\'s */\n}\n')
     main = written(tmp_path / "main.css", '@import "./a.css";\n@import "./a.css";\n.c {\n  top: calc(1px + 2%);\n}\n')

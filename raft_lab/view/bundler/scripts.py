@@ -8,7 +8,8 @@ module, which makes the imports unnecessary:
 If another script uses one of these words for something else, the constant gets a number, as in `fill$3`. The scripts
 that import it then say `const fill = fill$3;`.
 
-The bundler goes by lines. So a line inside a template literal must not look like an import, an export or a comment.
+The bundler goes by lines. So a line inside a template literal must not look like an import, an export or a comment,
+or end like `; // a comment`.
 """
 
 import re
@@ -25,6 +26,8 @@ _DEFAULT_EXPORT = re.compile(r"^export default (?=\{|[\w$]+[(;])", re.MULTILINE)
 _KNOWN_FORMS = re.compile(f"{_IMPORT.pattern}|{_EXPORT.pattern}|{_DEFAULT_EXPORT.pattern}", re.MULTILINE)
 _COMMENT_LINES = re.compile(r"^ *(?:/\*\*[^*]*\*+(?:[^/*][^*]*\*+)*/|// .*)$", re.MULTILINE)
 _TYPE_CAST = re.compile(r"/\*\* @type \{[^*\n]*\} \*/ ?")
+_COMMENT_AFTER_CODE = re.compile(r"""(?<=[;{,]) // (?:[^"'`*\n]|\b'\b)*$""", re.MULTILINE)
+"""A quotation mark or a star could end a string or a block comment around the slashes, so such a line stays whole."""
 
 _REFUSED = {
     r"^ *import(?: *[{*\"']| [\w$]+(?: from|, [{*]))": (
@@ -47,7 +50,7 @@ class _Export(NamedTuple):
 
 
 def joined_scripts(entry: Path) -> str:
-    """Return one module with the exports of `entry`, without type casts and comments on lines of their own.
+    """Return one module with the exports of `entry`, without type casts and most comments.
 
     Raises:
         CannotBundle: if a script has a form that cannot be joined, or imports something that does not exist.
@@ -111,7 +114,7 @@ def _without_imports(source: SourceFile, constants: dict[Path, dict[str, str]]) 
         needed = {name: constants[path][name] for path, name in _imported_by(statement, source)}
         return "".join(f"const {name} = {constant};" for name, constant in needed.items() if name != constant)
 
-    return _with_less_space(_TYPE_CAST.sub("", _IMPORT.sub(aliases, source.text)))
+    return _with_less_space(_COMMENT_AFTER_CODE.sub("", _TYPE_CAST.sub("", _IMPORT.sub(aliases, source.text))))
 
 
 def _with_less_space(script: str) -> str:
