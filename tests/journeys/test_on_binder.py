@@ -14,6 +14,7 @@ from journeys.bytecode import share_bytecode
 from journeys.checkouts import commit, git
 from journeys.visits import STORY_OF_THE_SHOP, visiting
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.progress.notebooks import recorded_in
 
 pytestmark = [
     pytest.mark.external,
@@ -134,6 +135,7 @@ def test_ticks_come_back_with_an_upload(browser, image, tmp_path):
         visit.solve("up-to-date")
         expect(visit.page.get_by_text(OFFER)).to_have_count(1)
         lesson = download(visit, tmp_path / "01-leader-election (1).ipynb")
+    assert list(recorded_in(lesson)) == ["up-to-date"]
 
     forget_everything(image)
 

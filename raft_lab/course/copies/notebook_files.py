@@ -1,5 +1,6 @@
 """Read and write notebooks as plain JSON. Importing nbformat would add seconds to each command."""
 
+import contextlib
 import json
 import re
 from pathlib import Path
@@ -24,6 +25,24 @@ class DamagedNotebook(RaftLabError):
     """A file cannot be read as a notebook."""
 
 
+def saved_text(file: Path) -> str:
+    """Return the text of a notebook's file, even while Jupyter is saving it.
+
+    Jupyter copies the file to ".~NAME", empties it, writes it again, and deletes the copy. Lessons are saved every few
+    seconds, so a cell can find its own notebook empty. Then the copy is complete, or the save has ended in between.
+
+    Raises:
+        FileNotFoundError: there is no such file.
+        Unreadable: it cannot be read as text.
+    """
+    for version in (file, file.parent / f".~{file.name}"):
+        with contextlib.suppress(FileNotFoundError, Unreadable):
+            text = read_whole(version)
+            if text.rstrip().endswith("\n}"):  # only the last brace is not indented
+                return text
+    return read_whole(file)
+
+
 def versions_in(file: Path) -> list[Json]:
     """Return the notebook in a file. If Git has left a conflict in it, return both sides, the reader's last.
 
@@ -31,7 +50,7 @@ def versions_in(file: Path) -> list[Json]:
         DamagedNotebook: the file is missing, or is no notebook.
     """
     try:
-        text = read_whole(file)
+        text = saved_text(file)
     except (OSError, Unreadable) as error:
         raise DamagedNotebook(f"{file} cannot be read: {error}") from None
     sides = [text]

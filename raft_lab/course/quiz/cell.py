@@ -1,7 +1,8 @@
 """The cell of a quiz's puzzle. It records the student's moves in its output, where the grader finds them."""
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.files import Unreadable, read_whole
+from raft_lab.base.files import Unreadable
+from raft_lab.course.copies.notebook_files import saved_text
 from raft_lab.course.exercises.record import Record, records_in
 from raft_lab.course.exercises.record_keeper import RecordKeeper
 from raft_lab.course.progress import folder
@@ -118,6 +119,6 @@ def _earlier_solution(code: PuzzleCode, level: Level) -> str:
 def _saved_records() -> tuple[Record, ...]:
     notebook = folder.running_notebook()
     try:
-        return records_in(read_whole(notebook)) if notebook else ()
+        return records_in(saved_text(notebook)) if notebook else ()
     except (OSError, Unreadable):
         return ()
