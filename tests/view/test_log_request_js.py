@@ -27,3 +27,11 @@ def test_the_reader_follows_a_refusal_a_retry_and_the_repair(blank_page: Page) -
     assert "prev_log_index 1, prev_log_term 1" in retry
     assert f"{retry} term 1 = term 1: accepted" in seen
     assert seen[-1] == f"{opened} term 3 = term 3: accepted"
+
+
+@pytest.mark.parametrize("indexes", [False, True])
+def test_the_message_does_not_cover_the_leaders_log(blank_page: Page, indexes: bool) -> None:
+    root = Shown(blank_page, replication.two_logs(indexes=indexes)).root
+    leader = root.get_by_role("button", name="Log of S1,").first.bounding_box()
+
+    assert leader["y"] + leader["height"] <= root.locator(".rl-ledger-request").bounding_box()["y"]

@@ -19,7 +19,7 @@ import { copySlipPart, slipSize } from "./log_slips.js";
 
 // Lengths in pixels
 /** The room that the message needs, in addition to the gap below the leader's shelf. */
-export const REQUEST_LANE = 92;
+export const REQUEST_LANE = 110;
 const HEIGHT = 80;
 const ARROW_LENGTH = 26;
 const PADDING = 8;
@@ -169,6 +169,6 @@ function resultOf({ message: { dst, term, fields }, reply }, { servers }) {
   const verdict = reply.ok ? "accepted" : "refused";
   const own = servers[dst].log[Number(fields.prev_log_index)];
   if (!own || reply.term > term) return verdict;
-  const sign = own.term === Number(fields.prev_log_term) ? "=" : "≠";
-  return `term ${fields.prev_log_term} ${sign} term ${own.term}: ${verdict}`;
+  const named = Number(fields.prev_log_term);
+  return `term ${named} ${own.term === named ? "=" : "≠"} term ${own.term}: ${verdict}`;
 }
