@@ -22,8 +22,8 @@ def _compare_only_the_length(s: Script) -> None:
             arrow=("S2", "S1"),
         ),
         Caption(
-            "S2 takes over, and S1 accepts its no-op.",
-            "S1 ignores the term of the entry before it. The logs now differ further back.",
+            "S1 accepts the new leader’s entry.",
+            "It ignores the term of the entry before. Its log now ends like S2’s, but lacks Ben’s order.",
             fact=s.orders_in("S1") == ["Mia", "Dan"] and s.cluster["S1"].log.last_term == 3,
             arrow=("S2", "S1"),
         ),
@@ -33,7 +33,7 @@ def _compare_only_the_length(s: Script) -> None:
         s,
         "S1",
         whole="S1 wins the next election, and has his order.",
-        struck="Its log ends in term 3, so it wins the next election without Ben’s order.",
+        struck="Its log ends in term 3, so it wins the next election.",
     )
 
 
