@@ -8,7 +8,7 @@ from course.kernel import Kernel
 from course.student import copy_lessons, new_kernel, solve
 from raft_lab.course import course_map
 from raft_lab.course.copies import notebook_files
-from raft_lab.course.copies.notebook_files import markdown_cell, new_notebook, saved_text, text_of
+from raft_lab.course.copies.notebook_files import code_cell, markdown_cell, new_notebook, saved_text, text_of
 from raft_lab.course.exercises.withholding import is_assigned
 from raft_lab.course.progress import folder
 from raft_lab.course.quiz import cell as quiz_cell
@@ -27,7 +27,8 @@ def test_the_map_and_a_quiz_find_the_records_of_a_notebook_that_is_being_saved(t
     home = copy_lessons(tmp_path / "lessons")
     file = home / "07-kubernetes (1).ipynb"
     with Kernel() as kernel:
-        file.write_text(json.dumps({"cells": [solve(kernel, "may-write")]}, indent=1), encoding="utf-8")
+        solved = {**code_cell("a", "", {}), **solve(kernel, "may-write")}
+    file.write_text(json.dumps(new_notebook([solved])), encoding="utf-8")
     monkeypatch.setattr(folder, "running_notebook", lambda: file)
     with new_kernel(home), saving(file):
         assert [item.name for card in course_map().cards for item in card.done] == ["may-write"]
@@ -44,12 +45,13 @@ def test_an_assignment_that_is_being_saved_is_still_an_assignment(tmp_path):
 
 
 @pytest.mark.slow
-def test_the_old_text_counts_until_the_new_one_is_complete(tmp_path):
+@pytest.mark.parametrize("old", [OLD, json.dumps(json.loads(OLD))], ids=["saved", "uploaded"])
+def test_the_old_text_counts_until_the_new_one_is_complete(tmp_path, old):
     file = tmp_path / "lesson.ipynb"
-    file.write_bytes(OLD.encode())
+    file.write_bytes(old.encode())
     with saving(file) as written:
         for byte in NEW.rstrip().encode():
-            assert saved_text(file) == OLD
+            assert saved_text(file) == old
             written.write(bytes([byte]))
             written.flush()
         assert saved_text(file) == NEW.rstrip()

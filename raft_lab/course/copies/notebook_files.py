@@ -38,7 +38,8 @@ def saved_text(file: Path) -> str:
     for version in (file, file.parent / f".~{file.name}"):
         with contextlib.suppress(FileNotFoundError, Unreadable):
             text = read_whole(version)
-            if text.rstrip().endswith("\n}"):  # only the last brace is not indented
+            # Jupyter indents every brace but the last. An upload from Binder's "Download" is a single line.
+            if text.endswith("\n}\n") or notebook_in(text):
                 return text
     return read_whole(file)
 
