@@ -38,8 +38,8 @@ def test_a_student_stops_a_trick_builds_the_proof_and_practises(page: Page, jupy
 
     questions = lesson.cell("l13-practice-mixed")
     drill = practice("win")._drills["win"]  # it has the same seed as the kernel's; see tests/conftest.py
-    drill.add_question()
-    drill.add_question()
+    for _ in range(len(drill.traps.owed) - 1):
+        drill.add_question()
     press(questions, "Who can win")
     for waiting in drill.waiting:
         terms = [str(term) for row in waiting.problem.shown.rows for term in row.log]

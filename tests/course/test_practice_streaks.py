@@ -38,10 +38,11 @@ def has_tick():
 
 
 @pytest.mark.slow
-def test_only_three_in_a_row_earn_the_tick_and_it_stays():
+def test_only_passing_every_trap_earns_the_tick_and_it_stays():
     widget = opened()
-    for is_right in (True, True, False, True, True):
+    for is_right in (False, True, True, True, True, True):
         answer(widget, is_right=is_right)
+    assert kind_of(widget)["owed"] == [0, 0, 0, 0, 1]
     assert not has_tick()
 
     answer(widget)
@@ -57,14 +58,25 @@ def test_a_question_whose_answer_was_shown_does_not_count_again():
     widget = opened()
     question = answer(widget, is_right=False)
     answer(widget, question=question)
-    assert kind_of(widget)["streak"] == 0
+    assert kind_of(widget)["owed"] == [1, 1, 1, 1, 2]
 
 
+@pytest.mark.slow
+def test_a_tick_from_an_earlier_day_needs_no_traps_and_is_noted_in_the_notebook():
+    answers.tick(13, "practice-append")
+    widget = opened()
+    answer(widget, is_right=False)
+    assert kind_of(widget)["is_finished"]
+    assert widget._ticks == {outline.goal(13, "practice-append").key: True}
+
+
+@pytest.mark.slow
 def test_practice_goes_on_after_an_answer_was_lost():
     widget = opened()
     answer(widget)
     answer(widget, question=kind_of(widget)["waiting"][1])
     assert kind_of(widget)["streak"] == 1
+    assert kind_of(widget)["owed"] == [0, 0, 1, 1, 2]
     assert [question["number"] for question in kind_of(widget)["waiting"]] == [4, 5]
 
 
@@ -96,6 +108,7 @@ def test_a_page_opens_with_the_recorded_warm_up_and_goes_on_with_new_questions(m
     assert visits[0].data == visits[1].data != visits[2].data
     answer(visits[0])
     assert kind_of(visits[0])["streak"] == 0
+    assert kind_of(visits[0])["owed"] == [1] * 5
 
 
 @pytest.mark.slow

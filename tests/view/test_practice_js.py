@@ -6,6 +6,7 @@ from browser.driver import expect
 from raft_lab.base.browser import PAGE_VARIABLE
 from raft_lab.course import practice
 from raft_lab.course.problems.kinds import KINDS
+from raft_lab.course.progress import answers
 from view.fit import fit_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 
@@ -54,6 +55,24 @@ def test_the_keyboard_alone_finishes_a_kind(page):
         expect_logs(shown, problem.shown)
         page.keyboard.press("Enter")
     expect(shown.root.get_by_role("img", name="finished")).to_be_visible()
+
+
+def test_without_a_seed_the_dots_and_sentences_count_traps(page, monkeypatch):
+    monkeypatch.setattr(answers.memory, "achievements", {})
+    shown = Shown(page, practice())
+    shown.click(shown.root.get_by_role("button", name=KINDS["occur"].title))
+    for is_right, passed, sentence in (
+        (False, 0, "Pass 4 traps to finish this kind."),
+        *((True, count, f"and {4 - count} to go. A missed trap comes back twice.") for count in range(4)),
+        (True, 3, "3 of 4 traps passed, and 1 to go."),
+    ):
+        expect(shown.root).to_contain_text(sentence)
+        expect(shown.root.locator("[aria-current] .pr-dots [data-look=right]")).to_have_count(passed)
+        expect(shown.root.locator("[aria-current] .pr-dots")).to_have_accessible_name(f"{passed} of 4 traps passed")
+        answer(shown, "occur", is_right=is_right)
+        assert fit_problems(shown.root) == []
+        shown.click(button(shown, "Next question"))
+    expect(shown.root).to_contain_text("You have earned the tick for this kind.")
 
 
 def test_the_next_question_does_not_wait_for_a_busy_kernel(page):

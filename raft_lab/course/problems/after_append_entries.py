@@ -9,7 +9,7 @@ from enum import Enum, auto
 from typing import NamedTuple
 
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.problems.options import OPTIONS, Guess, as_question, misconceptions_of, wrong_guesses
+from raft_lab.course.problems.options import OPTIONS, Guess, Trap, as_question, misconceptions_of, wrong_guesses
 from raft_lab.course.problems.plans import plan_history
 from raft_lab.course.problems.problem import DrawnRequest, LogRow, Problem, Slide
 from raft_lab.course.problems.runs import Played, play, terms_in
@@ -37,6 +37,19 @@ _REFUSED = (Case.OLD_TERM, Case.GAP, Case.MISMATCH)
 _LONGEST_OPTION = 7
 _AT_THE_END = "New entries always go at the end of the log."
 _ONE_TOO_EARLY = "The first new entry goes at the previous index."
+_ANY_TERM = "If the logs match, the message's term does not matter."
+_ANY_PREVIOUS_ENTRY = "Any entry at the previous index passes the check."
+_ALWAYS_CUTS = "A follower's log must end where the message ends."
+_REFUSES_CONFLICT = "A follower refuses entries that conflict with its own."
+_KEEPS_THE_REST = "The entries after a conflict can stay."
+
+TRAPS = {
+    _ANY_TERM: Trap([Case.OLD_TERM], places=(0, 2)),
+    _ANY_PREVIOUS_ENTRY: Trap([Case.MISMATCH], places=(1, 3)),
+    _ALWAYS_CUTS: Trap([Case.HEARTBEAT, Case.NOTHING_NEW, Case.NOTHING_NEW]),
+    _REFUSES_CONFLICT: Trap([Case.CONFLICT]),
+    _KEEPS_THE_REST: Trap([Case.CONFLICT]),
+}
 
 
 class FollowerResult(NamedTuple):
@@ -131,7 +144,7 @@ def _beliefs(log: Terms, request: DrawnRequest, case: Case) -> dict[str, Followe
     beliefs = {}
     match case:
         case Case.OLD_TERM:
-            beliefs["If the logs match, the message's term does not matter."] = FollowerResult(True, spliced)
+            beliefs[_ANY_TERM] = FollowerResult(True, spliced)
             beliefs["A follower stores the entries before it checks the term."] = FollowerResult(False, spliced)
         case Case.GAP:
             filled = log + (request.prev_log_term,) * (prev - len(log)) + new
@@ -139,20 +152,20 @@ def _beliefs(log: Terms, request: DrawnRequest, case: Case) -> dict[str, Followe
             beliefs["The follower goes back by one entry when it refuses."] = FollowerResult(False, log[:-1])
         case Case.MISMATCH:
             corrected = (*log[: prev - 1], request.prev_log_term, *new)
-            beliefs["Any entry at the previous index passes the check."] = FollowerResult(True, spliced)
+            beliefs[_ANY_PREVIOUS_ENTRY] = FollowerResult(True, spliced)
             beliefs["The message also overwrites the previous entry."] = FollowerResult(True, corrected)
             beliefs["A follower deletes entries when the check fails."] = FollowerResult(False, log[: prev - 1])
         case Case.CONFLICT:
             kept = log[: shared_length(log, spliced)]
-            beliefs["The entries after a conflict can stay."] = FollowerResult(True, spliced + log[len(spliced) :])
-            beliefs["A follower refuses entries that conflict with its own."] = FollowerResult(False, log)
+            beliefs[_KEEPS_THE_REST] = FollowerResult(True, spliced + log[len(spliced) :])
+            beliefs[_REFUSES_CONFLICT] = FollowerResult(False, log)
             beliefs["A follower skips every index that it already has."] = FollowerResult(
                 True, log + spliced[len(log) :]
             )
             beliefs["After deleting, a follower needs another message."] = FollowerResult(False, kept)
             beliefs["A follower stores entries only once they are committed."] = FollowerResult(True, log)
         case Case.HEARTBEAT | Case.NOTHING_NEW | Case.EXTENSION if prev < len(log):
-            beliefs["A follower's log must end where the message ends."] = FollowerResult(True, spliced)
+            beliefs[_ALWAYS_CUTS] = FollowerResult(True, spliced)
             beliefs["The previous entry must be the follower's last one."] = FollowerResult(False, log)
             beliefs["A follower deletes extra entries, and asks again."] = FollowerResult(False, log[:prev])
             beliefs["A follower ignores a message that repeats an entry."] = FollowerResult(True, log)

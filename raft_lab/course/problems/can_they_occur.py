@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from raft_lab.base.words import names
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.problems.options import OPTIONS
+from raft_lab.course.problems.options import OPTIONS, Trap
 from raft_lab.course.problems.plans import Reign, plan_history
 from raft_lab.course.problems.problem import LogRow, Problem, Slide
 from raft_lab.course.problems.runs import plain_rows, play
@@ -28,6 +28,18 @@ _TERMS = "No: {}'s log is impossible in itself"
 _MATCHING = "No: {} and {} break Log Matching"
 _LEADERS = "No: term {} would need two leaders"
 _ELECTION = "No: nobody could have won term {}"
+
+_NO_CONFLICTS = "Entries at the same index must have the same term."
+_AGREE_AGAIN = "Logs can differ, and then agree again."
+_MATCHING_IS_ENOUGH = "All logs that satisfy Log Matching can occur."
+_ANY_WINNER = "Any server could have won the last election."
+
+TRAPS = {
+    _NO_CONFLICTS: Trap(["possible"]),
+    _AGREE_AGAIN: Trap(["matching"]),
+    _MATCHING_IS_ENOUGH: Trap(["leaders"]),
+    _ANY_WINNER: Trap(["election"]),
+}
 
 
 class PossibleAnswer(NamedTuple):
@@ -143,7 +155,7 @@ def _broken_matching(logs: Logs, reason: Impossibility) -> Refutation:
         f"So up to index {index}, both logs must equal that leader's log.",
     )
     marked: dict[str, tuple[int, ...]] = dict.fromkeys((a, b), (differing, index))
-    return Refutation(_MATCHING.format(a, b), "Logs can differ, and then agree again.", proof, marked)
+    return Refutation(_MATCHING.format(a, b), _AGREE_AGAIN, proof, marked)
 
 
 def _two_leaders(_: Logs, reason: Impossibility) -> Refutation:
@@ -153,8 +165,7 @@ def _two_leaders(_: Logs, reason: Impossibility) -> Refutation:
         f"Up to an entry of term {reason.term}, a log equals the log of that term's leader.",
         "A term has one leader, which only appends. So the term begins at the same index in every log.",
     )
-    overlooked = "All logs that satisfy Log Matching can occur."
-    return Refutation(_LEADERS.format(reason.term), overlooked, proof, {a: (in_a,), b: (in_b,)})
+    return Refutation(_LEADERS.format(reason.term), _MATCHING_IS_ENOUGH, proof, {a: (in_a,), b: (in_b,)})
 
 
 def _highest_term(logs: Logs) -> int:
@@ -181,7 +192,7 @@ def _lost_election(logs: Logs) -> Refutation | None:
         f"Neither has such an entry, so neither voted for that leader. One vote cannot win term {term}.",
     )
     marked = {holder: indexes(start, start + 1)} | {name: (len(logs[name]),) for name in ahead}
-    return Refutation(_ELECTION.format(term), "Any server could have won the last election.", proof, marked)
+    return Refutation(_ELECTION.format(term), _ANY_WINNER, proof, marked)
 
 
 # Objections that look right, but are wrong
@@ -207,9 +218,7 @@ def _harmless_conflicts(logs: Logs) -> list[PossibleAnswer]:
         index = shared_length(logs[a], logs[b]) + 1
         if index <= min(len(logs[a]), len(logs[b])) and not why_impossible({a: logs[a], b: logs[b]}):
             because = f"{a} and {b} differ at index {index}, and never agree after it. Log Matching allows that."
-            found.append(
-                PossibleAnswer(_MATCHING.format(a, b), because, "Entries at the same index must have the same term.")
-            )
+            found.append(PossibleAnswer(_MATCHING.format(a, b), because, _NO_CONFLICTS))
     return found
 
 

@@ -1,11 +1,12 @@
-"""One student's practice of one kind of question: which questions wait, and how many answers in a row were right."""
+"""One student's practice of one kind of question: which questions wait, and how far the student is."""
 
 from collections import deque
 
 from raft_lab.base.values import Value
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.problems.kinds import make_problem
+from raft_lab.course.problems.kinds import KINDS, make_problem
 from raft_lab.course.problems.problem import Problem, Slide
+from raft_lab.course.problems.traps import Traps
 
 STREAK_TO_FINISH = 3
 _HIGHEST_SEED = 10**9
@@ -19,28 +20,37 @@ class Waiting(Value):
         number: its place among the questions of its kind, counted from 1.
         problem: the question, with its answer.
         is_warm_up: whether it is the same on every visit, and so does not count.
+        trap: the false belief that it was made to test, or "".
     """
 
     number: int
     problem: Problem
     is_warm_up: bool
+    trap: str
 
 
 class Drill:
     """An endless queue of questions of one kind. Each can be answered only once.
 
+    With `deals_traps`, the student finishes by passing each trap of the kind, and then gets questions of all its cases.
+    Otherwise, a streak finishes it, and the questions depend only on the seed, as a lecture needs.
+
     Attributes:
         kind: a key of `KINDS`.
         waiting: the questions that are ready, in order.
         streak: how many of the latest answers were right.
-        is_finished: whether a streak has ever been long enough.
+        traps: how far the student is with each trap, if the drill deals them.
+        is_finished: whether the student has ever finished this kind.
+        has_just_finished: whether the latest answer did that.
     """
 
-    def __init__(self, kind: str, seed: int) -> None:
+    def __init__(self, kind: str, seed: int, *, deals_traps: bool = False) -> None:
         self.kind = kind
         self.waiting: deque[Waiting] = deque()
         self.streak = 0
+        self.traps = Traps(list(KINDS[kind].traps), Dice()) if deals_traps else None
         self.is_finished = False
+        self.has_just_finished = False
         self._made = 0
         self._recent: deque[Slide] = deque(maxlen=_REMEMBERED)
         self.reseed(seed)
@@ -48,16 +58,21 @@ class Drill:
     def reseed(self, seed: int) -> None:
         """Make all further questions from this seed."""
         self._dice = Dice(self.kind, seed)
+        if self.traps:
+            self.traps.dice = self._dice
 
     def add_question(self, *, is_warm_up: bool = False) -> None:
         """Add a question whose picture differs from the recent ones."""
+        trap = ""
+        if self.traps and not (self.is_finished or is_warm_up):
+            trap = self.traps.next_name(avoid=[waiting.trap for waiting in self.waiting])
         while True:
-            problem = make_problem(self.kind, self._dice.between(0, _HIGHEST_SEED))
-            if problem.shown not in self._recent:
+            problem = make_problem(self.kind, self._dice.between(0, _HIGHEST_SEED), trap)
+            if problem.shown not in self._recent and not (self.traps and problem.has_falling_option):
                 break
         self._recent.append(problem.shown)
         self._made += 1
-        self.waiting.append(Waiting(self._made, problem, is_warm_up))
+        self.waiting.append(Waiting(self._made, problem, is_warm_up, trap))
 
     def answer(self, number: int, option: int | None) -> None:
         """Count an answer, unless its question was already answered, perhaps in another window.
@@ -69,9 +84,16 @@ class Drill:
         if not any(waiting.number == number for waiting in self.waiting):
             return
         while self.waiting[0].number < number:  # the answer to this one was lost on its way, and may have been wrong
-            self.waiting.popleft()
-            self.streak = 0
-        asked = self.waiting.popleft()
-        if not asked.is_warm_up:
-            self.streak = self.streak + 1 if option == asked.problem.answer else 0
-            self.is_finished |= self.streak >= STREAK_TO_FINISH
+            self._count(self.waiting.popleft(), None)
+        self._count(self.waiting.popleft(), option)
+
+    def _count(self, asked: Waiting, option: int | None) -> None:
+        if asked.is_warm_up:
+            return
+        is_right = option == asked.problem.answer
+        self.streak = self.streak + 1 if is_right else 0
+        if self.traps and asked.trap:
+            self.traps.record(asked.trap, is_right=is_right)
+        is_enough = self.traps.are_passed if self.traps else self.streak >= STREAK_TO_FINISH
+        self.has_just_finished = is_enough and not self.is_finished
+        self.is_finished |= is_enough

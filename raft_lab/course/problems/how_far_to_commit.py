@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from raft_lab.base.words import names
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.problems.options import as_question, by_size, misconceptions_of
+from raft_lab.course.problems.options import Trap, as_question, by_size, misconceptions_of
 from raft_lab.course.problems.plans import Reign, plan_history
 from raft_lab.course.problems.problem import LogRow, Problem, Slide
 from raft_lab.course.problems.runs import play, takeover
@@ -15,6 +15,11 @@ CASES = range(4)
 """The place of the right option. In the first place, it is "No entries", as in Figure 8."""
 
 _ONLY_OWN_TERM = "Entries of earlier terms are never committed."
+_ANY_TERM = "A majority commits an entry of any term."
+_UNCONFIRMED = "Copies count before they are confirmed."
+_EVERY_FOLLOWER = "Every follower must confirm an entry."
+
+TRAPS = {_ANY_TERM: Trap([0]), _UNCONFIRMED: Trap([1, 2]), _EVERY_FOLLOWER: Trap([1, 2]), _ONLY_OWN_TERM: Trap([3])}
 
 
 def attempt(dice: Dice, place: int) -> Problem | None:
@@ -73,9 +78,9 @@ def _beliefs(reign: Reign, on_majority: int) -> dict[str, tuple[int, ...]]:
     stored = copied_up_to(reign.logs, reign.log, majority)
     too_few = "Half of the servers are a majority." if servers == 4 else "One follower's confirmation is enough."
     return {
-        "A majority commits an entry of any term.": indexes(1, on_majority),
-        "Copies count before they are confirmed.": _committed_by(reign, stored),
-        "Every follower must confirm an entry.": _committed_by(reign, _confirmed_by(reign, servers)),
+        _ANY_TERM: indexes(1, on_majority),
+        _UNCONFIRMED: _committed_by(reign, stored),
+        _EVERY_FOLLOWER: _committed_by(reign, _confirmed_by(reign, servers)),
         "The leader's own copy does not count.": _committed_by(reign, _confirmed_by(reign, majority + 1)),
         _ONLY_OWN_TERM: indexes(reign.first_index, on_majority),
         too_few: _committed_by(reign, _confirmed_by(reign, 2)),

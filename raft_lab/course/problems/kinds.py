@@ -4,7 +4,8 @@ The seed first chooses a case, such as the place of the right option. Then the k
 fits that case. So the tricky cases, which few histories have, come up as often as the plain ones.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from types import ModuleType
 from typing import Any, NamedTuple
 
 from raft_lab.course.problems import (
@@ -15,6 +16,7 @@ from raft_lab.course.problems import (
     who_can_win,
 )
 from raft_lab.course.problems.dice import Dice
+from raft_lab.course.problems.options import Trap
 from raft_lab.course.problems.problem import Problem
 
 MAX_ATTEMPTS = 2000
@@ -28,11 +30,25 @@ class ProblemKind(NamedTuple):
         title: its name for the reader.
         cases: what a seed chooses from.
         attempt: returns a question for a case, or None if its random history does not fit.
+        traps: its main false beliefs. Without a seed, the student must pass a question about each.
     """
 
     title: str
     cases: Sequence[Any]
     attempt: Callable[[Dice, Any], Problem | None]
+    traps: Mapping[str, Trap]
+
+    def narrowed_to(self, belief: str) -> "ProblemKind":
+        """Return this kind with only the questions of one trap."""
+        trap = self.traps[belief]
+
+        def attempt(dice: Dice, case: object) -> Problem | None:
+            problem = self.attempt(dice, case)
+            if problem and belief in problem.misconceptions and problem.answer in trap.places:
+                return None if problem.has_falling_option else problem
+            return None
+
+        return self._replace(cases=trap.cases, attempt=attempt)
 
     def search(self, dice: Dice, case: object) -> Problem | None:
         """Return the first question that fits the case, or None after `MAX_ATTEMPTS`."""
@@ -48,17 +64,23 @@ class ProblemKind(NamedTuple):
         return problem
 
 
+def _kind(title: str, module: ModuleType) -> ProblemKind:
+    return ProblemKind(title, module.CASES, module.attempt, module.TRAPS)
+
+
 KINDS = {
-    "win": ProblemKind("Who can win?", who_can_win.CASES, who_can_win.attempt),
-    "append": ProblemKind("After an AppendEntries", after_append_entries.CASES, after_append_entries.attempt),
-    "commit": ProblemKind("How far to commit?", how_far_to_commit.CASES, how_far_to_commit.attempt),
-    "lost": ProblemKind("What can be lost?", what_can_be_lost.CASES, what_can_be_lost.attempt),
-    "occur": ProblemKind("Can these logs occur?", can_they_occur.CASES, can_they_occur.attempt),
+    "win": _kind("Who can win?", who_can_win),
+    "append": _kind("After an AppendEntries", after_append_entries),
+    "commit": _kind("How far to commit?", how_far_to_commit),
+    "lost": _kind("What can be lost?", what_can_be_lost),
+    "occur": _kind("Can these logs occur?", can_they_occur),
 }
 
 
-def make_problem(kind: str, seed: int) -> Problem:
+def make_problem(kind: str, seed: int, trap: str = "") -> Problem:
     """Return a question of one of the `KINDS`. The same seed gives the same question on every computer.
+
+    If `trap` is one of the kind's traps, that false belief leads to one of the wrong options.
 
     Raises:
         ValueError: there is no such kind.
@@ -66,5 +88,6 @@ def make_problem(kind: str, seed: int) -> Problem:
     if kind not in KINDS:
         raise ValueError(f"there is no kind of question {kind!r}; there are {', '.join(KINDS)}")
     dice = Dice(kind, seed)
-    case = dice.choice(KINDS[kind].cases)
-    return KINDS[kind].search(dice, case) or KINDS[kind].spare(case)
+    wanted = KINDS[kind].narrowed_to(trap) if trap else KINDS[kind]
+    case = dice.choice(wanted.cases)
+    return wanted.search(dice, case) or wanted.spare(case)

@@ -19,6 +19,20 @@ class Guess(NamedTuple, Generic[_T]):
     misconception: str = ""
 
 
+class Trap(NamedTuple):
+    """Where to look for questions in which a false belief leads to a wrong option.
+
+    Two traps of each kind have no place in common, so a student who always picks the same place cannot pass both.
+
+    Attributes:
+        cases: the cases of its kind that can have such a question.
+        places: where the right option may be, if the case does not decide that.
+    """
+
+    cases: Sequence[object]
+    places: Sequence[int] = range(OPTIONS)
+
+
 def wrong_guesses(dice: Dice, right: _T, beliefs: dict[str, _T]) -> list[Guess[_T]]:
     """Return the different wrong answers to which these beliefs lead.
 

@@ -95,3 +95,8 @@ class Problem(Value):
     def answer(self) -> int:
         """The number of the right option, counted from 0."""
         return [option.right for option in self.question.options].index(True)
+
+    @property
+    def has_falling_option(self) -> bool:
+        """Whether an option is a log whose terms fall. A student can dismiss that on sight."""
+        return any(list(log) != sorted(log) for log in self.option_logs)

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from raft_lab.base.words import names
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.problems.options import as_question, by_size, misconceptions_of
+from raft_lab.course.problems.options import Trap, as_question, by_size, misconceptions_of
 from raft_lab.course.problems.plans import plan_history
 from raft_lab.course.problems.problem import LogRow, Problem, Slide
 from raft_lab.course.problems.runs import election, play, restart, takeover
@@ -34,6 +34,17 @@ _GIVEN = (
     "All servers have restarted, and no messages are in flight. Any number of elections may follow, but no disk fails. "
     "Choose the complete list."
 )
+_ON_A_MAJORITY = "An entry is safe once a majority has it."
+_ON_EVERY_SERVER = "An entry is safe only if every server has it."
+_UNDONE_BY_RESTART = "A restart undoes all commits."
+_BEFORE_A_LATER_TERM = "An entry becomes safe when a later term follows it."
+
+TRAPS = {
+    _ON_A_MAJORITY: Trap([(2, True), (3, True)]),
+    _ON_EVERY_SERVER: Trap([(0, False), (1, False)]),
+    _UNDONE_BY_RESTART: Trap([(1, False), (2, True)]),
+    _BEFORE_A_LATER_TERM: Trap([(0, False), (3, False), (3, True)]),
+}
 
 
 def attempt(dice: Dice, case: tuple[int, bool]) -> Problem | None:
@@ -74,11 +85,11 @@ def _believed_safe(logs: Logs, log: Terms) -> dict[str, int]:
     """Return up to which index each mistaken belief considers the log safe."""
     majority = majority_of(logs)
     return {
-        "An entry is safe once a majority has it.": copied_up_to(logs, log, majority),
-        "An entry is safe only if every server has it.": copied_up_to(logs, log, len(logs)),
+        _ON_A_MAJORITY: copied_up_to(logs, log, majority),
+        _ON_EVERY_SERVER: copied_up_to(logs, log, len(logs)),
         "An entry is safe once it is on a disk.": len(log),
-        "A restart undoes all commits.": 0,
-        "An entry becomes safe when a later term follows it.": log.index(log[-1]),
+        _UNDONE_BY_RESTART: 0,
+        _BEFORE_A_LATER_TERM: log.index(log[-1]),
         "An entry is safe once it has a second copy.": copied_up_to(logs, log, 2),
         "A bare majority is never enough.": copied_up_to(logs, log, majority + 1),
     }

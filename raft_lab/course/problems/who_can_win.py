@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from raft_lab.base.words import counted, names
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.problems.options import as_question, by_size, misconceptions_of
+from raft_lab.course.problems.options import Trap, as_question, by_size, misconceptions_of
 from raft_lab.course.problems.plans import plan_history
 from raft_lab.course.problems.problem import LogRow, Problem, Slide
 from raft_lab.course.problems.runs import election, play, restart
@@ -18,6 +18,18 @@ CASES = [(0, 2, 1), (0, 1, 2), (1, 1, 2), (1, 0, 3), (2, 0, 3), (2, 1, 3), (3, 0
 """The place of the right option, how many servers are down, and how many can win."""
 
 _BY_LENGTH = "The longer log is the more up-to-date one."
+_ONLY_THE_BEST = "Only the most up-to-date log can win."
+_BY_LAST_TERM = "Voters compare only the last terms."
+_REFUSES_EQUAL = "A voter refuses a log that equals its own."
+_OF_THE_RUNNING = "A majority of the running servers is enough."
+
+TRAPS = {
+    _BY_LENGTH: Trap([(1, 1, 2), (2, 0, 3), (2, 1, 3), (3, 0, 4)]),
+    _ONLY_THE_BEST: Trap([(1, 0, 3), (2, 0, 3), (2, 1, 3)]),
+    _BY_LAST_TERM: Trap([(0, 1, 2), (1, 1, 2), (1, 0, 3)]),
+    _REFUSES_EQUAL: Trap([(3, 0, 4)]),
+    _OF_THE_RUNNING: Trap([(0, 2, 1)]),
+}
 
 
 def attempt(dice: Dice, case: tuple[int, int, int]) -> Problem | None:
@@ -77,8 +89,8 @@ def _winners(running: Logs, needed: int, gets_vote: Callable[[Terms, Terms], boo
 
 def _beliefs(running: Logs, needed: int) -> dict[str, Servers]:
     comparisons: dict[str, Callable[[Terms, Terms], bool]] = {
-        "Voters compare only the last terms.": lambda log, voters: log[-1] >= voters[-1],
-        "A voter refuses a log that equals its own.": lambda log, voters: end_of(log) > end_of(voters),
+        _BY_LAST_TERM: lambda log, voters: log[-1] >= voters[-1],
+        _REFUSES_EQUAL: lambda log, voters: end_of(log) > end_of(voters),
         "A voter refuses every shorter log.": lambda log, voters: log[-1] >= voters[-1] and len(log) >= len(voters),
         "A candidate needs all of a voter's entries.": lambda log, voters: log[: len(voters)] == voters,
         "A longer log makes up for a lower term.": lambda log, voters: (
@@ -87,7 +99,7 @@ def _beliefs(running: Logs, needed: int) -> dict[str, Servers]:
     }
     beliefs = {
         _BY_LENGTH: _winners(running, needed, lambda log, voters: len(log) >= len(voters)),
-        "Only the most up-to-date log can win.": _winners(running, len(running)),
+        _ONLY_THE_BEST: _winners(running, len(running)),
         "Any server can win if it asks first.": tuple(running),
     }
     beliefs |= {belief: _winners(running, needed, gets_vote) for belief, gets_vote in comparisons.items()}
@@ -95,7 +107,7 @@ def _beliefs(running: Logs, needed: int) -> dict[str, Servers]:
     if len(running) % 2 == 0:
         beliefs["Half of the running servers are enough."] = _winners(running, len(running) // 2)
     else:
-        beliefs["A majority of the running servers is enough."] = _winners(running, majority_of(running))
+        beliefs[_OF_THE_RUNNING] = _winners(running, majority_of(running))
     return {belief: winners for belief, winners in beliefs.items() if winners}
 
 

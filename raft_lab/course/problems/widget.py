@@ -30,7 +30,7 @@ class Practice(Widget):
     """Endless questions about logs. `practice` makes this widget, and explains the arguments.
 
     Attributes:
-        data: the streak and the unanswered questions of each kind, as JSON for the browser.
+        data: the progress and the unanswered questions of each kind, as JSON for the browser.
     """
 
     _esm = Script("pictures/practice/practice.js")
@@ -44,7 +44,7 @@ class Practice(Widget):
         self._awaits_seed = seed is None and on_a_page()
         if seed is None:
             seed = _WARM_UP_SEED if self._awaits_seed else _fresh_seed()
-        self._drills = {kind: Drill(kind, seed) for kind in kinds}
+        self._drills = {kind: Drill(kind, seed, deals_traps=self._earns_ticks) for kind in kinds}
         if not self._awaits_seed:
             self._read_ticks()
         self._first = min(self._drills.values(), key=lambda drill: drill.is_finished)
@@ -81,7 +81,7 @@ class Practice(Widget):
     def _count(self, kind: str, number: int, option: int | None) -> None:
         if drill := self._drills.get(kind):
             drill.answer(number, option)
-            if self._earns_ticks and drill.streak == STREAK_TO_FINISH:
+            if self._earns_ticks and drill.is_finished:
                 give_tick(self, _LESSON, _goal_of(kind))
 
     def _make_questions(self) -> None:
@@ -105,7 +105,9 @@ class Practice(Widget):
 def practice(*kinds: str, seed: int | None = None) -> Practice:
     """Ask endless questions about logs, and explain each answer.
 
-    Three right answers in a row finish a kind, and earn its tick in lesson 13. You can keep going afterwards.
+    Each kind has four or five traps: cases in which a common false belief gives a wrong answer. Pass each of them to
+    finish the kind, and to earn its tick in lesson 13. A missed trap comes back twice. You can keep going afterwards.
+    With a seed, three right answers in a row finish a kind.
 
     Args:
         kinds: what to ask. "win" asks who can win an election, "append" what a log is after an AppendEntries,
@@ -145,7 +147,9 @@ def _encode_drill(drill: Drill) -> Json:
         "name": drill.kind,
         "title": KINDS[drill.kind].title,
         "streak": drill.streak,
+        "owed": sorted(drill.traps.owed.values()) if drill.traps else [],
         "is_finished": drill.is_finished,
+        "has_just_finished": drill.has_just_finished,
         "waiting": [_encode_question(waiting) for waiting in drill.waiting],
     }
 

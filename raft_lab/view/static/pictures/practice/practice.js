@@ -14,7 +14,7 @@ import { QuestionCard } from "../../frame/question.js";
 import { SimpleGuess } from "../../frame/question_state.js";
 import { Autoplay } from "../autoplay.js";
 import { boardPart, indexCount, smallLogPart } from "./board.js";
-import { streakInWords, streaksPart } from "./streaks.js";
+import { missesInWords, streakInWords, streaksPart } from "./streaks.js";
 import { Turns } from "./turns.js";
 
 /** @typedef {import("./turns.js").Kind} Kind */
@@ -238,7 +238,8 @@ class Practice {
   #caption() {
     const { shown, given } = this.#problem;
     const slide = this.#slides[this.#position];
-    if (slide === shown) return { headline: this.#kind.title, reason: this.#guess.mark ? given : this.#standing() };
+    const standing = `${this.#standing()} ${missesInWords(this.#kind)}`.trim();
+    if (slide === shown) return { headline: this.#kind.title, reason: this.#guess.mark ? given : standing };
     return { headline: slide.headline, reason: this.#isImpossible ? "The framed entries show why." : slide.remark };
   }
 

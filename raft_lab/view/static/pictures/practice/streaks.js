@@ -1,4 +1,4 @@
-/** The strip that shows how many answers in a row were right, for each kind of question. */
+/** The strip that shows how far the reader is with each kind of question: in traps, or in answers in a row. */
 
 import { markup } from "../../common/dom.js";
 import { integersBetween } from "../../common/numbers.js";
@@ -30,10 +30,11 @@ export function streaksPart({ kinds, goal }, { current, only }, onPress) {
  * @param {{kinds: Kind[], goal: number, earns_ticks: boolean}} data
  * @param {Kind} kind the one on screen
  */
-export function streakInWords({ kinds, goal, earns_ticks }, { streak, is_finished }) {
+export function streakInWords({ kinds, goal, earns_ticks }, { streak, owed, is_finished, has_just_finished }) {
+  if (!is_finished && owed.length) return trapsInWords(owed);
   if (!is_finished && streak === 0) return `Get ${goal} in a row to finish this kind.`;
   if (!is_finished) return `${streak} right so far, and ${goal - streak} to go.`;
-  if (streak > goal) return `${streak} in a row!`;
+  if (streak > goal && !has_just_finished) return `${streak} in a row!`;
   if (kinds.length > 1 && kinds.every((kind) => kind.is_finished)) {
     return `You have finished all ${kinds.length} kinds!`;
   }
@@ -41,11 +42,37 @@ export function streakInWords({ kinds, goal, earns_ticks }, { streak, is_finishe
 }
 
 /**
+ * Return a sentence that explains why a right answer may not fill a dot, or "".
+ * @param {Kind} kind
+ */
+export function missesInWords({ owed, is_finished }) {
+  return !is_finished && owed.some((count) => count > 1) ? "A missed trap comes back twice." : "";
+}
+
+/** @param {number[]} owed */
+function trapsInWords(owed) {
+  if (owed.every((count) => count === 1)) return `Pass ${owed.length} traps to finish this kind.`;
+  return `${passedInWords(owed)}, and ${owed.length - countPassed(owed)} to go.`;
+}
+
+/** @param {number[]} owed */
+function countPassed(owed) {
+  return owed.filter((count) => count === 0).length;
+}
+
+/** @param {number[]} owed */
+function passedInWords(owed) {
+  return `${countPassed(owed)} of ${owed.length} traps passed`;
+}
+
+/**
  * @param {Kind} kind
  * @param {number} goal
  */
-function dotsPart({ streak, is_finished }, goal) {
-  const dots = integersBetween(1, goal).map((place) => signPart(is_finished || place <= streak ? "right" : "open"));
-  const label = is_finished ? "finished" : `${streak} of ${goal} in a row`;
+function dotsPart({ streak, owed, is_finished }, goal) {
+  const [done, all] = owed.length ? [countPassed(owed), owed.length] : [streak, goal];
+  const dots = integersBetween(1, all).map((place) => signPart(is_finished || place <= done ? "right" : "open"));
+  const progress = owed.length ? passedInWords(owed) : `${streak} of ${goal} in a row`;
+  const label = is_finished ? "finished" : progress;
   return markup`<span class="pr-dots" role="img" aria-label=${label} data-finished=${is_finished}>${dots}</span>`;
 }

@@ -16,7 +16,16 @@
  * @property {Slide[]} history
  * @property {string[]} proof
  */
-/** @typedef {{name: string, title: string, streak: number, is_finished: boolean, waiting: Problem[]}} Kind */
+/**
+ * @typedef {object} Kind
+ * @property {string} name
+ * @property {string} title
+ * @property {number} streak
+ * @property {number[]} owed how many right answers each trap still needs; empty if a streak finishes the kind
+ * @property {boolean} is_finished
+ * @property {boolean} has_just_finished
+ * @property {Problem[]} waiting
+ */
 
 export class Turns {
   /** The name of the only kind that the reader wants, or "" if the kinds take turns. */
