@@ -15,6 +15,7 @@ from lessons.using import cell_in, editing, reword, solve
 from raft_lab.course import course_map
 from raft_lab.course.copies import editor_settings, working_copy
 from raft_lab.course.copies.committed import how_to_restore
+from raft_lab.course.copies.notebook_files import markdown_cell, source_of
 from raft_lab.course.copies.working_copy import WorkingCopy
 
 pytestmark = pytest.mark.external
@@ -110,6 +111,37 @@ def test_all_work_and_points_come_along_and_nothing_is_deleted(checkout, update)
     git(checkout, "pull", "--no-rebase")
     start(checkout)
     assert work_in(checkout / "my-lessons") == work
+
+
+@pytest.mark.parametrize("name", [SOLVED, ANNOTATED])
+@pytest.mark.parametrize("update", [["--autostash"], ["--no-rebase"]], ids=["stash", "commit"])
+def test_answers_and_notes_come_along_although_their_cells_have_moved(name, update, tmp_path):
+    """Version 1.8 had lessons 01 and 02 in one part."""
+    upstream, clone = tmp_path / "upstream", tmp_path / "clone"
+    (upstream / "lessons").mkdir(parents=True)
+    shutil.copy(release("0a8dc8af") / "originals" / name, upstream / "lessons")
+    git(upstream, "init")
+    commit(upstream, "Version 1.8")
+    git(tmp_path, "clone", upstream, clone)
+    copy_lessons(upstream / "lessons", name[:2])
+    commit(upstream, "Today")
+    with editing(clone / "lessons" / name) as notebook:
+        work = []
+        for answer in [cell for cell in notebook["cells"] if "nbgrader" in cell["metadata"]]:
+            answer["source"] = source_of(answer).replace("# YOUR CODE", "# YOUR CODE\n        ...").splitlines(True)
+            note = markdown_cell(f"note-{answer['id']}", f"My note on {answer['id']}.")
+            notebook["cells"].insert(notebook["cells"].index(answer) + 1, note)
+            work += [answer, note]
+    if "--no-rebase" in update:
+        commit(clone, "My work")
+    git(clone, "pull", *update, check=False)
+
+    news = start(clone)
+
+    mine = json.loads((clone / "my-lessons" / name).read_bytes())
+    assert news.damaged == news.without_original == []
+    assert [source_of(cell_in(mine, cell["id"])) for cell in work] == [source_of(cell) for cell in work]
+    assert len({cell["id"] for cell in mine["cells"]}) == len(mine["cells"])
 
 
 def test_work_that_is_still_in_the_stash_is_named_and_comes_later(checkout):

@@ -39,6 +39,16 @@ UPDATE_EDITION = """async ([earlier, lesson, edited]) => {
   return updated(copy, freshCopy(lesson), []).cells.map(({ source }) => [source].flat().join(""));
 }"""
 
+UPDATE_WITH_NOTES = """async ([earlier, lesson]) => {
+  const { freshCopy, updated } = await import("./tools/website/static/notebook/merge.js");
+  const copy = freshCopy(earlier);
+  copy.cells = copy.cells.flatMap((cell) => [
+    cell.metadata.nbgrader ? { ...cell, source: `answer in ${cell.id}` } : cell,
+    { id: `note-${cell.id}`, source: `note on ${cell.id}` },
+  ]);
+  return updated(copy, freshCopy(lesson), []).cells.map(({ source }) => [source].flat().join(""));
+}"""
+
 
 @pytest.fixture(scope="module")
 def page(browser):
@@ -78,3 +88,17 @@ def test_a_copy_of_version_1_becomes_todays_lesson_and_keeps_the_readers_experim
     sources = page.evaluate(UPDATE_EDITION, [earlier, lesson, f"l{number}-own-run"])
     sources.remove("mine")
     assert sources == ["".join(cell["source"]) for cell in lesson["cells"]]
+
+
+@pytest.mark.parametrize("number", [1, 2])
+def test_a_copy_in_one_part_gets_two_and_keeps_every_answer_and_note(page, number):
+    files = release("0a8dc8af") / "originals" / LESSONS[number].name, LESSONS[number]
+    earlier, lesson = (json.loads(file.read_bytes()) for file in files)
+    sources = page.evaluate(UPDATE_WITH_NOTES, [earlier, lesson])
+
+    for cell in earlier["cells"]:
+        sources.remove(f"note on {cell['id']}")
+    assert sources == [
+        f"answer in {cell['id']}" if "nbgrader" in cell["metadata"] else "".join(cell["source"])
+        for cell in lesson["cells"]
+    ]

@@ -25,6 +25,12 @@ def committed_content(originals: Path, name: str) -> bytes:
     return _git(originals, "show", f"{_published(originals)}:./{name}")
 
 
+def readers_side(originals: Path, name: str) -> bytes:
+    """Return an original as the reader had it before an update ran into a conflict in it, or else nothing."""
+    stage = 3 if _published(originals) == "HEAD" else 2  # after a rebase or a stash, the reader's side is the second
+    return _git(originals, "show", f":{stage}:./{name}")
+
+
 def how_to_restore(originals: Path) -> str:
     """Return the commands that undo all changes, as a part of a sentence."""
     commit = _published(originals)

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from raft_lab.base.instructors_pages import NOT_FOR_STUDENTS
-from raft_lab.course.copies.committed import added_files, changed_files
+from raft_lab.course.copies.committed import added_files, changed_files, readers_side
 from raft_lab.course.copies.notebook_files import DamagedNotebook, text_of
 from raft_lab.course.copies.shipped import shipped_lessons
 from raft_lab.course.copies.unused import least_used_first, signs_of_use
@@ -36,11 +36,15 @@ def work_in(originals: Path) -> Iterator[tuple[str, bytes]]:
 
 
 def _if_used(lesson: Path) -> bytes | None:
-    """Return a lesson that was run or solved. Jupyter goes on trusting it, unless Git has mixed it with an update."""
+    """Return a lesson that was run or solved.
+
+    If an update has moved cells, a side of the conflict in the file can have a cell twice, or be no notebook at all.
+    So the version that Git has kept comes first.
+    """
     try:
         *others, readers = least_used_first(lesson)
     except DamagedNotebook:
-        return None
+        return readers_side(lesson.parent, lesson.name) or None
     if others:
-        return text_of(readers).encode()
+        return readers_side(lesson.parent, lesson.name) or text_of(readers).encode()
     return lesson.read_bytes() if signs_of_use(readers, lesson.stem) else None
