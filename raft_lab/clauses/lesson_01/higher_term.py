@@ -27,7 +27,7 @@ def _go_on_leading(s: Script) -> None:
         s,
         "S1",
         whole="S1 is a follower, so it takes no order from Cleo.",
-        struck="S2 compares only position and term, so it mistakes her order for S3’s no-op, and says yes.",
+        struck="Its message says “term 2”, so S2 says yes. S1 counts that as a majority, and sends a ticket.",
     )
 
 
@@ -94,7 +94,7 @@ CLAUSES = (
         script=_go_on_leading,
         harm=Harm.SOLD_TWICE,
         condition="If the old leader stays",
-        reason="It leads a term that it has not won, and followers cannot tell its entries from the winner’s.",
+        reason="It leads a term that it has not won. Followers say yes to both leaders, because both name that term.",
     ),
     Clause(
         name="adopting the term",

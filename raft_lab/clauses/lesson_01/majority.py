@@ -54,7 +54,7 @@ def _win_on_both_sides(s: Script) -> None:
         s,
         "S5",
         whole="S5 does not lead, so it takes no order from Cleo.",
-        struck="It reaches S3, which mistakes her order for Ben’s: both have the same position and term.",
+        struck="It now reaches S3, which says yes to any leader of term 1. With S4, that is a majority.",
     )
 
 

@@ -106,7 +106,7 @@ def _count_an_old_reply(s: Script) -> None:
     s.moment(
         Caption(
             "S3 confirms three orders.",
-            "Its reply is slow. Before it arrives, a leader of term 2 will erase these orders.",
+            "Eva’s is entry 4. The reply is slow, and meanwhile a leader of term 2 will erase all three.",
             fact=s.copies_of("Eva") == ["S1", "S3"],
             notes={"S3": "slow reply"},
         )
@@ -123,7 +123,7 @@ def _count_an_old_reply(s: Script) -> None:
         ),
         Caption(
             "S1 leads again, and counts the reply.",
-            "The reply says “I have entry 4”. That was Eva’s order, but S1 counts it for Ben’s.",
+            "The reply says “I have entry 4”. That was Eva’s order, but S1’s entry 4 is now Ben’s.",
             fact=has_two_copies and s.has_ticket("Ben"),
             notes={"S3": "old reply"},
             arrow=("S3", "S1"),

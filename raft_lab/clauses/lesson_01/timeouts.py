@@ -211,7 +211,7 @@ CLAUSES = (
     ),
     Clause(
         name="trying again",
-        words="or candidate",
+        words="starts another election",
         struck=CampaignsOnce,
         script=_split_the_vote,
         harm=Harm.CLOSED,

@@ -28,7 +28,7 @@ def both_sell(s: Script) -> None:
         ),
         Caption(
             "Both leaders sell seat 14.",
-            "Both orders have the same position and term. S2 mistakes Cleo’s for Ben’s, and confirms it.",
+            "S2 says yes to both leaders. Each counts that as a majority, and sends a ticket.",
             fact=s.is_sold_twice and s.copies_of("Cleo") == ["S3"],
         ),
     )

@@ -221,7 +221,9 @@ def _circumstance(step: ServerStep, candidate: str) -> str:
         return ": <they have> already reached a later term"
     if voter.current_term == request.term and voter.voted_for not in (None, candidate):
         return ": <they have> already voted in this term"
-    if 0 < request.last_log_term < voter.log.last_term:
+    log, last = voter.log, request.last_log_index
+    only_lacks_entries = log.first_index <= last <= log.last_index and log.term(last) == request.last_log_term
+    if 0 < request.last_log_term < voter.log.last_term and not only_lacks_entries:
         return f": {candidate}'s log ends in term {request.last_log_term}, and <theirs> in term {voter.log.last_term}"
     if (request.last_log_term, request.last_log_index) < (voter.log.last_term, voter.log.last_index):
         missing = range(request.last_log_index + 1, voter.log.last_index + 1)
