@@ -6,7 +6,7 @@ predictions/, runs/  each lesson's questions, and the runs that answer them
 exercises/           the kinds of tasks and their checks; feedback/ draws a verdict
 capstone/            the check of lesson 14
 progress/            ticks, the map of the course, and the folder `my_raft`
-problems/            practice questions, made from a seed
+problems/, shifts/   practice: questions about logs, and the decisions of one server. practising.py opens both
 examining/           `examine`
 card/, proof/        the rule card, and the proofs of lessons 02 and 13
 rules.py             a rule whose clauses the reader can strike out, and their runs

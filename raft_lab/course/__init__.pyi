@@ -58,7 +58,7 @@ from .lessons.lesson_11 import CHOOSE as CHOOSE
 from .lessons.lesson_14 import YOUR_RAFT as YOUR_RAFT
 from .majorities import two_majorities_picture as two_majorities_picture
 from .missing_cells import needs as needs
-from .problems.widget import practice as practice
+from .practising import practice as practice
 from .progress.answers import my_answer as my_answer
 from .progress.map import course_map as course_map
 from .progress.shop import my_shop as my_shop

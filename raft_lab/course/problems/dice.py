@@ -1,11 +1,16 @@
 """Random choices that, unlike those of `random`, are the same in every version of Python."""
 
+import os
+import secrets
 from collections.abc import Iterable, Sequence
 from typing import TypeVar
 
+from raft_lab.base.browser import on_a_page
 from raft_lab.sim.schedule import Draws, draw
 
 _T = TypeVar("_T")
+_SEED_ON_A_PAGE = 1
+_TEST_SEED_VARIABLE = "_RAFT_LAB_PRACTICE_SEED"
 
 
 class Dice:
@@ -29,3 +34,12 @@ class Dice:
     def shuffled(self, items: Iterable[_T]) -> list[_T]:
         """Return the items in a random order."""
         return sorted(items, key=lambda _: self._draws.draw(""))
+
+
+def opening_seed() -> int:
+    """Return a random seed for practice. But a web page must open as it was recorded, and our tests fix it, too."""
+    if on_a_page():
+        return _SEED_ON_A_PAGE
+    if fixed := os.environ.get(_TEST_SEED_VARIABLE):
+        return int(fixed)
+    return secrets.randbits(48)

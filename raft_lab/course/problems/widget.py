@@ -1,7 +1,5 @@
 """Show endless practice. The browser marks each answer at once, and Python counts it and makes the next question."""
 
-import os
-import secrets
 from collections.abc import Iterable
 from dataclasses import asdict
 from typing import Any
@@ -10,11 +8,10 @@ import traitlets
 
 from raft_lab.base.browser import on_a_page
 from raft_lab.course.problems import fallback
+from raft_lab.course.problems.dice import opening_seed
 from raft_lab.course.problems.drill import STREAK_TO_FINISH, Drill, Waiting
 from raft_lab.course.problems.kinds import KINDS
-from raft_lab.course.progress import answers, outline
-from raft_lab.course.progress.earning import give_tick
-from raft_lab.course.progress.saving import Achievement
+from raft_lab.course.progress.earning import give_tick, has_reached
 from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
 from raft_lab.view.request_numbers import RequestNumbers
@@ -22,8 +19,6 @@ from raft_lab.view.widget import Widget
 
 _LESSON = 13  # it has the ticks, wherever they are earned
 _READY_PER_KIND = 2  # the question on screen, and the next one
-_WARM_UP_SEED = 1
-_TEST_SEED_VARIABLE = "_RAFT_LAB_PRACTICE_SEED"
 
 
 class Practice(Widget):
@@ -42,8 +37,7 @@ class Practice(Widget):
         self._earns_ticks = seed is None
         # On the site, a widget must open as it was recorded. So its seed and its ticks wait for the browser's "hello".
         self._awaits_seed = seed is None and on_a_page()
-        if seed is None:
-            seed = _WARM_UP_SEED if self._awaits_seed else _fresh_seed()
+        seed = opening_seed() if seed is None else seed
         self._drills = {kind: Drill(kind, seed, deals_traps=self._earns_ticks) for kind in kinds}
         if not self._awaits_seed:
             self._read_ticks()
@@ -76,7 +70,7 @@ class Practice(Widget):
         if not self._earns_ticks:
             return
         for kind, drill in self._drills.items():
-            drill.is_finished |= isinstance(answers.achieved(outline.goal(_LESSON, _goal_of(kind))), Achievement)
+            drill.is_finished |= has_reached(_LESSON, _goal_of(kind))
 
     def _count(self, kind: str, number: int, option: int | None) -> None:
         if drill := self._drills.get(kind):
@@ -100,42 +94,6 @@ class Practice(Widget):
         if not self._first.waiting:  # another thread of the kernel is still making the next question
             return {"text/plain": KINDS[self._first.kind].title}
         return fallback.mimebundle(self._first.waiting[0].problem)
-
-
-def practice(*kinds: str, seed: int | None = None) -> Practice:
-    """Ask endless questions about logs, and explain each answer.
-
-    Each kind has four or five traps: cases in which a common false belief gives a wrong answer. Pass each of them to
-    finish the kind, and to earn its tick in lesson 13. A missed trap comes back twice. You can keep going afterwards.
-    With a seed, three right answers in a row finish a kind.
-
-    Args:
-        kinds: what to ask. "win" asks who can win an election, "append" what a log is after an AppendEntries,
-            "commit" how far a leader may commit, "lost" which entries can still be lost, and "occur" whether some logs
-            can occur. By default, all five take turns.
-        seed: a number that gives the same questions each time, such as for a lecture. These earn no ticks.
-
-    Raises:
-        ValueError: if a kind is unknown.
-        TypeError: if `seed` is not a whole number.
-
-    Example:
-        >>> from raft_lab.course import practice
-        >>> questions = practice("append", "commit")
-    """
-    for kind in kinds:
-        if not isinstance(kind, str) or kind not in KINDS:
-            raise ValueError(f"{kind!r} is not a kind of question; choose from {', '.join(map(repr, KINDS))}")
-    if not isinstance(seed, int | None):
-        raise TypeError(f"seed is a whole number, not {seed!r}")
-    return Practice(kinds or KINDS, seed)
-
-
-def _fresh_seed() -> int:
-    """Return a random seed, unless our tests have fixed it. They run the lessons' cells unchanged, in other kernels."""
-    if fixed := os.environ.get(_TEST_SEED_VARIABLE):
-        return int(fixed)
-    return secrets.randbits(48)
 
 
 def _goal_of(kind: str) -> str:

@@ -83,7 +83,11 @@ def tick(lesson: int | str, name: str) -> None:
     Raises:
         ValueError: if the lesson has no such goal.
     """
-    item = outline.goal(lesson, name)
+    keep_tick(outline.goal(lesson, name))
+
+
+def keep_tick(item: Item) -> None:
+    """Remember and save that a goal, or a part of one, is reached."""
     _keep(item, Achievement(item.key))
 
 

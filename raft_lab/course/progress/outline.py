@@ -25,17 +25,19 @@ class Item(Value):
         name: its name in that lesson.
         title: what it asks for, in a few words.
         task: how it is graded, or None if it is not.
+        is_part: whether it is only a step towards a goal. It is saved like a tick, but no map counts it.
     """
 
     notebook: str
     name: str
     title: str
     task: Task | None = None
+    is_part: bool = False
 
     @property
     def key(self) -> str:
         """Its name among all achievements, which is also a valid name for a file and for a Python module."""
-        return f"lesson_{self.notebook[:2]}_" + re.sub(r"[^a-z0-9]+", "_", self.name.lower())
+        return f"{'part' if self.is_part else 'lesson'}_{self.notebook[:2]}_" + re.sub(r"[^a-z0-9]+", "_", self.name.lower())
 
     @property
     def points(self) -> float:

@@ -17,9 +17,8 @@ from raft_lab.view.lab.session import LabSession
 from raft_lab.view.payload import Json
 from raft_lab.view.request_numbers import RequestNumbers
 from raft_lab.view.strips.figure import figure
-from raft_lab.view.strips.panel import description_of, drawing_of, svg_of
 from raft_lab.view.strips.recipe import has_shop, recipe_for
-from raft_lab.view.strips.strip import Strip, Strips, rule_in_words, strips_of
+from raft_lab.view.strips.strip import Strips, drawings_of, encode_strip, rule_in_words, strips_of
 from raft_lab.view.widget import Picture
 
 
@@ -99,13 +98,8 @@ def _pieces_of(rule: CourseRule) -> list[Json]:
 
 def _drawings_of(strips: Strips) -> Json:
     """Draw the panels of both runs. They have much in common, and a saved notebook keeps them, so they get packed."""
-    layout = strips.layout
-
-    def drawn(strip: Strip) -> list[str]:
-        drawings = (drawing_of(panel, layout, is_parting=at == strips.parting) for at, panel in enumerate(strip.panels))
-        return [svg_of(drawing, layout.width, layout.height) for drawing in drawings]
-
-    return {"whole": drawn(strips.whole), "struck": drawn(strips.struck)}
+    runs = {"whole": strips.whole, "struck": strips.struck}
+    return {name: drawings_of(strip, strips.layout, strips.parting) for name, strip in runs.items()}
 
 
 def _encode_clause(rule: CourseRule, clause: Clause) -> Json:
@@ -119,15 +113,6 @@ def _encode_clause(rule: CourseRule, clause: Clause) -> Json:
         "key": strips.key,
         "parting": strips.parting,
         "panel_width": strips.layout.width,
-        "whole": _encode_strip(strips.whole),
-        "struck": _encode_strip(strips.struck),
+        "whole": encode_strip(strips.whole),
+        "struck": encode_strip(strips.struck),
     }
-
-
-def _encode_strip(strip: Strip) -> Json:
-    panels = [
-        {"description": description_of(panel), "headline": headline, "reason": reason}
-        for panel, (headline, reason) in zip(strip.panels, strip.captions, strict=True)
-    ]
-    ending = {"headline": strip.headline, "reason": strip.reason, "breaks_a_promise": strip.breaks_a_promise}
-    return {"panels": panels, **ending}

@@ -49,6 +49,7 @@ class Panel(NamedTuple):
         counted: what the `tallies` count, such as "Ben’s order", or ''.
         tallies: the count on each list.
         arrow: the sender and the receiver of the deciding message, if there is one.
+        you: the server whose job the reader has done in a shift, or ''. It gets a blue ring.
     """
 
     facts: Facts
@@ -56,6 +57,7 @@ class Panel(NamedTuple):
     counted: str
     tallies: Sequence[Tally]
     arrow: tuple[str, str] | None
+    you: str = ""
 
 
 class Layout:
@@ -145,6 +147,9 @@ def drawing_of(panel: Panel, layout: Layout, *, is_parting: bool) -> str:
         parts.append(placed(0, layout.axis_top, layout.axis.drawing_of(facts.stopwatches)))
     for row, top in zip(facts.rows, layout.tops, strict=True):
         parts.append(placed(0, top, _row(row, panel.notes.get(row.name, ""), layout)))
+        if row.name == panel.you:
+            ring = box(-2, -2, layout.card_width + 4, _SLIP_HEIGHT + 4, 8, fill="none", stroke=ACCENT, stroke_width=3)
+            parts.append(placed(_PADDING, top, ring))
     parts += [_tear(layout.tops[row] - _TEAR_HEIGHT / 2 - 2, layout.width) for row in facts.tears]
     if panel.arrow:
         start, end = (layout.tops[row] + _SLIP_HEIGHT / 2 for row in _rows_of_arrow(panel))

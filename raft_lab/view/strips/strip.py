@@ -8,8 +8,9 @@ from raft_lab.clauses.catalogue import CourseRule
 from raft_lab.clauses.clause import Clause, OwnHarm
 from raft_lab.clauses.script import JOINT, OTHER_SEATS, Moment, Script
 from raft_lab.clauses.twins import harm_in_words, outcome_in_words, play_both
+from raft_lab.view.payload import Json
 from raft_lab.view.strips.facts import facts_at, tallies
-from raft_lab.view.strips.panel import Layout, Panel
+from raft_lab.view.strips.panel import Layout, Panel, description_of, drawing_of, svg_of
 from raft_lab.view.strips.recipe import recipe_for
 
 
@@ -120,6 +121,22 @@ def _in_brief(voters: frozenset[str]) -> str:
     if len(numbers) > 2 and numbers[-1] - numbers[0] == len(numbers) - 1:
         return f"S{numbers[0]} to S{numbers[-1]}"
     return names(sorted(voters))
+
+
+def drawings_of(strip: Strip, layout: Layout, parting: int) -> list[str]:
+    """Draw each panel as an SVG of its own. The one at the position `parting` gets a blue frame."""
+    drawings = (drawing_of(panel, layout, is_parting=at == parting) for at, panel in enumerate(strip.panels))
+    return [svg_of(drawing, layout.width, layout.height) for drawing in drawings]
+
+
+def encode_strip(strip: Strip) -> Json:
+    """Return the words of a strip for `static/pictures/strip/panels.js`."""
+    panels = [
+        {"description": description_of(panel), "headline": headline, "reason": reason}
+        for panel, (headline, reason) in zip(strip.panels, strip.captions, strict=True)
+    ]
+    ending = {"headline": strip.headline, "reason": strip.reason, "breaks_a_promise": strip.breaks_a_promise}
+    return {"panels": panels, **ending}
 
 
 def rule_in_words(rule: CourseRule) -> str:

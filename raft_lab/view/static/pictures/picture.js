@@ -1,6 +1,7 @@
 /** What the scripts of simple pictures share. Their class in Python is `Picture`, in view/widget.py. */
 
 import { markup } from "../common/dom.js";
+import { consume } from "../common/keyboard.js";
 
 /** From this width on, a picture has its parts side by side. The style sheets use the same number. */
 export const WIDE = 900;
@@ -34,4 +35,18 @@ export function rendererOf(View) {
  */
 export function taskPart(tag, task, controls) {
   return markup`<div class="pic-head"><p class="pic-task"><span class="pic-tag">${tag}</span>${task}</p>${controls}</div>`;
+}
+
+/**
+ * Keep a double click, or an Enter key that is held down, from rushing past an explanation.
+ * @param {HTMLElement} buttons the element around the buttons that go on
+ * @param {HTMLElement} root
+ */
+export function ignoreRepeatedPresses(buttons, root) {
+  buttons.addEventListener("click", (event) => {
+    if (event.detail > 1) consume(event);
+  }, { capture: true });
+  root.addEventListener("keydown", (event) => {
+    if (event.key === "Enter" && event.repeat) consume(event);
+  }, { capture: true });
 }

@@ -2,7 +2,7 @@
 
 import { withTermChips } from "../../common/controls.js";
 import { fill, make, markup, setVisible } from "../../common/dom.js";
-import { consume, horizontalDirection } from "../../common/keyboard.js";
+import { horizontalDirection } from "../../common/keyboard.js";
 import { isDisconnected } from "../../common/model.js";
 import { clamp } from "../../common/numbers.js";
 import { readingMs } from "../../common/reading.js";
@@ -13,6 +13,7 @@ import { KernelLink } from "../../frame/kernel_link.js";
 import { QuestionCard } from "../../frame/question.js";
 import { SimpleGuess } from "../../frame/question_state.js";
 import { Autoplay } from "../autoplay.js";
+import { ignoreRepeatedPresses } from "../picture.js";
 import { boardPart, indexCount, smallLogPart } from "./board.js";
 import { missesInWords, streakInWords, streaksPart } from "./streaks.js";
 import { Turns } from "./turns.js";
@@ -52,7 +53,7 @@ class Practice {
     });
     this.frame.aside.append(this.#card.element, this.#proof);
     this.#card.element.setAttribute("aria-label", "Question");
-    ignoreRepeatedPresses(this.frame);
+    ignoreRepeatedPresses(this.frame.buttons, this.frame.root);
     const ready = this.#kinds.filter(({ waiting }) => waiting.length);
     const kind = ready.find(({ is_finished }) => !is_finished) ?? ready[0];
     this.#kindName = kind.name;
@@ -292,19 +293,6 @@ class Practice {
       <span hidden=${!canSkip}>${buttonPart("Skip", () => this.#skipWarmUp())}</span>
       ${buttonPart(label, () => this.#goOn(), { isPrimary: true, isOff })}`;
   }
-}
-
-/**
- * Keep a double click, or an Enter key that is held down, from rushing past the explanation.
- * @param {WidgetFrame} frame
- */
-function ignoreRepeatedPresses({ root, buttons }) {
-  buttons.addEventListener("click", (event) => {
-    if (event.detail > 1) consume(event);
-  }, { capture: true });
-  root.addEventListener("keydown", (event) => {
-    if (event.key === "Enter" && event.repeat) consume(event);
-  }, { capture: true });
 }
 
 /**

@@ -1,7 +1,5 @@
 /** A rule whose clauses the reader can strike out. A strip shows the harm, or the same moves with the whole rule. */
 
-import { placedPart } from "../../art/pen.js";
-import { facePart } from "../../art/people.js";
 import { fill, make, markup } from "../../common/dom.js";
 import { isDisconnected } from "../../common/model.js";
 import { initialize } from "../../common/saved_widget.js";
@@ -11,12 +9,12 @@ import { KernelLink } from "../../frame/kernel_link.js";
 import { unpackChunk } from "../../run/saved_tape.js";
 import { taskPart } from "../picture.js";
 import { innerLabModel, labWidget } from "./inner_lab.js";
+import { panelsPart } from "./panels.js";
 
 /**
  * From `view/strips/card.py`.
  * @typedef {{whole: string[], struck: string[]}} Drawings the panels of a clause, as SVG
- * @typedef {{description: string, headline: string, reason: string}} Panel
- * @typedef {{panels: Panel[], headline: string, reason: string, breaks_a_promise: boolean}} Strip
+ * @typedef {import("./panels.js").Strip} Strip
  * @typedef {{words: string, code?: string, old_code?: string}} Recipe
  * @typedef {{words: string, switch: string, recipe: Recipe, key: string, parting: number, panel_width: number,
  *   is_switch: boolean, has_lab: boolean, whole: Strip, struck: Strip}} Clause
@@ -25,8 +23,6 @@ import { innerLabModel, labWidget } from "./inner_lab.js";
  */
 
 /** @typedef {import("./inner_lab.js").ImportEntry} ImportEntry */
-
-const FACE_SCALE = 0.5;
 
 class RuleWithStrip {
   /**
@@ -40,8 +36,6 @@ class RuleWithStrip {
    * @type {Promise<() => void> | undefined}
    */
   #lab;
-  /** @type {Map<Panel, Element>} */
-  #drawings = new Map();
   #link = new KernelLink({
     onMessage: (content, isAnswer) => isAnswer && content.opened && this.#showLab(content.opened, content.script),
     onChange: () => this.#paintNotice(),
@@ -132,10 +126,9 @@ class RuleWithStrip {
     if (!clause) return fill(frame.picture)``;
 
     const strip = this.#isStruck ? clause.struck : clause.whole;
+    const svgs = this.svgs[this.#chosen ?? 0][this.#isStruck ? "struck" : "whole"];
     fill(frame.picture)`
-      <ol class="strip-panels" style="--strip-panel: ${clause.panel_width}px">
-        ${strip.panels.map((panel, position) => this.#panelPart(panel, position, position === clause.parting))}
-      </ol>
+      ${panelsPart(strip.panels, svgs, clause)}
       <p class="strip-key">${clause.key}${this.#recipePart(clause)}</p>`;
     frame.caption.show({ headline: strip.headline, reason: strip.reason });
     const toggle = () => this.#show(this.#chosen, !this.#isStruck);
@@ -161,44 +154,6 @@ class RuleWithStrip {
       <span class="strip-clause" role="button" tabindex="0" title="Strike it out, or put it back"
         aria-pressed="${isChosen && this.#isStruck}" data-chosen=${isChosen} click=${toggle}
         keydown=${pressedByKey(toggle)}>${words}</span>`;
-  }
-
-  /**
-   * @param {Panel} panel
-   * @param {number} position
-   * @param {boolean} isParting
-   */
-  #panelPart(panel, position, isParting) {
-    return markup`
-      <li data-parting=${isParting}>
-        <p class="strip-headline"><span title=${isParting && "The two runs first differ here."}>${position + 1}</span>
-          ${panel.headline}</p>
-        <p class="strip-reason">${panel.reason}</p>
-        <div class="strip-drawing" role="img" aria-label=${panel.description}>${this.#drawingOf(panel, position)}</div>
-      </li>`;
-  }
-
-  /**
-   * Return Python's drawing of a panel, with the customers' own faces in place of its plain ones.
-   * @param {Panel} panel
-   * @param {number} position
-   */
-  #drawingOf(panel, position) {
-    const known = this.#drawings.get(panel);
-    if (known) return known;
-    const svg = this.svgs[this.#chosen ?? 0][this.#isStruck ? "struck" : "whole"][position];
-    const drawing = new DOMParser().parseFromString(svg, "image/svg+xml").documentElement;
-    drawing.classList.add("rl-art");
-    drawing.setAttribute("aria-hidden", "true"); // the panel has a description
-    document.adoptNode(drawing);
-    for (const head of drawing.querySelectorAll("[data-customer]")) {
-      const mood = /** @type {import("../../art/people.js").Mood} */ (head.getAttribute("data-mood"));
-      const face = facePart(head.getAttribute("data-customer") ?? "", mood);
-      head.replaceChildren();
-      fill(head)`${placedPart({ x: 0, y: 3, scale: FACE_SCALE }, face)}`;
-    }
-    this.#drawings.set(panel, drawing);
-    return drawing;
   }
 
   // The lab

@@ -1,0 +1,71 @@
+"""A decision as JSON for `static/pictures/shift/shift.js`, with all that any answer leads to."""
+
+from dataclasses import asdict
+from functools import cache
+from typing import Any
+
+from raft_lab.clauses.clause import Harm
+from raft_lab.clauses.script import SEAT
+from raft_lab.course.shifts.dealing import Decision
+from raft_lab.course.shifts.role import Option
+from raft_lab.course.shifts.server_role import clause_named
+from raft_lab.course.shifts.sight import in_words
+from raft_lab.view.payload import Json
+from raft_lab.view.strips.panel import Panel
+from raft_lab.view.strips.strip import drawings_of, encode_strip, strips_of
+
+
+def encode_decision(decision: Decision[Any]) -> Json:
+    """Return a decision. The browser can mark the answer without asking the kernel."""
+    role, trap, sight = decision.role, decision.trap, decision.sight
+    return {
+        "sight": asdict(sight),
+        "description": in_words(sight),
+        "question": role.question(decision.situation),
+        "options": [_encode_option(decision, option) for option in decision.options],
+        "reason": role.reason(decision.situation),
+        "belief": trap.belief,
+        "lesson": trap.lesson,
+        "strip": _encode_harm(decision) if trap.clause else None,
+    }
+
+
+def _encode_option(decision: Decision[Any], option: Option) -> Json:
+    fields = {name: value for name, value in option._asdict().items() if name != "result"}
+    return {**fields, "is_right": decision.is_right(option), "is_trapped": decision.is_trapped(option)}
+
+
+def _encode_harm(decision: Decision[Any]) -> Json:
+    """Return the strip of the trap's clause. Only if the decision was a part of that run does it blame the reader."""
+    meeting = decision.meeting
+    strip = _strip_of(decision.trap.clause, decision.sight.you if meeting else "")
+    _, clause = clause_named(decision.trap.clause)
+    blame = strip["headline"]
+    if meeting and meeting.is_only_mistake and clause.harm is Harm.SOLD_TWICE:
+        blame = f"Your decision sold seat {SEAT} twice."
+    elif meeting:
+        blame = blame.replace(clause.condition, "If servers decide as you did")
+    return {**strip, "blame": blame, "is_own_run": meeting is not None}
+
+
+@cache
+def _strip_of(name: str, you: str) -> Json:
+    strips = strips_of(*clause_named(name))
+    panels = [panel._replace(you=you) for panel in strips.struck.panels]
+    strip, layout = strips.struck._replace(panels=panels), strips.layout
+    return {
+        **encode_strip(strip),
+        "drawings": drawings_of(strip, layout, strips.parting),
+        "panel_width": layout.width,
+        "parting": strips.parting,
+        "key": f"{_signs_in(panels)} {strips.key}",
+    }
+
+
+def _signs_in(panels: list[Panel]) -> str:
+    """Explain the signs that a card's key leaves to the lesson's text."""
+    signs = [f"Blue ring: you, {panels[0].you}."] if panels[0].you else []
+    signs += ["Blue frame: the wrong decision.", "Crown: believes that it leads."]
+    if any(panel.facts.tears for panel in panels):
+        signs.append("Zigzag: a partition.")
+    return " ".join(signs)

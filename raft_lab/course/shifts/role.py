@@ -1,0 +1,120 @@
+"""What a role provides: its situations, the reader's options, Raft's decision, and the traps."""
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Hashable, Iterator, Sequence
+from dataclasses import dataclass
+from typing import ClassVar, Generic, Literal, NamedTuple, TypeVar
+
+from raft_lab.course.problems.dice import Dice
+from raft_lab.course.shifts.sight import Sight
+
+Situation = TypeVar("Situation", bound=Hashable)
+
+
+class Option(NamedTuple):
+    """Something that the reader can decide.
+
+    Attributes:
+        result: what comes of it. Options with equal results are equally right.
+        label: the words on its button, such as "Vote".
+        deed: the same as a sentence, such as "You voted for S1."
+        button: the number of that button, from 0.
+        place: how many entries are to the left of the role's `tool`, or None if the option does not depend on it.
+        caution: a headline for an option that is safe although it is wrong, or "" if that is not known.
+    """
+
+    result: Hashable
+    label: str
+    deed: str
+    button: int = 0
+    place: int | None = None
+    caution: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Trap(Generic[Situation]):
+    """A kind of situation in which a false belief leads to a wrong decision.
+
+    Attributes:
+        name: what it is called, in a few words. The reader's saved progress has it, so it must not change.
+        belief: the false belief, as a sentence.
+        believer: returns what someone with this belief decides, as the `result` of an option.
+        lesson: what is true instead, in one or two sentences.
+        fits: returns whether a situation is of this kind, given that the believer decides wrongly in it.
+        clause: the name of the clause whose strip shows this mistake in this role, or "".
+        overlaps: the name of a trap whose believer may decide the same, because no situation tells the two apart.
+    """
+
+    name: str
+    belief: str
+    believer: Callable[[Situation], Hashable]
+    lesson: str
+    fits: Callable[[Situation], bool] = lambda _: True
+    clause: str = ""
+    overlaps: str = ""
+
+
+class Role(ABC, Generic[Situation]):
+    """A job that the reader can do for a shift.
+
+    Attributes:
+        name: its name for `practice`.
+        title: its name for the reader, such as "a voter".
+        lesson: the number of the lesson that has its tick.
+        arrival: the headline and the reason below a decision that is still open.
+        tool: what the reader can move along the log: "scissors", a "handle", or nothing.
+        traps: what the reader must pass.
+    """
+
+    name: ClassVar[str]
+    title: ClassVar[str]
+    lesson: ClassVar[int]
+    arrival: ClassVar[tuple[str, str]]
+    tool: ClassVar[Literal["scissors", "handle", ""]] = ""
+    traps: Sequence[Trap[Situation]]
+
+    @abstractmethod
+    def situations(self, dice: Dice) -> Iterator[Situation]:
+        """Play one random run, and yield its situations that are small and plain enough to ask about."""
+
+    @abstractmethod
+    def decide(self, situation: Situation) -> Hashable:
+        """Return the `result` of what the engine does."""
+
+    @abstractmethod
+    def sight(self, situation: Situation) -> Sight:
+        """Return what the reader sees."""
+
+    @abstractmethod
+    def question(self, situation: Situation) -> str:
+        """Return the question above the options."""
+
+    @abstractmethod
+    def options(self, situation: Situation) -> list[Option]:
+        """Return all that the reader can decide. The tool begins at the `place` of the first option."""
+
+    @abstractmethod
+    def reason(self, situation: Situation) -> str:
+        """Say why the engine decides as it does."""
+
+    def first_meeting(self, trap: Trap[Situation]) -> "Meeting[Situation] | None":
+        """Return where the run of a trap's clause goes wrong, if that is a decision of this role."""
+        return None
+
+    def tests(self, trap: Trap[Situation], situation: Situation) -> bool:
+        """Return whether the trap's belief leads to a wrong decision here, and no other trap's belief to the same."""
+        if not trap.fits(situation):
+            return False
+        mistake = trap.believer(situation)
+        if mistake == self.decide(situation):
+            return False
+        others = (other for other in self.traps if other.belief != trap.belief and other.name != trap.overlaps)
+        return all(other.believer(situation) != mistake for other in others)
+
+
+@dataclass(frozen=True)
+class Meeting(Generic[Situation]):
+    """The first wrong decision in the run of a clause, and whether it is the only one."""
+
+    situation: Situation
+    is_only_mistake: bool

@@ -1,0 +1,135 @@
+"""The roles of a Raft server. Their situations come from random runs of the shop, and from the runs of clauses."""
+
+from abc import abstractmethod
+from collections.abc import Callable, Hashable, Iterator
+from functools import cache
+from typing import ClassVar, Generic, NamedTuple, TypeVar
+
+from raft_lab.clauses.catalogue import CourseRule, find
+from raft_lab.clauses.clause import Clause, open_shop
+from raft_lab.clauses.script import Script
+from raft_lab.clauses.twins import play
+from raft_lab.course.problems.dice import Dice
+from raft_lab.course.shifts.role import Meeting, Role, Trap
+from raft_lab.raft import Message, Server, State
+from raft_lab.raft.state import Outcome, Receive
+from raft_lab.raft.switching import with_rules, without
+from raft_lab.sim import Cluster
+from raft_lab.sim.actions import Deliver
+from raft_lab.sim.shop.server import Shop
+
+MOST_ENTRIES = 5  # these fit side by side on a phone
+_CUSTOMERS = ("Ben", "Cleo", "Dan", "Eva", "Mia")
+_LEADERS = 3
+_HIGHEST_TERM = 8  # each has a colour of its own
+
+_M = TypeVar("_M", bound=Message)
+
+
+class Arrival(NamedTuple, Generic[_M]):
+    """A message reaches a server."""
+
+    state: State
+    message: _M
+
+    def handled_by(self, server: type[Server]) -> Outcome:
+        """Return what a server of this class does."""
+        return server.step(self.state, Receive(self.message))
+
+
+class ServerRole(Role[Arrival[_M]]):
+    """A role in which the reader handles one kind of message.
+
+    Attributes:
+        kind: the class of these messages.
+        you: the names that the reader may have. They are those in the clauses' runs, so that they give nothing away.
+        sizes: how many servers a random run may have.
+        rules: the optional rules of the random runs.
+    """
+
+    kind: type[_M]
+    you: ClassVar[tuple[str, ...]]
+    sizes: ClassVar[tuple[int, ...]] = (3,)
+    rules: ClassVar[tuple[str, ...]] = ()
+
+    @abstractmethod
+    def is_plain(self, arrival: Arrival[_M]) -> bool:
+        """Return whether the first part of the lesson has explained all that happens here."""
+
+    def play(self, dice: Dice) -> Cluster:
+        """Return a run in which one leader after another takes orders, and reaches only some of its followers."""
+        script = Script(open_shop(with_rules(Shop, *self.rules), dice.choice(self.sizes)), False, 0)
+        customers, leader = dice.shuffled(_CUSTOMERS), "S1"
+        for _ in range(_LEADERS):
+            is_cut_off = dice.happens(0.4)  # logs differ most after a leader that reaches nobody
+            orders = dice.between(2, 3) if is_cut_off else dice.between(0, 2)
+            script.take_orders(leader, *customers[:orders])
+            del customers[:orders]
+            for follower in () if is_cut_off else script.cluster.servers:
+                script.ask(leader, follower, times=dice.choice((0, 1, 2, 5, 5)))
+            leader = self._elect_another(script.lose_all(), leader, dice)
+        return script.cluster
+
+    def _elect_another(self, script: Script, leader: str, dice: Dice) -> str:
+        """Let two servers ask for votes. Only the second is heard, and may win. Return its name."""
+        servers = script.cluster.servers
+        candidate = dice.choice([name for name in (*servers, *self.you) if name != leader])
+        if script.leads(candidate):  # an old leader must first hear that it was replaced
+            script.attempt("heartbeat", candidate).ask(candidate, leader)
+        script.attempt("timeout", dice.choice([name for name in servers if name != candidate]))
+        script.lose_all().elect(candidate, *(name for name in servers if dice.happens(0.8)), tries=2)
+        return candidate
+
+    def situations(self, dice: Dice) -> Iterator[Arrival[_M]]:
+        """Yield each state of a run with each message that was sent by then. Any message can be late, or come twice."""
+        sent: list[_M] = []
+        arrivals: dict[Arrival[_M], None] = {}
+        for step in self.play(dice).history:
+            sent += [one for one in step.transition.sent if isinstance(one, self.kind) and one.dst in self.you]
+            arrivals.update((Arrival(step.world.servers[one.dst], one), None) for one in sent)
+        return (one for one in arrivals if _is_small(one) and self.is_plain(one))
+
+    def first_meeting(self, trap: Trap[Arrival[_M]]) -> Meeting[Arrival[_M]] | None:
+        """Return where the run of a trap's clause goes wrong, if that is a decision of this role."""
+        mistakes = _mistakes_without(trap.clause) if trap.clause else []
+        if not mistakes or not isinstance(mistakes[0].message, self.kind):
+            return None
+        first = Arrival(mistakes[0].state, mistakes[0].message)
+        return Meeting(first, len(mistakes) == 1) if self.tests(trap, first) else None
+
+
+def _is_small(arrival: Arrival[_M]) -> bool:
+    state, message = arrival
+    return 0 < state.log.last_index <= MOST_ENTRIES and max(state.current_term, message.term) <= _HIGHEST_TERM
+
+
+def clause_named(name: str) -> tuple[CourseRule, Clause]:
+    """Return a clause of the catalogue, with its rule."""
+    named = find(name)
+    assert named is not None, name
+    assert named.clause is not None, name
+    return named.rule, named.clause
+
+
+def lacking(clause: str, decide: Callable[[Arrival[_M], type[Server]], Hashable]) -> Callable[[Arrival[_M]], Hashable]:
+    """Return the believer who decides as a server without this clause does."""
+    return lambda arrival: decide(arrival, _shop_without(clause))
+
+
+@cache
+def _shop_without(clause: str) -> type[Server]:
+    return without(Shop, clause)
+
+
+@cache
+def _mistakes_without(name: str) -> list[Arrival[Message]]:
+    """Return the messages that a server handles otherwise than Raft would, in the run without a clause."""
+    rule, clause = clause_named(name)
+    raft, mistakes = with_rules(Shop, *clause.setting), []
+    for step in play(rule, clause, is_struck=True).cluster.history:
+        if step.parent and isinstance(step.action, Deliver):
+            before = step.parent.world
+            arrival = Arrival(before.servers[step.action.message.dst], step.action.message)
+            if arrival.handled_by(raft).state != arrival.handled_by(before.behaviour).state:
+                mistakes.append(arrival)
+    return mistakes

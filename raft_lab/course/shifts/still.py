@@ -1,0 +1,122 @@
+"""Show a decision where no widget can run, such as on GitHub. The answer is left out."""
+
+from typing import Any
+
+from raft_lab.course.shifts.dealing import Decision
+from raft_lab.course.shifts.sight import Letter, Sight, Slip, in_words
+from raft_lab.view.palette import ACCENT, FLOOR, INK, LINE, PAPER, hue_of
+from raft_lab.view.picture.cards import slip_paper
+from raft_lab.view.picture.pen import (
+    BOLD,
+    MARGIN,
+    PLAIN,
+    QUIET,
+    WIDTH,
+    Font,
+    box,
+    element,
+    escaped,
+    label,
+    paragraph,
+    placed,
+)
+from raft_lab.view.strips.panel import svg_of
+
+_FLOOR_WIDTH = 630
+_FLOOR_TOP = 58
+_FLOOR_HEIGHT = 226
+_CARD_WIDTH = 116
+_LOG_LEFT = _CARD_WIDTH + 30
+_COLUMN = 94
+_SLIP_HEIGHT = 46
+_ROW = 28  # of a confirmation
+_ASIDE_LEFT = _FLOOR_WIDTH + 2 * MARGIN
+_ASIDE_WIDTH = WIDTH - _ASIDE_LEFT - MARGIN
+
+
+def mimebundle(decision: Decision[Any]) -> dict[str, str]:
+    """Return a decision as text and as a picture, by media type."""
+    sight, question = decision.sight, decision.role.question(decision.situation)
+    title = f"Your shift as {decision.role.title}"
+    text = f"{title}. {in_words(sight)} {question}"
+    height = _FLOOR_TOP + _FLOOR_HEIGHT + MARGIN
+    task = f"You are {sight.you}. You know only your own state, and what arrives."
+    parts = [
+        element("title", escaped(text)),
+        box(1, 1, WIDTH - 2, height - 2, 14, fill=PAPER, stroke=LINE),
+        label(MARGIN, 24, title, _FLOOR_WIDTH, Font(is_bold=True, colour=ACCENT)),
+        label(MARGIN, 45, task, WIDTH - 2 * MARGIN, Font(16, is_bold=True)),
+        placed(MARGIN, _FLOOR_TOP, box(0, 0, _FLOOR_WIDTH, _FLOOR_HEIGHT, 12, fill=FLOOR), _floor(sight)),
+        placed(_ASIDE_LEFT, _FLOOR_TOP, _aside(question, decision)),
+    ]
+    return {"text/plain": text, "image/svg+xml": svg_of("".join(parts), WIDTH, height, role="img")}
+
+
+def _aside(question: str, decision: Decision[Any]) -> str:
+    words = paragraph(0, question, _ASIDE_WIDTH, Font(15, is_bold=True))
+    labels = {option.button: option.label for option in reversed(decision.options)}
+    parts = [words.drawing]
+    for button, name in labels.items():
+        outline = box(0, 0, _ASIDE_WIDTH, 40, 10, fill=PAPER, stroke=INK)
+        parts.append(
+            placed(0, words.height + 10 + 48 * button, outline, label(12, 25, name, _ASIDE_WIDTH - 24, Font(14, True)))
+        )
+    return "".join(parts)
+
+
+def _floor(sight: Sight) -> str:
+    top = 160 if sight.letter else 32
+    parts = [_letter(sight.letter) if sight.letter else "", placed(12, top - 16, _card(sight))]
+    for slip in sight.log:
+        parts += [placed(0, top, _slip(slip)), label(_middle(slip), top - 6, str(slip.index), _COLUMN, QUIET, "middle")]
+    if not sight.log:
+        parts.append(label(_LOG_LEFT, top + 26, "Your log is empty.", 3 * _COLUMN, QUIET))
+    for row, (server, index) in enumerate((one.server, one.index) for one in sight.confirmations):
+        y = top + 80 + row * _ROW
+        parts.append(label(12, y + 11, f"{server} has confirmed", _LOG_LEFT - 18))
+        bar = box(_LOG_LEFT, y, index * _COLUMN - 6, 14, 7, fill=ACCENT)
+        parts.append(bar if index else label(_LOG_LEFT, y + 11, "nothing", _COLUMN, QUIET))
+    return "".join(parts)
+
+
+def _letter(letter: Letter) -> str:
+    left, width = _LOG_LEFT - 8, _FLOOR_WIDTH - _LOG_LEFT
+    parts = [
+        box(left, 12, width, 102, 10, fill=PAPER, stroke=INK),
+        placed(_LOG_LEFT + 32, 24, _chip(letter.term)),
+        label(_LOG_LEFT + 70, 37, letter.title, width - 90, Font(14, is_bold=True)),
+        label(_LOG_LEFT + 4, 82, letter.words, width - 24, Font(14)),
+        element("path", d=f"M{left + width / 2:g} 114v22m-6-7 6 7 6-7", fill="none", stroke=INK),
+    ]
+    parts += [placed(0, 56, _slip(slip)) for slip in (letter.after, *letter.slips) if slip]
+    return "".join(parts)
+
+
+def _card(sight: Sight) -> str:
+    hue, middle = hue_of(sight.term), _CARD_WIDTH / 2
+    parts = [
+        box(0, 0, _CARD_WIDTH, 70, 9, fill=PAPER, stroke=INK),
+        box(0, 0, _CARD_WIDTH, 24, 9, fill=hue.colour, stroke=INK),
+        label(8, 17, sight.you, 50, Font(14, True, hue.text)),
+        label(_CARD_WIDTH - 8, 17, f"term {sight.term}", 50, Font(is_bold=True, colour=hue.text), "end"),
+    ]
+    for row, fact in enumerate(sight.facts):
+        parts.append(label(middle, 43 + 17 * row, fact, _CARD_WIDTH - 8, PLAIN if row else BOLD, "middle"))
+    return "".join(parts)
+
+
+def _middle(slip: Slip) -> float:
+    return _LOG_LEFT + (slip.index - 0.5) * _COLUMN - 3
+
+
+def _slip(slip: Slip) -> str:
+    width = _COLUMN - 6
+    paper = slip_paper(width, _SLIP_HEIGHT, slip.term, is_committed=not slip.is_pending)
+    words = label(0, 17, slip.customer or slip.words, width - 6, BOLD if slip.customer else PLAIN, "middle")
+    return placed(_middle(slip), 0, placed(-width / 2, 0, paper), words, placed(0, 24, _chip(slip.term)))
+
+
+def _chip(term: int) -> str:
+    hue = hue_of(term)
+    words = label(0, 13, f"term {term}", 50, Font(is_bold=True, colour=hue.text), "middle")
+    return box(-28, 0, 56, 18, 5, fill=hue.colour) + words

@@ -1,0 +1,160 @@
+"""The shift of lesson 01: a candidate asks for the reader's vote."""
+
+from dataclasses import replace
+
+from raft_lab.course.problems.dice import Dice
+from raft_lab.course.shifts.role import Option, Trap
+from raft_lab.course.shifts.server_role import MOST_ENTRIES, Arrival, ServerRole, lacking
+from raft_lab.course.shifts.sight import Letter, Sight, log_of, peers_of
+from raft_lab.raft import Server
+from raft_lab.raft.messages import RequestVote, RequestVoteReply
+from raft_lab.raft.state import Follower
+from raft_lab.sim import Cluster
+from raft_lab.sim.scenarios import Director
+from raft_lab.sim.shop.server import Shop
+
+Request = Arrival[RequestVote]
+
+
+def _votes(request: Request, server: type[Server] = Shop) -> bool:
+    replies = request.handled_by(server).messages
+    return any(isinstance(reply, RequestVoteReply) and reply.vote_granted for reply in replies)
+
+
+def _votes_in_any_term(request: Request) -> bool:
+    term = max(request.state.current_term, request.message.term)
+    return _votes(Arrival(request.state, replace(request.message, term=term)))
+
+
+_ONLY_LENGTH = "The longer log is the more up-to-date one."
+_compares_only_lengths = lacking("The election restriction: the higher term", _votes)
+
+_TRAPS = (
+    Trap(
+        name="a second candidate",
+        belief="Every candidate with a good log gets my vote.",
+        believer=lacking("One vote per term: one candidate", _votes),
+        lesson="You have one vote per term. Two majorities share a server, and here that server is the voter.",
+        clause="One vote per term: one candidate",
+    ),
+    Trap(
+        name="an old term",
+        belief="The term of the election does not matter.",
+        believer=_votes_in_any_term,
+        lesson="Refuse every request from a term that is lower than yours.",
+    ),
+    Trap(
+        name="a new term",
+        belief="I have voted already, so I cannot vote again.",
+        believer=lacking("A higher term wins: clearing its vote", _votes),
+        lesson="A vote belongs to one term. In a higher term, you have a new one.",
+        clause="A higher term wins: clearing its vote",
+    ),
+    Trap(
+        name="a longer log of an older term",
+        belief=_ONLY_LENGTH,
+        believer=_compares_only_lengths,
+        lesson="A longer log need not be more up-to-date. Compare the terms of the last entries first.",
+        fits=lambda request: request.message.last_log_index > request.state.log.last_index,
+        clause="The election restriction: the higher term",
+    ),
+    Trap(
+        name="a shorter log of a newer term",
+        belief=_ONLY_LENGTH,
+        believer=_compares_only_lengths,
+        lesson="A shorter log can be more up-to-date. Compare the terms of the last entries first.",
+        fits=lambda request: request.message.last_log_index < request.state.log.last_index,
+    ),
+    Trap(
+        name="a shorter log",
+        belief="If the last terms are equal, the length does not matter.",
+        believer=lacking("The election restriction: the longer log", _votes),
+        lesson="If the last entries have the same term, the shorter log has missed something. Refuse it.",
+        clause="The election restriction: the longer log",
+    ),
+    Trap(
+        name="equal logs",
+        belief="A candidate needs a better log than mine.",
+        believer=lacking("The election restriction: equal logs", _votes),
+        lesson="An equal log is good enough. Healthy servers have equal logs, and one of them must be able to win.",
+        clause="The election restriction: equal logs",
+    ),
+)
+
+
+class Voter(ServerRole[RequestVote]):
+    """Votes, or refuses."""
+
+    name = "voter"
+    title = "a voter"
+    lesson = 1
+    arrival = ("A request has arrived.", "Decide as Raft would. A wrong vote can cost Ben his seat.")
+    traps = _TRAPS
+    kind = RequestVote
+    you = ("S2",)
+
+    def play(self, dice: Dice) -> Cluster:
+        """Return a run at whose end the other servers ask for votes again, with whatever logs they have."""
+        director = Director(super().play(dice))
+        for candidate in ("S1", "S3") * 2:
+            director.attempt("crash", candidate).attempt("restart", candidate).attempt("timeout", candidate)
+        return director.cluster
+
+    def is_plain(self, arrival: Request) -> bool:
+        """Leave out a candidate that asks again. Only the second part of the lesson has that case."""
+        state, request = arrival
+        is_repeated = (state.current_term, state.voted_for) == (request.term, request.src)
+        is_only_a_voter = isinstance(state.role, Follower) and state.voted_for != state.id
+        return is_only_a_voter and not is_repeated and request.last_log_index <= MOST_ENTRIES
+
+    def decide(self, situation: Request) -> bool:
+        """Return whether Raft votes."""
+        return _votes(situation)
+
+    def sight(self, situation: Request) -> Sight:
+        """Return the reader's vote and log, and the request."""
+        state, request = situation
+        vote = f"voted for {state.voted_for}" if state.voted_for else "has not voted"
+        ending = f"ends with entry {request.last_log_index}, from term {request.last_log_term}"
+        words = f"“My log {ending if request.last_log_index else 'is empty'}.”"
+        letter = Letter(f"{request.src} asks for your vote", request.term, words)
+        return Sight(state.id, state.current_term, ("follower", vote), log_of(state), letter, unseen=peers_of(state))
+
+    def question(self, situation: Request) -> str:
+        """Ask for the vote."""
+        return f"Do you vote for {situation.message.src}?"
+
+    def options(self, situation: Request) -> list[Option]:
+        """Return the vote and the refusal."""
+        candidate = situation.message.src
+        return [
+            Option(True, "Vote", f"You voted for {candidate}."),
+            Option(False, "Refuse", f"You refused {candidate}.", 1, caution="Safe, but the shop needs a leader."),
+        ]
+
+    def reason(self, situation: Request) -> str:
+        """Name the first check that fails, or say why all pass."""
+        state, request = situation
+        term = state.current_term
+        if request.term < term:
+            return f"{request.src} asks in term {request.term}, but you are in term {term}. A later election has begun."
+        if request.term == term and state.voted_for:
+            return f"You have already voted for {state.voted_for} in term {term}."
+        if not _votes(situation):
+            return f"{_compared(situation)} So it may lack a sale."
+        if request.term > term:
+            return f"In the higher term {request.term}, you have a new vote. {_compared(situation)}"
+        return f"You have not voted in term {term} yet. {_compared(situation)}"
+
+
+def _compared(situation: Request) -> str:
+    log, request = situation.state.log, situation.message
+    candidate, last_term = request.src, request.last_log_term
+    if last_term != log.last_term:
+        verdict = "more" if last_term > log.last_term else "less"
+        ends = f"{candidate}’s log ends in term {last_term}, and yours in term {log.last_term}"
+        return f"{ends}, which makes {candidate}’s {verdict} up-to-date."
+    if request.last_log_index == log.last_index:
+        return f"{candidate}’s log ends like yours, and that is good enough."
+    length = "longer" if request.last_log_index > log.last_index else "shorter"
+    return f"Both logs end in term {last_term}, and {candidate}’s is {length}."

@@ -1,0 +1,312 @@
+/** A shift: the reader is one server, and decides. The kernel deals the decisions; see `course/shifts/widget.py`. */
+
+import { fill, markup, setData } from "../../common/dom.js";
+import { horizontalDirection } from "../../common/keyboard.js";
+import { isDisconnected } from "../../common/model.js";
+import { clamp } from "../../common/numbers.js";
+import { initialize } from "../../common/saved_widget.js";
+import { buttonPart } from "../../frame/buttons.js";
+import { WidgetFrame } from "../../frame/frame.js";
+import { KernelLink } from "../../frame/kernel_link.js";
+import { signPart } from "../../frame/question.js";
+import { ignoreRepeatedPresses, taskPart } from "../picture.js";
+import { panelsPart } from "../strip/panels.js";
+import { sightPart } from "./sight.js";
+
+/**
+ * From `course/shifts/encoding.py` and `widget.py`.
+ * @typedef {{label: string, deed: string, button: number, place: number | null, caution: string, is_right: boolean,
+ *   is_trapped: boolean}} Option
+ * @typedef {import("../strip/panels.js").Strip & {drawings: string[], panel_width: number, parting: number,
+ *   key: string, blame: string, is_own_run: boolean}} Harm
+ * @typedef {{number: number, sight: import("./sight.js").Sight, description: string, question: string,
+ *   options: Option[], reason: string, belief: string, lesson: string, strip: Harm | null}} Decision
+ * @typedef {{title: string, arrival: string[], tool: import("./sight.js").Tool["kind"], passed: number,
+ *   lessons: {trap: string, lesson: string}[], earns_tick: boolean, decision: Decision | null}} ShiftData
+ */
+
+const HINTS = { scissors: "To delete entries first, click the scissors.", handle: "This button follows the handle." };
+
+class Shift {
+  /**
+   * The decision on screen, or null at the end of the shift.
+   * @type {Decision | null}
+   */
+  #decision = null;
+  /** @type {Option | undefined} */
+  #chosen;
+  /** Where the scissors or the handle are. */
+  #place = 0;
+  #showsStrip = false;
+  /** Whether the reader has asked for a decision that the kernel has not dealt yet. */
+  #isWaiting = false;
+
+  /**
+   * @param {Model} model
+   * @param {HTMLElement} container
+   */
+  constructor(model, container) {
+    this.model = model;
+    this.frame = new WidgetFrame(container, {
+      label: `Your shift as ${this.#data.title}`,
+      kind: "shift",
+      onKey: (event) => this.#runShortcut(event),
+    });
+    for (const buttons of [this.frame.aside, this.frame.buttons]) ignoreRepeatedPresses(buttons, this.frame.root);
+    const [seed] = crypto.getRandomValues(new Uint32Array(1));
+    /** @type {KernelLink} */
+    this.link = new KernelLink({
+      onChange: () => this.frame.showNotice(this.link.notice),
+      catchUp: () => this.#catchUp(seed),
+      stillPossible: "You can make this decision, but it may not count.",
+    });
+    this.#open();
+    this.link.attach(model, () => isDisconnected(this.frame.root), { "change:data": () => this.#update() });
+    this.frame.measure();
+  }
+
+  close() {
+    this.link.detach(this.model);
+    this.frame.close();
+  }
+
+  /** @returns {ShiftData} */
+  get #data() {
+    return this.model.get("data");
+  }
+
+  get #isOver() {
+    return this.#data.passed === this.#data.lessons.length;
+  }
+
+  /** Whether the kernel is beyond what is on screen. */
+  get #hasNews() {
+    const { decision } = this.#data;
+    return decision ? decision.number !== this.#decision?.number : this.#isOver && this.#decision !== null;
+  }
+
+  /** The option of each button. */
+  get #offered() {
+    return this.#decision?.options.filter(({ place }) => place === null || place === this.#place) ?? [];
+  }
+
+  get #places() {
+    return this.#decision?.options.flatMap(({ place }) => place ?? []) ?? [];
+  }
+
+  // What the reader does
+
+  /** @param {Option} option */
+  #decide(option) {
+    if (this.#chosen || !this.#decision) return;
+    this.#chosen = option;
+    this.#showsStrip = option.is_trapped && this.#decision.strip !== null;
+    this.#place = rightOption(this.#decision, option).place ?? this.#decision.options[0].place ?? 0;
+    this.link.request(this.#report());
+    this.#paintAndFocus();
+  }
+
+  #report() {
+    const option = this.#decision?.options.findIndex((one) => one === this.#chosen);
+    return { do: "decide", number: this.#decision?.number, option };
+  }
+
+  /** @param {number} seed */
+  #catchUp(seed) {
+    this.link.send({ do: "hello", seed });
+    if (this.#chosen) this.link.send(this.#report()); // it may have been lost, and the kernel counts it only once
+  }
+
+  #goOn() {
+    this.#isWaiting = true;
+    if (!this.#decision) this.link.request({ do: "again" });
+    this.#update();
+  }
+
+  /** @param {number} place */
+  #moveTool(place) {
+    this.#place = clamp(place, Math.min(...this.#places), Math.max(...this.#places));
+    this.#paint();
+  }
+
+  #toggleStrip() {
+    this.#showsStrip = !this.#showsStrip;
+    this.#paint();
+  }
+
+  /** @param {KeyboardEvent} event */
+  #runShortcut(event) {
+    const isOpen = this.#decision !== null && !this.#chosen;
+    const direction = horizontalDirection(event);
+    const option = this.#offered.find(({ button }) => event.key === String(button + 1));
+    const isOnHandle = event.target instanceof HTMLInputElement;
+    if (isOpen && direction && this.#data.tool) this.#moveTool(this.#place + direction);
+    else if (isOpen && option) this.#decide(option);
+    else if (isOpen && event.key === "Enter" && isOnHandle) this.#decide(this.#offered[0]);
+    else if (!isOpen && event.key === "Enter") this.#goOn();
+    return direction !== 0 || /^(\d|Enter)$/.test(event.key); // a digit would turn the cell into a heading
+  }
+
+  // Painting
+
+  #update() {
+    if (this.#hasNews && (this.#isWaiting || !this.#chosen)) this.#open();
+    else this.#paint();
+  }
+
+  /** Show what the kernel has dealt. */
+  #open() {
+    this.#decision = this.#data.decision;
+    this.#chosen = undefined;
+    this.#place = this.#decision?.options[0].place ?? 0;
+    this.#showsStrip = false;
+    this.#isWaiting = !this.#decision && !this.#isOver;
+    this.#paintAndFocus();
+  }
+
+  /** The button that had the focus is gone. An open decision gives it to no option, so that Enter decides nothing. */
+  #paintAndFocus() {
+    const { root, buttons, picture } = this.frame;
+    const hadFocus = root.matches(":focus-within");
+    this.#paint();
+    if (!hadFocus) return;
+    const next = buttons.querySelector(".rl-primary") ?? root;
+    /** @type {HTMLElement} */ (next).focus({ preventScroll: true });
+    (root.offsetHeight <= this.frame.height ? root : picture).scrollIntoView({ block: "nearest" });
+  }
+
+  #paint() {
+    const { frame } = this;
+    const strip = this.#showsStrip ? this.#decision?.strip : undefined;
+    setData(frame.root, { view: strip ? "strip" : "floor" });
+    frame.showDisaster(Boolean(strip?.breaks_a_promise));
+    fill(frame.head)`${taskPart(`Your shift as ${this.#data.title}`, this.#task(), dotsPart(this.#data))}`;
+    fill(frame.buttons)`${this.#buttonsPart()}`;
+    if (!this.#decision) this.#paintEnd();
+    else if (strip) this.#paintStrip(this.#decision, strip);
+    else this.#paintFloor(this.#decision);
+  }
+
+  #task() {
+    const decision = this.#decision;
+    if (!decision) return this.#isOver ? "You have passed every trap." : "One moment…";
+    if (!this.#chosen) return `You are ${decision.sight.you}. You know only your own state, and what arrives.`;
+    const { deed, is_right } = this.#chosen;
+    if (!this.#showsStrip) return deed;
+    if (decision.strip?.is_own_run) return is_right ? "This is the run with the wrong decision." : deed;
+    return is_right
+      ? "This other run shows what the wrong decision can do."
+      : `${deed} This other run shows what that mistake can do.`;
+  }
+
+  /** @param {Decision} decision */
+  #paintFloor(decision) {
+    const { frame } = this;
+    const { tool, arrival: [headline, reason] } = this.#data;
+    const chosen = this.#chosen;
+    const onMove = chosen ? null : (/** @type {number} */ place) => this.#moveTool(place);
+    const state = { kind: tool, places: this.#places, place: this.#place, onMove };
+    fill(frame.picture)`${sightPart(decision.sight, decision.description, state)}`;
+    fill(frame.aside)`
+      <p class="shift-question">${decision.question}</p>
+      ${chosen ? verdictPart(decision, chosen) : this.#offered.map((option) => this.#optionPart(option))}`;
+    if (chosen) frame.caption.show({ headline: verdictInWords(chosen), reason: decision.reason });
+    else frame.caption.show({ headline, reason });
+  }
+
+  /** @param {Option} option */
+  #optionPart(option) {
+    const { tool } = this.#data;
+    const key = String(option.button + 1);
+    return markup`
+      <button class="shift-option" aria-keyshortcuts=${key} click=${() => this.#decide(option)}>
+        <kbd aria-hidden="true">${key}</kbd>
+        <span><b>${option.label}</b> ${tool && option.place !== null && markup`<small>${HINTS[tool]}</small>`}</span>
+      </button>`;
+  }
+
+  /**
+   * @param {Decision} decision
+   * @param {Harm} strip
+   */
+  #paintStrip({ belief, lesson }, strip) {
+    const { frame } = this;
+    fill(frame.picture)`${panelsPart(strip.panels, strip.drawings, strip)}<p class="strip-key">${strip.key}</p>`;
+    fill(frame.aside)``;
+    const headline = this.#chosen?.is_trapped ? strip.blame : strip.headline;
+    frame.caption.show({ headline, reason: `False belief: “${belief}” ${lesson}` });
+  }
+
+  #paintEnd() {
+    const { frame } = this;
+    const { lessons, earns_tick } = this.#data;
+    const items = lessons.map(({ trap, lesson }) =>
+      markup`<li>${signPart("right")}<p><b>${trap}.</b> ${lesson}</p></li>`
+    );
+    fill(frame.picture)`${this.#isOver && markup`<ul class="shift-lessons">${items}</ul>`}`;
+    fill(frame.aside)``;
+    const reason = earns_tick ? "You have earned its tick. Read on below." : "";
+    frame.caption.show(this.#isOver ? { headline: "Your shift is over.", reason } : { headline: "" });
+  }
+
+  #buttonsPart() {
+    const chosen = this.#chosen;
+    if (this.#decision && !chosen) return [];
+    let label = this.#isOver ? "End the shift" : "Next decision";
+    if (!chosen) label = "Another shift";
+    if (this.#isWaiting && !this.link?.whyGone) label = "One moment…";
+    const main = buttonPart(label, () => this.#goOn(), { isPrimary: true, isOff: this.#isWaiting });
+    if (!this.#decision?.strip || !(chosen?.is_right || chosen?.is_trapped)) return main;
+    const [toStrip, back] = chosen.is_right ? ["What if I had not?", "Back"] : ["See the harm", "What does Raft do?"];
+    return markup`${main}${buttonPart(this.#showsStrip ? back : toStrip, () => this.#toggleStrip())}`;
+  }
+}
+
+/**
+ * Return the reader's option if it is right. Otherwise, return the right one that deletes the least.
+ * @param {Decision} decision
+ * @param {Option} chosen
+ */
+function rightOption({ options }, chosen) {
+  const right = options.filter(({ is_right }) => is_right).sort((one, other) => (other.place ?? 0) - (one.place ?? 0));
+  return chosen.is_right ? chosen : right[0];
+}
+
+/** @param {Option} chosen */
+function verdictInWords({ is_right, caution }) {
+  return is_right ? "Right." : caution || "Raft decides otherwise.";
+}
+
+/**
+ * @param {Decision} decision
+ * @param {Option} chosen
+ */
+function verdictPart(decision, chosen) {
+  /** @type {(look: "right" | "wrong", who: string, option: Option) => Value} */
+  const row = (look, who, { label }) =>
+    markup`<p class="shift-option" data-look=${look}>${
+      signPart(look)
+    }<span><small>${who}</small> <b>${label}</b></span></p>`;
+  if (chosen.is_right) return row("right", "You, like Raft:", chosen);
+  return markup`
+    ${row("wrong", "You:", chosen)}
+    ${row("right", "Raft:", rightOption(decision, chosen))}
+    <p class="shift-belief">
+      ${chosen.is_trapped && markup`<b>False belief: “${decision.belief}”</b> ${decision.lesson}${" "}`}
+      This trap will come back twice.
+    </p>`;
+}
+
+/** @param {ShiftData} data */
+function dotsPart({ lessons, passed }) {
+  const dots = lessons.map((_, position) => signPart(position < passed ? "right" : "open"));
+  return markup`<span class="shift-dots" role="img" aria-label="${passed} of ${lessons.length} traps passed">${dots}</span>`;
+}
+
+/** @param {{model: Model, el: HTMLElement}} context */
+function render({ model, el }) {
+  const shift = new Shift(model, el);
+  return () => shift.close();
+}
+
+export default { initialize, render };
