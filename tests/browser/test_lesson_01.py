@@ -76,7 +76,6 @@ def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, 
     expect(picture.locator(".rl-caption")).to_contain_text("S3 would have to vote twice.")
 
     expect(lesson.predict("l1-split-lab", "Nobody, in any term")).to_contain_text("Right.")
-    guess_and_then_change_the_experiment(lesson)
 
     lab = lesson.lab_in("l1-candidates-lab")
     for move in ("Let S3 ask for votes", "Let S2 ask for votes"):
@@ -84,6 +83,10 @@ def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, 
     expect(lab.root).to_contain_text("S2 won", timeout=60_000)
 
     lesson.expect_wrong_guess("l1-uptodate-ask", "Yes", "ends in a later term")
+
+    lesson.cell("l1-part-1-map").get_by_role("link", name="Go on to part 2").click()
+    expect(page.locator(".jp-mod-active").get_by_role("heading", name="Part 2")).to_be_in_viewport()
+    guess_and_then_change_the_experiment(lesson)
 
     expect(lesson.lab_in("l1-build-lab").root).to_contain_text("Two tickets. One seat.")
     verdict = lesson.hand_in("l1-build-answer", DRAFT, SOLUTION)

@@ -72,7 +72,7 @@ def rows_of_lessons() -> list[str]:
     rows = []
     for stop in stops():
         link = f"[{stop.name}](../{stop.notebook}.ipynb)"
-        minutes = f"{stop.minutes} to {5 * round(SLOWER * stop.minutes / 5)}"
+        minutes = ", then ".join(f"{part} to {5 * round(SLOWER * part / 5)}" for part in stop.parts)
         rows.append(f"| {link} | {part_of(stop)} | {minutes} | {tasks_and_points([stop])} |\n")
     for name, lessons in parts_of_the_course().items():
         rows.append(f"| **{name}** | | **{hours_of(lessons)}** | {tasks_and_points(lessons)} |\n")

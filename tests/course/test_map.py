@@ -98,6 +98,10 @@ class TestWhereToContinue:
         assert course_map().summary.headline == "You have finished the course."
         assert "continue here" not in course_map()._repr_html_()
 
+    def test_a_lesson_is_finished_without_its_shifts(self):
+        finish("01", "02", but=["shift-voter", "shift-follower", "shift-leader"])
+        assert [card.stop.number for card in course_map().cards if card.is_finished] == ["01", "02"]
+
     def test_the_path_needs_no_optional_lesson_and_no_extra_task(self):
         finish("00", "01", "02", "03", "04", "05", "06", "07", but=["back-up"])
         assert course_map().summary.headline == "You have finished the course."
@@ -106,7 +110,7 @@ class TestWhereToContinue:
     def test_optional_work_keeps_its_ticks_and_points(self):
         finish("02", "08")
         assert "26 of 116 points" in course_map().summary.totals
-        assert course_map()._repr_html_().count("✓") == 6
+        assert course_map()._repr_html_().count("✓") == 8
         assert course_map().summary.current.stop.number == "03"
 
     @pytest.mark.slow
@@ -148,6 +152,10 @@ def test_an_optional_lesson_that_was_assigned_is_not_called_finished(tmp_path):
         assert course_map().summary.headline == "You have finished lessons 00 to 07, as far as you have them here."
 
 
+def test_it_has_the_times_of_both_parts():
+    assert "{} + {} min".format(*outline.stop_of("01").parts) in course_map()._repr_html_()
+
+
 def test_it_is_light_and_says_when_it_was_made():
     html = course_map()._repr_html_()
     assert len(html) < 40_000
@@ -162,6 +170,7 @@ class TestTheEndOfALesson:
         finish("01", but=["up-to-date"])
         assert repr(course_map("01")).splitlines() == [
             "Lesson 01: 10 of 12 points",
+            "✓ Your shift as a voter",
             "✓ Count the votes",
             "· Whose log is up-to-date",
             "✓ Answer a RequestVote",
@@ -172,13 +181,41 @@ class TestTheEndOfALesson:
     def test_it_links_an_open_task_and_names_the_levels_of_the_game(self):
         finish("02", but=["commit-rule"])
         above_the_map = course_map(2)._repr_html_().partition("<details")[0]
-        assert above_the_map.count("02-log-replication.ipynb#") == 1
+        assert above_the_map.partition("More:")[0].count("02-log-replication.ipynb#") == 1
         assert "levels 9, 13, 14" in above_the_map
 
     @pytest.mark.slow
     @pytest.mark.parametrize(("lesson", "following"), [(6, "Next: 07"), (7, "The capstone: 14"), (14, "· Your own")])
     def test_after_the_course_it_points_to_the_capstone(self, lesson, following):
         assert repr(course_map(lesson)).splitlines()[-1].startswith(following)
+
+    @pytest.mark.slow
+    def test_the_link_to_practice_leads_to_the_lessons_own(self):
+        assert re.search(r'href="01-[\w.-]+#Optional-practice[^>]+>practise', course_map(1)._repr_html_())
+        assert "practise" not in course_map(6)._repr_html_()
+
+    @pytest.mark.slow
+    def test_a_first_part_has_its_shift_and_leads_to_part_2_and_to_the_next_lesson(self):
+        end = course_map("01", part=1)
+        assert repr(end).splitlines() == [
+            "Lesson 01: end of part 1",
+            "· Your shift as a voter",
+            f"Go on to part 2 ({outline.stop_of('01').parts[1]} min)",
+            "Or skip to 02 Log replication, part 1",
+        ]
+        part_2, following = re.findall(r'href="([^"]+)"', end._repr_html_().partition("<details")[0])
+        assert part_2.startswith("01-leader-election.ipynb#Part-2:-")
+        assert following == "02-log-replication.ipynb"
+
+    @pytest.mark.slow
+    def test_jupyter_can_follow_each_link_to_a_second_part(self):
+        """It does not find a heading whose anchor has an escaped character, such as "·"."""
+        addresses = [places.address_of_part_2(stop.notebook) for stop in outline.stops() if stop.has_two_parts]
+        assert [address for address in addresses if "#" not in address or "%" in address] == []
+
+    def test_an_unknown_part_is_refused(self):
+        with pytest.raises(ValueError, match="lesson 01 has no part 3"):
+            course_map(1, part=3)
 
     def test_an_unknown_lesson_is_refused(self):
         with pytest.raises(ValueError, match="no lesson 99; the lessons are 00 to 14"):

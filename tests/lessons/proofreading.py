@@ -11,6 +11,7 @@ from lessons.cells import LESSONS, TOUR
 from lessons.sittings import sittings
 from raft_lab.course.capstone.briefs import brief_of
 from raft_lab.course.card.contents import contents
+from raft_lab.course.progress.outline import stop_of
 from raft_lab.course.proof.contents import contents as proof_contents
 from raft_lab.tools.website.content.wording import worded_for_page
 from raft_lab.view.lab import Lab
@@ -73,6 +74,9 @@ def unexplained_terms():
 def remarks():
     yield from unexplained_terms()
     for lesson in LESSONS:
+        stop, opening = stop_of(lesson.name[:2]), text_cells(lesson)[0]
+        if stop.has_two_parts and re.findall(r"about (\d+) minutes", opening.source) != [*map(str, stop.parts)]:
+            yield f"{opening.id}: it should give the times of both parts, which take {stop.duration()}"
         for cell in text_cells(lesson):
             yield from (f"{cell.id}: {remark}" for remark in remarks_on_cell(cell))
     for stage in range(1, 6):

@@ -21,13 +21,15 @@ QUESTION_MINUTES = 0.5  # to think, beyond reading the question, its answers and
 LINE_MINUTES = 0.1  # to read a line of code, and look at its result
 POINT_MINUTES = 2.5
 SHIFT_MINUTES = 5
-PRACTICE_MINUTES = 4  # to get three questions of one kind right in a row
+PRACTICE_MINUTES = 4  # to pass the four or five traps of one kind
 MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage includes finding its mistakes
     "tour-majorities-picture": 1,
     "tour-drive-cluster": 1,
     "tour-rule-lab": 2,
     "tour-one-list-lab": 3,
-    "l1-majority-picture": 1,
+    "l1-majority-picture": 2,
+    "l1-higher-rule": STRIP_MINUTES - RULE_MINUTES,  # the text asks for a click
+    "l1-pre-vote-rule": STRIP_MINUTES - RULE_MINUTES,
     "l1-drive-step": 1,
     "l2-matching-proof": 2,
     "l2-completeness-proof": 4,

@@ -34,7 +34,7 @@ def heading_in(file: Path, sought: re.Pattern[str]) -> str:
             if cell["cell_type"] == "code" and sought.search(source):
                 return heading
             if cell["cell_type"] == "markdown" and (found := _HEADING.findall(source)):
-                heading = next(filter(sought.match, found), found[-1]).strip()
+                heading = str(next(filter(sought.match, found), found[-1])).strip()
                 if sought.match(heading):
                     return heading
     except (DamagedNotebook, TypeError):

@@ -16,7 +16,7 @@ def with_logs(*logs):
     ("candidate", "voter", "wins"),
     [("1 1 1 1", "1 2 2", False), ("1 2", "1 1 1 1", True), ("1 2", "1 2 2", False), ("1 2 2", "1 2 2", True)],
 )
-def test_the_table_of_votes(candidate, voter, wins):
+def test_the_four_cases_of_comparing_logs(candidate, voter, wins):
     cluster = Director(with_logs(candidate, voter, "1 2 2")).elect("S1", "S2").cluster
 
     assert cluster["S1"].is_leader == wins
