@@ -9,6 +9,7 @@ A picture that looks as before keeps its bytes. `lessons/stills.py` decides what
 import argparse
 import contextlib
 import json
+import os
 import sys
 from pathlib import Path
 
@@ -27,6 +28,7 @@ def main() -> None:
     if not set(numbers) <= set(ILLUSTRATED):
         parser.error(f"only these lessons have pictures: {', '.join(ILLUSTRATED)}")
     files = [STORED / f"{name}.ipynb" for name in shipping.stored_lessons() if name[:2] in numbers]
+    os.environ["_RAFT_LAB_PRACTICE_SEED"] = "1"  # as in conftest.py, so that shifts and practice open as in the tests
     shipping.main()  # this refuses lessons that were run, whose outputs we would overwrite
     with contextlib.closing(Camera()) as camera:
         for file in files:

@@ -1,7 +1,7 @@
 """In a lesson that has not run, a laptop's screen never has both a question and its answer.
 
 These tests read no words. Any text above a code cell may ask, and so may its picture. Any text below it may answer.
-A rule's card is a part of the text around it, like a quotation.
+A rule's card is a part of the text around it, like a quotation. So is the map at the end of a first part.
 """
 
 import shutil
@@ -36,7 +36,7 @@ MEASURE = """async (questionEndsAt) => {
     const [whole, first, last] = [cell.node, parts[0], parts.at(-1)].map((part) => part.getBoundingClientRect());
     if (isText) {
       const above = notebook.widgets[number - 1]?.model;
-      const isBelowCode = above?.type === "code" && !above.sharedModel.source.startsWith("course.rule(");
+      const isBelowCode = above?.type === "code" && !/^course[.](rule|course_map)[(]/.test(above.sharedModel.source);
       if (isBelowCode) distances[cell.model.id] = Math.round(sinceQuestion + first.top - whole.top);
       sinceQuestion = whole.bottom - last.bottom;
     } else if (still?.metadata[questionEndsAt]) {
