@@ -68,6 +68,7 @@ def every_widget() -> list[Widget]:
         lease_picture(),
         quorum_grid(2),
         practice(seed=1),
+        practice("follower", seed=1),
         picture_for(examine("5 6 7 / 5 8 / 5 8")),
         rule_card(),
         rule("Joint consensus: each list"),

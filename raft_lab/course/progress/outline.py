@@ -37,7 +37,8 @@ class Item(Value):
     @property
     def key(self) -> str:
         """Its name among all achievements, which is also a valid name for a file and for a Python module."""
-        return f"{'part' if self.is_part else 'lesson'}_{self.notebook[:2]}_" + re.sub(r"[^a-z0-9]+", "_", self.name.lower())
+        prefix = "part" if self.is_part else "lesson"
+        return f"{prefix}_{self.notebook[:2]}_" + re.sub(r"[^a-z0-9]+", "_", self.name.lower())
 
     @property
     def points(self) -> float:

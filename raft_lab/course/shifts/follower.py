@@ -130,12 +130,15 @@ class Follower(ServerRole[AppendEntries]):
 
     def options(self, situation: Append) -> list[Option]:
         """Return the refusal, and an option for each place of the scissors."""
-        last = situation.state.log.last_index
+        log = situation.state.log
+        last, kept_by_raft = log.last_index, log.common_with(situation.handled_by(Shop).state.log)
         options = [Option(_accepted(situation, last), "Accept", "You accepted, and cut nothing off.", place=last)]
         for kept in range(last):
             deleted = entries(kept + 1, last)
             label, deed = f"Delete {deleted}, and accept", f"You deleted {deleted}, and accepted."
-            options.append(Option(_accepted(situation, kept), label, deed, place=kept))
+            options.append(
+                Option(_accepted(situation, kept), label, deed, place=kept, is_roundabout=kept != kept_by_raft)
+            )
         return [*options, Option(None, "Refuse", "You refused.", 1, caution="Safe, but the leader needs your copy.")]
 
     def reason(self, situation: Append) -> str:

@@ -21,6 +21,7 @@ class Option(NamedTuple):
         button: the number of that button, from 0.
         place: how many entries are to the left of the role's `tool`, or None if the option does not depend on it.
         caution: a headline for an option that is safe although it is wrong, or "" if that is not known.
+        is_roundabout: whether Raft would reach this result in another way, so that it is not shown as Raft's decision.
     """
 
     result: Hashable
@@ -29,6 +30,7 @@ class Option(NamedTuple):
     button: int = 0
     place: int | None = None
     caution: str = ""
+    is_roundabout: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)

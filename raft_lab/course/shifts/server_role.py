@@ -3,7 +3,7 @@
 from abc import abstractmethod
 from collections.abc import Callable, Hashable, Iterator
 from functools import cache
-from typing import ClassVar, Generic, NamedTuple, TypeVar
+from typing import Any, ClassVar, Generic, NamedTuple, TypeVar
 
 from raft_lab.clauses.catalogue import CourseRule, find
 from raft_lab.clauses.clause import Clause, open_shop
@@ -16,6 +16,7 @@ from raft_lab.raft.state import Outcome, Receive
 from raft_lab.raft.switching import with_rules, without
 from raft_lab.sim import Cluster
 from raft_lab.sim.actions import Deliver
+from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.shop.server import Shop
 
 MOST_ENTRIES = 5  # these fit side by side on a phone
@@ -32,7 +33,7 @@ class Arrival(NamedTuple, Generic[_M]):
     state: State
     message: _M
 
-    def handled_by(self, server: type[Server]) -> Outcome:
+    def handled_by(self, server: Behaviour) -> Outcome:
         """Return what a server of this class does."""
         return server.step(self.state, Receive(self.message))
 
@@ -92,10 +93,9 @@ class ServerRole(Role[Arrival[_M]]):
     def first_meeting(self, trap: Trap[Arrival[_M]]) -> Meeting[Arrival[_M]] | None:
         """Return where the run of a trap's clause goes wrong, if that is a decision of this role."""
         mistakes = _mistakes_without(trap.clause) if trap.clause else []
-        if not mistakes or not isinstance(mistakes[0].message, self.kind):
-            return None
-        first = Arrival(mistakes[0].state, mistakes[0].message)
-        return Meeting(first, len(mistakes) == 1) if self.tests(trap, first) else None
+        if mistakes and isinstance(mistakes[0].message, self.kind) and self.tests(trap, mistakes[0]):
+            return Meeting(mistakes[0], is_only_mistake=len(mistakes) == 1)
+        return None
 
 
 def _is_small(arrival: Arrival[_M]) -> bool:
@@ -122,7 +122,7 @@ def _shop_without(clause: str) -> type[Server]:
 
 
 @cache
-def _mistakes_without(name: str) -> list[Arrival[Message]]:
+def _mistakes_without(name: str) -> list[Arrival[Any]]:
     """Return the messages that a server handles otherwise than Raft would, in the run without a clause."""
     rule, clause = clause_named(name)
     raft, mistakes = with_rules(Shop, *clause.setting), []

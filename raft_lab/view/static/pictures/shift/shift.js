@@ -16,7 +16,7 @@ import { sightPart } from "./sight.js";
 /**
  * From `course/shifts/encoding.py` and `widget.py`.
  * @typedef {{label: string, deed: string, button: number, place: number | null, caution: string, is_right: boolean,
- *   is_trapped: boolean}} Option
+ *   is_trapped: boolean, is_roundabout: boolean}} Option
  * @typedef {import("../strip/panels.js").Strip & {drawings: string[], panel_width: number, parting: number,
  *   key: string, blame: string, is_own_run: boolean}} Harm
  * @typedef {{number: number, sight: import("./sight.js").Sight, description: string, question: string,
@@ -263,13 +263,13 @@ class Shift {
 }
 
 /**
- * Return the reader's option if it is right. Otherwise, return the right one that deletes the least.
+ * Return the reader's option if it is right. Otherwise, return Raft's.
  * @param {Decision} decision
  * @param {Option} chosen
  */
 function rightOption({ options }, chosen) {
-  const right = options.filter(({ is_right }) => is_right).sort((one, other) => (other.place ?? 0) - (one.place ?? 0));
-  return chosen.is_right ? chosen : right[0];
+  const rafts = options.find(({ is_right, is_roundabout }) => is_right && !is_roundabout);
+  return chosen.is_right ? chosen : /** @type {Option} */ (rafts);
 }
 
 /** @param {Option} chosen */

@@ -146,7 +146,7 @@ function handlePart({ places, place, onMove }) {
 
 /** @param {Confirmation} confirmation */
 function confirmationPart({ server, index, is_new }) {
-  const words = index ? `up to entry ${index}` : "nothing";
+  const words = ["nothing", "entry 1"][index] ?? `up to entry ${index}`;
   return markup`
     <div class="shift-confirmation" aria-hidden="true" data-new=${is_new}>
       <p>${server} ${is_new ? "now confirms" : "has confirmed"}</p>

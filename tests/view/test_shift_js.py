@@ -1,0 +1,131 @@
+"""A shift on a plain page, with this process as its kernel."""
+
+import pytest
+
+from browser.driver import expect
+from raft_lab.course import practice
+from raft_lab.course.shifts.roles import ROLES
+from view.fit import fit_problems, phone_problems
+from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
+
+pytestmark = pytest.mark.browser
+
+
+@pytest.fixture
+def page(lab):
+    lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
+    return lab.page
+
+
+def at_trap(name, trap):
+    """Return a shift of which only this trap is left."""
+    shift = practice(name, seed=1)
+    for other in ROLES[name].traps:
+        if other.name != trap:
+            shift._dealer.record(other, is_right=True)
+    shift._decision = shift._dealer._latest = None
+    shift._deal()
+    return shift
+
+
+def button(shown, name):
+    return shown.root.get_by_role("button", name=name)
+
+
+def press_keys_for(shown, wanted):
+    options = shown.widget.data["decision"]["options"]
+    option = next(option for option in options if option[wanted])
+    steps = 0 if option["place"] is None else option["place"] - options[0]["place"]
+    for key in [*["ArrowRight"] * steps, *["ArrowLeft"] * -steps, str(option["button"] + 1)]:
+        shown.page.keyboard.press(key)
+    shown.settle()
+
+
+@pytest.mark.parametrize("name", ROLES)
+def test_the_keyboard_alone_finishes_a_shift_and_every_view_fits(page, name):
+    shown, traps = Shown(page, practice(name, seed=1)), len(ROLES[name].traps)
+    shown.root.focus()
+    for passed in range(traps):
+        expect(shown.root.get_by_role("img", name=f"{passed} of {traps} traps passed")).to_be_visible()
+        decision = shown.widget.data["decision"]
+        expect(shown.root.locator(".shift-floor").get_by_role("status")).to_have_text(decision["description"])
+        page.keyboard.press("Enter")  # this decides nothing
+        assert fit_problems(shown.root) == []
+        press_keys_for(shown, "is_right")
+        expect(shown.root.locator(".rl-caption")).to_contain_text(f"Right.{decision['reason']}")
+        assert fit_problems(shown.root) == []
+        page.keyboard.press("Enter")
+    expect(shown.root).to_contain_text("Your shift is over.")
+    assert fit_problems(shown.root) == []
+
+    shown.click(button(shown, "Another shift"))
+    expect(shown.root.get_by_role("img", name=f"0 of {traps} traps passed")).to_be_visible()
+    expect(shown.root.locator(".shift-floor")).to_be_visible()
+
+
+@pytest.mark.parametrize(("name", "trap"), [(name, trap.name) for name, role in ROLES.items() for trap in role.traps])
+def test_a_wrong_decision_names_the_belief_and_fits_a_laptop_and_a_phone(page, name, trap):
+    shown = Shown(page, at_trap(name, trap), is_dark=True)
+    decision = shown.widget.data["decision"]
+    shown.root.focus()
+    press_keys_for(shown, "is_trapped")
+    expect(shown.root).to_contain_text(decision["belief"])
+    if decision["strip"]:
+        expect(shown.root.locator(".rl-headline")).to_have_text(decision["strip"]["blame"])
+        assert fit_problems(shown.root) == []
+        shown.click(button(shown, "What does Raft do?"))
+    expect(shown.root.locator(".rl-caption")).to_contain_text(decision["reason"])
+    assert fit_problems(shown.root) == []
+
+    page.set_viewport_size(PHONE)
+    shown.click(button(shown, "Next decision"))
+    assert phone_problems(shown.root) == []
+
+
+def test_one_wrong_click_sells_the_seat_twice(page):
+    shown = Shown(page, at_trap("voter", "a longer log of an older term"))
+    shown.click(button(shown, "Vote"))
+    expect(shown.root).to_have_attribute("data-disaster", "true")
+    expect(shown.root.get_by_role("img", name="Cleo has a ticket for seat 14")).to_be_visible()
+
+
+def test_a_right_decision_offers_the_strip_and_blames_nobody(page):
+    shown = Shown(page, at_trap("voter", "a second candidate"))
+    shown.click(button(shown, "Refuse"))
+    shown.click(button(shown, "What if I had not?"))
+    expect(shown.root.locator(".rl-headline")).to_have_text("If a server votes twice, seat 14 is sold twice.")
+
+
+def test_a_cautious_decision_claims_no_harm(page):
+    shown = Shown(page, at_trap("follower", "a conflict"))
+    shown.click(button(shown, "Refuse"))
+    expect(shown.root.locator(".rl-headline")).to_have_text("Safe, but the leader needs your copy.")
+    expect(shown.root).not_to_contain_text("False belief")
+    expect(shown.root.locator("[data-look=right].shift-option")).to_contain_text("Delete entries 2 to 4, and accept")
+
+
+def test_a_click_sets_the_scissors_and_another_takes_them_back(page):
+    shown = Shown(page, at_trap("follower", "a conflict"))
+    shown.click(button(shown, "Cut before entry 2"))
+    expect(button(shown, "Delete entries 2 to 4, and accept")).to_be_visible()
+    shown.click(button(shown, "Cut before entry 2"))
+    expect(button(shown, "Delete")).to_have_text("1Accept To delete entries first, click the scissors.")
+
+
+def test_the_handle_can_be_dragged(new_page):
+    shown = Shown(new_page, at_trap("leader", "an entry of an older term"))
+    bens_order = shown.root.locator(".shift-slip", has_text="Ben").bounding_box()
+    shown.root.locator(".shift-handle").hover(force=True)
+    new_page.mouse.down()
+    new_page.mouse.move(bens_order["x"] + bens_order["width"], bens_order["y"] + 80)
+    new_page.mouse.up()
+    expect(button(shown, "Commit entry 2")).to_be_visible()
+
+
+def test_the_next_decision_waits_for_a_busy_kernel(page):
+    shown = Shown(page, practice("voter", seed=1))
+    button(shown, "Vote").click()
+    button(shown, "Next decision").click()
+    expect(button(shown, "One moment…")).to_be_visible()
+    shown.settle()
+    expect(shown.root.locator(".shift-floor")).to_contain_text(shown.widget.data["decision"]["description"])
