@@ -146,3 +146,12 @@ def test_a_reader_pastes_a_lease_in_yaml_and_gets_a_report_without_the_third_pac
     bench.field.fill(f"from raft_lab.kube import lease_report\nlease_report({lease!r})")
     bench.run()
     expect(bench.outputs).to_contain_text("The holder of the lease is pod-a")
+
+
+def test_the_end_of_part_1_leads_to_part_2(open_page):
+    page = open_page("01-leader-election.html#l1-part-1-map")
+
+    page.get_by_role("link", name="Go on to part 2").click()
+
+    expect(page).to_have_url(re.compile("#part-2$"))
+    expect(page.get_by_role("heading", name="Part 2")).to_be_in_viewport()
