@@ -106,7 +106,7 @@ def _count_an_old_reply(s: Script) -> None:
     s.moment(
         Caption(
             "S3 confirms three orders.",
-            "Eva’s is entry 4. The reply is slow, and meanwhile a leader of term 2 will erase all three.",
+            "Eva’s is entry 4. The reply is slow. A leader of term 2 will erase all three.",
             fact=s.copies_of("Eva") == ["S1", "S3"],
             notes={"S3": "slow reply"},
         )
