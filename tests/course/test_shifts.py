@@ -12,10 +12,10 @@ from raft_lab.course.problems.dice import Dice
 from raft_lab.course.progress import answers
 from raft_lab.course.progress.earning import has_reached
 from raft_lab.course.shifts.dealing import Dealer, random_decision
-from raft_lab.course.shifts.roles import ROLES
+from raft_lab.course.shifts.roles import ROLES, role_named
 
 pytestmark = pytest.mark.slow
-TRAPS = [pytest.param(role, trap, id=f"{name}: {trap.name}") for name, role in ROLES.items() for trap in role.traps]
+TRAPS = [pytest.param(role, trap, id=trap.name) for role in map(role_named, ROLES) for trap in role.traps]
 
 
 @pytest.fixture(autouse=True)
@@ -45,18 +45,18 @@ def check_against_the_students(decision):
     assert trapped == {student(sight, decision.trap.name)} != right
 
 
-@pytest.mark.sample(2, per="name")
+@pytest.mark.sample(1, per="name")
 @pytest.mark.parametrize("seed", range(200))
 @pytest.mark.parametrize("name", ROLES)
 def test_who_knows_the_rules_finishes_quickly_and_every_false_belief_is_corrected_before(name, seed):
     """A student with one false belief gets the same decisions, up to the first that the belief gets wrong."""
-    dealer, met = Dealer(ROLES[name], seed), []
+    dealer, met = Dealer([role_named(name)], seed), []
     while not dealer.traps.are_passed:
         decision = dealer.deal()
         check_against_the_students(decision)
-        dealer.record(decision.trap, is_right=True)
+        dealer.record(decision.trap.name, is_right=True)
         met.append(decision.trap.name)
-    assert sorted(met) == sorted(trap.name for trap in ROLES[name].traps)
+    assert sorted(met) == sorted(trap.name for trap in role_named(name).traps)
     assert len(met) <= 10
 
 
@@ -67,17 +67,29 @@ def test_a_trap_comes_back_in_situations_that_test_it(role, trap, seed):
     check_against_the_students(random_decision(role, trap, Dice(seed)))
 
 
-@pytest.mark.parametrize("role", ROLES.values(), ids=ROLES)
-def test_no_fixed_answer_passes_every_trap(role):
+@pytest.mark.parametrize("name", ROLES)
+def test_no_fixed_answer_passes_every_trap(name):
+    """Each button is wrong for some trap, whether the tool stays where it is, or goes to the other end."""
+    role = role_named(name)
     decisions = [random_decision(role, trap, Dice(1)) for trap in role.traps]
-    right = [[option for option in one.options if one.is_right(option)] for one in decisions]
-    untouched = [
-        {(option.button, option.place in (None, one.options[0].place)) for option in options}
-        for one, options in zip(decisions, right, strict=True)
-    ]
-    assert {(0, True), (1, True)}.isdisjoint(set.intersection(*untouched))
-    if role.tool == "handle":  # nor does "commit everything"
-        assert not all(one.is_right(one.options[-1]) for one in decisions)
+    for button in {option.button for option in decisions[0].options}:
+        of_the_button = [[option for option in one.options if option.button == button] for one in decisions]
+        for end in (0, -1):
+            assert not all(one.is_right(options[end]) for one, options in zip(decisions, of_the_button, strict=True))
+
+
+def test_no_two_traps_have_the_same_name():
+    names = [trap.name for name in ROLES for trap in role_named(name).traps]
+    assert len(set(names)) == len(names)
+
+
+def test_a_review_has_one_decision_of_each_of_three_shifts_and_leaves_no_progress():
+    review, titles = practice("voter", "leader", "read", "voter"), []
+    while decision := review.data["decision"]:
+        titles.append(decision["title"].removeprefix("Your shift as "))
+        decide(review)
+    assert sorted(titles) == ["a leader", "a leader with a read", "a voter"]
+    assert not answers.memory.achievements
 
 
 def test_a_missed_trap_comes_back_twice_in_new_situations():
@@ -133,6 +145,7 @@ def test_a_shift_goes_on_in_a_new_kernel_and_only_its_end_is_on_the_map(tmp_path
         assert not any(card.done for card in course_map().cards)
         shift = practice("leader")
         assert shift.data["passed"] == 2
+        assert len(shift._ticks) == 3  # a download has them, too
         rest = finish(shift)
     with new_kernel(home):
         assert practice("leader").data["decision"] is None

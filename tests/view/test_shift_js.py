@@ -4,7 +4,7 @@ import pytest
 
 from browser.driver import expect
 from raft_lab.course import practice
-from raft_lab.course.shifts.roles import ROLES
+from raft_lab.course.shifts.roles import ROLES, role_named
 from view.fit import fit_problems, phone_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 
@@ -20,10 +20,10 @@ def page(lab):
 def at_trap(name, trap):
     """Return a shift of which only this trap is left."""
     shift = practice(name, seed=1)
-    for other in ROLES[name].traps:
+    for other in role_named(name).traps:
         if other.name != trap:
-            shift._dealer.record(other, is_right=True)
-    shift._decision = shift._dealer._latest = None
+            shift._dealer.record(other.name, is_right=True)
+    shift._decision, shift._dealer._latest = None, ""
     shift._deal()
     return shift
 
@@ -43,10 +43,10 @@ def press_keys_for(shown, wanted):
 
 @pytest.mark.parametrize("name", ROLES)
 def test_the_keyboard_alone_finishes_a_shift_and_every_view_fits(page, name):
-    shown, traps = Shown(page, practice(name, seed=1)), len(ROLES[name].traps)
+    shown, traps = Shown(page, practice(name, seed=1)), len(role_named(name).traps)
     shown.root.focus()
     for passed in range(traps):
-        expect(shown.root.get_by_role("img", name=f"{passed} of {traps} traps passed")).to_be_visible()
+        expect(shown.root.get_by_text(f"{passed} of {traps} traps passed")).to_be_visible()
         decision = shown.widget.data["decision"]
         expect(shown.root.locator(".shift-floor").get_by_role("status")).to_have_text(decision["description"])
         page.keyboard.press("Enter")  # this decides nothing
@@ -59,11 +59,11 @@ def test_the_keyboard_alone_finishes_a_shift_and_every_view_fits(page, name):
     assert fit_problems(shown.root) == []
 
     shown.click(button(shown, "Another shift"))
-    expect(shown.root.get_by_role("img", name=f"0 of {traps} traps passed")).to_be_visible()
+    expect(shown.root.get_by_text(f"0 of {traps} traps passed")).to_be_visible()
     expect(shown.root.locator(".shift-floor")).to_be_visible()
 
 
-@pytest.mark.parametrize(("name", "trap"), [(name, trap.name) for name, role in ROLES.items() for trap in role.traps])
+@pytest.mark.parametrize(("name", "trap"), [(name, trap.name) for name in ROLES for trap in role_named(name).traps])
 def test_a_wrong_decision_names_the_belief_and_fits_a_laptop_and_a_phone(page, name, trap):
     shown = Shown(page, at_trap(name, trap), is_dark=True)
     decision = shown.widget.data["decision"]
@@ -73,7 +73,7 @@ def test_a_wrong_decision_names_the_belief_and_fits_a_laptop_and_a_phone(page, n
     if decision["strip"]:
         expect(shown.root.locator(".rl-headline")).to_have_text(decision["strip"]["blame"])
         assert fit_problems(shown.root) == []
-        shown.click(button(shown, "What does Raft do?"))
+        shown.click(button(shown, "Show the answer"))
     expect(shown.root.locator(".rl-caption")).to_contain_text(decision["reason"])
     assert fit_problems(shown.root) == []
 
@@ -99,7 +99,7 @@ def test_a_right_decision_offers_the_strip_and_blames_nobody(page):
 def test_a_cautious_decision_claims_no_harm(page):
     shown = Shown(page, at_trap("follower", "a conflict"))
     shown.click(button(shown, "Refuse"))
-    expect(shown.root.locator(".rl-headline")).to_have_text("Safe, but the leader needs your copy.")
+    expect(shown.root.locator(".rl-headline")).to_have_text("Safe, but the leader now goes back for nothing.")
     expect(shown.root).not_to_contain_text("False belief")
     expect(shown.root.locator("[data-look=right].shift-option")).to_contain_text("Delete entries 2 to 4, and accept")
 
@@ -109,7 +109,7 @@ def test_a_click_sets_the_scissors_and_another_takes_them_back(page):
     shown.click(button(shown, "Cut before entry 2"))
     expect(button(shown, "Delete entries 2 to 4, and accept")).to_be_visible()
     shown.click(button(shown, "Cut before entry 2"))
-    expect(button(shown, "Delete")).to_have_text("1Accept To delete entries first, click the scissors.")
+    expect(shown.root.locator(".shift-option b")).to_have_text(["Accept", "Refuse"])
 
 
 def test_the_handle_can_be_dragged(new_page):
@@ -129,3 +129,19 @@ def test_the_next_decision_waits_for_a_busy_kernel(page):
     expect(button(shown, "One moment…")).to_be_visible()
     shown.settle()
     expect(shown.root.locator(".shift-floor")).to_contain_text(shown.widget.data["decision"]["description"])
+
+
+def test_the_arrows_stay_in_the_shift_and_choose_an_option(page):
+    shown = Shown(page, practice("voter", seed=1))
+    page.evaluate("addEventListener('keydown', ({ key }) => window.leaked = key)")
+    shown.root.focus()
+    for key in ("ArrowDown", "ArrowDown", "ArrowDown", "7"):
+        page.keyboard.press(key)
+    expect(button(shown, "Refuse")).to_be_focused()
+    assert page.evaluate("window.leaked") is None
+
+
+def test_the_narrowest_phone_still_shows_the_readers_vote(page):
+    page.set_viewport_size({"width": 290, "height": 660})
+    shown = Shown(page, at_trap("voter", "a second candidate"))
+    expect(shown.root.locator(".shift-card").get_by_text("voted for S1")).to_be_in_viewport(ratio=1)

@@ -1,15 +1,19 @@
 """One reader's shift: which decision comes next, and which traps are passed."""
 
+from collections import defaultdict, deque
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Generic
+from itertools import cycle, islice
+from typing import Any, Generic
 
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.problems.traps import Traps
 from raft_lab.course.shifts.role import Meeting, Option, Role, Situation, Trap
 from raft_lab.course.shifts.sight import Sight
 
+TRAPS_OF_A_REVIEW = 3
 _MOST_RUNS = 2000  # the rarest trap needs about 20 on average
-_REMEMBERED = 12  # every trap must have many more different pictures than this
+_REMEMBERED = 4  # for each trap, which must have more different pictures than this
 
 
 @dataclass(frozen=True)
@@ -56,51 +60,63 @@ def random_decision(role: Role[Situation], trap: Trap[Situation], dice: Dice) ->
     raise AssertionError(f"no run tests the trap {trap.name!r}")
 
 
-class Dealer(Generic[Situation]):
-    """Deals decisions until each trap is passed.
+class Dealer:
+    """Deals decisions until each trap is passed: all traps of one role, or for a review a few of several roles.
 
     Attributes:
-        role: the reader's job.
-        traps: how many right decisions each trap still needs.
+        is_review: whether it has several roles.
+        cards: the traps of this round, each with its role, by their names.
+        traps: how many right decisions each of them still needs.
     """
 
-    def __init__(self, role: Role[Situation], seed: int) -> None:
-        self.role = role
+    def __init__(self, roles: Sequence[Role[Any]], seed: int) -> None:
+        self.is_review = len(roles) > 1
+        self._roles = roles
         self._met: set[str] = set()
-        self._recent: list[Sight] = []
-        self._latest: Trap[Situation] | None = None
-        self.traps = Traps([trap.name for trap in role.traps], Dice(role.name, seed))
+        self._recent: defaultdict[str, deque[Sight]] = defaultdict(lambda: deque(maxlen=_REMEMBERED))
+        self._latest = ""
+        self._begin(Dice(*(role.name for role in roles), seed))
+
+    def _begin(self, dice: Dice) -> None:
+        cards = [(role, trap) for role in self._roles for trap in role.traps]
+        if self.is_review:  # the roles take turns
+            decks = [dice.shuffled(card for card in cards if card[0] is role) for role in dice.shuffled(self._roles)]
+            cards = [deck.pop() for deck in islice(cycle(decks), TRAPS_OF_A_REVIEW)]
+        self.cards = {trap.name: (role, trap) for role, trap in cards}
+        self.traps = Traps(list(self.cards), dice)
 
     def reseed(self, seed: int) -> None:
         """Make all further decisions from this seed."""
-        self.traps.dice = Dice(self.role.name, seed)
+        self.traps.dice = Dice(seed)
 
     def begin_again(self) -> None:
-        """Let every trap come once more, in new situations."""
-        self.traps = Traps(list(self.traps.owed), self.traps.dice)
+        """Begin another round, in new situations."""
+        self._begin(self.traps.dice)
 
-    def record(self, trap: Trap[Situation], *, is_right: bool) -> None:
-        """Count a decision, perhaps one of an earlier day."""
-        self._met.add(trap.name)
-        self.traps.record(trap.name, is_right=is_right)
+    def record(self, trap: str, *, is_right: bool) -> None:
+        """Count a decision, perhaps one of an earlier day. A trap that is passed stays passed."""
+        self._met.add(trap)
+        if self.traps.owed[trap]:
+            self.traps.record(trap, is_right=is_right)
 
-    def deal(self) -> Decision[Situation]:
+    def deal(self) -> Decision[Any]:
         """Return the next decision. The reader first meets a trap in the run of its clause, if that is possible."""
-        trap = self._latest = self._next_trap()
-        meeting = None if trap.name in self._met else self.role.first_meeting(trap)
-        decision = Decision(self.role, trap, meeting.situation, meeting) if meeting else self._new_decision(trap)
-        self._recent = [*self._recent[-_REMEMBERED:], decision.sight]
+        self._latest = self._next_trap()
+        role, trap = self.cards[self._latest]
+        meeting = None if self.is_review or trap.name in self._met else role.first_meeting(trap)
+        decision = Decision(role, trap, meeting.situation, meeting) if meeting else self._new_decision(role, trap)
+        self._recent[trap.name].append(decision.sight)
         return decision
 
-    def _next_trap(self) -> Trap[Situation]:
+    def _next_trap(self) -> str:
         """If only one trap is left, sometimes deal another. Otherwise, the reader could just repeat the last answer."""
         name, dice = self.traps.next_name(), self.traps.dice
-        [trap] = (trap for trap in self.role.traps if trap.name == name)
-        if trap is self._latest and dice.happens(0.5):
-            return dice.choice([other for other in self.role.traps if other is not trap])
-        return trap
+        if name == self._latest and dice.happens(0.5):
+            return dice.choice([other for other in self.cards if other != name])
+        return name
 
-    def _new_decision(self, trap: Trap[Situation]) -> Decision[Situation]:
-        while (decision := random_decision(self.role, trap, self.traps.dice)).sight in self._recent:
-            pass
+    def _new_decision(self, role: Role[Situation], trap: Trap[Situation]) -> Decision[Situation]:
+        decision = random_decision(role, trap, self.traps.dice)
+        while decision.sight in self._recent[trap.name]:
+            decision = random_decision(role, trap, self.traps.dice)
         return decision

@@ -11,7 +11,7 @@ from raft_lab.course.shifts.role import Option
 from raft_lab.course.shifts.server_role import clause_named
 from raft_lab.course.shifts.sight import in_words
 from raft_lab.view.payload import Json
-from raft_lab.view.strips.panel import Panel
+from raft_lab.view.strips.panel import Layout
 from raft_lab.view.strips.strip import drawings_of, encode_strip, strips_of
 
 
@@ -19,6 +19,9 @@ def encode_decision(decision: Decision[Any]) -> Json:
     """Return a decision. The browser can mark the answer without asking the kernel."""
     role, trap, sight = decision.role, decision.trap, decision.sight
     return {
+        "title": f"Your shift as {role.title}",
+        "arrival": role.arrival,
+        "tool": role.tool,
         "sight": asdict(sight),
         "description": in_words(sight),
         "question": role.question(decision.situation),
@@ -52,20 +55,23 @@ def _encode_harm(decision: Decision[Any]) -> Json:
 def _strip_of(name: str, you: str) -> Json:
     strips = strips_of(*clause_named(name))
     panels = [panel._replace(you=you) for panel in strips.struck.panels]
-    strip, layout = strips.struck._replace(panels=panels), strips.layout
+    rows = [row for panel in panels for row in panel.facts.rows]
+    are_servers = all(row.state is None for row in rows)
+    has_logs = are_servers and any(row.slips for row in rows)
+    if has_logs:  # the reader has just decided about an entry with a number
+        panels = [panel._replace(facts=panel.facts._replace(first_index=strips.first_index)) for panel in panels]
+    key = {
+        f"Blue ring: you, {you}.": bool(you),
+        "Blue frame: the wrong decision.": True,
+        "Crown: believes that it leads.": any(row.leads and not row.is_down for row in rows),
+        "Zigzag: a partition.": any(panel.facts.tears for panel in panels),
+        strips.key: has_logs or not are_servers,
+    }
+    strip, layout = strips.struck._replace(panels=panels), Layout(panels)
     return {
         **encode_strip(strip),
         "drawings": drawings_of(strip, layout, strips.parting),
         "panel_width": layout.width,
         "parting": strips.parting,
-        "key": f"{_signs_in(panels)} {strips.key}",
+        "key": " ".join(sentence for sentence, is_needed in key.items() if is_needed),
     }
-
-
-def _signs_in(panels: list[Panel]) -> str:
-    """Explain the signs that a card's key leaves to the lesson's text."""
-    signs = [f"Blue ring: you, {panels[0].you}."] if panels[0].you else []
-    signs += ["Blue frame: the wrong decision.", "Crown: believes that it leads."]
-    if any(panel.facts.tears for panel in panels):
-        signs.append("Zigzag: a partition.")
-    return " ".join(signs)

@@ -1,6 +1,7 @@
 """The first shift of lesson 02: a leader sends entries to the reader."""
 
 from raft_lab.base.words import inflected
+from raft_lab.course.problems.runs import SMALL_STEPS
 from raft_lab.course.shifts.role import Option, Trap
 from raft_lab.course.shifts.server_role import MOST_ENTRIES, Arrival, ServerRole, lacking
 from raft_lab.course.shifts.sight import Letter, Sight, Slip, log_of, peers_of, slip_of
@@ -46,6 +47,9 @@ def _refuses_a_new_leader(append: Append) -> Result:
     return None if append.message.term > append.state.current_term else _log_after(append)
 
 
+_CUTS_AT_THE_END = "My log must end where the message ends."
+_cuts_at_the_end = lacking("Delete only at a conflict: no other reason", _log_after)
+
 _TRAPS = (
     Trap(
         name="an old leader",
@@ -76,10 +80,18 @@ _TRAPS = (
     ),
     Trap(
         name="a late message",
-        belief="My log must end where the message ends.",
-        believer=lacking("Delete only at a conflict: no other reason", _log_after),
+        belief=_CUTS_AT_THE_END,
+        believer=_cuts_at_the_end,
         lesson="A message can be late. Delete only at a conflict: the leader may have counted your later entries.",
+        fits=lambda append: append.state.log.last_term == append.message.term,
         clause="Delete only at a conflict: no other reason",
+    ),
+    Trap(
+        name="matching entries of an older term",
+        belief=_CUTS_AT_THE_END,
+        believer=_cuts_at_the_end,
+        lesson="An entry of an older term is no conflict by itself. Compare it with the message’s entry in its place.",
+        fits=lambda append: append.state.log.last_term < append.message.term,
     ),
     Trap(
         name="a conflict",
@@ -102,6 +114,7 @@ class Follower(ServerRole[AppendEntries]):
     traps = _TRAPS
     kind = AppendEntries
     you = ("S1", "S2")
+    rules = ((), (SMALL_STEPS,))
 
     def is_plain(self, arrival: Append) -> bool:
         """Leave out heartbeats, messages for the very beginning of the log, and servers that do not follow."""
@@ -139,7 +152,10 @@ class Follower(ServerRole[AppendEntries]):
             options.append(
                 Option(_accepted(situation, kept), label, deed, place=kept, is_roundabout=kept != kept_by_raft)
             )
-        return [*options, Option(None, "Refuse", "You refused.", 1, caution="Safe, but the leader needs your copy.")]
+        return [
+            *options,
+            Option(None, "Refuse", "You refused.", 1, caution="Safe, but the leader now goes back for nothing."),
+        ]
 
     def reason(self, situation: Append) -> str:
         """Name the first check that fails, or say what becomes of the log."""
@@ -166,3 +182,6 @@ def _checks_passed(append: Append) -> str:
     state, message = append
     follows = f"You move to the higher term {message.term}. " if message.term > state.current_term else ""
     return f"{follows}Entry {message.prev_log_index} matches."
+
+
+ROLE = Follower()

@@ -1,6 +1,7 @@
 """The second shift of lesson 02: a follower confirms entries, and the reader chooses how far to commit."""
 
 from raft_lab.clauses.script import customer_of
+from raft_lab.course.problems.runs import SMALL_STEPS
 from raft_lab.course.shifts.role import Option, Trap
 from raft_lab.course.shifts.server_role import Arrival, ServerRole, lacking
 from raft_lab.course.shifts.sight import Confirmation, Sight, log_of
@@ -13,7 +14,8 @@ from raft_lab.sim.shop.server import Shop
 Reply = Arrival[AppendEntriesReply]
 
 
-def _commit_index(reply: Reply, server: type[Server] = Shop) -> int:
+def commit_index_after(reply: Reply, server: type[Server] = Shop) -> int:
+    """Return how far a leader of this class has committed after the reply."""
     return reply.handled_by(server).state.commit_index
 
 
@@ -50,23 +52,33 @@ def _leaves_itself_out(reply: Reply) -> int:
 
 def _covers_older_entries(reply: Reply) -> bool:
     state = reply.state
-    return _commit_index(reply) > state.commit_index and state.log.term(state.commit_index + 1) < state.current_term
+    return (
+        commit_index_after(reply) > state.commit_index and state.log.term(state.commit_index + 1) < state.current_term
+    )
 
 
 def _never_commits_older_entries(reply: Reply) -> int:
-    return reply.state.commit_index if _covers_older_entries(reply) else _commit_index(reply)
+    return reply.state.commit_index if _covers_older_entries(reply) else commit_index_after(reply)
 
 
 def _commits_all_or_nothing(reply: Reply) -> int:
     state = reply.state
-    return state.log.last_index if _commit_index(reply) > state.commit_index else state.commit_index
+    return state.log.last_index if commit_index_after(reply) > state.commit_index else state.commit_index
+
+
+def _could_be_erased(reply: Reply) -> bool:
+    """Return whether a server that has not confirmed what a majority has could have led a term since."""
+    state, ends = reply.state, _log_ends(reply)
+    index = ends[majority_of(ends) - 1]
+    terms_since = set(range(state.log.term(index) + 1, state.current_term))
+    return ends[-1] < index and not terms_since <= {entry.term for _, entry in state.log}
 
 
 _TRAPS = (
     Trap(
         name="too few copies",
         belief="Almost a majority is enough.",
-        believer=lacking("The commit rule: a majority", _commit_index),
+        believer=lacking("The commit rule: a majority", commit_index_after),
         lesson="Wait for a majority of all servers. Otherwise, those without the order can elect one of themselves.",
         fits=lambda reply: len(_log_ends(reply)) == 5,
         clause="The commit rule: a majority",
@@ -76,28 +88,28 @@ _TRAPS = (
         belief="My own copy does not count.",
         believer=_leaves_itself_out,
         lesson="You have the entry, too. So count yourself for the majority.",
-        fits=lambda reply: _commit_index(reply) == reply.state.log.last_index,
+        fits=lambda reply: commit_index_after(reply) == reply.state.log.last_index,
     ),
     Trap(
         name="unconfirmed entries",
         belief="When a majority has replied, my whole log is committed.",
         believer=_commits_all_or_nothing,
         lesson="Commit only as far as a majority has confirmed. A message with later entries may have been lost.",
-        clause="The commit rule: confirmed copies",
     ),
     Trap(
         name="an entry of an older term",
         belief="A majority commits an entry of any term.",
-        believer=lacking("The commit rule: its own term", _commit_index),
+        believer=lacking("The commit rule: its own term", commit_index_after),
         lesson="Count copies only for entries of your own term. An older entry on a majority can still be erased.",
+        fits=_could_be_erased,
         clause="The commit rule: its own term",
     ),
     Trap(
-        name="an own entry that covers older ones",
+        name="older entries before one of your term",
         belief="I can never commit an entry of an older term.",
         believer=_never_commits_older_entries,
         lesson="When you commit an entry of your own term, that commits all earlier entries, too.",
-        overlaps="your own copy",
+        overlaps=("your own copy",),
     ),
 )
 
@@ -114,7 +126,7 @@ class Leader(ServerRole[AppendEntriesReply]):
     kind = AppendEntriesReply
     you = ("S1",)
     sizes = (3, 5, 5)
-    rules = ("one entry a message",)  # otherwise, an older entry always travels together with the leader's no-op
+    rules = ((SMALL_STEPS,),)  # otherwise, an older entry always travels together with the leader's no-op
 
     def is_plain(self, arrival: Reply) -> bool:
         """Leave out refusals, replies that say nothing new, and logs without a pending order."""
@@ -123,7 +135,7 @@ class Leader(ServerRole[AppendEntriesReply]):
 
     def decide(self, situation: Reply) -> int:
         """Return Raft's commit index afterwards."""
-        return _commit_index(situation)
+        return commit_index_after(situation)
 
     def sight(self, situation: Reply) -> Sight:
         """Return the reader's log, and how far each follower has confirmed it."""
@@ -137,7 +149,7 @@ class Leader(ServerRole[AppendEntriesReply]):
 
     def options(self, situation: Reply) -> list[Option]:
         """Return an option for each place of the handle."""
-        state, allowed = situation.state, _commit_index(situation)
+        state, allowed = situation.state, commit_index_after(situation)
         options = []
         for index in range(state.commit_index, state.log.last_index + 1):
             what = entries(state.commit_index + 1, index) if index > state.commit_index else "nothing new"
@@ -155,7 +167,7 @@ class Leader(ServerRole[AppendEntriesReply]):
 
         if on_majority == state.commit_index:
             return f"{count(on_majority + 1)}, including you. That is no majority."
-        if _commit_index(situation) == state.commit_index:
+        if commit_index_after(situation) == state.commit_index:
             older = f"{count(on_majority)}, but it is from term {state.log.term(on_majority)}."
             return f"{older} Wait until a majority has an entry of your own term {state.current_term}."
         sentences = [f"{count(on_majority)}, including you, and it is from your own term."]
@@ -171,3 +183,6 @@ def _caution(state: State, chosen: int, allowed: int) -> str:
     left_out = [entry for index, entry in state.log if chosen < index <= allowed and entry.term == state.current_term]
     customer = next(filter(None, map(customer_of, left_out)), "")
     return f"Safe, but {customer} waits." if customer else "Safe, but you could have committed more."
+
+
+ROLE = Leader()

@@ -38,13 +38,13 @@ class Trap(Generic[Situation]):
     """A kind of situation in which a false belief leads to a wrong decision.
 
     Attributes:
-        name: what it is called, in a few words. The reader's saved progress has it, so it must not change.
+        name: what it is called, in a few words. No other role has it. Saved progress has it, so it must not change.
         belief: the false belief, as a sentence.
         believer: returns what someone with this belief decides, as the `result` of an option.
         lesson: what is true instead, in one or two sentences.
         fits: returns whether a situation is of this kind, given that the believer decides wrongly in it.
         clause: the name of the clause whose strip shows this mistake in this role, or "".
-        overlaps: the name of a trap whose believer may decide the same, because no situation tells the two apart.
+        overlaps: the traps whose believers may decide the same, because no situation tells them from this one.
     """
 
     name: str
@@ -53,7 +53,7 @@ class Trap(Generic[Situation]):
     lesson: str
     fits: Callable[[Situation], bool] = lambda _: True
     clause: str = ""
-    overlaps: str = ""
+    overlaps: tuple[str, ...] = ()
 
 
 class Role(ABC, Generic[Situation]):
@@ -80,23 +80,23 @@ class Role(ABC, Generic[Situation]):
         """Play one random run, and yield its situations that are small and plain enough to ask about."""
 
     @abstractmethod
-    def decide(self, situation: Situation) -> Hashable:
+    def decide(self, situation: Situation, /) -> Hashable:
         """Return the `result` of what the engine does."""
 
     @abstractmethod
-    def sight(self, situation: Situation) -> Sight:
+    def sight(self, situation: Situation, /) -> Sight:
         """Return what the reader sees."""
 
     @abstractmethod
-    def question(self, situation: Situation) -> str:
+    def question(self, situation: Situation, /) -> str:
         """Return the question above the options."""
 
     @abstractmethod
-    def options(self, situation: Situation) -> list[Option]:
+    def options(self, situation: Situation, /) -> list[Option]:
         """Return all that the reader can decide. The tool begins at the `place` of the first option."""
 
     @abstractmethod
-    def reason(self, situation: Situation) -> str:
+    def reason(self, situation: Situation, /) -> str:
         """Say why the engine decides as it does."""
 
     def first_meeting(self, trap: Trap[Situation]) -> "Meeting[Situation] | None":
@@ -110,7 +110,7 @@ class Role(ABC, Generic[Situation]):
         mistake = trap.believer(situation)
         if mistake == self.decide(situation):
             return False
-        others = (other for other in self.traps if other.belief != trap.belief and other.name != trap.overlaps)
+        others = (other for other in self.traps if other.belief != trap.belief and other.name not in trap.overlaps)
         return all(other.believer(situation) != mistake for other in others)
 
 

@@ -1,10 +1,17 @@
-"""The roles, by the names that `practice` takes."""
+"""The roles, by the names that `practice` takes. Each is imported only when it is used, as is etcd or Kubernetes."""
 
+from functools import cache
+from importlib import import_module
 from typing import Any
 
-from raft_lab.course.shifts.follower import Follower
-from raft_lab.course.shifts.leader import Leader
 from raft_lab.course.shifts.role import Role
-from raft_lab.course.shifts.voter import Voter
 
-ROLES: dict[str, Role[Any]] = {role.name: role for role in (Voter(), Follower(), Leader())}
+ROLES = ("voter", "follower", "leader", "snapshot", "joint", "read", "worker", "pod")
+"""Each is also the name of a module of this folder, which has the role as `ROLE`."""
+
+
+@cache
+def role_named(name: str) -> Role[Any]:
+    """Return one of the `ROLES`."""
+    role: Role[Any] = import_module(f"{__package__}.{name}").ROLE
+    return role

@@ -12,46 +12,47 @@ from raft_lab.clauses.twins import play
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.role import Meeting, Role, Trap
 from raft_lab.raft import Message, Server, State
-from raft_lab.raft.state import Outcome, Receive
+from raft_lab.raft.state import Outcome, ReadRequest, Receive
 from raft_lab.raft.switching import with_rules, without
-from raft_lab.sim import Cluster
-from raft_lab.sim.actions import Deliver
+from raft_lab.sim import Cluster, Step
+from raft_lab.sim.actions import Deliver, Read
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.shop.server import Shop
 
 MOST_ENTRIES = 5  # these fit side by side on a phone
-_CUSTOMERS = ("Ben", "Cleo", "Dan", "Eva", "Mia")
-_LEADERS = 3
-_HIGHEST_TERM = 8  # each has a colour of its own
+CUSTOMERS = ("Ben", "Cleo", "Dan", "Eva", "Mia")
+_MOST_LEADERS = 3
+_HIGHEST_TERM = 7  # with a request from the next one, each still has a colour of its own
 
-_M = TypeVar("_M", bound=Message)
+_M = TypeVar("_M", bound=Message | ReadRequest, covariant=True)
 
 
 class Arrival(NamedTuple, Generic[_M]):
-    """A message reaches a server."""
+    """A message or a read reaches a server."""
 
     state: State
     message: _M
 
     def handled_by(self, server: Behaviour) -> Outcome:
         """Return what a server of this class does."""
-        return server.step(self.state, Receive(self.message))
+        event = self.message if isinstance(self.message, ReadRequest) else Receive(self.message)
+        return server.step(self.state, event)
 
 
 class ServerRole(Role[Arrival[_M]]):
     """A role in which the reader handles one kind of message.
 
     Attributes:
-        kind: the class of these messages.
+        kind: the class of these messages, or several.
         you: the names that the reader may have. They are those in the clauses' runs, so that they give nothing away.
         sizes: how many servers a random run may have.
-        rules: the optional rules of the random runs.
+        rules: the sets of optional rules that a random run may have.
     """
 
-    kind: type[_M]
+    kind: ClassVar[type | tuple[type, ...]]
     you: ClassVar[tuple[str, ...]]
     sizes: ClassVar[tuple[int, ...]] = (3,)
-    rules: ClassVar[tuple[str, ...]] = ()
+    rules: ClassVar[tuple[tuple[str, ...], ...]] = ((),)
 
     @abstractmethod
     def is_plain(self, arrival: Arrival[_M]) -> bool:
@@ -59,36 +60,41 @@ class ServerRole(Role[Arrival[_M]]):
 
     def play(self, dice: Dice) -> Cluster:
         """Return a run in which one leader after another takes orders, and reaches only some of its followers."""
-        script = Script(open_shop(with_rules(Shop, *self.rules), dice.choice(self.sizes)), False, 0)
-        customers, leader = dice.shuffled(_CUSTOMERS), "S1"
-        for _ in range(_LEADERS):
+        script = Script(open_shop(with_rules(Shop, *dice.choice(self.rules)), dice.choice(self.sizes)), False, 0)
+        customers, leader = dice.shuffled(CUSTOMERS), dice.choice(("S1", *self.you))
+        script.elect(leader, *script.cluster.servers).heartbeat(leader)
+        for _ in range(dice.between(2, _MOST_LEADERS)):
             is_cut_off = dice.happens(0.4)  # logs differ most after a leader that reaches nobody
             orders = dice.between(2, 3) if is_cut_off else dice.between(0, 2)
             script.take_orders(leader, *customers[:orders])
             del customers[:orders]
             for follower in () if is_cut_off else script.cluster.servers:
                 script.ask(leader, follower, times=dice.choice((0, 1, 2, 5, 5)))
-            leader = self._elect_another(script.lose_all(), leader, dice)
+            leader = self._elect(script.lose_all(), dice)
         return script.cluster
 
-    def _elect_another(self, script: Script, leader: str, dice: Dice) -> str:
+    def _elect(self, script: Script, dice: Dice) -> str:
         """Let two servers ask for votes. Only the second is heard, and may win. Return its name."""
         servers = script.cluster.servers
-        candidate = dice.choice([name for name in (*servers, *self.you) if name != leader])
-        if script.leads(candidate):  # an old leader must first hear that it was replaced
-            script.attempt("heartbeat", candidate).ask(candidate, leader)
-        script.attempt("timeout", dice.choice([name for name in servers if name != candidate]))
+        candidate = dice.choice([*servers, *self.you])
+        rival = dice.choice([name for name in servers if name != candidate])
+        script.attempt("timeout", rival).lose_all()
+        script.attempt("heartbeat", candidate).ask(candidate, rival)  # an old leader must first step down
         script.lose_all().elect(candidate, *(name for name in servers if dice.happens(0.8)), tries=2)
         return candidate
 
     def situations(self, dice: Dice) -> Iterator[Arrival[_M]]:
         """Yield each state of a run with each message that was sent by then. Any message can be late, or come twice."""
-        sent: list[_M] = []
-        arrivals: dict[Arrival[_M], None] = {}
+        sent: list[Message] = []
+        arrivals: list[Arrival[Any] | None] = []
         for step in self.play(dice).history:
             sent += [one for one in step.transition.sent if isinstance(one, self.kind) and one.dst in self.you]
-            arrivals.update((Arrival(step.world.servers[one.dst], one), None) for one in sent)
-        return (one for one in arrivals if _is_small(one) and self.is_plain(one))
+            arrivals += [_arrival_in(step), *(Arrival(step.world.servers[one.dst], one) for one in sent)]
+        for arrival in filter(None, dict.fromkeys(arrivals)):
+            state, message = arrival
+            is_small = 0 < state.log.last_index <= MOST_ENTRIES and state.current_term <= _HIGHEST_TERM
+            if isinstance(message, self.kind) and state.id in self.you and is_small and self.is_plain(arrival):
+                yield arrival
 
     def first_meeting(self, trap: Trap[Arrival[_M]]) -> Meeting[Arrival[_M]] | None:
         """Return where the run of a trap's clause goes wrong, if that is a decision of this role."""
@@ -98,9 +104,13 @@ class ServerRole(Role[Arrival[_M]]):
         return None
 
 
-def _is_small(arrival: Arrival[_M]) -> bool:
-    state, message = arrival
-    return 0 < state.log.last_index <= MOST_ENTRIES and max(state.current_term, message.term) <= _HIGHEST_TERM
+def _arrival_in(step: Step) -> Arrival[Any] | None:
+    """Return the message or the read that a server handles in a step, if any."""
+    if step.parent and isinstance(step.action, Deliver):
+        return Arrival(step.parent.world.servers[step.action.message.dst], step.action.message)
+    if step.parent and isinstance(step.action, Read):
+        return Arrival(step.parent.world.servers[step.action.server], ReadRequest(step.action.id, step.action.how))
+    return None
 
 
 def clause_named(name: str) -> tuple[CourseRule, Clause]:
@@ -127,9 +137,7 @@ def _mistakes_without(name: str) -> list[Arrival[Any]]:
     rule, clause = clause_named(name)
     raft, mistakes = with_rules(Shop, *clause.setting), []
     for step in play(rule, clause, is_struck=True).cluster.history:
-        if step.parent and isinstance(step.action, Deliver):
-            before = step.parent.world
-            arrival = Arrival(before.servers[step.action.message.dst], step.action.message)
-            if arrival.handled_by(raft).state != arrival.handled_by(before.behaviour).state:
-                mistakes.append(arrival)
+        arrival = _arrival_in(step)
+        if arrival and arrival.handled_by(raft).state != arrival.handled_by(step.world.behaviour).state:
+            mistakes.append(arrival)
     return mistakes

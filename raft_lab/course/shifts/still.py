@@ -5,13 +5,14 @@ from typing import Any
 from raft_lab.course.shifts.dealing import Decision
 from raft_lab.course.shifts.sight import Letter, Sight, Slip, in_words
 from raft_lab.view.palette import ACCENT, FLOOR, INK, LINE, PAPER, hue_of
-from raft_lab.view.picture.cards import slip_paper
+from raft_lab.view.picture.cards import slip_paper, term_words
 from raft_lab.view.picture.pen import (
     BOLD,
     MARGIN,
     PLAIN,
     QUIET,
     WIDTH,
+    Block,
     Font,
     box,
     element,
@@ -19,6 +20,7 @@ from raft_lab.view.picture.pen import (
     label,
     paragraph,
     placed,
+    stacked,
 )
 from raft_lab.view.strips.panel import svg_of
 
@@ -65,55 +67,82 @@ def _aside(question: str, decision: Decision[Any]) -> str:
 
 
 def _floor(sight: Sight) -> str:
-    top = 160 if sight.letter else 32
-    parts = [_letter(sight.letter) if sight.letter else "", placed(12, top - 16, _card(sight))]
+    letter = _letter(sight.letter) if sight.letter else Block()
+    top = letter.height + 34
+    parts = [letter.drawing, placed(12, top - 16, _card(sight))]
     for slip in sight.log:
-        parts += [placed(0, top, _slip(slip)), label(_middle(slip), top - 6, str(slip.index), _COLUMN, QUIET, "middle")]
-    if not sight.log:
+        parts += [
+            placed(0, top, _slip(slip)),
+            label(_middle(slip.index), top - 6, str(slip.index), 20, QUIET, "middle"),
+        ]
+    if sight.notes:
+        parts.append(placed(0, top - 16, _notes(sight)))
+    elif not sight.log:
         parts.append(label(_LOG_LEFT, top + 26, "Your log is empty.", 3 * _COLUMN, QUIET))
     for row, (server, index) in enumerate((one.server, one.index) for one in sight.confirmations):
         y = top + 80 + row * _ROW
         parts.append(label(12, y + 11, f"{server} has confirmed", _LOG_LEFT - 18))
         bar = box(_LOG_LEFT, y, index * _COLUMN - 6, 14, 7, fill=ACCENT)
         parts.append(bar if index else label(_LOG_LEFT, y + 11, "nothing", _COLUMN, QUIET))
+    for row, group in enumerate(sight.groups):
+        members = "   ".join(f"{server} {'✓' if server in group.have else '–'}" for server in group.servers)
+        parts.append(label(_LOG_LEFT, top + 76 + row * _ROW, f"{group.name}: {members}", 4 * _COLUMN, Font(14)))
     return "".join(parts)
 
 
-def _letter(letter: Letter) -> str:
+def _notes(sight: Sight) -> str:
+    parts = [label(_LOG_LEFT, 12, sight.heading, _FLOOR_WIDTH - _LOG_LEFT - 8, QUIET)]
+    for place, note in enumerate(sight.notes, start=1):
+        parts.append(label(_middle(place), 38, note.when, _COLUMN, QUIET, "middle"))
+        parts.append(label(_middle(place), 58, note.what, _COLUMN, BOLD, "middle"))
+    return "".join(parts)
+
+
+def _letter(letter: Letter) -> Block:
     left, width = _LOG_LEFT - 8, _FLOOR_WIDTH - _LOG_LEFT
-    parts = [
-        box(left, 12, width, 102, 10, fill=PAPER, stroke=INK),
-        placed(_LOG_LEFT + 32, 24, _chip(letter.term)),
-        label(_LOG_LEFT + 70, 37, letter.title, width - 90, Font(14, is_bold=True)),
-        label(_LOG_LEFT + 4, 82, letter.words, width - 24, Font(14)),
-        element("path", d=f"M{left + width / 2:g} 114v22m-6-7 6 7 6-7", fill="none", stroke=INK),
-    ]
-    parts += [placed(0, 56, _slip(slip)) for slip in (letter.after, *letter.slips) if slip]
-    return "".join(parts)
+    title = label(_LOG_LEFT + 4, 14, letter.title, width - 90, Font(14, is_bold=True))
+    if letter.term is not None:
+        title = placed(_LOG_LEFT + 32, 0, _chip(letter.term)) + placed(66, 0, title)
+    lines = [letter.words, *(f"{name}: {value}" for name, value in letter.fields)]
+    content = stacked(
+        Block(title, 26 if letter.slips or any(lines) else 18),
+        *(paragraph(_LOG_LEFT + 4, line, width - 24, Font(14)) for line in lines),
+        Block("".join(_slip(slip) for slip in (letter.after, *letter.slips) if slip), _SLIP_HEIGHT),
+        padding=10,
+    )
+    paper = box(left, 0, width, content.height, 10, fill=PAPER, stroke=INK)
+    arrow = element("path", d=f"M{left + width / 2:g} {content.height:g}v18m-6-7 6 7 6-7", fill="none", stroke=INK)
+    return Block(placed(0, 12, paper, arrow, content.drawing), content.height + 20)
 
 
 def _card(sight: Sight) -> str:
-    hue, middle = hue_of(sight.term), _CARD_WIDTH / 2
+    hue, middle = hue_of(sight.term or 0), _CARD_WIDTH / 2
     parts = [
         box(0, 0, _CARD_WIDTH, 70, 9, fill=PAPER, stroke=INK),
         box(0, 0, _CARD_WIDTH, 24, 9, fill=hue.colour, stroke=INK),
-        label(8, 17, sight.you, 50, Font(14, True, hue.text)),
-        label(_CARD_WIDTH - 8, 17, f"term {sight.term}", 50, Font(is_bold=True, colour=hue.text), "end"),
+        label(8, 17, sight.you, 54, Font(14, True, hue.text)),
+        label(_CARD_WIDTH - 8, 17, term_words(sight.term or 0), 50, Font(is_bold=True, colour=hue.text), "end"),
     ]
     for row, fact in enumerate(sight.facts):
         parts.append(label(middle, 43 + 17 * row, fact, _CARD_WIDTH - 8, PLAIN if row else BOLD, "middle"))
     return "".join(parts)
 
 
-def _middle(slip: Slip) -> float:
-    return _LOG_LEFT + (slip.index - 0.5) * _COLUMN - 3
+def _middle(place: float) -> float:
+    return _LOG_LEFT + (place - 0.5) * _COLUMN - 3
 
 
 def _slip(slip: Slip) -> str:
-    width = _COLUMN - 6
+    width = slip.places * _COLUMN - 6
     paper = slip_paper(width, _SLIP_HEIGHT, slip.term, is_committed=not slip.is_pending)
     words = label(0, 17, slip.customer or slip.words, width - 6, BOLD if slip.customer else PLAIN, "middle")
-    return placed(_middle(slip), 0, placed(-width / 2, 0, paper), words, placed(0, 24, _chip(slip.term)))
+    return placed(
+        _middle(slip.index - (slip.places - 1) / 2),
+        0,
+        placed(-width / 2, 0, paper),
+        words,
+        placed(0, 24, _chip(slip.term)),
+    )
 
 
 def _chip(term: int) -> str:

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from raft_lab.clauses.script import Script
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.role import Option, Trap
 from raft_lab.course.shifts.server_role import MOST_ENTRIES, Arrival, ServerRole, lacking
@@ -10,7 +11,6 @@ from raft_lab.raft import Server
 from raft_lab.raft.messages import RequestVote, RequestVoteReply
 from raft_lab.raft.state import Follower
 from raft_lab.sim import Cluster
-from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.server import Shop
 
 Request = Arrival[RequestVote]
@@ -29,7 +29,7 @@ def _votes_in_any_term(request: Request) -> bool:
 _ONLY_LENGTH = "The longer log is the more up-to-date one."
 _compares_only_lengths = lacking("The election restriction: the higher term", _votes)
 
-_TRAPS = (
+_TRAPS: tuple[Trap[Request], ...] = (
     Trap(
         name="a second candidate",
         belief="Every candidate with a good log gets my vote.",
@@ -49,6 +49,12 @@ _TRAPS = (
         believer=lacking("A higher term wins: clearing its vote", _votes),
         lesson="A vote belongs to one term. In a higher term, you have a new one.",
         clause="A higher term wins: clearing its vote",
+    ),
+    Trap(
+        name="a vote that is still free",
+        belief="I vote only in a term that is higher than mine.",
+        believer=lambda request: _votes(request) and request.message.term > request.state.current_term,
+        lesson="You can be in a term without having voted in it. Then your vote is still free.",
     ),
     Trap(
         name="a longer log of an older term",
@@ -94,11 +100,18 @@ class Voter(ServerRole[RequestVote]):
     you = ("S2",)
 
     def play(self, dice: Dice) -> Cluster:
-        """Return a run at whose end the other servers ask for votes again, with whatever logs they have."""
-        director = Director(super().play(dice))
-        for candidate in ("S1", "S3") * 2:
-            director.attempt("crash", candidate).attempt("restart", candidate).attempt("timeout", candidate)
-        return director.cluster
+        """Return a run at whose end both other servers ask for votes in one term, with whatever logs they have."""
+        script = Script(super().play(dice), False, 0).lose_all().restart("S1", "S3")
+        term = 1 + max(map(script.term_of, script.cluster.servers))
+        for candidate in dice.shuffled(("S1", "S3")):
+            while script.term_of(candidate) < term:
+                script.lose_all().attempt("timeout", candidate)
+            if script.leads("S2"):  # a refusal tells it that it was replaced
+                script.attempt("heartbeat", "S2").deliver("S2", candidate).deliver(
+                    candidate, "S2", "AppendEntriesReply"
+                )
+            script.deliver(candidate, "S2")
+        return script.cluster
 
     def is_plain(self, arrival: Request) -> bool:
         """Leave out a candidate that asks again. Only the second part of the lesson has that case."""
@@ -141,7 +154,7 @@ class Voter(ServerRole[RequestVote]):
         if request.term == term and state.voted_for:
             return f"You have already voted for {state.voted_for} in term {term}."
         if not _votes(situation):
-            return f"{_compared(situation)} So it may lack a sale."
+            return f"{_compared(situation)} So it may lack a committed entry."
         if request.term > term:
             return f"In the higher term {request.term}, you have a new vote. {_compared(situation)}"
         return f"You have not voted in term {term} yet. {_compared(situation)}"
@@ -158,3 +171,6 @@ def _compared(situation: Request) -> str:
         return f"{candidate}’s log ends like yours, and that is good enough."
     length = "longer" if request.last_log_index > log.last_index else "shorter"
     return f"Both logs end in term {last_term}, and {candidate}’s is {length}."
+
+
+ROLE = Voter()

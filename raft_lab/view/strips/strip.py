@@ -45,6 +45,7 @@ class Strips(NamedTuple):
         parting: the position of the first panel in which they differ, from 0.
         key: what the names and the signs in the panels mean.
         voters: the servers with which both runs begin.
+        first_index: the index of the first entry that their panels draw.
     """
 
     whole: Strip
@@ -53,6 +54,7 @@ class Strips(NamedTuple):
     parting: int
     key: str
     voters: frozenset[str]
+    first_index: int
 
 
 @functools.cache
@@ -71,6 +73,7 @@ def strips_of(rule: CourseRule, clause: Clause) -> Strips:
         parting,
         _key(twins.whole, [*whole, *struck]),
         twins.whole.cluster.history[0].world.servers["S1"].configuration.voters,
+        twins.struck.earlier_entries + 1,
     )
 
 

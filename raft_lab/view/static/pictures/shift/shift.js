@@ -1,7 +1,7 @@
 /** A shift: the reader is one server, and decides. The kernel deals the decisions; see `course/shifts/widget.py`. */
 
 import { fill, markup, setData } from "../../common/dom.js";
-import { horizontalDirection } from "../../common/keyboard.js";
+import { horizontalDirection, verticalDirection } from "../../common/keyboard.js";
 import { isDisconnected } from "../../common/model.js";
 import { clamp } from "../../common/numbers.js";
 import { initialize } from "../../common/saved_widget.js";
@@ -19,13 +19,17 @@ import { sightPart } from "./sight.js";
  *   is_trapped: boolean, is_roundabout: boolean}} Option
  * @typedef {import("../strip/panels.js").Strip & {drawings: string[], panel_width: number, parting: number,
  *   key: string, blame: string, is_own_run: boolean}} Harm
- * @typedef {{number: number, sight: import("./sight.js").Sight, description: string, question: string,
- *   options: Option[], reason: string, belief: string, lesson: string, strip: Harm | null}} Decision
- * @typedef {{title: string, arrival: string[], tool: import("./sight.js").Tool["kind"], passed: number,
- *   lessons: {trap: string, lesson: string}[], earns_tick: boolean, decision: Decision | null}} ShiftData
+ * @typedef {{number: number, is_owed: boolean, title: string, arrival: string[], tool: import("./sight.js").Tool["kind"],
+ *   sight: import("./sight.js").Sight, description: string, question: string, options: Option[], reason: string,
+ *   belief: string, lesson: string, strip: Harm | null}} Decision
+ * @typedef {{title: string, passed: number, lessons: {trap: string, lesson: string}[], farewell: string,
+ *   decision: Decision | null}} ShiftData
  */
 
-const HINTS = { scissors: "To delete entries first, click the scissors.", handle: "This button follows the handle." };
+const HINTS = {
+  scissors: "The sent entries go into their places. To delete others, click scissors first.",
+  handle: "Drag ‹ ›, and then press here.",
+};
 
 class Shift {
   /**
@@ -48,7 +52,7 @@ class Shift {
   constructor(model, container) {
     this.model = model;
     this.frame = new WidgetFrame(container, {
-      label: `Your shift as ${this.#data.title}`,
+      label: this.#data.title,
       kind: "shift",
       onKey: (event) => this.#runShortcut(event),
     });
@@ -58,7 +62,7 @@ class Shift {
     this.link = new KernelLink({
       onChange: () => this.frame.showNotice(this.link.notice),
       catchUp: () => this.#catchUp(seed),
-      stillPossible: "You can make this decision, but it may not count.",
+      stillPossible: "The traps that you have passed stay passed.",
     });
     this.#open();
     this.link.attach(model, () => isDisconnected(this.frame.root), { "change:data": () => this.#update() });
@@ -101,7 +105,7 @@ class Shift {
     if (this.#chosen || !this.#decision) return;
     this.#chosen = option;
     this.#showsStrip = option.is_trapped && this.#decision.strip !== null;
-    this.#place = rightOption(this.#decision, option).place ?? this.#decision.options[0].place ?? 0;
+    this.#place = rightOption(this.#decision).place ?? this.#decision.options[0].place ?? 0;
     this.link.request(this.#report());
     this.#paintAndFocus();
   }
@@ -137,14 +141,23 @@ class Shift {
   /** @param {KeyboardEvent} event */
   #runShortcut(event) {
     const isOpen = this.#decision !== null && !this.#chosen;
-    const direction = horizontalDirection(event);
     const option = this.#offered.find(({ button }) => event.key === String(button + 1));
     const isOnHandle = event.target instanceof HTMLInputElement;
-    if (isOpen && direction && this.#data.tool) this.#moveTool(this.#place + direction);
-    else if (isOpen && option) this.#decide(option);
+    const down = verticalDirection(event);
+    const right = horizontalDirection(event) || (isOnHandle ? -down : 0);
+    if (isOpen && right && this.#decision?.tool) this.#moveTool(this.#place + right);
+    else if (isOpen && down) this.#focusOption(down);
+    else if (isOpen && option && !event.repeat) this.#decide(option);
     else if (isOpen && event.key === "Enter" && isOnHandle) this.#decide(this.#offered[0]);
     else if (!isOpen && event.key === "Enter") this.#goOn();
-    return direction !== 0 || /^(\d|Enter)$/.test(event.key); // a digit would turn the cell into a heading
+    return /^(\d|Enter|Arrow.*)$/.test(event.key); // an arrow would leave the cell, and a digit would make it a heading
+  }
+
+  /** @param {number} direction */
+  #focusOption(direction) {
+    const buttons = [...this.frame.aside.querySelectorAll("button")];
+    const position = buttons.findIndex((button) => button.matches(":focus"));
+    buttons[clamp(position + direction, 0, buttons.length - 1)].focus();
   }
 
   // Painting
@@ -166,13 +179,14 @@ class Shift {
 
   /** The button that had the focus is gone. An open decision gives it to no option, so that Enter decides nothing. */
   #paintAndFocus() {
-    const { root, buttons, picture } = this.frame;
+    const { root, buttons, picture, band } = this.frame;
     const hadFocus = root.matches(":focus-within");
     this.#paint();
     if (!hadFocus) return;
     const next = buttons.querySelector(".rl-primary") ?? root;
     /** @type {HTMLElement} */ (next).focus({ preventScroll: true });
-    (root.offsetHeight <= this.frame.height ? root : picture).scrollIntoView({ block: "nearest" });
+    const news = this.#chosen ? band : picture;
+    (root.offsetHeight <= this.frame.height ? root : news).scrollIntoView({ block: "nearest" });
   }
 
   #paint() {
@@ -180,11 +194,19 @@ class Shift {
     const strip = this.#showsStrip ? this.#decision?.strip : undefined;
     setData(frame.root, { view: strip ? "strip" : "floor" });
     frame.showDisaster(Boolean(strip?.breaks_a_promise));
-    fill(frame.head)`${taskPart(`Your shift as ${this.#data.title}`, this.#task(), dotsPart(this.#data))}`;
+    fill(frame.head)`${taskPart((this.#decision ?? this.#data).title, this.#task(), dotsPart(this.#data))}`;
     fill(frame.buttons)`${this.#buttonsPart()}`;
+    fill(frame.below)`<p class="rl-sr" role="status">${this.#spoken()}</p>`;
     if (!this.#decision) this.#paintEnd();
     else if (strip) this.#paintStrip(this.#decision, strip);
     else this.#paintFloor(this.#decision);
+  }
+
+  /** Return what only the eye would notice otherwise: the right option, or what the tool has made of the first one. */
+  #spoken() {
+    if (!this.#decision) return "";
+    if (!this.#chosen) return `${this.#decision.question} ${this.#offered.map(({ label }) => label).join("; ")}.`;
+    return this.#chosen.is_right ? "" : `The right decision is: ${rightOption(this.#decision).label}.`;
   }
 
   #task() {
@@ -202,7 +224,7 @@ class Shift {
   /** @param {Decision} decision */
   #paintFloor(decision) {
     const { frame } = this;
-    const { tool, arrival: [headline, reason] } = this.#data;
+    const { tool, arrival: [headline, reason] } = decision;
     const chosen = this.#chosen;
     const onMove = chosen ? null : (/** @type {number} */ place) => this.#moveTool(place);
     const state = { kind: tool, places: this.#places, place: this.#place, onMove };
@@ -216,12 +238,13 @@ class Shift {
 
   /** @param {Option} option */
   #optionPart(option) {
-    const { tool } = this.#data;
+    const tool = this.#decision?.tool;
     const key = String(option.button + 1);
+    const needsHint = tool && option === this.#decision?.options[0];
     return markup`
       <button class="shift-option" aria-keyshortcuts=${key} click=${() => this.#decide(option)}>
         <kbd aria-hidden="true">${key}</kbd>
-        <span><b>${option.label}</b> ${tool && option.place !== null && markup`<small>${HINTS[tool]}</small>`}</span>
+        <span><b>${option.label}</b> ${needsHint && markup`<small>${HINTS[tool]}</small>`}</span>
       </button>`;
   }
 
@@ -239,14 +262,13 @@ class Shift {
 
   #paintEnd() {
     const { frame } = this;
-    const { lessons, earns_tick } = this.#data;
+    const { lessons, farewell } = this.#data;
     const items = lessons.map(({ trap, lesson }) =>
       markup`<li>${signPart("right")}<p><b>${trap}.</b> ${lesson}</p></li>`
     );
     fill(frame.picture)`${this.#isOver && markup`<ul class="shift-lessons">${items}</ul>`}`;
     fill(frame.aside)``;
-    const reason = earns_tick ? "You have earned its tick. Read on below." : "";
-    frame.caption.show(this.#isOver ? { headline: "Your shift is over.", reason } : { headline: "" });
+    frame.caption.show(this.#isOver ? { headline: "Your shift is over.", reason: farewell } : { headline: "" });
   }
 
   #buttonsPart() {
@@ -257,24 +279,19 @@ class Shift {
     if (this.#isWaiting && !this.link?.whyGone) label = "One moment…";
     const main = buttonPart(label, () => this.#goOn(), { isPrimary: true, isOff: this.#isWaiting });
     if (!this.#decision?.strip || !(chosen?.is_right || chosen?.is_trapped)) return main;
-    const [toStrip, back] = chosen.is_right ? ["What if I had not?", "Back"] : ["See the harm", "What does Raft do?"];
+    const [toStrip, back] = chosen.is_right ? ["What if I had not?", "Back"] : ["See the harm", "Show the answer"];
     return markup`${main}${buttonPart(this.#showsStrip ? back : toStrip, () => this.#toggleStrip())}`;
   }
 }
 
-/**
- * Return the reader's option if it is right. Otherwise, return Raft's.
- * @param {Decision} decision
- * @param {Option} chosen
- */
-function rightOption({ options }, chosen) {
-  const rafts = options.find(({ is_right, is_roundabout }) => is_right && !is_roundabout);
-  return chosen.is_right ? chosen : /** @type {Option} */ (rafts);
+/** @param {Decision} decision */
+function rightOption({ options }) {
+  return /** @type {Option} */ (options.find(({ is_right, is_roundabout }) => is_right && !is_roundabout));
 }
 
 /** @param {Option} chosen */
 function verdictInWords({ is_right, caution }) {
-  return is_right ? "Right." : caution || "Raft decides otherwise.";
+  return is_right ? "Right." : caution || "Not quite.";
 }
 
 /**
@@ -287,20 +304,22 @@ function verdictPart(decision, chosen) {
     markup`<p class="shift-option" data-look=${look}>${
       signPart(look)
     }<span><small>${who}</small> <b>${label}</b></span></p>`;
-  if (chosen.is_right) return row("right", "You, like Raft:", chosen);
+  const rafts = rightOption(decision);
+  if (chosen === rafts) return row("right", "You:", chosen);
+  if (chosen.is_right) return markup`${row("right", "You:", chosen)}${row("right", "With the same result:", rafts)}`;
   return markup`
     ${row("wrong", "You:", chosen)}
-    ${row("right", "Raft:", rightOption(decision, chosen))}
+    ${row("right", "The right decision:", rafts)}
     <p class="shift-belief">
       ${chosen.is_trapped && markup`<b>False belief: “${decision.belief}”</b> ${decision.lesson}${" "}`}
-      This trap will come back twice.
+      ${decision.is_owed && "A situation like this one will come back twice."}
     </p>`;
 }
 
 /** @param {ShiftData} data */
 function dotsPart({ lessons, passed }) {
   const dots = lessons.map((_, position) => signPart(position < passed ? "right" : "open"));
-  return markup`<span class="shift-dots" role="img" aria-label="${passed} of ${lessons.length} traps passed">${dots}</span>`;
+  return markup`<p class="shift-dots"><span>${passed} of ${lessons.length} traps passed</span>${dots}</p>`;
 }
 
 /** @param {{model: Model, el: HTMLElement}} context */

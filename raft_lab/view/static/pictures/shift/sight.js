@@ -5,13 +5,17 @@ import { withTermChips } from "../../common/controls.js";
 import { markup } from "../../common/dom.js";
 import { integersBetween } from "../../common/numbers.js";
 import { hueOf } from "../../common/theme.js";
+import { signPart } from "../../frame/question.js";
 
 /**
- * @typedef {{index: number, term: number, customer: string, words: string, is_pending: boolean}} Slip
- * @typedef {{title: string, term: number, words: string, after: Slip | null, slips: Slip[]}} Letter
+ * @typedef {{index: number, term: number, customer: string, words: string, is_pending: boolean, places: number}} Slip
+ * @typedef {{title: string, term: number | null, words: string, after: Slip | null, slips: Slip[],
+ *   fields: string[][]}} Letter
+ * @typedef {{name: string, servers: string[], have: string[]}} Group
+ * @typedef {{when: string, what: string}} Note
  * @typedef {{server: string, index: number, is_new: boolean}} Confirmation
- * @typedef {{you: string, term: number, facts: string[], log: Slip[], letter: Letter | null,
- *   confirmations: Confirmation[], unseen: string[]}} Sight
+ * @typedef {{you: string, term: number | null, facts: string[], log: Slip[], letter: Letter | null,
+ *   confirmations: Confirmation[], unseen: string[], groups: Group[], heading: string, notes: Note[]}} Sight
  */
 /**
  * @typedef {object} Tool
@@ -35,8 +39,7 @@ const SCISSORS = markup`
  * @param {Tool} tool
  */
 export function sightPart(sight, description, tool) {
-  const { letter, log, confirmations, unseen } = sight;
-  const indexes = integersBetween(1, Math.max(log.length, letter?.slips.at(-1)?.index ?? 0));
+  const { letter, log, confirmations, unseen, groups, heading } = sight;
   const hasPending = log.some((slip) => slip.is_pending);
   return markup`
     <div class="shift-floor" style="--shift-columns: ${COLUMNS}">
@@ -44,17 +47,52 @@ export function sightPart(sight, description, tool) {
       ${unseen.length > 0 && unseenPart(unseen)}
       ${letter && letterPart(letter)}
       ${cardPart(sight)}
-      <div class="shift-log">
-        <div class="shift-row shift-indexes" aria-hidden="true">${indexes.map((at) => markup`<span>${at}</span>`)}</div>
-        <div class="shift-row" aria-hidden="true">
-          ${log.length ? log.map((slip) => slipPart(slip, fateOf(slip, tool))) : markup`<p>Your log is empty.</p>`}
-        </div>
-        ${tool.kind === "scissors" && scissorsPart(tool)}
-        ${tool.kind === "handle" && handlePart(tool)}
-      </div>
+      ${sight.term === null ? notesPart(sight) : logPart(sight, tool)}
+      ${groups.length > 0 && markup`<p class="shift-heading" aria-hidden="true">${heading}</p>`}
+      ${groups.map(groupPart)}
       ${confirmations.map(confirmationPart)}
       <p class="shift-key" aria-hidden="true">${hasPending && "Your dashed entries are pending."}</p>
     </div>`;
+}
+
+/**
+ * @param {Sight} sight
+ * @param {Tool} tool
+ */
+function logPart({ log, letter }, tool) {
+  const last = Math.max(0, ...[...log, ...letter?.slips ?? []].map(({ index }) => index));
+  const indexes = integersBetween(1, last).map((index) => markup`<span>${index}</span>`);
+  const slips = log.map((slip) => slipPart(slip, fateOf(slip, tool)));
+  return markup`
+    <div class="shift-log">
+      <div class="shift-row shift-indexes" aria-hidden="true">${indexes}</div>
+      <div class="shift-row" aria-hidden="true">${log.length ? slips : markup`<p>Your log is empty.</p>`}</div>
+      ${tool.kind === "scissors" && scissorsPart(tool)}
+      ${tool.kind === "handle" && handlePart(tool)}
+    </div>`;
+}
+
+/**
+ * Describe the reader's past along a line. What differs from the note before is bold.
+ * @param {Sight} sight
+ */
+function notesPart({ heading, notes }) {
+  const items = notes.map(({ when, what }, position) =>
+    markup`<li data-new=${what !== notes[position - 1]?.what}><span>${when}</span><span>${what}</span></li>`
+  );
+  return markup`
+    <div class="shift-log" aria-hidden="true">
+      <p class="shift-heading">${heading}</p>
+      <ol class="shift-row shift-notes">${items}</ol>
+    </div>`;
+}
+
+/** @param {Group} group */
+function groupPart({ name, servers, have }) {
+  const members = servers.map((server) =>
+    markup`<b>${signPart(have.includes(server) ? "right" : "open")}${server}</b>`
+  );
+  return markup`<div class="shift-confirmation" aria-hidden="true"><p>${name}</p><div class="shift-group">${members}</div></div>`;
 }
 
 /**
@@ -71,25 +109,26 @@ function cardPart({ you, term, facts }) {
   return markup`
     <div class="shift-you" aria-hidden="true">
       <span class="shift-pill">you</span>
-      <div class="shift-card" data-hue=${hueOf(term)}>
-        <p class="shift-card-head"><b>${you}</b><b>term ${term}</b></p>
+      <div class="shift-card" data-hue=${term === null ? "none" : hueOf(term)}>
+        <p class="shift-card-head"><b>${you}</b>${term !== null && markup`<b>term ${term}</b>`}</p>
         ${facts.map((fact) => markup`<p>${fact}</p>`)}
       </div>
     </div>`;
 }
 
 /** @param {Letter} letter */
-function letterPart({ title, term, words, after, slips }) {
-  const entries = markup`<div class="shift-row">${after && slipPart(after, "before")}${
-    slips.map((one) => slipPart(one))
-  }</div>`;
+function letterPart({ title, term, words, after, slips, fields }) {
+  const entries = [after && slipPart(after, "before"), slips.map((slip) => slipPart(slip))];
+  const rows = fields.map(([name, value]) => markup`<span>${name}</span><b>${value}</b>`);
   return markup`
     <div class="shift-letter" aria-hidden="true">
       <div class="shift-paper">
-        <p class="shift-title">${withTermChips(`term ${term} ${title}`)}</p>
-        ${words ? markup`<p class="shift-words">${withTermChips(words)}</p>` : entries}
+        <p class="shift-title">${withTermChips(term === null ? title : `term ${term} ${title}`)}</p>
+        ${words && markup`<p class="shift-words">${withTermChips(words)}</p>`}
+        ${slips.length > 0 && markup`<div class="shift-row">${entries}</div>`}
+        ${fields.length > 0 && markup`<p class="shift-fields">${rows}</p>`}
       </div>
-      ${ARROW}
+      <div class="shift-row"><span style="grid-column: ${(after ?? slips[0])?.index ?? "1 / -1"}">${ARROW}</span></div>
     </div>`;
 }
 
@@ -98,7 +137,7 @@ function unseenPart(servers) {
   return markup`
     <div class="shift-unseen" aria-hidden="true">
       ${servers.map((name) => markup`<b>${name}<br />?</b>`)}
-      <p>You cannot see them.</p>
+      <p>You cannot see ${servers.length > 1 ? "them" : "it"}.</p>
     </div>`;
 }
 
@@ -106,13 +145,15 @@ function unseenPart(servers) {
  * @param {Slip} slip
  * @param {"deleted" | "committed" | "before" | ""} [fate]
  */
-function slipPart({ index, term, customer, words, is_pending }, fate = "") {
+function slipPart({ index, term, customer, words, is_pending, places }, fate = "") {
   const face = customer && markup`<svg class="rl-art" viewBox="-40 -44 80 80">${facePart(customer)}</svg>`;
   return markup`
-    <div class="shift-slip" style="grid-column: ${index}" data-hue=${hueOf(term)} data-pending=${is_pending}
+    <div class="shift-slip" style="grid-column: span ${places} / ${index + 1}" data-hue=${
+    hueOf(term)
+  } data-pending=${is_pending}
       data-fate=${fate || false}>
       <p>${face}${customer ? markup`<b>${customer}</b>` : markup`<span>${words}</span>`}</p>
-      ${withTermChips(`term ${term}`)}
+      <span class="rl-term"><span>term</span> ${term}</span>
     </div>`;
 }
 

@@ -1,0 +1,157 @@
+"""The shift of lesson 04: the reader leads during a change of members, and a server confirms an entry."""
+
+from collections.abc import Callable
+
+from raft_lab.base.words import names
+from raft_lab.clauses.script import Script
+from raft_lab.course.problems.dice import Dice
+from raft_lab.course.shifts.leader import Reply, commit_index_after, confirmations_after, is_news
+from raft_lab.course.shifts.role import Option, Trap
+from raft_lab.course.shifts.server_role import CUSTOMERS, ServerRole, lacking
+from raft_lab.course.shifts.sight import Group, Letter, Sight, log_of
+from raft_lab.raft import Server
+from raft_lab.raft.messages import AppendEntriesReply
+from raft_lab.sim import Cluster
+from raft_lab.sim.scenarios.membership import ready_to_grow
+from raft_lab.sim.shop.server import Shop
+
+_NEW_LISTS = ("S1 S2 S3 S4 S5", "S1 S4 S5", "S3 S4 S5", "S2 S4 S5", "S1 S2 S4", "S1 S3 S5", "S2 S3 S4")
+
+
+def _commits(reply: Reply, server: type[Server] = Shop) -> bool:
+    return commit_index_after(reply, server) >= reply.message.match_index
+
+
+def _groups(reply: Reply) -> tuple[Group, Group]:
+    """Return both lists, with those of their servers that are known to have the entry."""
+    state, message = reply
+    have = {state.id, *(one.server for one in confirmations_after(reply) if one.index >= message.match_index)}
+
+    def group(name: str, voters: frozenset[str]) -> Group:
+        return Group(name, tuple(sorted(voters)), tuple(sorted(voters & have)))
+
+    return group("old list", state.configuration.old), group("new list", state.configuration.voters)
+
+
+def _is_majority(group: Group) -> bool:
+    return 2 * len(group.have) > len(group.servers)
+
+
+def _counts(decide: Callable[[bool, bool], bool]) -> Callable[[Reply], bool]:
+    """Return the believer who decides by whether the old and the new list have a majority."""
+    return lambda reply: decide(*map(_is_majority, _groups(reply)))
+
+
+def _needs_all_of_a_list(reply: Reply) -> bool:
+    return _commits(reply) and any(group.have == group.servers for group in _groups(reply))
+
+
+_AS_ONE_LIST = "I count all servers together, as one list."
+_counts_as_one_list = lacking("Joint consensus: each list", _commits)
+
+_TRAPS = (
+    Trap(
+        name="only the old list",
+        belief="Until the change is over, only the old list counts.",
+        believer=_counts(lambda old, _new: old),
+        lesson="The joint entry counts as soon as you have it. From then on, you also need a majority of the new list.",
+    ),
+    Trap(
+        name="only the new list",
+        belief="As soon as I have the new list, only that one counts.",
+        believer=_counts(lambda _old, new: new),
+        lesson="Servers without the joint entry use the old list. If they are most of it, they can elect a leader.",
+        clause="Joint consensus: both lists",
+    ),
+    Trap(
+        name="most of both lists merged",
+        belief=_AS_ONE_LIST,
+        believer=_counts_as_one_list,
+        lesson="Count each list by itself. A majority of all servers can be a minority of one list.",
+        fits=lambda reply: not _commits(reply),
+        clause="Joint consensus: each list",
+        overlaps=("only the old list", "only the new list"),
+    ),
+    Trap(
+        name="servers on both lists",
+        belief=_AS_ONE_LIST,
+        believer=_counts_as_one_list,
+        lesson="A server on both lists counts on each of them. So even half of all servers can be enough.",
+        fits=_commits,
+        overlaps=("a majority of each list",),
+    ),
+    Trap(
+        name="a majority of each list",
+        belief="During a change, a whole list must agree.",
+        believer=_needs_all_of_a_list,
+        lesson="A majority of each list is enough. That is why the shop can go on selling during a change.",
+    ),
+)
+
+
+class LeaderWithTwoLists(ServerRole[AppendEntriesReply]):
+    """Commits an entry during joint consensus, or waits."""
+
+    name = "joint"
+    title = "a leader with two lists"
+    lesson = 4
+    arrival = ("A reply has arrived.", "Your log has the joint entry, which names both lists.")
+    traps = _TRAPS
+    kind = AppendEntriesReply
+    you = ("S1",)
+
+    def play(self, dice: Dice) -> Cluster:
+        """Return a run in which the leader begins a change and takes an order, and the others reply one by one."""
+        script = Script(ready_to_grow(Shop), False, 0)
+        script.attempt("reconfigure", dice.choice(_NEW_LISTS).split()).lose_all()
+        script.take_orders("S1", dice.choice(CUSTOMERS))
+        for server in dice.shuffled(script.cluster.servers):
+            script.ask("S1", server)
+        return script.cluster
+
+    def is_plain(self, arrival: Reply) -> bool:
+        """Leave out the replies from before and after the two lists."""
+        state, message = arrival
+        is_a_voter = state.configuration.is_voter(message.src)
+        return (
+            state.configuration.is_joint
+            and is_a_voter
+            and is_news(arrival)
+            and message.match_index >= state.log.configuration_index
+        )
+
+    def decide(self, situation: Reply) -> bool:
+        """Return whether Raft commits the entry that the reply confirms."""
+        return _commits(situation)
+
+    def sight(self, situation: Reply) -> Sight:
+        """Return the reader's log, and who on each list has the entry."""
+        state, message = situation
+        letter = Letter(f"{message.src} confirms your entries up to {message.match_index}", message.term)
+        facts = ("leader", "with two lists")
+        heading = f"A tick marks each server that is known to have entry {message.match_index}."
+        return Sight(
+            state.id, state.current_term, facts, log_of(state), letter, groups=_groups(situation), heading=heading
+        )
+
+    def question(self, situation: Reply) -> str:
+        """Ask about the entry that the reply confirms."""
+        return f"Do you commit entry {situation.message.match_index}?"
+
+    def options(self, situation: Reply) -> list[Option]:
+        """Return the commit and the wait."""
+        return [
+            Option(True, "Commit", f"You committed entry {situation.message.match_index}."),
+            Option(False, "Wait", "You waited.", 1, caution="Safe, but the change and the sales have to wait."),
+        ]
+
+    def reason(self, situation: Reply) -> str:
+        """Count the copies on each list."""
+        groups = _groups(situation)
+        counts = names([f"{len(group.have)} of {len(group.servers)} on the {group.name}" for group in groups])
+        short = [f"the {group.name}" for group in groups if not _is_majority(group)]
+        verdict = f"That is no majority of {' or of '.join(short)}." if short else "That is a majority of each."
+        return f"Entry {situation.message.match_index} is confirmed by {counts}. {verdict}"
+
+
+ROLE = LeaderWithTwoLists()
