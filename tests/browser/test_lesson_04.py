@@ -69,7 +69,7 @@ def test_a_student_rehearses_and_moves_the_shop(page: Page, jupyter: Jupyter) ->
         for server in ("S5", "S2"):
             picture.get_by_role("button", name=f"{server},").click()
         expect(picture).to_contain_text(result)
-    picture.get_by_role("button", name="Tear it later").click()
+    picture.get_by_role("button", name="Phase 3:").click()
     expect(picture).to_contain_text("Both sides need the new list")
 
     expect(lesson.predict("l4-leader-lab", "When the list without it")).to_contain_text("Right.")

@@ -75,6 +75,12 @@ def drag_across_the_tear(cell: Locator) -> None:
     expect(cell).to_contain_text(re.compile("SOLD TWICE|None of the 15 splits"))
 
 
+def tear_in_the_last_phase(cell: Locator) -> None:
+    cell.get_by_role("button", name="Phase 4:").tap()
+    drag_across_the_tear(cell)
+    expect(cell).to_contain_text("Both sides need the new list")
+
+
 PLAYS = {
     "l1-first-lab": guess_and_find_out,
     "l1-drive-lab": lambda cell: LabOnScreen(cell.locator(".raft-lab[data-step]")).press_step(),
@@ -85,7 +91,7 @@ PLAYS = {
     "l1-candidates-lab": choose_candidates,
     "l1-uptodate-ask": guess_and_find_out,
     "l4-first-lab": drag_across_the_tear,
-    "l4-joint-lab": drag_across_the_tear,
+    "l4-joint-lab": tear_in_the_last_phase,
     "l4-leader-lab": guess_and_find_out,
     "l4-experiment-guess": guess,
     "l4-move-puzzle": lambda cell: move_the_shop(LabOnScreen(cell.locator(".raft-lab[data-step]"))),

@@ -4,7 +4,8 @@ import pytest
 
 from browser.driver import Axe, expect
 from raft_lab.course.scenes import membership, tour
-from view.gallery import Shown
+from view.fit import fit_problems, phone_problems
+from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 from view.picture_page import show
 
 pytestmark = pytest.mark.browser
@@ -29,6 +30,26 @@ def test_the_keyboard_sells_a_seat_twice_until_the_joint_step_is_added(blank_pag
         page.get_by_role("button", name=button).press("Enter")
         expect(page.locator(".pic-list:has(+ .pic-shared)")).to_contain_text(shared)
         expect(page.get_by_label(f"{loser} has no ticket")).to_be_visible()
+    expect(page.locator(".pic-stages")).to_contain_text("joint → new")
+
+
+@pytest.mark.parametrize("is_dark", [False, True])
+@pytest.mark.parametrize(("window", "problems_of"), [(NOTEBOOK_ON_A_LAPTOP, fit_problems), (PHONE, phone_problems)])
+def test_the_keyboard_takes_one_split_through_the_phases_in_any_order(blank_page, window, problems_of, is_dark):
+    blank_page.set_viewport_size(window)
+    root = Shown(blank_page, membership.ada_adds_a_step(), is_dark=is_dark).root
+    for name in ("S5", "S2"):
+        server(root, name).press("Enter")
+
+    for number, s2_uses, buyers in ((4, "new list", 1), (2, "both lists", 0), (1, "old list", 1), (3, "both lists", 1)):
+        phase = root.get_by_role("button", name=f"Phase {number}:")
+        phase.press("Enter")
+        expect(phase).to_be_focused()
+        expect(phase).to_have_attribute("aria-pressed", "true")
+        assert server(root, "S2").get_attribute("aria-label").endswith(f"Cleo’s side, uses {s2_uses}")
+        expect(root.get_by_label("has a ticket")).to_have_count(buyers)
+        assert problems_of(root) == []
+    assert Axe().run(blank_page, ".raft-lab").violations_count == 0
 
 
 def test_dragging_moves_a_server_and_a_double_click_skips_no_stage(blank_page):
@@ -37,7 +58,7 @@ def test_dragging_moves_a_server_and_a_double_click_skips_no_stage(blank_page):
     server(page, "S2").drag_to(server(page, "S3"))
     page.get_by_role("button", name="Tear it later").dblclick()
 
-    expect(page.locator(".pic-stages")).to_contain_text("joint → new")
+    expect(page.get_by_role("button", pressed=True)).to_contain_text("2. Joint entry committed")
     assert "Cleo’s side" in server(page, "S2").get_attribute("aria-label")
 
 

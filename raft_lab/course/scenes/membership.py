@@ -18,8 +18,8 @@ def jonas_switches_directly() -> Picture:
 
 
 def ada_adds_a_step() -> Picture:
-    """Let you split the servers during joint consensus: before the joint entry is committed, and afterwards."""
-    return splits_picture(stages.ENTERING_JOINT, stages.LEAVING_JOINT)
+    """Let you split the servers in each of the four phases of joint consensus."""
+    return splits_picture(*stages.PHASES, are_phases=True)
 
 
 def the_leader_has_to_go() -> Lab:

@@ -33,6 +33,7 @@ def moving_to_three_new_servers(server):
         (stages.DIRECT, ["S2 S3"]),
         (stages.ENTERING_JOINT, []),
         (stages.LEAVING_JOINT, []),
+        *((phase, []) for phase in stages.PHASES),
         (stages.AS_PUBLISHED, ["S1 S3 S5", "S1 S4 S5"]),
         (stages.AS_REPAIRED, []),
     ],
@@ -48,13 +49,22 @@ def test_which_splits_sell_twice_and_that_the_drawn_counts_explain_each_ticket(s
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("stage", [stages.ENTERING_JOINT, stages.LEAVING_JOINT, stages.AS_REPAIRED])
+@pytest.mark.parametrize("stage", [*stages.PHASES, stages.AS_REPAIRED])
 def test_no_other_candidate_would_have_got_cleo_a_ticket(stage):
     start = Director(stage.start()).lose_all().cluster
     for name, split in splits_picture(stage).stages[0]["splits"].items():
         if not split["sides"][1]["has_ticket"]:
             voters = [server for server in name.split() if start[server].configuration.is_voter(server)]
             assert not any(can_win(start, candidate, *name.split()) for candidate in voters)
+
+
+def test_no_phase_lets_both_the_old_list_and_the_new_list_win():
+    leaders = [phase.start()["S1"] for phase in stages.PHASES]
+    winners = [phase["winners"] for phase in splits_picture(*stages.PHASES, are_phases=True).stages]
+
+    assert [leader.configuration.is_joint for leader in leaders] == [True, True, False, False]
+    assert [leader.commit_index >= leader.log.configuration_index for leader in leaders] == [False, True, False, True]
+    assert winners == ["old list or both lists", "both lists", "both lists or new list", "new list"]
 
 
 def test_after_the_joint_commit_the_old_list_elects_nobody():

@@ -2,19 +2,28 @@
 
 from itertools import combinations
 
-from raft_lab import Configuration, State
+from raft_lab import Cluster, Configuration, State
 from raft_lab.course.scenes.splits.stages import FIVE, Change, Stage
-from raft_lab.course.scenes.splits.trials import Side
+from raft_lab.course.scenes.splits.trials import Side, can_win
 from raft_lab.raft import Candidate
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture
 
 
-def splits_picture(*stages: Stage) -> Picture:
-    """Return the picture of some stages of the same change."""
+def splits_picture(*stages: Stage, are_phases: bool = False) -> Picture:
+    """Return the picture of some stages of the same change.
+
+    Args:
+        *stages: the stages, in the order in which the reader meets them.
+        are_phases: whether each stage has a button of its own, which says who can win an election then.
+    """
     change = stages[0].change
-    data = {"movable": _movable(change), "tour": list(change.tour), "stages": [_stage_data(stage) for stage in stages]}
+    described = [_stage_data(stage, is_phase=are_phases) for stage in stages]
+    data = {"movable": _movable(change), "tour": list(change.tour), "stages": described}
     text = f"{stages[0].situation} Move servers across a partition. Can both sides sell seat 14?"
+    if are_phases:
+        for number, (stage, phase) in enumerate(zip(stages, described, strict=True), start=1):
+            text += f"\nPhase {number}: {stage.name}. Winner uses: {phase['winners']}. {stage.point}"
     return Picture("pictures/splits/splits.js", data, text)
 
 
@@ -28,7 +37,7 @@ def _groups_with_cleo(change: Change) -> list[frozenset[str]]:
     return [frozenset([*staying, *moved]) for size in range(len(movable) + 1) for moved in combinations(movable, size)]
 
 
-def _stage_data(stage: Stage) -> Json:
+def _stage_data(stage: Stage, *, is_phase: bool) -> Json:
     start = stage.start()
     splits = {
         " ".join(sorted(group)): _split_data(stage.change, *stage.play(start, group))
@@ -43,7 +52,14 @@ def _stage_data(stage: Stage) -> Json:
         split["makes_the_point"] = with_cleo in stage.change.critical
         if split["makes_the_point"]:
             split["reason"] = f"{stage.point} {total}"
-    return {"name": stage.name, "situation": stage.situation, "button": stage.button, "splits": splits}
+    data = {"name": stage.name, "situation": stage.situation, "button": stage.button, "splits": splits}
+    return {**data, "winners": _winning_lists(stage.change, start)} if is_phase else data
+
+
+def _winning_lists(change: Change, start: Cluster) -> str:
+    """Name the lists with which a server could win an election now, from the oldest to the newest."""
+    winners = sorted((start[name] for name in FIVE if can_win(start, name)), key=lambda one: one.log.last_index)
+    return " or ".join(dict.fromkeys(_name_of(change, winner.configuration) for winner in winners))
 
 
 def _split_data(change: Change, ben: Side, cleo: Side) -> Json:

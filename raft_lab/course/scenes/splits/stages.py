@@ -1,7 +1,7 @@
 """The moments of a change of members at which the network can tear."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import ClassVar
 
@@ -35,6 +35,13 @@ class ShopOf2014(Shop):
     def may_change_one(self) -> bool:
         """Allow a change even before the first commit of this term."""
         return True
+
+
+class PausingShop(Shop):
+    """Stays in the joint configuration. Our leaders leave it at once, so a tear could never come in between."""
+
+    def after_commit(self) -> None:
+        """Do not append the new list yet."""
 
 
 @dataclass(frozen=True)
@@ -95,9 +102,15 @@ def _change_begins(server: type[Shop]) -> Cluster:
     return cluster
 
 
-def _joint_entry_is_committed() -> Cluster:
-    """All but S3 have the joint entry. S1 has just committed it, and appended the new list."""
-    return Director(_change_begins(Shop)).lose_to("S3").ask("S1", "S4").ask("S1", "S5").ask("S1", "S2").cluster
+def _joint_entry_is_committed(server: type[Shop] = Shop) -> Cluster:
+    """All but S3 have the joint entry. S1 has just committed it. Unless it pauses, it has appended the new list."""
+    return Director(_change_begins(server)).lose_to("S3").ask("S1", "S4").ask("S1", "S5").ask("S1", "S2").cluster
+
+
+def _new_list_is_committed() -> Cluster:
+    """S1, S2 and S4 have the new list. S3 and S5 have only the joint entry."""
+    director = Director(_change_begins(Shop)).ask("S1", "S3").ask("S1", "S5").lose_to("S3").lose_to("S5")
+    return director.ask("S1", "S2", times=2).ask("S1", "S4", times=2).cluster
 
 
 _GROWTH = Change({THREE: "old list", FIVE: "new list"}, critical=("S2 S3",), tour=("S3 S5", "S3", "S2 S3"), leader="S1")
@@ -124,6 +137,34 @@ LEAVING_JOINT = Stage(
     situation="The joint entry is committed, but S3 has missed it. Now S1 sends the new list.",
     button="Tear it later",
     point="S3 cannot win with the old list: its log is shorter, so S2 refuses it.",
+)
+PHASES = (
+    replace(
+        ENTERING_JOINT,
+        name="Joint entry sent",
+        situation="Only S1’s side gets the joint entry.",
+        point="Every winner needs two of S1, S2 and S3, whether it uses the old list or both lists.",
+    ),
+    replace(
+        LEAVING_JOINT,
+        start=partial(_joint_entry_is_committed, PausingShop),
+        name="Joint entry committed",
+        situation="All servers but S3 have the joint entry.",
+        point="Two of the old three have the joint entry. They refuse S3, because its log is less up-to-date.",
+    ),
+    replace(
+        LEAVING_JOINT,
+        name="New list sent",
+        situation="Only S1’s side gets the new list.",
+        point="Every winner needs three of the five, whether it uses both lists or the new list.",
+    ),
+    replace(
+        LEAVING_JOINT,
+        start=_new_list_is_committed,
+        name="New list committed",
+        situation="S1, S2 and S4 have the new list.",
+        point="Three of the five have the new list. They refuse every candidate that lacks it.",
+    ),
 )
 
 

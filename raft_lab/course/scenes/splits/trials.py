@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from raft_lab import Cluster, State
 from raft_lab.course.scenes.tour.preparing import order, settle
 from raft_lab.sim.scenarios import Director
+from raft_lab.sim.scenarios.director import from_now_on
 
 
 @dataclass(frozen=True)
@@ -49,6 +50,15 @@ def sell_after_election(cluster: Cluster, servers: frozenset[str]) -> Side:
         # The voters may have used their votes of the next term already.
         Director(cluster).elect(best, *sorted(servers - {best}), tries=2)
     return _try_to_sell(cluster, "Cleo", best, servers)
+
+
+def can_win(cluster: Cluster, candidate: str) -> bool:
+    """Return whether a server would win an election in which it reaches all others, and no more entries arrive."""
+    director = Director(from_now_on(cluster)).lose_all()
+    director.attempt("crash", candidate).attempt("restart", candidate)  # a leader would start no election
+    if cluster[candidate].configuration.is_voter(candidate):
+        director.elect(candidate, *cluster.servers, tries=1)
+    return director.cluster[candidate].is_leader
 
 
 def _try_to_sell(cluster: Cluster, customer: str, seller: str, servers: frozenset[str]) -> Side:

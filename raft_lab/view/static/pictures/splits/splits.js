@@ -15,11 +15,12 @@ import { scenePart } from "./split_scene.js";
  * @property {string} name
  * @property {string} situation
  * @property {string} button the label of the button that leads here
+ * @property {string} [winners] the lists with which a server can win an election, if the stage is a phase to choose
  * @property {Record<string, import("./split_scene.js").Split>} splits
  */
 /** @typedef {{stage: number, withCleo: string}} Choice */
 
-const TASK = "Click servers to move them. Can both sides sell seat 14?";
+const QUESTION = "Can both sides sell seat 14?";
 
 class Splits {
   /**
@@ -95,8 +96,12 @@ class Splits {
     const split = this.#split;
     const isOpening = choice === this.stops[0];
     const hasStages = stages.length > 1;
+    const hasPhases = stages[0].winners !== undefined;
     const move = (/** @type {string} */ server) => this.#move(server);
-    fill(frame.head)`${taskPart(stages[choice.stage].situation, TASK, hasStages && this.#stagesPart())}`;
+    const controls = hasPhases ? this.#phasesPart() : hasStages && this.#stagesPart();
+    // On a phone, the phases take the room of the task's second line. The caption says what to click, too.
+    const task = hasPhases ? QUESTION : `Click servers to move them. ${QUESTION}`;
+    fill(frame.head)`${taskPart(stages[choice.stage].situation, task, controls)}`;
     fill(frame.picture)`${scenePart({ split, movable, move, marksSharedList: !isOpening }, frame.room.width)}`;
     fill(frame.buttons)`${hasStages && this.#nextButton()}`;
     frame.caption.show({ headline: isOpening ? this.#invitation() : split.headline, reason: split.reason });
@@ -106,6 +111,20 @@ class Splits {
   #stagesPart() {
     const { stages, choice: { stage } } = this;
     return markup`<p class="pic-stages">${stage + 1} of ${stages.length}: <b>${stages[stage].name}</b></p>`;
+  }
+
+  /** The split stays as it is, so that the reader can compare the phases. */
+  #phasesPart() {
+    const buttons = this.stages.map(({ name, winners }, stage) => {
+      const choose = () => this.#choose({ stage, withCleo: this.choice.withCleo });
+      return markup`
+        <button class="rl-button" aria-pressed="${stage === this.choice.stage}" click=${choose}
+          aria-label="Phase ${stage + 1}: ${name}. Winner uses: ${winners}">
+          <span>${stage + 1}<span class="pic-phase-name">. ${name}</span></span>
+          <small>Winner uses: ${winners}</small>
+        </button>`;
+    });
+    return markup`<div class="pic-switch pic-phases" role="group" aria-label="Phases of the change">${buttons}</div>`;
   }
 
   #nextButton() {
