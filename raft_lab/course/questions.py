@@ -19,7 +19,7 @@ a function in `runs/`. Without that table, the run of the right answer illustrat
 from __future__ import annotations
 
 import tomllib
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import cache, partial
 from importlib import import_module
@@ -35,14 +35,17 @@ if TYPE_CHECKING:
     from raft_lab.view.quiz import Quiz
 
 
-_FOLDERS = (PACKAGE / "course" / "predictions", PACKAGE / "earlier" / "predictions")
-_FILES = [path for folder in _FOLDERS for path in sorted(folder.glob("*.toml"))]  # one for each lesson in each folder
+def _files() -> Iterator[Path]:
+    """Yield the file of each lesson, and then those of earlier editions."""
+    yield from sorted((PACKAGE / "course" / "predictions").glob("*.toml"))
+    import_module("raft_lab.earlier.runs")  # on the site, this also fetches the files below
+    yield from sorted((PACKAGE / "earlier" / "predictions").glob("*.toml"))
 
 
 @cache
 def questions() -> dict[str, Question]:
     """Return all questions by name."""
-    return {name: question(name) for path in _FILES for name in _tables_in(path)}
+    return {name: question(name) for path in _files() for name in _tables_in(path)}
 
 
 @cache
@@ -51,7 +54,7 @@ def _tables_in(path: Path) -> dict[str, dict[str, Any]]:
 
 
 def _table_of(name: str) -> dict[str, Any]:
-    for path in _FILES:  # reading only the lesson's own file lets its first lab open sooner
+    for path in _files():  # reading only the lesson's own file lets its first lab open sooner
         if path.name[:2] == str(name)[:2] and name in _tables_in(path):
             return _tables_in(path)[name]
     raise ValueError(f"there is no question {name!r}; there are {', '.join(questions())}")

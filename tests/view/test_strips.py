@@ -75,7 +75,7 @@ def test_a_rules_name_alone_opens_no_strip(rule):
 
 
 def test_the_dark_theme_exchanges_only_colours_of_the_palette():
-    exchanged = re.findall(r'="(#\w+)"\]', (STATIC / "pictures/strip/strip.css").read_text(encoding="utf-8"))
+    exchanged = re.findall(r'="(#\w+)"\]', (STATIC / "pictures/strip/panels.css").read_text(encoding="utf-8"))
 
     assert set(exchanged) == {palette.FLOOR, palette.ALARM_GROUND, palette.SOFT, palette.OFF, palette.ACCENT}
 

@@ -149,7 +149,7 @@ CLAUSES = (
         script=partial(
             _elect_s3,
             struck_reason="Both logs end in term 1, and S2 does not compare their lengths.",
-            struck_note="only terms",
+            struck_note="ignores length",
         ),
         harm=Harm.SOLD_TWICE,
         condition="If only the term counts",

@@ -14,7 +14,7 @@ def _count_an_old_entry(s: Script) -> None:
     s.moment(
         Caption(
             "Two leaders write one entry each.",
-            "S1 has Ben’s order, from term 1. S3 has its no-op, from term 2. All copies are lost.",
+            "S1 has Ben’s order, from term 1. S3 has its no-op, from term 2. Nobody gets a copy.",
             fact=s.copies_of("Ben") == ["S1"] and s.leads("S3") and s.cluster["S2"].log.last_index == 1,
         )
     )
@@ -30,7 +30,7 @@ def _count_an_old_entry(s: Script) -> None:
         ),
         Caption(
             "S1 wins again, and copies the order.",
-            "A majority has it, so S1 sends the ticket. But S2’s log still ends in term 1.",
+            "With S2’s vote and copy, S1 sends the ticket. But S2’s log still ends in term 1.",
             fact=has_two_copies and s.has_ticket("Ben"),
             count=Count("Ben"),
             arrow=("S1", "S2"),

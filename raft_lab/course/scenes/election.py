@@ -61,7 +61,7 @@ def choose_a_candidate() -> Lab:
         "S2 won, and S1 could have won too. A request for a vote describes the candidate’s last entry, and "
         "*a voter refuses a candidate whose log is behind its own*."
     )
-    title = "From the talk behind this course: find a server that can win"
+    title = "From a talk on Raft: find a server that can win"
     tour = Tour(title, moves, ending, outcome=outcomes.a_server_has_won)
     return scenarios.voting_criteria().lab(show="large-logs", goal=tour)
 
