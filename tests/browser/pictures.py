@@ -122,13 +122,18 @@ def python(studio: Studio) -> Image.Image:
     return picture
 
 
-def strip(studio: Studio) -> Image.Image:
-    """A rule with one clause struck out. A visitor can follow this one without knowing Raft."""
-    cell = studio.run("strip", 'from raft_lab import course\ncourse.rule("One vote per term: one candidate")')
+def shift(studio: Studio) -> Image.Image:
+    """A voter's decision, and below it the harm of the wrong vote."""
+    cell = studio.run("shift", 'from raft_lab import course\ncourse.practice("voter", seed=2)')
     style = studio.page.add_style_tag(content=".jp-Notebook .jp-Cell { width: 1000px; }")
-    cell.locator(".strip-panels").wait_for()
-    picture = studio.shoot(cell.locator(".strip-card"))
+    decision = studio.shoot(cell.locator(".shift"))
+    cell.get_by_role("button", name="Vote").click()
+    cell.get_by_text("Your decision sold seat 14 twice.").wait_for()
+    harm = studio.shoot(cell.locator(".shift"))
     style.evaluate("style => style.remove()")
+    picture = Image.new("RGB", (decision.width, decision.height + harm.height + 16), "white")
+    picture.paste(decision)
+    picture.paste(harm, (0, decision.height + 16))
     return picture
 
 
@@ -255,7 +260,7 @@ def lesson(name: str, studio: Studio) -> Image.Image:
 
 SUBJECTS: dict[str, Callable[[Studio], Image.Image]] = {
     take.__name__.replace("_", "-"): take
-    for take in (python, strip, shortest_run, game, any_language, incident, kubernetes, real_kubernetes, grading)
+    for take in (python, shift, shortest_run, game, any_language, incident, kubernetes, real_kubernetes, grading)
 }
 SUBJECTS |= {f"guide-{name}": partial(guide, name) for name in GUIDES}
 SUBJECTS |= {f"lesson-{name}": partial(lesson, name) for name in SCENES}

@@ -10,6 +10,7 @@ import pytest
 
 from course.test_minutes import update_minutes
 from lessons.cells import LESSONS
+from raft_lab.course import course_map
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.progress.outline import Stop, stops
 
@@ -96,6 +97,14 @@ def test_the_table_and_the_counts_are_those_of_the_exercises(path: Path) -> None
     page = path.read_text(encoding="utf-8")
     assert f"{len(SHORT_TASKS)} tasks" in page
     assert page == up_to_date(page), "run `python -m renew` in the folder tests"
+
+
+def test_the_short_course_is_offered_with_its_true_time() -> None:
+    assert 180 < sum(stop.parts[0] for stop in parts_of_the_course()["course"]) < 240
+    texts = ROOT / "raft_lab" / "tools" / "website" / "texts.toml"
+    for path in (*PAGES, texts, MANUAL / "course.md", ROOT / "lessons" / "00-start-here.ipynb"):
+        assert "short course, in under four hours" in path.read_text(encoding="utf-8"), path
+    assert "01 to 07, in under four hours" in course_map()._repr_html_()
 
 
 def test_the_schedule_and_the_lecture_notes_follow_the_path() -> None:

@@ -102,7 +102,7 @@ def draw(cards: Sequence[Card], summary: Summary) -> str:
     return (
         f'<div class="raft-lab-map" style="{look.FRAME}">'
         f'<div tabindex="0" style="display:flex;flex-wrap:wrap;{floor}">'
-        f"{''.join(places)}{_own_handlers(*summary.handlers)}{extras}</div>"
+        f"{''.join(places)}{_own_handlers(*summary.handlers)}{_short_course(cards)}{extras}</div>"
         f"{_band(summary)}</div>"
     )
 
@@ -164,6 +164,14 @@ def sign_of(item: Item, card: Card) -> str:
     if is_done or item in card.stop.needed:
         return look.sign(is_done, f"{item.title}: {'done' if is_done else 'open'}")
     return look.plus(f"{item.title}: an extra task")
+
+
+def _short_course(cards: Sequence[Card]) -> str:
+    """Offer the first parts, if the student has all lessons of the course."""
+    if any(card.is_absent for card in cards):
+        return ""
+    offer = "<b>The short course:</b> take only part 1 of lessons 01 to 07, in under four hours."
+    return f'<div style="flex:1 1 100%;margin:9px 6px 0;padding:0 9px">{offer} Each card has both times.</div>'
 
 
 def _further_lessons(cards: Sequence[Card]) -> str:

@@ -60,12 +60,14 @@ def _strip_of(name: str, you: str) -> Json:
     has_logs = are_servers and any(row.slips for row in rows)
     if has_logs:  # the reader has just decided about an entry with a number
         panels = [panel._replace(facts=panel.facts._replace(first_index=strips.first_index)) for panel in panels]
+    # Here, entries have two numbers.
+    card_key = strips.key.replace("An entry’s number is its term.", "The number inside an entry is its term.")
     key = {
         f"Blue ring: you, {you}.": bool(you),
         "Blue frame: the wrong decision.": True,
         "Crown: believes that it leads.": any(row.leads and not row.is_down for row in rows),
         "Zigzag: a partition.": any(panel.facts.tears for panel in panels),
-        strips.key: has_logs or not are_servers,
+        card_key: has_logs or not are_servers,
     }
     strip, layout = strips.struck._replace(panels=panels), Layout(panels)
     return {
