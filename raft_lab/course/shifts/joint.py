@@ -152,6 +152,3 @@ class LeaderWithTwoLists(ServerRole[AppendEntriesReply]):
         short = [f"the {group.name}" for group in groups if not _is_majority(group)]
         verdict = f"That is no majority of {' or of '.join(short)}." if short else "That is a majority of each."
         return f"Entry {situation.message.match_index} is confirmed by {counts}. {verdict}"
-
-
-ROLE = LeaderWithTwoLists()

@@ -183,6 +183,3 @@ def _caution(state: State, chosen: int, allowed: int) -> str:
     left_out = [entry for index, entry in state.log if chosen < index <= allowed and entry.term == state.current_term]
     customer = next(filter(None, map(customer_of, left_out)), "")
     return f"Safe, but {customer} waits." if customer else "Safe, but you could have committed more."
-
-
-ROLE = Leader()

@@ -161,6 +161,3 @@ class LeaderWithRead(ServerRole[AppendEntriesReply | ReadRequest]):
         return (
             f"{majority} And an entry of term {state.current_term} is committed, so your table has every earlier sale."
         )
-
-
-ROLE = LeaderWithRead()

@@ -1,17 +1,32 @@
-"""The roles, by the names that `practice` takes. Each is imported only when it is used, as is etcd or Kubernetes."""
+"""The roles, by the names that `practice` takes."""
 
 from functools import cache
-from importlib import import_module
 from typing import Any
 
+from raft_lab.course.shifts.follower import Follower
+from raft_lab.course.shifts.joint import LeaderWithTwoLists
+from raft_lab.course.shifts.leader import Leader
+from raft_lab.course.shifts.read import LeaderWithRead
 from raft_lab.course.shifts.role import Role
+from raft_lab.course.shifts.snapshot import FollowerWithSnapshot
+from raft_lab.course.shifts.voter import Voter
 
-ROLES = ("voter", "follower", "leader", "snapshot", "joint", "read", "worker", "pod")
-"""Each is also the name of a module of this folder, which has the role as `ROLE`."""
+_OF_SERVERS: dict[str, Role[Any]] = {
+    role.name: role
+    for role in (Voter(), Follower(), Leader(), FollowerWithSnapshot(), LeaderWithTwoLists(), LeaderWithRead())
+}
+ROLES = (*_OF_SERVERS, "worker", "pod")
 
 
 @cache
 def role_named(name: str) -> Role[Any]:
-    """Return one of the `ROLES`."""
-    role: Role[Any] = import_module(f"{__package__}.{name}").ROLE
-    return role
+    """Return one of the `ROLES`. The shifts of servers need not wait for the import of etcd and Kubernetes."""
+    if name == "worker":
+        from raft_lab.course.shifts.worker import Worker
+
+        return Worker()
+    if name == "pod":
+        from raft_lab.course.shifts.pod import PodOnStandby
+
+        return PodOnStandby()
+    return _OF_SERVERS[name]

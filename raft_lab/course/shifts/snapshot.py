@@ -159,6 +159,3 @@ class FollowerWithSnapshot(ServerRole[InstallSnapshot]):
 def _matches(install: Install) -> bool:
     snapshot = install.message.snapshot
     return _is_news(install) and install.state.log.matches(snapshot.last_included_index, snapshot.last_included_term)
-
-
-ROLE = FollowerWithSnapshot()

@@ -171,6 +171,3 @@ def _compared(situation: Request) -> str:
         return f"{candidate}’s log ends like yours, and that is good enough."
     length = "longer" if request.last_log_index > log.last_index else "shorter"
     return f"Both logs end in term {last_term}, and {candidate}’s is {length}."
-
-
-ROLE = Voter()

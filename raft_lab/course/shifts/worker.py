@@ -167,6 +167,3 @@ class Worker(Role[Sale]):
 def _name_in(response: object) -> str:
     assert isinstance(response, RangeResponse)
     return response.kvs[0].value.decode() if response.kvs else ""
-
-
-ROLE = Worker()
