@@ -35,6 +35,8 @@ MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage incl
     "l2-completeness-proof": 4,
     "l4-first-lab": 2,
     "l4-joint-lab": 3,
+    "l5-monday": 2,
+    "l5-evening-history": 1,
     "l6-drive-store": 1,
     "l6-compaction-store": 2,
     "l9-second-picture": 3,
