@@ -139,7 +139,7 @@ CLAUSES = (
     ),
     pod_clause(
         name="a release that hangs",
-        words="must time out within the gap",
+        words="a timeout that is shorter than the gap",
         struck=Line(
             pods_with(release_on_cancel=True, request_timeout=2),
             _RELEASES,

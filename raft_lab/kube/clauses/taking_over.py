@@ -1,4 +1,4 @@
-"""The clauses of "Taking over". Their lines show only a piece of the answer to the task above the card."""
+"""The clauses of "Taking over". Their lines show only a piece of the answer to the task below the card."""
 
 from raft_lab.clauses.changes import Line
 from raft_lab.clauses.clause import OwnHarm
@@ -49,7 +49,7 @@ def _set_a_clock_ahead(s: PodScript) -> None:
     s.sell("Ben", "pod-a").sell("Cleo", "pod-b").run_to(7)
     s.count_tickets(
         whole=("Only pod-a sells.", "The time of day has played no part."),
-        struck=("Both pods sell seat 14.", "pod-a works on until its RenewDeadline."),
+        struck=("Both pods sell seat 14.", "pod-a still believes that it leads, and works on."),
     )
 
 
@@ -80,7 +80,7 @@ CLAUSES = (
     pod_clause(
         name="its own clock",
         words="with its own clock",
-        struck=Line("observed_at", "record.renew_time_us", "In the body of your may_take_over:"),
+        struck=Line("observed_at", "record.renew_time_us", "The elector’s stopwatch counts from:"),
         script=_set_a_clock_ahead,
         condition="If a pod compares two clocks",
         reason="renewTime comes from the leader’s clock. A pod whose clock is ahead unseats a healthy leader.",
@@ -88,7 +88,7 @@ CLAUSES = (
     pod_clause(
         name="after a silence",
         words="not seen change for LeaseDuration",
-        struck=Line("observed_at", "now", "In the body of your may_take_over:"),
+        struck=Line("observed_at", "now", "The elector’s stopwatch counts from:"),
         script=_wait_for_a_dead_leader,
         harm=OwnHarm("the shop stays closed", "another pod takes over", is_a_wait=True),
         condition="If a silent leader is never replaced",
