@@ -22,7 +22,7 @@ def draw(lesson: Card, cards: tuple[Card, ...], summary: Summary) -> str:
 def draw_part_1(lesson: Card, cards: tuple[Card, ...], summary: Summary) -> str:
     """Return the end of a first part as HTML. It leads to the second part, and to the next lesson."""
     buttons = look.button(places.address_of_part_2(lesson.stop.notebook), way_to_part_2(lesson))
-    if following := lesson_after(lesson, cards):
+    if following := first_part_after(lesson, cards):
         buttons += look.button(following.address, way_past_part_2(following), is_primary=False)
     buttons = f'<div style="display:flex;flex-wrap:wrap;gap:8px">{buttons}</div>'
     return _frame(headline_of_part_1(lesson), part_1_of(lesson), [map_html.age_of(summary)], buttons, cards, summary)
@@ -53,7 +53,7 @@ def headline_of_part_1(lesson: Card) -> str:
 
 
 def part_1_of(lesson: Card) -> Card:
-    """Return a lesson with only the items of its first part, which are its shifts."""
+    """Return a lesson with only its shifts, which are in its first part."""
     shifts = tuple(item for item in lesson.stop.items if item.name.startswith("shift-"))
     return replace(lesson, stop=replace(lesson.stop, items=shifts))
 
@@ -65,7 +65,13 @@ def way_to_part_2(lesson: Card) -> str:
 
 def way_past_part_2(following: Card) -> str:
     """Return the words that lead from a first part straight to the next lesson."""
-    return f"Or skip to {following.stop.name}{', part 1' if following.stop.has_two_parts else ''}"
+    return f"Or skip to {following.stop.name}, part 1"
+
+
+def first_part_after(lesson: Card, cards: tuple[Card, ...]) -> Card | None:
+    """Return the student's next lesson of the short course. The capstone would need the second parts."""
+    following = lesson_after(lesson, cards)
+    return following if following and following.stop.has_two_parts else None
 
 
 def lesson_after(lesson: Card, cards: tuple[Card, ...]) -> Card | None:

@@ -56,7 +56,7 @@ class _EndOfPart1(_EndOfLesson):
     def __repr__(self) -> str:
         lesson = self._lesson
         lines = [*_ticks(closing.part_1_of(lesson)), closing.way_to_part_2(lesson)]
-        if following := closing.lesson_after(lesson, self.cards):
+        if following := closing.first_part_after(lesson, self.cards):
             lines.append(closing.way_past_part_2(following))
         return "\n".join([closing.headline_of_part_1(lesson), *lines, *self.summary.warnings])
 

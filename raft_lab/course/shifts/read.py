@@ -130,7 +130,7 @@ class LeaderWithRead(ServerRole[AppendEntriesReply | ReadRequest]):
             )
             words = f"“This answers the heartbeat that you sent {when} Mia asked. {has}.”"
             letter = Letter(f"{message.src} replies", message.term, words)
-        facts = ("leader", "of 3 servers")
+        facts = ("leader of three", f"committed: {state.commit_index}")
         return Sight(state.id, state.current_term, facts, log_of(state), letter, unseen=peers_of(state))
 
     def question(self, _situation: News) -> str:

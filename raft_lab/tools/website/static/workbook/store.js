@@ -46,6 +46,8 @@ const FIELDS = {
 const PREFIX = `raft-lab-work-1 ${new URL(".", location.href).pathname} `;
 /** The files in which Python keeps ticks; see course/progress/saving.py. The groups are the tick and its lesson. */
 const TICK = /^my_raft\/(?:ticks\/)?(lesson_(\d\d)_\w+)\.(?:py|json)$/;
+/** The steps towards a tick, such as the traps of a shift. They are kept, but not counted. */
+const PART = /^my_raft\/ticks\/part_\w+\.json$/;
 
 /**
  * What the browser has refused to store, by key. It lasts as long as the page. The value null is a removal.
@@ -156,12 +158,12 @@ export function savedFiles() {
 }
 
 /**
- * Save those of Python's files that have a tick.
+ * Save those of Python's files that have a tick, or a part of one.
  * @param {Record<string, string | null>} files by their paths in the reader's home; null for one that is gone
  */
 export function saveFiles(files) {
   for (const [path, text] of Object.entries(files)) {
-    if (TICK.test(path)) writeItem("file", path, text === null ? undefined : { text });
+    if (TICK.test(path) || PART.test(path)) writeItem("file", path, text === null ? undefined : { text });
   }
 }
 
