@@ -77,6 +77,7 @@ def joint(sight, belief=""):
     counted = {
         "only the old list": [old],
         "only the new list": [new],
+        "a list without you": [old, (new[0] | {sight.you}, new[1])],
         "most of both lists merged": [(old[0] | new[0], old[1] | new[1])],
         "servers on both lists": [(old[0] | new[0], old[1] | new[1])],
     }.get(belief, [old, new])

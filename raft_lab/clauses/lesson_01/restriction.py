@@ -148,7 +148,7 @@ CLAUSES = (
         struck=ComparesOnlyTerms,
         script=partial(
             _elect_s3,
-            struck_reason="Both logs end in term 1, and S2 does not compare their lengths.",
+            struck_reason="Both logs ended in term 1, and S3’s was shorter. The winner adds its no-op.",
             struck_note="ignores length",
         ),
         harm=Harm.SOLD_TWICE,

@@ -41,7 +41,7 @@ def _encode_option(decision: Decision[Any], option: Option) -> Json:
 def _encode_harm(decision: Decision[Any]) -> Json:
     """Return the strip of the trap's clause. Only if the decision was a part of that run does it blame the reader."""
     meeting = decision.meeting
-    strip = _strip_of(decision.trap.clause, decision.sight.you if meeting else "")
+    strip = _strip_of(decision.trap.clause, decision.role.culprit(decision.trap), is_you=meeting is not None)
     _, clause = clause_named(decision.trap.clause)
     blame = strip["headline"]
     if meeting and meeting.is_only_mistake and clause.harm is Harm.SOLD_TWICE:
@@ -52,9 +52,9 @@ def _encode_harm(decision: Decision[Any]) -> Json:
 
 
 @cache
-def _strip_of(name: str, you: str) -> Json:
+def _strip_of(name: str, culprit: str, *, is_you: bool) -> Json:
     strips = strips_of(*clause_named(name))
-    panels = [panel._replace(you=you) for panel in strips.struck.panels]
+    panels = [panel._replace(culprit=culprit) for panel in strips.struck.panels]
     rows = [row for panel in panels for row in panel.facts.rows]
     are_servers = all(row.state is None for row in rows)
     has_logs = are_servers and any(row.slips for row in rows)
@@ -63,7 +63,7 @@ def _strip_of(name: str, you: str) -> Json:
     # Here, entries have two numbers.
     card_key = strips.key.replace("An entry’s number is its term.", "The number inside an entry is its term.")
     key = {
-        f"Blue ring: you, {you}.": bool(you),
+        f"Blue ring: you, {culprit}." if is_you else f"Blue ring: {culprit}, which makes the mistake.": bool(culprit),
         "Blue frame: the wrong decision.": True,
         "Crown: believes that it leads.": any(row.leads and not row.is_down for row in rows),
         "Zigzag: a partition.": any(panel.facts.tears for panel in panels),

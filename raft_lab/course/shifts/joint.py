@@ -46,22 +46,33 @@ def _needs_all_of_a_list(reply: Reply) -> bool:
     return _commits(reply) and any(group.have == group.servers for group in _groups(reply))
 
 
+def _counts_itself_twice(reply: Reply) -> bool:
+    return all(2 * len({*group.have, reply.state.id}) > len(group.servers) for group in _groups(reply))
+
+
 _AS_ONE_LIST = "I count all servers together, as one list."
 _counts_as_one_list = lacking("Joint consensus: each list", _commits)
 
-_TRAPS = (
+_TRAPS: tuple[Trap[Reply], ...] = (
     Trap(
         name="only the old list",
         belief="Until the change is over, only the old list counts.",
         believer=_counts(lambda old, _new: old),
         lesson="The joint entry counts as soon as you have it. From then on, you also need a majority of the new list.",
+        fits=lambda reply: len(reply.state.configuration.voters) == 5,
+    ),
+    Trap(
+        name="a list without you",
+        belief="As the leader, I count myself on both lists.",
+        believer=_counts_itself_twice,
+        lesson="Count your copy only on the lists that name you. The other list’s elections will not ask you.",
+        overlaps=("only the old list", "most of both lists merged"),
     ),
     Trap(
         name="only the new list",
         belief="As soon as I have the new list, only that one counts.",
         believer=_counts(lambda _old, new: new),
         lesson="Servers without the joint entry use the old list. If they are most of it, they can elect a leader.",
-        clause="Joint consensus: both lists",
     ),
     Trap(
         name="most of both lists merged",
@@ -70,7 +81,7 @@ _TRAPS = (
         lesson="Count each list by itself. A majority of all servers can be a minority of one list.",
         fits=lambda reply: not _commits(reply),
         clause="Joint consensus: each list",
-        overlaps=("only the old list", "only the new list"),
+        overlaps=("only the old list", "only the new list", "a list without you"),
     ),
     Trap(
         name="servers on both lists",

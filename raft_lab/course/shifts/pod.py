@@ -13,7 +13,7 @@ from raft_lab.kube.election.elector import SECOND, LeaderElector
 from raft_lab.kube.records import LeaderElectionRecord
 
 _YOU, _LEADER = "pod-b", "pod-a"
-_CLOCK_ERRORS_S = (0, 0, -40, -300, -3600, 40, 300, 3600)
+_CLOCK_ERRORS_S = (0, -40, -3600, 40, 300, 3600)
 
 
 class Read(NamedTuple):
@@ -79,6 +79,8 @@ _TRAPS: tuple[Trap[Reads], ...] = (
         belief="If the Lease has not changed since my last read, its holder is dead.",
         believer=lambda reads: reads[-1].takes or reads[-1].is_like(reads[-2]),
         lesson="The holder may be slow, and still at work. Wait for the whole duration that the Lease names.",
+        fits=lambda reads: _silence_s(reads) >= 10 and _watches_only_the_name(reads),
+        overlaps=("a record that has just changed",),
     ),
     Trap(
         name="a long silence",
@@ -91,7 +93,7 @@ _TRAPS: tuple[Trap[Reads], ...] = (
         name="no holder",
         belief="I must always see a silence before I take the Lease.",
         believer=lambda reads: reads[-1].takes and _silence_s(reads) > 0,
-        lesson="A leader erases its name only after its work has stopped. So nobody needs you to wait.",
+        lesson="A leader may erase its name only after its work has stopped. So you need not wait.",
     ),
 )
 
@@ -136,7 +138,7 @@ class PodOnStandby(Role[Reads]):
         reads.clear()
         pods.run(dice.between(4, 9))
         pause = partial(pods.pause, seconds=dice.between(11, 13))
-        troubles: list[Callable[[str], None]] = [pods.crash, pods.stop, pause]
+        troubles: list[Callable[[str], None]] = [pods.crash, pods.crash, pods.crash, pods.stop, pause]
         dice.choice(troubles)(_LEADER)
         end_us = pods.now_us + 24 * SECOND
         pods.run_until(lambda: reads[-1].takes or pods.now_us >= end_us)
@@ -183,7 +185,7 @@ class PodOnStandby(Role[Reads]):
         """Read the pod's stopwatch."""
         now, silence_s = situation[-1], _silence_s(situation)
         if not now.holder:
-            return "The Lease has no holder, so it is free at once."
+            return "The Lease has no holder, so it is free at once. Its duration no longer matters."
         if not situation[-2].is_like(now):
             return "The record has changed since your last read. So your stopwatch starts again."
         verdict = "more" if now.takes else "less"

@@ -1,14 +1,16 @@
 """The shift of lesson 05: Mia asks the reader about a seat, and the reader answers from its table, or waits."""
 
 from raft_lab.clauses.clause import open_shop
-from raft_lab.clauses.script import SEAT, Script
+from raft_lab.clauses.script import SEAT, Script, owner_in
 from raft_lab.course.problems.dice import Dice
+from raft_lab.course.problems.runs import SMALL_STEPS
 from raft_lab.course.shifts.role import Option, Trap
 from raft_lab.course.shifts.server_role import CUSTOMERS, Arrival, ServerRole, lacking
 from raft_lab.course.shifts.sight import Letter, Sight, log_of, peers_of
 from raft_lab.raft import Server, State
 from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.raft.state import Leader, ReadDone, ReadRequest
+from raft_lab.raft.switching import with_rules
 from raft_lab.sim import Cluster
 from raft_lab.sim.shop.server import Shop
 
@@ -87,12 +89,12 @@ class LeaderWithRead(ServerRole[AppendEntriesReply | ReadRequest]):
 
     def play(self, dice: Dice) -> Cluster:
         """Return a run in which a leader, perhaps a new one, gets some orders, and then Mia's question."""
-        script, leader = Script(open_shop(Shop), False, 0), dice.choice(self.you)
+        script, leader = Script(open_shop(with_rules(Shop, SMALL_STEPS)), False, 0), dice.choice(self.you)
         customers = dice.shuffled(name for name in CUSTOMERS if name != "Mia")
         for customer in customers[: dice.between(0, 2)]:
             script.take_orders("S1", customer).talk("S1", "S2", *["S3"][: dice.between(0, 1)])
         if leader != "S1":
-            script.elect(leader, "S1", "S3").lose_all()
+            script.elect(leader, "S1", "S3").ask(leader, "S3").lose_all()
         if dice.happens(0.6):
             script.heartbeat(leader)
         script.take_orders(leader, *customers[-1:][: dice.between(0, 1)]).lose_all()
@@ -104,15 +106,14 @@ class LeaderWithRead(ServerRole[AppendEntriesReply | ReadRequest]):
         return script.cluster
 
     def is_plain(self, arrival: News) -> bool:
-        """Leave out all but the read itself, and the first reply that the leader gets while it waits."""
+        """Keep only the read itself, and its first reply. The table must say "free", since "sold" is never stale."""
         state, message = arrival
-        if not isinstance(state.role, Leader):
+        if not isinstance(state.role, Leader) or owner_in(state):
             return False
         if isinstance(message, ReadRequest):
             return not state.role.reads
         is_first = all(known.acked_round < state.role.round for known in state.role.progress.values())
-        is_understood = message.success or state.log.term(state.commit_index) < state.current_term
-        return len(state.role.reads) == 1 and is_first and is_understood and message.term == state.current_term
+        return len(state.role.reads) == 1 and is_first and message.success and message.term == state.current_term
 
     def decide(self, situation: News) -> bool:
         """Return whether Raft answers now."""
@@ -125,12 +126,10 @@ class LeaderWithRead(ServerRole[AppendEntriesReply | ReadRequest]):
             letter = Letter("Mia asks you", words=f"“Is seat {SEAT} still free?”")
         else:
             when = "after" if _is_fresh(state, message) else "before"
-            has = (
-                f"I have your entries up to {message.match_index}" if message.success else "I lack some of your entries"
-            )
+            has = f"I have your entries up to {message.match_index}"
             words = f"“This answers the heartbeat that you sent {when} Mia asked. {has}.”"
             letter = Letter(f"{message.src} replies", message.term, words)
-        facts = ("leader of three", f"committed: {state.commit_index}")
+        facts = ("leader of three", f"committed: {state.commit_index}", f"seat {SEAT}: free")
         return Sight(state.id, state.current_term, facts, log_of(state), letter, unseen=peers_of(state))
 
     def question(self, _situation: News) -> str:

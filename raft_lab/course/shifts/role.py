@@ -103,6 +103,10 @@ class Role(ABC, Generic[Situation]):
         """Return where the run of a trap's clause goes wrong, if that is a decision of this role."""
         return None
 
+    def culprit(self, trap: Trap[Situation]) -> str:
+        """Return the server that first goes wrong in the run of a trap's clause, or "" if none can be named."""
+        return ""
+
     def tests(self, trap: Trap[Situation], situation: Situation) -> bool:
         """Return whether the trap's belief leads to a wrong decision here, and no other trap's belief to the same."""
         if not trap.fits(situation):

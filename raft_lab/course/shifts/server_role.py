@@ -103,6 +103,10 @@ class ServerRole(Role[Arrival[_M]]):
             return Meeting(mistakes[0], is_only_mistake=len(mistakes) == 1)
         return None
 
+    def culprit(self, trap: Trap[Arrival[_M]]) -> str:
+        """Return the server that first goes wrong in the run of a trap's clause, if a message leads it there."""
+        return next((mistake.state.id for mistake in _mistakes_without(trap.clause)), "")
+
 
 def _arrival_in(step: Step) -> Arrival[Any] | None:
     """Return the message or the read that a server handles in a step, if any."""

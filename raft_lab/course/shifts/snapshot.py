@@ -129,7 +129,9 @@ class FollowerWithSnapshot(ServerRole[InstallSnapshot]):
     def options(self, situation: Install) -> list[Option]:
         """Return the three cases of the rule."""
         kept, dropped = (_loaded(situation, keeps_later_entries=keeps) for keeps in (True, False))
-        caution = "Safe, but the snapshot has news for you." if _matches(situation) else ""
+        caution = (
+            "Safe, but the snapshot has news for you." if _matches(situation) else "Safe only if you do not confirm it."
+        )
         return [
             Option(_unchanged(situation), "Change nothing", "You changed nothing.", caution=caution),
             Option(

@@ -118,7 +118,7 @@ def _letter(letter: Letter) -> Block:
 def _card(sight: Sight) -> str:
     hue, middle = hue_of(sight.term or 0), _CARD_WIDTH / 2
     parts = [
-        box(0, 0, _CARD_WIDTH, 70, 9, fill=PAPER, stroke=INK),
+        box(0, 0, _CARD_WIDTH, 36 + 17 * len(sight.facts), 9, fill=PAPER, stroke=INK),
         box(0, 0, _CARD_WIDTH, 24, 9, fill=hue.colour, stroke=INK),
         label(8, 17, sight.you, 54, Font(14, True, hue.text)),
         label(_CARD_WIDTH - 8, 17, term_words(sight.term or 0), 50, Font(is_bold=True, colour=hue.text), "end"),

@@ -107,8 +107,8 @@ class Shift(Widget):
     def _publish(self) -> None:
         dealer, decision = self._dealer, None
         if self._decision:
-            is_owed = dealer.traps.owed[self._decision.trap.name] > 0
-            decision = {"number": self._number, "is_owed": is_owed, **encode_decision(self._decision)}
+            owed = dealer.traps.owed[self._decision.trap.name]
+            decision = {"number": self._number, "owed": owed, **encode_decision(self._decision)}
         self.data = {
             "title": "Earlier shifts" if dealer.is_review else f"Your shift as {self._role.title}",
             "lessons": [{"trap": trap.name, "lesson": trap.lesson} for _, trap in dealer.cards.values()],
@@ -121,7 +121,9 @@ class Shift(Widget):
         if not self._earns_tick:
             return ""
         problem = answers.memory.unsaved.get(outline.goal(self._role.lesson, self._goal).key)
-        return f"Save this notebook to keep your tick, because {problem}." if problem else "You have earned its tick."
+        if problem:
+            return f"Save this notebook to keep your tick, because {problem}."
+        return "You have earned its tick on the map of the course."
 
     def _draw(self) -> dict[str, str]:
         if decision := self._decision:

@@ -49,7 +49,7 @@ class Panel(NamedTuple):
         counted: what the `tallies` count, such as "Ben’s order", or ''.
         tallies: the count on each list.
         arrow: the sender and the receiver of the deciding message, if there is one.
-        you: the server whose job the reader has done in a shift, or ''. It gets a blue ring.
+        culprit: in a shift, the server that decides wrongly, or ''. It gets a blue ring.
     """
 
     facts: Facts
@@ -57,7 +57,7 @@ class Panel(NamedTuple):
     counted: str
     tallies: Sequence[Tally]
     arrow: tuple[str, str] | None
-    you: str = ""
+    culprit: str = ""
 
 
 class Layout:
@@ -147,8 +147,8 @@ def drawing_of(panel: Panel, layout: Layout, *, is_parting: bool) -> str:
         parts.append(placed(0, layout.axis_top, layout.axis.drawing_of(facts.stopwatches)))
     for row, top in zip(facts.rows, layout.tops, strict=True):
         parts.append(placed(0, top, _row(row, panel.notes.get(row.name, ""), layout)))
-        if row.name == panel.you:
-            ring = box(-2, -2, layout.card_width + 4, _SLIP_HEIGHT + 4, 8, fill="none", stroke=ACCENT, stroke_width=3)
+        if row.name == panel.culprit:
+            ring = box(-1, -1, layout.card_width + 2, _SLIP_HEIGHT + 2, 7, fill="none", stroke=ACCENT, stroke_width=3)
             parts.append(placed(_PADDING, top, ring))
     parts += [_tear(layout.tops[row] - _TEAR_HEIGHT / 2 - 2, layout.width) for row in facts.tears]
     if panel.arrow:

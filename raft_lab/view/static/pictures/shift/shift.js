@@ -19,7 +19,7 @@ import { sightPart } from "./sight.js";
  *   is_trapped: boolean, is_roundabout: boolean}} Option
  * @typedef {import("../strip/panels.js").Strip & {drawings: string[], panel_width: number, parting: number,
  *   key: string, blame: string, is_own_run: boolean}} Harm
- * @typedef {{number: number, is_owed: boolean, title: string, arrival: string[], tool: import("./sight.js").Tool["kind"],
+ * @typedef {{number: number, owed: number, title: string, arrival: string[], tool: import("./sight.js").Tool["kind"],
  *   sight: import("./sight.js").Sight, description: string, question: string, options: Option[], reason: string,
  *   belief: string, lesson: string, strip: Harm | null}} Decision
  * @typedef {{title: string, passed: number, lessons: {trap: string, lesson: string}[], farewell: string,
@@ -27,9 +27,13 @@ import { sightPart } from "./sight.js";
  */
 
 const HINTS = {
-  scissors: "The sent entries go into their places. To delete others, click scissors first.",
-  handle: "Drag ‹ ›, and then press here.",
+  scissors: "To delete entries first, click the scissors before them.",
+  handle: "To commit more, drag ‹ › first.",
 };
+
+const AGAIN = "This trap will come back twice.";
+/** By the number of right decisions that the trap still needed. */
+const PRAISES = ["Right. You had passed this trap already.", "Right.", "Right. Once more, and this trap is passed."];
 
 class Shift {
   /**
@@ -215,7 +219,7 @@ class Shift {
     if (!this.#chosen) return `You are ${decision.sight.you}. You know only your own state, and what arrives.`;
     const { deed, is_right } = this.#chosen;
     if (!this.#showsStrip) return deed;
-    if (decision.strip?.is_own_run) return is_right ? "This is the run with the wrong decision." : deed;
+    if (decision.strip?.is_own_run) return is_right ? "This is the run with the wrong decision." : `${deed} ${AGAIN}`;
     return is_right
       ? "This other run shows what the wrong decision can do."
       : `${deed} This other run shows what that mistake can do.`;
@@ -232,7 +236,7 @@ class Shift {
     fill(frame.aside)`
       <p class="shift-question">${decision.question}</p>
       ${chosen ? verdictPart(decision, chosen) : this.#offered.map((option) => this.#optionPart(option))}`;
-    if (chosen) frame.caption.show({ headline: verdictInWords(chosen), reason: decision.reason });
+    if (chosen) frame.caption.show({ headline: verdictInWords(decision, chosen), reason: decision.reason });
     else frame.caption.show({ headline, reason });
   }
 
@@ -289,9 +293,12 @@ function rightOption({ options }) {
   return /** @type {Option} */ (options.find(({ is_right, is_roundabout }) => is_right && !is_roundabout));
 }
 
-/** @param {Option} chosen */
-function verdictInWords({ is_right, caution }) {
-  return is_right ? "Right." : caution || "Not quite.";
+/**
+ * @param {Decision} decision
+ * @param {Option} chosen
+ */
+function verdictInWords({ owed }, { is_right, caution }) {
+  return is_right ? PRAISES[owed] : caution || "Not quite.";
 }
 
 /**
@@ -312,7 +319,7 @@ function verdictPart(decision, chosen) {
     ${row("right", "The right decision:", rafts)}
     <p class="shift-belief">
       ${chosen.is_trapped && markup`<b>False belief: “${decision.belief}”</b> ${decision.lesson}${" "}`}
-      ${decision.is_owed && "A situation like this one will come back twice."}
+      ${decision.owed > 0 && AGAIN}
     </p>`;
 }
 
