@@ -103,7 +103,7 @@ def worker(sight, belief=""):
     if not fields:
         return "say “sold out”" if belief == "a timeout" else "send it again"
     if fields["succeeded"] == "True":
-        return "send it again" if belief == "a check that holds" else "print the ticket"
+        return "send it again" if belief == "a check that passes" else "print the ticket"
     is_mine = customer in fields.values() and belief != "your own customer’s name"
     is_mine |= belief in ("another buyer’s name", "another name after a timeout")
     return "print the ticket" if is_mine else "say “sold out”"

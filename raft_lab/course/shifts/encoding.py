@@ -11,6 +11,7 @@ from raft_lab.course.shifts.role import Option
 from raft_lab.course.shifts.server_role import clause_named
 from raft_lab.course.shifts.sight import in_words
 from raft_lab.view.payload import Json
+from raft_lab.view.picture.pen import QUIET
 from raft_lab.view.strips.panel import Layout
 from raft_lab.view.strips.strip import drawings_of, encode_strip, strips_of
 
@@ -58,7 +59,8 @@ def _strip_of(name: str, culprit: str, *, is_you: bool) -> Json:
     rows = [row for panel in panels for row in panel.facts.rows]
     are_servers = all(row.state is None for row in rows)
     has_logs = are_servers and any(row.slips for row in rows)
-    if has_logs:  # the reader has just decided about an entry with a number
+    has_room = strips.layout.lefts[-1] + QUIET.width_of(panels[0].facts.column) <= strips.layout.width
+    if has_logs and has_room:  # the reader has just decided about an entry with a number
         panels = [panel._replace(facts=panel.facts._replace(first_index=strips.first_index)) for panel in panels]
     # Here, entries have two numbers.
     card_key = strips.key.replace("An entry’s number is its term.", "The number inside an entry is its term.")
@@ -66,6 +68,7 @@ def _strip_of(name: str, culprit: str, *, is_you: bool) -> Json:
         f"Blue ring: you, {culprit}." if is_you else f"Blue ring: {culprit}, which makes the mistake.": bool(culprit),
         "Blue frame: the wrong decision.": True,
         "Crown: believes that it leads.": any(row.leads and not row.is_down for row in rows),
+        "Arrow: a message.": any(panel.arrow for panel in panels),
         "Zigzag: a partition.": any(panel.facts.tears for panel in panels),
         card_key: has_logs or not are_servers,
     }

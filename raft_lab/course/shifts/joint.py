@@ -72,7 +72,7 @@ _TRAPS: tuple[Trap[Reply], ...] = (
         name="only the new list",
         belief="As soon as I have the new list, only that one counts.",
         believer=_counts(lambda _old, new: new),
-        lesson="Servers without the joint entry use the old list. If they are most of it, they can elect a leader.",
+        lesson="Servers without the joint entry use the old list. A majority of that list can elect a leader.",
     ),
     Trap(
         name="most of both lists merged",

@@ -63,7 +63,7 @@ _TRAPS: tuple[Trap[Reads], ...] = (
         name="a leader whose clock is ahead",
         belief=_TWO_CLOCKS,
         believer=_compares_two_clocks,
-        lesson="If its clock was ahead, a dead leader’s renewTime looks fresh. Only your own stopwatch counts.",
+        lesson="If a leader’s clock was ahead, its last renewTime looks fresh. Only your own stopwatch counts.",
         fits=lambda reads: reads[-1].takes,
         overlaps=("a long silence",),
     ),
@@ -165,7 +165,7 @@ class PodOnStandby(Role[Reads]):
             None,
             ("on standby", f"clock: {_time_of_day(now.time_s)}"),
             letter=Letter("You read the Lease", fields=fields),
-            heading="Some of your reads: the time on your clock, and the renewTime that you found.",
+            heading="Some of your reads. Above: your clock. Below: renewTime, bold if new.",
             notes=notes,
             unseen=(_LEADER,),
         )

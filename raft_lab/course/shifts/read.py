@@ -45,7 +45,7 @@ _TRAPS: tuple[Trap[News], ...] = (
         name="a reply to an earlier round",
         belief="Any reply that arrives now shows that I still lead.",
         believer=lacking("ReadIndex: a new round", _answers),
-        lesson="A reply can be slow. Only one to a heartbeat from after the question shows that you led when it came.",
+        lesson="A reply can be slow. Count only replies to heartbeats that you sent after Mia asked.",
         clause="ReadIndex: a new round",
         overlaps=("no round of heartbeats",),
     ),
@@ -157,6 +157,6 @@ class LeaderWithRead(ServerRole[AppendEntriesReply | ReadRequest]):
             return (
                 f"{majority} But no entry of term {state.current_term} is committed yet, so your table may lack a sale."
             )
-        return (
-            f"{majority} And an entry of term {state.current_term} is committed, so your table has every earlier sale."
-        )
+        has_just_committed = state.log.term(state.commit_index) < state.current_term
+        how = "This reply commits" if has_just_committed else "You have committed"
+        return f"{majority} {how} an entry of your own term, so your table has every earlier sale."

@@ -20,7 +20,7 @@ class Option(NamedTuple):
         deed: the same as a sentence, such as "You voted for S1."
         button: the number of that button, from 0.
         place: how many entries are to the left of the role's `tool`, or None if the option does not depend on it.
-        caution: a headline for an option that is safe although it is wrong, or "" if that is not known.
+        caution: what is known to follow if it is wrong, such as "Safe, but Ben waits.", or "".
         is_roundabout: whether Raft would reach this result in another way, so that it is not shown as Raft's decision.
     """
 

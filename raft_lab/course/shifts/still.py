@@ -111,8 +111,7 @@ def _letter(letter: Letter) -> Block:
         padding=10,
     )
     paper = box(left, 0, width, content.height, 10, fill=PAPER, stroke=INK)
-    arrow = element("path", d=f"M{left + width / 2:g} {content.height:g}v18m-6-7 6 7 6-7", fill="none", stroke=INK)
-    return Block(placed(0, 12, paper, arrow, content.drawing), content.height + 20)
+    return Block(placed(0, 12, paper, content.drawing), content.height + 10)
 
 
 def _card(sight: Sight) -> str:

@@ -22,7 +22,7 @@ class Sale(NamedTuple):
         customer: who wants the seat.
         seat: its number.
         timeouts: how many earlier tries have timed out.
-        succeeded: whether the check of this try has held, or None if it has timed out, too.
+        succeeded: whether the check of this try has passed, or None if it has timed out, too.
         name_read: the name that the transaction has read after a failed check, or "".
         owner: the name that the store has for the seat now. The worker cannot see it.
     """
@@ -75,11 +75,11 @@ _TRAPS = (
         lesson="Your first try may have been lost, or may have come too late. Only the name tells you.",
     ),
     _trap(
-        "a check that holds",
+        "a check that passes",
         when=lambda sale: sale.succeeded is True and sale.timeouts > 0,
         does=AGAIN,
         belief="After a timeout, I cannot trust any answer.",
-        lesson="If the check holds, this try has written the name. An earlier try that arrives late will fail.",
+        lesson="If the check passes, this try has written the name. An earlier try that arrives late will fail.",
     ),
 )
 
@@ -143,10 +143,13 @@ class Worker(Role[Sale]):
 
     def options(self, situation: Sale) -> list[Option]:
         """Return the ticket, the refusal and the repeat."""
-        customer = situation.customer
+        customer, seat = situation.customer, situation.seat
+        is_known = situation.succeeded is not None
+        wrong_ticket = f"Seat {seat} is sold twice." if is_known else f"Seat {seat} may be sold twice."
+        lost_seat = f"The seat {'is' if is_known else 'may be'} {customer}’s, but nobody gets its ticket."
         return [
-            Option(PRINT, "Print the ticket", f"You printed {customer}’s ticket."),
-            Option(SOLD_OUT, "Say “sold out”", f"You told {customer} “sold out”.", 1),
+            Option(PRINT, "Print the ticket", f"You printed {customer}’s ticket.", caution=wrong_ticket),
+            Option(SOLD_OUT, "Say “sold out”", f"You told {customer} “sold out”.", 1, caution=lost_seat),
             Option(AGAIN, "Send it again", "You sent it again.", 2, caution=f"Safe, but {customer} waits."),
         ]
 
@@ -156,7 +159,7 @@ class Worker(Role[Sale]):
         if situation.succeeded is None:
             return f"The seat may be {customer}’s now, or free, or someone else’s. Only an answer can tell you."
         if situation.succeeded:
-            return f"The check has held, so this try has put {customer}’s name into the key."
+            return f"The check has passed, so this try has put {customer}’s name into the key."
         if situation.name_read == customer:
             return f"The check has failed, but the key has {customer}’s name. So one of your earlier tries has worked."
         return (

@@ -150,7 +150,7 @@ PHASES = (
         start=partial(_joint_entry_is_committed, PausingShop),
         name="Joint entry committed",
         situation="All servers but S3 have the joint entry.",
-        point="Two of the old three have the joint entry. They refuse S3, because its log is less up-to-date.",
+        point="Two of the old three have the joint entry. They would refuse a log without it, as less up-to-date.",
     ),
     replace(
         LEAVING_JOINT,

@@ -119,6 +119,7 @@ function cardPart({ you, term, facts }) {
 /** @param {Letter} letter */
 function letterPart({ title, term, words, after, slips, fields }) {
   const entries = [after && slipPart(after, "before"), slips.map((slip) => slipPart(slip))];
+  const compared = after ?? slips.at(0); // the arrow points at the place that the reader must look at
   const rows = fields.map(([name, value]) => markup`<span>${name}</span><b>${value}</b>`);
   return markup`
     <div class="shift-letter" aria-hidden="true">
@@ -128,7 +129,7 @@ function letterPart({ title, term, words, after, slips, fields }) {
         ${slips.length > 0 && markup`<div class="shift-row">${entries}</div>`}
         ${fields.length > 0 && markup`<p class="shift-fields">${rows}</p>`}
       </div>
-      <div class="shift-row"><span style="grid-column: ${(after ?? slips[0])?.index ?? "1 / -1"}">${ARROW}</span></div>
+      <div class="shift-row">${compared && markup`<span style="grid-column: ${compared.index}">${ARROW}</span>`}</div>
     </div>`;
 }
 
