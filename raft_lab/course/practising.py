@@ -38,5 +38,5 @@ def practice(*kinds: str, seed: int | None = None) -> Practice | Shift:
         raise TypeError(f"seed is a whole number, not {seed!r}")
     roles = [role_named(kind) for kind in dict.fromkeys(kinds) if kind in ROLES]
     if roles and any(kind in KINDS for kind in kinds):
-        raise ValueError(f"a shift does not take turns with questions about logs; write practice({roles[0].name!r})")
+        raise ValueError(f"a shift needs a cell of its own; write practice({roles[0].name!r})")
     return Shift(roles, seed) if roles else Practice(kinds or KINDS, seed)

@@ -189,7 +189,8 @@ def test_the_stored_picture_shows_the_first_decision_without_its_answer(name):
     decision, picture = shift.data["decision"], shift._draw()["image/svg+xml"]
     words = " ".join(ElementTree.fromstring(picture).itertext())
     assert decision["description"] in words
-    assert decision["options"][0]["label"] in words
+    assert decision["options"][0]["label"].split()[0] in words
+    assert "…" not in words  # nothing is cut off
     assert decision["reason"] not in words
 
 

@@ -21,7 +21,10 @@ if TYPE_CHECKING:
 def give_tick(widget: "Widget", lesson: int, goal: str, part: str = "") -> None:
     """Give the tick for a goal that the reader has reached in this widget, or keep only one `part` of it."""
     item = _item_of(lesson, goal, part)
-    answers.keep_tick(item)
+    if part:
+        answers.keep_tick(item)
+    else:
+        answers.tick(lesson, goal)
     _note(widget, item, earned=True)
 
 

@@ -104,10 +104,7 @@ class PodOnStandby(Role[Reads]):
     name = "pod"
     title = "a pod on standby"
     lesson = 7
-    arrival = (
-        "You have read the Lease again.",
-        "Only one pod may print tickets. Nobody knows whether the clocks agree.",
-    )
+    arrival = ("You have read the Lease again.", "Nobody knows whether the clocks agree.")
     traps = _TRAPS
 
     def situations(self, dice: Dice) -> Iterator[Reads]:

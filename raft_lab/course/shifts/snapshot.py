@@ -129,9 +129,7 @@ class FollowerWithSnapshot(ServerRole[InstallSnapshot]):
     def options(self, situation: Install) -> list[Option]:
         """Return the three cases of the rule."""
         kept, dropped = (_loaded(situation, keeps_later_entries=keeps) for keeps in (True, False))
-        caution = (
-            "Safe, but the snapshot has news for you." if _matches(situation) else "Safe only if you do not confirm it."
-        )
+        caution = "Safe, but the snapshot has news for you." if _matches(situation) else "You stay behind the leader."
         return [
             Option(_unchanged(situation), "Change nothing", "You changed nothing.", caution=caution),
             Option(
@@ -153,7 +151,8 @@ class FollowerWithSnapshot(ServerRole[InstallSnapshot]):
         if _is_beyond_the_log(situation):
             return f"It ends at entry {end}, beyond your log. So it replaces all that you have."
         if _matches(situation):
-            return f"It ends with entry {end} of term {term}, and you have that entry. So your later entries stay."
+            news = f"You have committed only up to entry {state.commit_index}, so it has news."
+            return f"{news} You have its last entry, with term {term}, so your later entries stay."
         terms = f"It ends with entry {end} of term {term}, but yours is from term {state.log.term(end)}."
         return f"{terms} So your later entries belong to another history."
 

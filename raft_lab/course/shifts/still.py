@@ -55,15 +55,13 @@ def mimebundle(decision: Decision[Any]) -> dict[str, str]:
 
 
 def _aside(question: str, decision: Decision[Any]) -> str:
-    words = paragraph(0, question, _ASIDE_WIDTH, Font(15, is_bold=True))
-    labels = {option.button: option.label for option in reversed(decision.options)}
-    parts = [words.drawing]
-    for button, name in labels.items():
-        outline = box(0, 0, _ASIDE_WIDTH, 40, 10, fill=PAPER, stroke=INK)
-        parts.append(
-            placed(0, words.height + 10 + 48 * button, outline, label(12, 25, name, _ASIDE_WIDTH - 24, Font(14, True)))
-        )
-    return "".join(parts)
+    blocks = [paragraph(0, question, _ASIDE_WIDTH, Font(15, is_bold=True))]
+    for option in decision.options:
+        if option.place in (None, decision.options[0].place):
+            words = stacked(paragraph(12, option.label, _ASIDE_WIDTH - 24, Font(14, is_bold=True)), padding=9)
+            outline = box(0, 0, _ASIDE_WIDTH, words.height, 10, fill=PAPER, stroke=INK)
+            blocks.append(Block(outline + words.drawing, words.height))
+    return stacked(*blocks, gap=8).drawing
 
 
 def _floor(sight: Sight) -> str:
@@ -85,7 +83,7 @@ def _floor(sight: Sight) -> str:
         bar = box(_LOG_LEFT, y, index * _COLUMN - 6, 14, 7, fill=ACCENT)
         parts.append(bar if index else label(_LOG_LEFT, y + 11, "nothing", _COLUMN, QUIET))
     for row, group in enumerate(sight.groups):
-        members = "   ".join(f"{server} {'✓' if server in group.have else '–'}" for server in group.servers)
+        members = ", ".join(f"{server} ✓" if server in group.have else server for server in group.servers)
         parts.append(label(_LOG_LEFT, top + 76 + row * _ROW, f"{group.name}: {members}", 4 * _COLUMN, Font(14)))
     return "".join(parts)
 
@@ -119,7 +117,7 @@ def _card(sight: Sight) -> str:
     parts = [
         box(0, 0, _CARD_WIDTH, 36 + 17 * len(sight.facts), 9, fill=PAPER, stroke=INK),
         box(0, 0, _CARD_WIDTH, 24, 9, fill=hue.colour, stroke=INK),
-        label(8, 17, sight.you, 54, Font(14, True, hue.text)),
+        label(8, 17, sight.you, 54 if sight.term else _CARD_WIDTH - 16, Font(14, True, hue.text)),
         label(_CARD_WIDTH - 8, 17, term_words(sight.term or 0), 50, Font(is_bold=True, colour=hue.text), "end"),
     ]
     for row, fact in enumerate(sight.facts):
