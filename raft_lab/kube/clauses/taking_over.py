@@ -80,7 +80,7 @@ CLAUSES = (
     pod_clause(
         name="its own clock",
         words="with its own clock",
-        struck=Line("observed_at", "record.renew_time_us", "The elector’s stopwatch counts from:"),
+        struck=Line("observed_at", "record.renew_time_us", "In the body of your may_take_over:"),
         script=_set_a_clock_ahead,
         condition="If a pod compares two clocks",
         reason="renewTime comes from the leader’s clock. A pod whose clock is ahead unseats a healthy leader.",
@@ -88,7 +88,7 @@ CLAUSES = (
     pod_clause(
         name="after a silence",
         words="not seen change for LeaseDuration",
-        struck=Line("observed_at", "now", "The elector’s stopwatch counts from:"),
+        struck=Line("observed_at", "now", "In the body of your may_take_over:"),
         script=_wait_for_a_dead_leader,
         harm=OwnHarm("the shop stays closed", "another pod takes over", is_a_wait=True),
         condition="If a silent leader is never replaced",
