@@ -120,7 +120,8 @@ def find(name: str) -> Named | None:
 def _clauses_by_name(rule: CourseRule) -> dict[str, Clause]:
     names: dict[str, Clause] = {}
     for clause in rule.clauses:
-        spellings = [rule.name_of(clause), f"{rule.name}: {clause.name}", f"{rule.name}: {clause.words}"]
+        spellings = [rule.name_of(clause)]
+        spellings += [f"{rule.name}: {words}" for words in (clause.name, clause.words, *clause.earlier_words)]
         if isinstance(clause.struck, str) and not _OLDER[clause.struck].optional:
             spellings.append(clause.struck)
         names |= dict.fromkeys(map(_plain, spellings), clause)

@@ -212,6 +212,7 @@ CLAUSES = (
     Clause(
         name="trying again",
         words="starts another election",
+        earlier_words=("or candidate",),
         struck=CampaignsOnce,
         script=_split_the_vote,
         harm=Harm.CLOSED,
