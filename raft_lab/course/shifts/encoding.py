@@ -5,6 +5,7 @@ from functools import cache
 from typing import Any
 
 from raft_lab.clauses.clause import Harm
+from raft_lab.clauses.panel_facts import Row
 from raft_lab.clauses.script import SEAT
 from raft_lab.course.shifts.dealing import Decision
 from raft_lab.course.shifts.role import Option
@@ -12,8 +13,8 @@ from raft_lab.course.shifts.server_role import clause_named
 from raft_lab.course.shifts.sight import in_words
 from raft_lab.view.payload import Json
 from raft_lab.view.picture.pen import QUIET
-from raft_lab.view.strips.panel import Layout
-from raft_lab.view.strips.strip import drawings_of, encode_strip, strips_of
+from raft_lab.view.strips.panel import Layout, Panel
+from raft_lab.view.strips.strip import Strips, drawings_of, encode_strip, strips_of
 
 
 def encode_decision(decision: Decision[Any]) -> Json:
@@ -54,29 +55,55 @@ def _encode_harm(decision: Decision[Any]) -> Json:
 
 @cache
 def _strip_of(name: str, culprit: str, *, is_you: bool) -> Json:
+    """Return the run without a clause, with a ring around the server that goes wrong."""
     strips = strips_of(*clause_named(name))
-    panels = [panel._replace(culprit=culprit) for panel in strips.struck.panels]
-    rows = [row for panel in panels for row in panel.facts.rows]
-    are_servers = all(row.state is None for row in rows)
-    has_logs = are_servers and any(row.slips for row in rows)
-    has_room = strips.layout.lefts[-1] + QUIET.width_of(panels[0].facts.column) <= strips.layout.width
-    if has_logs and has_room:  # the reader has just decided about an entry with a number
-        panels = [panel._replace(facts=panel.facts._replace(first_index=strips.first_index)) for panel in panels]
-    # Here, entries have two numbers.
-    card_key = strips.key.replace("An entry’s number is its term.", "The number inside an entry is its term.")
-    key = {
-        f"Blue ring: you, {culprit}." if is_you else f"Blue ring: {culprit}, which makes the mistake.": bool(culprit),
-        "Blue frame: the wrong decision.": True,
-        "Crown: believes that it leads.": any(row.leads and not row.is_down for row in rows),
-        "Arrow: a message.": any(panel.arrow for panel in panels),
-        "Zigzag: a partition.": any(panel.facts.tears for panel in panels),
-        card_key: has_logs or not are_servers,
-    }
+    panels = [panel._replace(culprit=culprit) for panel in _with_indexes(strips)]
     strip, layout = strips.struck._replace(panels=panels), Layout(panels)
+    ring = f"Blue ring: you, {culprit}." if is_you else f"Blue ring: {culprit}, which makes the mistake."
+    key = [ring, *_key_of(strips)] if culprit else _key_of(strips)
     return {
         **encode_strip(strip),
         "drawings": drawings_of(strip, layout, strips.parting),
         "panel_width": layout.width,
         "parting": strips.parting,
-        "key": " ".join(sentence for sentence, is_needed in key.items() if is_needed),
+        "key": " ".join(key),
     }
+
+
+def _rows_of(strips: Strips) -> list[Row]:
+    return [row for panel in strips.struck.panels for row in panel.facts.rows]
+
+
+def _shows_servers(strips: Strips) -> bool:
+    return all(row.state is None for row in _rows_of(strips))
+
+
+def _shows_logs(strips: Strips) -> bool:
+    return _shows_servers(strips) and any(row.slips for row in _rows_of(strips))
+
+
+def _with_indexes(strips: Strips) -> list[Panel]:
+    """Number the entries if there is room, because the reader has just decided about an entry with a number."""
+    panels, layout = strips.struck.panels, strips.layout
+    has_room = layout.lefts[-1] + QUIET.width_of(panels[0].facts.column) <= layout.width
+    if not (_shows_logs(strips) and has_room):
+        return panels
+    return [panel._replace(facts=panel.facts._replace(first_index=strips.first_index)) for panel in panels]
+
+
+def _key_of(strips: Strips) -> list[str]:
+    """Explain the signs that occur. A card leaves some of them to the lesson's text."""
+    panels = strips.struck.panels
+    sentences = ["Blue frame: the wrong decision."]
+    if any(row.leads and not row.is_down for row in _rows_of(strips)):
+        sentences.append("Crown: believes that it leads.")
+    if any(panel.arrow for panel in panels):
+        sentences.append("Arrow: a message.")
+    if any(panel.facts.tears for panel in panels):
+        sentences.append("Zigzag: a partition.")
+    if _shows_logs(strips) or not _shows_servers(strips):
+        # Here, an entry has a second number: its index, above it.
+        sentences.append(
+            strips.key.replace("An entry’s number is its term.", "The number inside an entry is its term.")
+        )
+    return sentences
