@@ -13,6 +13,8 @@ from raft_lab.cli.argument_types import (
     whole_number,
 )
 
+_LAST_LESSON = 7  # that has a shift
+
 
 def add_command(commands: Commands) -> None:
     """Declare the command and its arguments."""
@@ -86,6 +88,14 @@ def add_command(commands: Commands) -> None:
     )
     parser.add_argument(
         "--quiz", action="store_true", help="instead of lessons, make a quiz with different puzzles for each student"
+    )
+    parser.add_argument(
+        "--paper",
+        type=whole_number(1, _LAST_LESSON),
+        nargs="?",
+        const=_LAST_LESSON,
+        metavar="LESSON",
+        help=f"with --quiz, also make a sheet to print for each student, up to this lesson (default: {_LAST_LESSON})",
     )
     parser.add_argument(
         "--sheet",

@@ -24,6 +24,7 @@ from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.quiz.handing_out import KEY, assign_quiz, sheets_of_others
 from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS
+from raft_lab.tools.grading.quiz.paper import write_papers
 from raft_lab.tools.grading.quiz.printed import write_sheet
 from raft_lab.tools.grading.quiz.secret import FILE_NAME
 from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, about_the_column
@@ -33,7 +34,7 @@ from raft_lab.tools.grading.written.questions import questions_by_lesson
 
 # Names of options
 _FOR_CODE = ("exercises", "written", "program", "levels", "partial_credit", "group_work")
-_FOR_GRADING = (*_FOR_CODE, "quiz", "roster", "deadline", "title", "latest")
+_FOR_GRADING = (*_FOR_CODE, "quiz", "paper", "roster", "deadline", "title", "latest")
 
 
 def run(options: argparse.Namespace) -> None:
@@ -82,6 +83,8 @@ def _check_options(options: argparse.Namespace) -> None:
         raise RaftLabError("the seed must not be negative")
     if options.program:
         _refuse(options, ("lessons", "exercises", "written"), "--program is graded by --levels")
+    if options.paper and not options.quiz:
+        raise RaftLabError("--paper is a part of a quiz, so it needs --quiz and --roster CLASS.csv")
     if options.quiz:
         if not options.roster:
             raise RaftLabError("a quiz needs both --quiz and --roster CLASS.csv")
@@ -128,7 +131,7 @@ def _settings_in(options: argparse.Namespace, lessons: list[str]) -> dict[str, A
 def _carry_out(plan: Plan, options: argparse.Namespace) -> None:
     """Hand out the files, and only then save the settings. So a folder that has settings is always complete."""
     if plan.settings.quiz:
-        about_files = _hand_out_quiz(plan)
+        about_files = _hand_out_quiz(plan, options.paper)
     elif plan.settings.program:
         about_files = _hand_out_program(plan)
     else:
@@ -217,7 +220,7 @@ def _hand_out_program(plan: Plan) -> list[str]:
     return [_what_to_give(plan), f"Tell students to start with {PAGE_ON_PROGRAMS}, and to hand in {file}."]
 
 
-def _hand_out_quiz(plan: Plan) -> list[str]:
+def _hand_out_quiz(plan: Plan, last_lesson_on_paper: int | None) -> list[str]:
     out = plan.folder
     assert plan.class_list is not None
     try:
@@ -234,6 +237,10 @@ def _hand_out_quiz(plan: Plan) -> list[str]:
         )
     lines.append(f"Give each student only their own sheet. {out / HANDOUT} says who gets which.")
     lines.append(f"Keep {out / KEY} and {out / FILE_NAME} private. Without the secret, you cannot grade the quiz.")
+    if last_lesson_on_paper:
+        files = write_papers(plan.class_list, out, last_lesson_on_paper)
+        lines.append(f"The part on paper is {files.sheet}, for the whole class. Open it in a browser, and print it.")
+        lines.append(f"Keep its key, {files.key}. You mark that part by hand, and grading does not count its points.")
     return lines
 
 

@@ -54,6 +54,12 @@ def mimebundle(decision: Decision[Any]) -> dict[str, str]:
     return {"text/plain": text, "image/svg+xml": svg_of("".join(parts), WIDTH, height, role="img")}
 
 
+def sight_svg(sight: Sight) -> str:
+    """Draw only what the reader sees, on white, for a sheet that has the question and the options beside it."""
+    drawing = element("title", escaped(in_words(sight))) + _floor(sight, repeated=PLAIN)
+    return svg_of(drawing, _FLOOR_WIDTH, _FLOOR_HEIGHT, role="img")
+
+
 def _aside(question: str, decision: Decision[Any]) -> str:
     blocks = [paragraph(0, question, _ASIDE_WIDTH, Font(15, is_bold=True))]
     for option in decision.options:
@@ -64,7 +70,8 @@ def _aside(question: str, decision: Decision[Any]) -> str:
     return stacked(*blocks, gap=8).drawing
 
 
-def _floor(sight: Sight) -> str:
+def _floor(sight: Sight, repeated: Font = BOLD) -> str:
+    """Draw what the reader sees. A note that says the same as the one before it gets the font `repeated`."""
     letter = _letter(sight.letter) if sight.letter else Block()
     top = letter.height + 34
     parts = [letter.drawing, placed(12, top - 16, _card(sight))]
@@ -74,7 +81,7 @@ def _floor(sight: Sight) -> str:
             label(_middle(slip.index), top - 6, str(slip.index), 20, QUIET, "middle"),
         ]
     if sight.notes:
-        parts.append(placed(0, top - 16, _notes(sight)))
+        parts.append(placed(0, top - 16, _notes(sight, repeated)))
     elif not sight.log:
         parts.append(label(_LOG_LEFT, top + 26, "Your log is empty.", 3 * _COLUMN, QUIET))
     for row, (server, index) in enumerate((one.server, one.index) for one in sight.confirmations):
@@ -88,11 +95,12 @@ def _floor(sight: Sight) -> str:
     return "".join(parts)
 
 
-def _notes(sight: Sight) -> str:
+def _notes(sight: Sight, repeated: Font) -> str:
     parts = [label(_LOG_LEFT, 12, sight.heading, _FLOOR_WIDTH - _LOG_LEFT - 8, QUIET)]
     for place, note in enumerate(sight.notes, start=1):
         parts.append(label(_middle(place), 38, note.when, _COLUMN, QUIET, "middle"))
-        parts.append(label(_middle(place), 58, note.what, _COLUMN, BOLD, "middle"))
+        is_new = place == 1 or note.what != sight.notes[place - 2].what
+        parts.append(label(_middle(place), 58, note.what, _COLUMN, BOLD if is_new else repeated, "middle"))
     return "".join(parts)
 
 

@@ -13,8 +13,9 @@ from raft_lab.course.problems.kinds import KINDS, make_problem
 from raft_lab.course.problems.problem import Problem
 from raft_lab.course.problems.still import slide_svg
 from raft_lab.tools.grading.quiz.owners import SHEETS
+from raft_lab.tools.grading.quiz.secret import write_private
 
-_TEMPLATES = jinja2.Environment(
+TEMPLATES = jinja2.Environment(
     loader=jinja2.FileSystemLoader(Path(__file__).parent),
     autoescape=True,
     undefined=jinja2.StrictUndefined,
@@ -50,20 +51,31 @@ def write_sheet(out: Path, count: int, seed: int) -> Printed:
     Raises:
         RaftLabError: a file cannot be written, or it exists with other content.
     """
-    dice = Dice("label", count, seed)
-    label = "".join(dice.choice(_LABEL_LETTERS) for _ in range(4))
+    label = label_for(count, seed)
     files = Printed(out / SHEETS / f"sheet-{label}.html", out / f"key-{label}.html")
-    template = _TEMPLATES.get_template("printed.html")
+    template = TEMPLATES.get_template("printed.html")
     shared = {"problems": sheet_problems(count, seed), "label": label, "svg": slide_svg}
     pages = {
         files.sheet: template.render(shared, is_key=False),
         files.key: template.render(shared, is_key=True, seed=seed, version=__version__),
     }
+    write_pages(pages)
+    return files
+
+
+def label_for(*key: object) -> str:
+    """Return four letters that depend only on `key`."""
+    dice = Dice("label", *key)
+    return "".join(dice.choice(_LABEL_LETTERS) for _ in range(4))
+
+
+def write_pages(pages: dict[Path, str], *, is_private: bool = False) -> None:
+    """Write each page into its file. If a file exists with other content, write none of them."""
     for file, page in pages.items():
         refuse_unwritable(file)
         if file.exists() and file.read_bytes() != page.encode():
             raise RaftLabError(f"{file} already exists with other content: choose another folder")
-    files.sheet.parent.mkdir(parents=True, exist_ok=True)
+    write = write_private if is_private else write_whole
     for file, page in pages.items():
-        write_whole(file, page)
-    return files
+        file.parent.mkdir(parents=True, exist_ok=True)
+        write(file, page)

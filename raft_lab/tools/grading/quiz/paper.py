@@ -1,0 +1,117 @@
+"""The part of a quiz that is on paper: a decision from each shift, and changes to Raft that may be safe or not."""
+
+import hashlib
+from functools import cache
+from pathlib import Path
+from string import ascii_uppercase
+from typing import Any, NamedTuple
+
+from raft_lab import __version__
+from raft_lab.clauses import catalogue
+from raft_lab.course.problems.dice import Dice
+from raft_lab.course.safety.changes import MEANING_OF_SAFE, RaftChange, raft_changes
+from raft_lab.course.shifts.dealing import Decision, random_decision
+from raft_lab.course.shifts.roles import ROLES, role_named
+from raft_lab.course.shifts.still import sight_svg
+from raft_lab.tools.grading.classroom.class_list import ClassList
+from raft_lab.tools.grading.quiz.owners import Owners
+from raft_lab.tools.grading.quiz.printed import TEMPLATES, Printed, label_for, write_pages
+from raft_lab.tools.grading.quiz.secret import Secret, read_secret
+from raft_lab.view.strips.strip import strips_of
+
+_CHANGES = 3  # on each sheet
+_VARIANTS = 5  # of each trap in one quiz. Finding a situation can take a second, so students share them.
+_PLACE = 0  # no puzzle has it, so the paper's seeds tell nothing about the puzzles
+
+
+class Question(NamedTuple):
+    """A decision, as it is printed. `right` has the letters of all right options."""
+
+    title: str
+    given: str
+    picture: str
+    text: str
+    options: dict[str, str]
+    right: list[str]
+    reason: str
+
+
+class Paper(NamedTuple):
+    """One student's questions."""
+
+    questions: list[Question]
+    changes: list[RaftChange]
+
+    @property
+    def label(self) -> str:
+        """A few letters that follow from the questions. They expose a key that was made for other questions."""
+        shown = [(question.picture, question.text, question.options) for question in self.questions]
+        return label_for(shown, [change.text for change in self.changes])
+
+
+def paper_for(secret: Secret, owner_tag: str, last_lesson: int) -> Paper:
+    """Return one student's questions about the lessons up to `last_lesson`."""
+    dice, quiz_seed = Dice(secret.seed(owner_tag, _PLACE).hex()), secret.seed("paper", _PLACE).hex()
+    questions = [
+        _question(quiz_seed, role.name, dice.between(0, len(role.traps) - 1), dice.between(1, _VARIANTS))
+        for role in map(role_named, ROLES)
+        if role.lesson <= last_lesson
+    ]
+    changes = [change for change in raft_changes() if change.lesson <= last_lesson]
+    # With a fixed share of safe changes, two answers would give the third away.
+    return Paper(questions, dice.shuffled(changes)[:_CHANGES])
+
+
+def write_papers(class_list: ClassList, out: Path, last_lesson: int) -> Printed:
+    """Write all students' sheets into one file in the folder of a quiz, and their key into another.
+
+    The files are named after their content. So another class list or version of raft_lab never replaces a key.
+
+    Raises:
+        RaftLabError: `out` has no secret, or a file cannot be written, or it was edited.
+    """
+    secret = read_secret(out)
+    owners = Owners(class_list, secret, out)
+    papers = {student: paper_for(secret, owners.tag_of(student), last_lesson) for student in class_list.people}
+    used = {change for paper in papers.values() for change in paper.changes}
+    changes = [change for change in raft_changes() if change in used]
+    shared = {"papers": papers, "meaning_of_safe": MEANING_OF_SAFE}
+    template = TEMPLATES.get_template("paper.html")
+    sheets = template.render(shared, is_key=False)
+    key = template.render(shared, is_key=True, changes=changes, run_of=_run_of, version=__version__)
+    label = hashlib.sha256((sheets + key).encode()).hexdigest()[:6]
+    files = Printed(out / f"paper-{label}.html", out / f"paper-{label}-key.html")
+    write_pages({files.key: key, files.sheet: sheets}, is_private=True)
+    return files
+
+
+@cache
+def _question(quiz_seed: str, role_name: str, trap: int, variant: int) -> Question:
+    role = role_named(role_name)
+    decision = random_decision(role, role.traps[trap], Dice(quiz_seed, role_name, trap, variant))
+    sight = decision.sight
+    options = dict(zip(ascii_uppercase, decision.options, strict=False))
+    return Question(
+        title=role.title,
+        given=" ".join([*role.arrival, sight.heading] if sight.groups else role.arrival),
+        picture=sight_svg(sight),
+        text=role.question(decision.situation),
+        options=dict(zip(options, _labels_of(decision), strict=True)),
+        right=[letter for letter, option in options.items() if decision.is_right(option)],
+        reason=role.reason(decision.situation),
+    )
+
+
+def _labels_of(decision: Decision[Any]) -> list[str]:
+    """Return the words of each option. On screen, the scissors show that the first one deletes nothing."""
+    first, *others = (option.label for option in decision.options)
+    return [f"{first}, and delete nothing" if decision.role.tool == "scissors" else first, *others]
+
+
+def _run_of(change: RaftChange) -> list[str]:
+    """Return the steps of a run in which a change cheats a customer, if the strip of its clause shows one."""
+    named = catalogue.find(change.name) if change.clauses and not change.is_safe else None
+    if not (named and named.clause):
+        return []
+    strip = strips_of(named.rule, named.clause).struck
+    return [" ".join(caption) for caption in strip.captions] if strip.breaks_a_promise else []

@@ -1,0 +1,86 @@
+"""`raft-lab assign --quiz --paper` adds a sheet to print for each student, and one key."""
+
+import re
+from html import unescape
+from pathlib import Path
+
+import pytest
+
+from grading.quizzes import SECRET
+from raft_lab.cli import main
+from raft_lab.course.safety.changes import MEANING_OF_SAFE, raft_changes
+from raft_lab.course.shifts.roles import ROLES, role_named
+from raft_lab.tools.grading.classroom.class_list import ClassList
+from raft_lab.tools.grading.quiz import paper
+from raft_lab.tools.grading.quiz.owners import Owners
+from raft_lab.tools.grading.quiz.secret import FILE_NAME, read_secret
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def quiz(tmp_path: Path) -> Path:
+    (tmp_path / FILE_NAME).write_text(SECRET, encoding="utf-8")
+    return tmp_path
+
+
+def class_of(quiz: Path, *names: str) -> ClassList:
+    (quiz / "class.csv").write_text("\n".join(["Name", *names]), encoding="utf-8")
+    return ClassList(quiz / "class.csv")
+
+
+def test_only_the_key_has_the_answers(quiz: Path) -> None:
+    students, secret = class_of(quiz, "Ada <i>"), read_secret(quiz)
+    sheet, key = (file.read_text(encoding="utf-8") for file in paper.write_papers(students, quiz, 7))
+    assert "<i>" not in sheet + key
+    own = paper.paper_for(secret, Owners(students, secret).tag_of("Ada <i>"), 7)
+    assert [question.title for question in own.questions] == [role_named(name).title for name in ROLES]
+    assert re.findall(r"<b>([A-Z/]+)</b></td>", key) == ["/".join(question.right) for question in own.questions]
+    assert re.findall(r"<td>(.*safe) #", key) == ["safe" if change.is_safe else "not safe" for change in own.changes]
+    sheet, key = unescape(sheet), unescape(key)
+    for text in (own.label, MEANING_OF_SAFE, *(change.text for change in own.changes)):
+        assert text in sheet
+        assert text in key
+    for reason in [question.reason for question in own.questions] + [change.reason for change in own.changes]:
+        assert reason in key
+        assert reason not in sheet
+    assert all(words in sheet for question in own.questions for words in question.options.values())
+
+
+def test_the_key_has_a_run_for_each_unsafe_change() -> None:
+    assert [change.name for change in raft_changes() if bool(paper._run_of(change)) == change.is_safe] == []
+
+
+def test_a_sheet_keeps_to_its_lessons_and_has_any_number_of_safe_changes(quiz: Path) -> None:
+    papers = [paper.paper_for(read_secret(quiz), str(student), 1) for student in range(200)]
+    assert {question.title for own in papers for question in own.questions} == {"a voter"}
+    assert {change.lesson for own in papers for change in own.changes} == {1}
+    assert {sum(change.is_safe for change in own.changes) for own in papers} == {0, 1, 2, 3}
+
+
+def test_a_label_changes_only_with_the_questions_and_no_key_is_replaced(
+    quiz: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def label_in(key: Path) -> list[str]:
+        return re.findall(r"<th>Ada</th><td>(\w+)", key.read_text(encoding="utf-8"))
+
+    first = paper.write_papers(class_of(quiz, "Ada"), quiz, 1)
+    paper._question.cache_clear()
+    assert paper.write_papers(class_of(quiz, "Ada"), quiz, 1) == first
+    with_ben = paper.write_papers(class_of(quiz, "Ben", "Ada"), quiz, 1)
+    monkeypatch.setattr(paper, "raft_changes", lambda: raft_changes()[1:])  # as another version might
+    later = paper.write_papers(class_of(quiz, "Ada"), quiz, 1)
+    assert len({first.key, with_ben.key, later.key}) == 3
+    assert label_in(first.key) == label_in(with_ben.key) != label_in(later.key)
+
+
+def test_paper_needs_a_quiz_and_changes_none_of_its_files(quiz: Path) -> None:
+    class_of(quiz, "Ada")
+    command = ["assign", str(quiz / "out"), "--roster", str(quiz / "class.csv")]
+    assert main([*command, "--paper"]) == 1
+    assert main([*command, "--quiz"]) == 0
+    before = {file: file.read_bytes() for file in quiz.glob("out/**/*.*") if file.is_file()}
+    assert not list(quiz.glob("out/paper-*"))
+    assert main([*command, "--quiz", "--paper", "02"]) == 0
+    assert len(list(quiz.glob("out/paper-*"))) == 2
+    assert {file: file.read_bytes() for file in before} == before
