@@ -40,9 +40,9 @@ class DeletesAtAFailedCheck(Shop):
     """A follower deletes the entry that fails the consistency check, and all later ones."""
 
     def refuse_entries(self, m: AppendEntries) -> None:
+        super().refuse_entries(m)
         if m.prev_log_index <= self.log.last_index:
             self.log = self.log.truncate(m.prev_log_index)
-        super().refuse_entries(m)
 
 
 class RestartsInANewTerm(Shop):
@@ -87,8 +87,8 @@ class AnswersRetriesItself(Shop):
 
     def on_client_request(self, request: ClientRequest) -> None:
         session = self.machine.sessions.get(request.client)
-        if session is not None and session.seq == request.seq:
+        if session is not None and 0 < request.seq == session.seq:
             command = Command(request.op, request.client, request.seq, self.now)
-            self.answer(Applied(self.last_applied, command, session.reply))
+            self.answer(Applied(index=0, command=command, reply=session.reply))  # the retry gets no entry
         else:
             super().on_client_request(request)
