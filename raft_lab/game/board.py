@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from raft_lab.base.values import Value
-from raft_lab.raft.switching import switched
+from raft_lab.raft.switching import switched, with_rules
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.orders import ANY, Order
@@ -111,17 +111,23 @@ class Board(Value):
 
     def opening(self) -> Cluster:
         """Return a new cluster in which S1 leads, every server is up to date, and all customers are expected."""
-        cluster = Cluster(self.voters, server=self.server, without=self.without, rules=self.rules)
+        server = switched(self.server, off=self.without, on=self.rules)
+        # The rules are turned off only afterwards, because without some of them, nobody could be elected.
+        cluster = Cluster(self.voters, server=with_rules(self.server, *server.rules_on))
         if not has_backup(self.server):
             self._prepare_raft(cluster)
-        world = cluster.world
+        world = replace(cluster.world, behaviour=server)
         diary = world.customers
         for order in self.customers:
             diary = diary.expecting(order.customer)
         return Cluster.at(replace(world, ghosts=world.ghosts.with_customers(diary)))
 
+    @property
+    def _first_leader(self) -> str:
+        return "S1"
+
     def _prepare_raft(self, cluster: Cluster) -> None:
-        cluster.timeout("S1")
+        cluster.timeout(self._first_leader)
         _settle(cluster)
         for order in self.customers:
             if has_session(order):
@@ -130,7 +136,7 @@ class Board(Value):
         if self.learners:
             cluster.reconfigure(learners=self.servers[self.voters :])
             _settle(cluster)
-        cluster.heartbeat("S1")  # tells the followers what is committed
+        cluster.heartbeat(self._first_leader)  # tells the followers what is committed
         _settle(cluster)
 
 

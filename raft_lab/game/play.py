@@ -8,6 +8,7 @@ from raft_lab.game.moves import Move, MoveRefused
 from raft_lab.game.notation import MAX_MOVES, Choice, line_of
 from raft_lab.game.position import Position
 from raft_lab.game.referee import Referee
+from raft_lab.sim.actions import Hold
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.shop.harms import Harm, harms
 from raft_lab.sim.tape import Step
@@ -74,6 +75,9 @@ class Play:
         self.level = level
         self.referee = Referee(level.board)
         self.cluster = Cluster.at(self.referee.opening)
+        for message in self.referee.opening.network:
+            self.cluster.perform(Hold(message))
+        self._first_step = self.cluster.now
         self.prepared: list[Made] = []
         self.made: list[Made] = []
         self._opening = self.referee.before_preparing(level.prepared)
@@ -101,7 +105,7 @@ class Play:
     def step(self) -> Step:
         """The step of `cluster` at which the last move ends."""
         so_far = self.made or self.prepared
-        return so_far[-1].end if so_far else self.cluster.tape.start
+        return so_far[-1].end if so_far else self._first_step
 
     @property
     def line(self) -> str:

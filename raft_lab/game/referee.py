@@ -16,7 +16,7 @@ class Referee:
 
     Attributes:
         board: the servers, the customers and the tools.
-        opening: the world before any move.
+        opening: the world before any move. If it has messages, they are stuck at a tear.
         moves: every move of the board.
         notation: reads these moves from text.
     """
@@ -44,7 +44,8 @@ class Referee:
         intern = self._steps.intern
         extra_pauses = sum(choice.pause is not None for choice in self.notation.line(prepared))
         servers = tuple(intern(self.opening.servers[name]) for name in self.board.servers)
-        return Position(servers, intern(self.opening.customers), pauses_left=self.board.pauses + extra_pauses)
+        diary, stuck = intern(self.opening.customers), tuple(map(intern, self.opening.network))
+        return Position(servers, diary, self.opening.cuts, stuck=stuck, pauses_left=self.board.pauses + extra_pauses)
 
     def possible(self, at: Position) -> list[Move]:
         """Return the moves that can be made in a position."""

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import PrimaryAndBackup, RaftLabError, Server, Shop
+from raft_lab.clauses.catalogue import switches
 from raft_lab.game import LEVELS, Board, Level, MoveRefused, Play, Rematch, solve
 from raft_lab.game.advice import advise
 from raft_lab.game.board import BEN, CLEO, MAX_SERVERS
@@ -141,3 +142,13 @@ def test_servers_that_never_fall_silent_are_stopped(monkeypatch):
 def test_a_par_that_is_no_number_of_moves_is_refused(par):
     with pytest.raises(ValueError, match="par must be a number of moves"):
         replace(LEVELS[3], par=par)
+
+
+@pytest.mark.parametrize(
+    "clause", [switch.title for switch in switches() if switch.lesson and not switch.rule.optional]
+)
+def test_a_board_opens_with_a_leader_whichever_clause_it_lacks(clause):
+    cluster = Board(without=(clause,)).opening()
+    assert cluster["S1"].is_leader
+    assert [cluster[name].commit_index for name in cluster.servers] == [1, 1, 1]
+    assert cluster.world.behaviour.rules_off
