@@ -65,6 +65,7 @@ from .progress.shop import my_shop as my_shop
 from .questions import Option as Option, Question as Question, ask as ask, question as question
 from .quiz.cell import quiz_puzzle as quiz_puzzle
 from .rules import rule as rule, run_of as run_of
+from .safety.widget import safe_or_not as safe_or_not
 from .sweeps import (
     Sweep as Sweep,
     elections_by_spread as elections_by_spread,

@@ -21,7 +21,7 @@ from raft_lab.course.shifts.roles import ROLES
 MAX_FIRST_MS, MAX_NEXT_MS = 2000, 200
 READING_MS = 1000
 DECISIONS = 20
-_MS_UNTIL_PAINTED = """async ([start, selector]) => {
+MS_UNTIL_PAINTED = """async ([start, selector]) => {
   const nextPainting = () => new Promise((painted) => requestAnimationFrame(() => setTimeout(painted)));
   const began = performance.now();
   if (start === "run") jupyterapp.commands.execute("notebook:run-all-cells");
@@ -34,7 +34,7 @@ _MS_UNTIL_PAINTED = """async ([start, selector]) => {
 def first_ms(page: Page, jupyter: Jupyter, kind: str) -> float:
     path = write_notebook(jupyter.root / f"{kind}.ipynb", f"from raft_lab import course\ncourse.practice({kind!r})")
     Notebook(page, jupyter, path)
-    return page.evaluate(_MS_UNTIL_PAINTED, ["run", "button.shift-option, .pr-board"])
+    return page.evaluate(MS_UNTIL_PAINTED, ["run", "button.shift-option, .pr-board"])
 
 
 def later_ms(page: Page) -> list[float]:
@@ -42,7 +42,7 @@ def later_ms(page: Page) -> list[float]:
     while len(times) < DECISIONS:
         page.locator("button.shift-option").first.click()
         page.wait_for_timeout(READING_MS)
-        times.append(page.evaluate(_MS_UNTIL_PAINTED, [".shift .rl-primary", "button.shift-option"]))
+        times.append(page.evaluate(MS_UNTIL_PAINTED, [".shift .rl-primary", "button.shift-option"]))
     return times
 
 

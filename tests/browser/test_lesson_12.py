@@ -30,5 +30,11 @@ def test_a_student_wins_the_first_level_and_finds_the_next(page: Page, jupyter: 
     game.get_by_role("button", name="Next level").click()
     expect(game).to_contain_text("Make Ben pay twice for one order.")
 
+    practice = lesson.cell("l12-safe-or-not")
+    practice.get_by_role("button", name="It is safe").click()
+    expect(practice.locator(".rl-headline")).to_contain_text("this change is")
+    practice.get_by_role("button", name="Next", exact=True).click()
+    expect(practice.locator(".rl-headline")).to_have_text("Is this change safe? If not, show it.")
+
     expect(lesson.cell("l12-map")).to_contain_text("End of lesson 12")
     assert lesson.errors() == []

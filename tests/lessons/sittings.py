@@ -40,6 +40,7 @@ MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage incl
     "l6-drive-store": 1,
     "l6-compaction-store": 2,
     "l9-second-picture": 3,
+    "l12-safe-or-not": 15,
     "l13-practice-mixed": 2 * PRACTICE_MINUTES,
     "l13-tricks-picture": 15,
     "l13-lines-picture": 7,

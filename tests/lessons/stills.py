@@ -2,7 +2,8 @@
 
 No picture may show an answer. So a lab is shown as it opens, and these cells get a cover in place of their result:
 tasks, labs that run the reader's answer, the charts of experiments, cells with the tag "guess-first", and those that
-only print. The map gets nothing, because it shows the reader's own progress.
+only print. So does "Safe or not?", for whose picture lesson 02 has no room. The map gets nothing, because it
+shows the reader's own progress.
 """
 
 import contextlib
@@ -88,6 +89,8 @@ def _cover_or_outputs(cell: Json, kernel: Kernel) -> tuple[str, list[Json]]:
         return "The verdict on your code will appear here.", []
     if cell["id"].endswith("-experiment-chart"):
         return "Make your guess first. The chart will appear here.", []
+    if cell["id"].endswith("-safe-or-not"):
+        return "A random history and a change to Raft will appear here.", []
     outputs = [output["data"] for output in kernel.run(source_of(cell))["outputs"]]
     if isinstance(kernel.error, EarlierCellNeeded | NameError):
         return "This cell uses your code from above. The result will appear here.", []

@@ -46,6 +46,11 @@ class RaftChange:
         return LESSON_OF_SUBJECT[self.subject]
 
     @property
+    def rule(self) -> str:
+        """For an unsafe change, the name of the rule that it breaks."""
+        return self.name.partition(":")[0]
+
+    @property
     def clauses(self) -> tuple[str, ...]:
         """The clause that it strikes, if there is one, as `without` takes it."""
         return (self.name,) if self.server is Shop else ()

@@ -43,7 +43,7 @@ def _encode_option(decision: Decision[Any], option: Option) -> Json:
 def _encode_harm(decision: Decision[Any]) -> Json:
     """Return the strip of the trap's clause. Only if the decision was a part of that run does it blame the reader."""
     meeting = decision.meeting
-    strip = _strip_of(decision.trap.clause, decision.role.culprit(decision.trap), is_you=meeting is not None)
+    strip = encode_struck_run(decision.trap.clause, decision.role.culprit(decision.trap), is_you=meeting is not None)
     _, clause = clause_named(decision.trap.clause)
     blame = strip["headline"]
     if meeting and meeting.is_only_mistake and clause.harm is Harm.SOLD_TWICE:
@@ -54,8 +54,8 @@ def _encode_harm(decision: Decision[Any]) -> Json:
 
 
 @cache
-def _strip_of(name: str, culprit: str, *, is_you: bool) -> Json:
-    """Return the run without a clause, with a ring around the server that goes wrong."""
+def encode_struck_run(name: str, culprit: str = "", *, is_you: bool = False) -> Json:
+    """Return the run without a clause, with a ring around the server that goes wrong, if that is given."""
     strips = strips_of(*clause_named(name))
     panels = [panel._replace(culprit=culprit) for panel in _with_indexes(strips)]
     strip, layout = strips.struck._replace(panels=panels), Layout(panels)

@@ -27,7 +27,7 @@ class Act(NamedTuple):
     """One answer to the player.
 
     Attributes:
-        phase: "playing", "won", "turning point", "rematch over", "ending" or "watching".
+        phase: "playing", "won", "turning point", "rematch over", "ending" or "watching". A safe change is "judged".
         film: the scenes to play. The last one stays.
         headline: what has happened, in one sentence.
         text: more about it.

@@ -38,7 +38,7 @@ class Tricks:
         """Tick the tricks that these moves try."""
         self.latest = None
         for earlier, referee in self._referees:
-            if earlier.number not in self.stopped and _would_harm(referee, play):
+            if earlier.number not in self.stopped and would_harm(referee, play):
                 self.stopped.append(earlier.number)
                 self.latest = earlier
 
@@ -53,7 +53,7 @@ class Tricks:
         return f"That would work without the rule of level {self.latest.number}. {self.latest.words.remedy}"
 
 
-def _would_harm(referee: Referee, play: Play) -> bool:
+def would_harm(referee: Referee, play: Play) -> bool:
     """Return whether the moves do harm on another board: at once, or by sending a customer where Raft allows none."""
     at = referee.start()
     try:

@@ -28,7 +28,7 @@ class Game(Widget):
     shown: Any = traitlets.Dict().tag(sync=True)
 
     def __init__(self, level: int | Level | None = None, line: str = "") -> None:
-        self._session = GameSession(level, line)
+        self._session = self._new_session(level, line)
         self._numbers = RequestNumbers()
         super().__init__(shown=self._session.state())
         self.on_msg(self._receive)
@@ -41,6 +41,9 @@ class Game(Widget):
     def on_change(self, listener: Callable[[Play], object]) -> Callable[[], None]:
         """Call `listener(play)` whenever the moves or the level change. Return a function that ends this."""
         return self._session.on_change(listener)
+
+    def _new_session(self, level: int | Level | None, line: str) -> GameSession:
+        return GameSession(level, line)
 
     def _follow(self, link: str) -> None:
         self._session.follow(link)

@@ -65,6 +65,7 @@ ADVANCED = (
     "course/read_stories.py",
     "course/rules.py",
     "course/runs/lesson_09.py",
+    "course/safety/",
     "course/scenes/breaking/",
     "course/scenes/clients.py",
     "course/scenes/compaction.py",

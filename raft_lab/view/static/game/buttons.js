@@ -4,9 +4,14 @@ import { markup } from "../common/dom.js";
 import { challengeAddress } from "./challenge.js";
 import { isSecondClick } from "../common/clicks.js";
 import { isReplay, rematchName } from "./panels.js";
+import { safetyButtons } from "./safety.js";
 import { signPart } from "./signs.js";
 
 /** @typedef {import("./panels.js").Panel} Panel */
+/**
+ * @typedef {(words: string, act: GameRequest | (() => void), look?: {isMain?: boolean, isOff?: boolean}) => Content[]}
+ *   ButtonMaker
+ */
 
 /**
  * Describe the buttons beside the caption.
@@ -14,8 +19,8 @@ import { signPart } from "./signs.js";
  */
 export function buttonsPart(panel) {
   const { state, isSettled, request, openMap, skip, share } = panel;
-  const { level, levels, line, phase, obstacle, advice, tricks } = state;
-  /** @type {(words: string, act: GameRequest | (() => void), look?: {isMain?: boolean, isOff?: boolean}) => Content[]} */
+  const { level, levels, line, phase, obstacle, advice, tricks, safety } = state;
+  /** @type {ButtonMaker} */
   const button = (words, act, { isMain = false, isOff = false } = {}) => {
     const click = (/** @type {MouseEvent} */ event) => {
       if (isSecondClick(event) && words !== "Undo") return; // by now, another button may be under the pointer
@@ -37,6 +42,7 @@ export function buttonsPart(panel) {
   const challenge = challengeAddress(state) !== "" && !state.is_demonstration && button("Challenge a friend", share);
   const friend = state.moves_to_beat !== null && button("Watch friend", { do: "watch challenger" });
   if (isReplay(state) && !isSettled) return [button("Skip", skip)];
+  if (safety?.result) return safetyButtons(panel, safety, button);
   if (phase === "watching") {
     return [
       button("Back to your game", { do: "stop watching" }, { isMain: true }),
@@ -59,6 +65,7 @@ export function buttonsPart(panel) {
     again,
     isOurs && button("Hint", { do: "hint" }),
     level.pauses > 0 && pausesPart(panel),
+    safety && safetyButtons(panel, safety, button),
     friend,
     tricks.length > 0 && button(hasTriedAll ? "Finish" : "Give up", { do: "give up" }, { isMain: hasTriedAll }),
   ];

@@ -16,6 +16,7 @@ import { mapPart } from "./map.js";
 import { Memory } from "./memory.js";
 import { detailsPart, endingPart, headPart, isReplay, scorePart, showsFlawOnTop, winningMovePart } from "./panels.js";
 import { Remote } from "./remote.js";
+import { stripPart } from "./safety.js";
 import { captionOfFilm, storyOf } from "./story.js";
 import { Table } from "./table.js";
 
@@ -39,6 +40,7 @@ class Game {
   /** A sentence for the player that is not part of the state. */
   #remark = "";
   #showsMap = false;
+  #showsStrip = false;
   /** @type {Sharing | undefined} */
   #sharing;
   /** Whether the player has asked this view for a level or a rematch, whose beginning must come into sight. */
@@ -62,7 +64,7 @@ class Game {
     this.#showsMap = this.state.may_open_map && (options.opens_map || !this.memory.isNewcomer);
     this.#remote.follow(this.state);
     this.frame = new WidgetFrame(container, {
-      label: "The game Sell seat 14 twice",
+      label: this.state.safety ? "Safe or not?" : "The game Sell seat 14 twice",
       kind: "rl-game",
       onRoom: () => this.repaint(),
       remote: { back: () => this.#onRemote("back"), forward: () => this.#onRemote("forward") },
@@ -106,7 +108,7 @@ class Game {
   #onRemote(direction) {
     const { projector } = this.table;
     if (this.#link.isWaiting) return true;
-    if (this.#showsMap) return false;
+    if (this.#showsMap || this.state.safety) return false;
     if (direction === "forward" && projector.isPlaying) {
       projector.finish();
       return true;
@@ -123,7 +125,7 @@ class Game {
    */
   request(request, { skipsFilm = false } = {}) {
     this.#skipsFilm = skipsFilm;
-    this.#awaitsNewStart = ["open", "rematch", "watch challenger"].includes(request.do);
+    this.#awaitsNewStart = ["open", "rematch", "watch challenger", "next"].includes(request.do);
     const wasSent = this.#link.request(request) !== NO_MESSAGE;
     if (!wasSent) {
       this.table.projector.finish();
@@ -146,7 +148,8 @@ class Game {
 
   /** @param {GameState} state */
   #receive(state) {
-    const isOtherLevel = state.level.number !== this.state.level.number;
+    const isOtherLevel = state.level.number !== this.state.level.number ||
+      state.safety?.number !== this.state.safety?.number;
     const { number } = state.level;
     const isOver = state.phase === "won" || state.phase === "ending";
     if (number !== null && isOver) this.memory.noteWin(number, state.line.length);
@@ -155,6 +158,7 @@ class Game {
     this.#captionSize.height = 0;
     this.#remark = state.refusal;
     this.#sharing = undefined;
+    this.#showsStrip = false;
     this.#showsMap = state.link_problem !== "";
     if (isOtherLevel) {
       this.table.close();
@@ -198,6 +202,12 @@ class Game {
       share: () => void this.#share(),
       openMap: () => this.#showMap(true),
       skip: () => projector.finish(),
+      showsStrip: this.#showsStrip,
+      toggleStrip: () => {
+        this.#showsStrip = !this.#showsStrip;
+        this.repaint();
+        this.#scrollToTop();
+      },
     };
   }
 
@@ -209,12 +219,16 @@ class Game {
     const { isSettled } = panel;
     const isWon = state.phase === "won" && isSettled && !this.#showsMap;
     const isWatched = state.phase === "watching" && isSettled && !this.#showsMap;
+    const strip = this.#showsStrip && state.safety?.strip;
     frame.showDisaster((isWon || isWatched) && state.scene.frame.disaster !== undefined);
     setData(root, {
       phase: isSettled ? state.phase : "moving",
       won: isWon,
       rematch: isReplay(state),
       number: state.level.number ?? false,
+      safety: state.safety !== undefined,
+      decided: Boolean(state.safety?.result),
+      strip: Boolean(strip),
       plain: state.level.is_for_visitors,
       disks: Object.keys(state.scene.disks).length > 0,
     });
@@ -225,7 +239,7 @@ class Game {
     fill(frame.picture)`
       <div class="rl-game-map" hidden=${!this.#showsMap}>${this.#showsMap && this.#mapPart()}</div>
       <div hidden=${this.#showsMap}>
-        <div class="rl-game-scene">${table.element}${endingPart(panel)}</div>
+        <div class="rl-game-scene">${table.element}${endingPart(panel)}${strip && stripPart(strip)}</div>
         ${this.#winningMove}
       </div>`;
     fill(frame.buttons)`${buttonsPart(panel)}`;

@@ -5,6 +5,7 @@ import { markup } from "../common/dom.js";
 import { hasCells } from "../common/notices.js";
 import { counted } from "../common/words.js";
 import { copyButton } from "../lab/drawer.js";
+import { standingPart } from "./safety.js";
 import { signPart } from "./signs.js";
 
 /** What the title's row needs besides the title and the moves, and what a move needs besides its words. */
@@ -26,6 +27,8 @@ const WIDTHS = { restOfRow: 400, restOfMove: 38 };
  * @property {() => void} share copies the link that challenges a friend
  * @property {() => void} openMap
  * @property {() => void} skip ends the film
+ * @property {boolean} showsStrip whether a clause's strip has taken the picture's place
+ * @property {() => void} toggleStrip
  */
 
 /** @param {GameState} state */
@@ -78,8 +81,15 @@ export function headPart(panel, score) {
       <p class="rl-game-flaw" hidden=${!showsFlawOnTop(panel)} data-tip=${tipOnTop !== ""} role="status">
         ${tipOnTop || about}
       </p>
-      <p class="rl-game-rule">${state.tricks.length ? tricksPart(panel) : ruleWords(state)}</p>
+      <p class="rl-game-rule">${besideGoalPart(panel)}</p>
     </div>`;
+}
+
+/** @param {Panel} panel */
+function besideGoalPart(panel) {
+  const { state } = panel;
+  if (state.safety) return standingPart(state.safety);
+  return state.tricks.length ? tricksPart(panel) : ruleWords(state);
 }
 
 /**
@@ -87,7 +97,7 @@ export function headPart(panel, score) {
  * @param {Panel} panel
  */
 export function showsFlawOnTop({ isNarrow, state }) {
-  return !isNarrow || (showsTipsOnTop(state.level) && state.phase !== "won");
+  return !isNarrow || state.safety !== undefined || (showsTipsOnTop(state.level) && state.phase !== "won");
 }
 
 /** @param {GameState} state */
@@ -139,7 +149,8 @@ export function showsTipsOnTop({ number }) {
 
 /** @param {GameState} state */
 function goalWords(state) {
-  const { phase, level, is_demonstration } = state;
+  const { phase, level, is_demonstration, safety } = state;
+  if (safety) return `${level.goal} If that is possible, ${safety.enough} moves are enough.`;
   if (isRematch(state)) return `${is_demonstration ? "The same" : "Your"} moves again, ${rematchName(level)}`;
   return phase === "watching" && !is_demonstration ? ownerWords(state) : `Goal: ${level.goal}`;
 }

@@ -24,8 +24,9 @@ export function captionOfFilm({ state, scene }) {
  * @returns {import("../frame/caption.js").CaptionTexts}
  */
 export function storyOf(panel) {
-  const { state, remark, note, sharing } = panel;
-  const { phase, headline, text } = state;
+  const { state, remark, note, sharing, showsStrip } = panel;
+  const { phase, headline, text, safety } = state;
+  if (showsStrip && safety?.strip) return { headline: safety.strip.headline, reason: safety.strip.reason };
   const result = phase === "won" ? `${resultWords(state)} ${comparisonWords(state)}` : resultWords(state);
   /** @type {Remark[]} */
   const all = sharing ? sharingRemarks(sharing) : [{ kind: "result", text: result }];
@@ -50,6 +51,7 @@ function guidanceOf(panel) {
   const { level, line, obstacle, advice, hint, stopped } = state;
   if (obstacle && !advice) return [{ kind: "warning", text: `Dead end: ${obstacle} Undo, or start again.` }];
   if (stopped) return [];
+  if (state.safety?.warning) return [{ kind: "warning", text: state.safety.warning }];
   if (hint) return [{ kind: "hint", text: `Hint: ${hint}` }];
   return [
     { kind: "result", text: challengeWords(state) },
@@ -59,7 +61,8 @@ function guidanceOf(panel) {
 }
 
 /** @param {GameState} state */
-function resultWords({ phase, is_harmless, stopped, line, level: { par, number } }) {
+function resultWords({ phase, is_harmless, stopped, line, safety, level: { par, number } }) {
+  if (safety) return safety.result;
   if (phase === "playing" && stopped) return `✓ ${stopped}`;
   if (phase === "rematch over" && is_harmless) {
     return number === 0

@@ -11,7 +11,7 @@ interface GameState {
   /** Whether the player has not asked for a certain level, so that the map can come first. */
   may_open_map: boolean;
   level: GameLevel;
-  phase: "playing" | "won" | "turning point" | "rematch over" | "ending" | "watching";
+  phase: "playing" | "won" | "turning point" | "rematch over" | "ending" | "watching" | "judged";
   headline: string;
   text: string;
   /** After a win, what has happened in the last move. */
@@ -46,7 +46,34 @@ interface GameState {
   link_problem: string;
   /** How many moves the challenger needed for this level. Python has made them again. */
   moves_to_beat: number | null;
+  /** Only "Safe or not?" has this. */
+  safety?: Safety;
 }
+
+/** See course/safety/session.py. */
+interface Safety {
+  /** It grows with each question. */
+  number: number;
+  /** How many moves are enough if the change is unsafe. */
+  enough: number;
+  lengths: { moves: number; is_done: boolean }[];
+  safe_ones: boolean[];
+  has_hint: boolean;
+  /** Whether the reader has called this unsafe change safe, or has given up. */
+  has_missed: boolean;
+  /** The last sentence of the verdict, or "" until the question is decided. */
+  result: string;
+  /** Which rule has stopped the reader's moves, or "". */
+  warning: string;
+  strip: SafetyStrip | null;
+}
+
+type SafetyStrip = import("../pictures/strip/panels.js").Strip & {
+  drawings: string[];
+  panel_width: number;
+  parting: number;
+  key: string;
+};
 
 /** What a page can ask of the game, in the model's "options". */
 interface GameOptions {
@@ -116,7 +143,9 @@ type GameRequest =
   | { do: "open"; level: number }
   | { do: "demonstrate"; moves: number }
   | { do: "undo" | "start again" | "hint" | "rematch" | "finish rematch" | "give up" }
-  | { do: "watch challenger" | "stop watching" };
+  | { do: "watch challenger" | "stop watching" }
+  | { do: "safe" | "show the way" }
+  | { do: "next"; seed: number };
 
 /** A request as the kernel link sends it. */
 type NumberedRequest = GameRequest & { n: number };

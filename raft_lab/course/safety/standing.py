@@ -1,0 +1,88 @@
+"""How far a reader has got in "Safe or not?", and which question comes next."""
+
+from collections import Counter
+from collections.abc import Iterable
+from typing import TypeVar
+
+from raft_lab.course.problems.dice import Dice
+from raft_lab.course.safety.changes import RaftChange, raft_changes
+from raft_lab.course.safety.question import RENAMINGS, SafetyQuestion
+from raft_lab.course.safety.stock import unsafe_questions
+
+LENGTHS = (2, 3, 4, 5)
+"""How many moves the questions need, from the first to the hardest."""
+
+SAFE_ONES_NEEDED = 2
+SHARE_OF_SAFE = 1 / 3
+
+_Dealt = TypeVar("_Dealt", RaftChange, SafetyQuestion)
+
+
+class Standing:
+    """One reader's way to the tick. It takes a cheat of each length, so no guess about safety can earn it.
+
+    Attributes:
+        cheats: how many of `LENGTHS` the reader has mastered.
+        safe_ones: how many safe changes they have recognized since they last called an unsafe one safe.
+    """
+
+    def __init__(self) -> None:
+        self.cheats = 0
+        self.safe_ones = 0
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether the reader has enough of both."""
+        return self.cheats == len(LENGTHS) and self.safe_ones == SAFE_ONES_NEEDED
+
+    @property
+    def moves(self) -> int | None:
+        """How many moves the next question needs. Once all lengths are mastered, any will do."""
+        return LENGTHS[self.cheats] if self.cheats < len(LENGTHS) else None
+
+    def note_success(self, question: SafetyQuestion) -> None:
+        """Count a right answer that needed no hint."""
+        if question.change.is_safe:
+            self.safe_ones = min(self.safe_ones + 1, SAFE_ONES_NEEDED)
+        elif question.moves == self.moves:
+            self.cheats += 1
+
+    def step_back(self) -> None:
+        """Make the next question shorter, because the reader has missed a way."""
+        self.cheats = max(self.cheats - 1, 0)
+
+
+class QuestionDealer:
+    """Deals the changes that the reader has seen least. It chooses the start before it knows if that will be safe.
+
+    Args:
+        last_lesson: the last lesson whose rules may be changed.
+        seed: decides the order.
+
+    Attributes:
+        changes: the changes to the rules of these lessons.
+    """
+
+    def __init__(self, last_lesson: int, seed: int) -> None:
+        self.changes = [change for change in raft_changes() if change.lesson <= last_lesson]
+        self._seen: Counter[RaftChange | SafetyQuestion] = Counter()
+        self.reseed(seed)
+
+    def reseed(self, seed: int) -> None:
+        """Let another seed decide about the further questions."""
+        self._dice = Dice("safe or not", seed)
+
+    def deal(self, moves: int | None) -> SafetyQuestion:
+        """Return a question in which this many moves are enough, if its change is unsafe. None means any number."""
+        fitting = [one for one in unsafe_questions() if moves in (one.moves, None) and one.change in self.changes]
+        unsafe = self._least_seen(dict.fromkeys(question.change for question in fitting))
+        question = self._least_seen(question for question in fitting if question.change == unsafe)
+        if self._dice.happens(SHARE_OF_SAFE):
+            twins = (change for change in self.changes if change.is_safe and change.subject == unsafe.subject)
+            question = question._replace(change=self._least_seen(twins))
+        return question.renamed(self._dice.choice(RENAMINGS))
+
+    def _least_seen(self, candidates: Iterable[_Dealt]) -> _Dealt:
+        chosen = min(self._dice.shuffled(candidates), key=self._seen.__getitem__)
+        self._seen[chosen] += 1
+        return chosen
