@@ -241,6 +241,8 @@ def _hand_out_quiz(plan: Plan, last_lesson_on_paper: int | None) -> list[str]:
         files = write_papers(plan.class_list, out, last_lesson_on_paper)
         lines.append(f"The part on paper is {files.sheet}, for the whole class. Open it in a browser, and print it.")
         lines.append(f"Keep its key, {files.key}. You mark that part by hand, and grading does not count its points.")
+    elif any(out.glob("paper-*.html")):
+        lines.append("The sheets on paper are as they were. If your class has changed, run this again with --paper.")
     return lines
 
 

@@ -194,8 +194,9 @@ def test_an_attempt_has_three_spare_moves(asking):
 
 
 def test_the_trick_for_another_flaw_names_the_rules_that_stop_it(asking):
-    warning = make(asking(SAFE_TWIN), "timer S2")["safety"]["warning"]
-    assert "“The election restriction”" in warning
+    game = asking(SAFE_TWIN)
+    assert "“The election restriction”" in make(game, "timer S2")["safety"]["warning"]
+    assert press(game, "hint")["safety"]["warning"] == ""  # or it would hide the hint
     assert make(asking(SAFE_TWIN), "timer S3")["safety"]["warning"] == ""  # no flaw would make that a trick
     assert make(asking(S2_HAS_MISSED_A_SALE), "timer S2")["safety"]["warning"] == ""  # here, the trick works
 

@@ -58,6 +58,11 @@ def test_a_sheet_keeps_to_its_lessons_and_has_any_number_of_safe_changes(quiz: P
     assert {sum(change.is_safe for change in own.changes) for own in papers} == {0, 1, 2, 3}
 
 
+def test_the_changes_on_a_sheet_have_different_subjects(quiz: Path) -> None:
+    papers = [paper.paper_for(read_secret(quiz), str(student), 3) for student in range(10)]
+    assert {len({change.subject for change in own.changes}) for own in papers} == {3}
+
+
 def test_a_label_changes_only_with_the_questions_and_no_key_is_replaced(
     quiz: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

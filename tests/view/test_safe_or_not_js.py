@@ -44,6 +44,7 @@ def test_a_reader_who_is_stuck_gets_to_the_next_question_and_every_view_fits(lab
     assert problems(shown.root) == []
     press("Hint")
     expect(caption).to_contain_text("If the change is unsafe, one way")
+    expect(shown.root.get_by_role("button", name="Show all")).to_be_focused()
     press("Show all")
     expect(caption).to_contain_text(change.reason)
     if change.clauses:

@@ -21,14 +21,16 @@ from raft_lab.course.safety.stock import STOCK
 from raft_lab.game.moves import MoveRefused
 from raft_lab.game.notation import Choice, line_of
 from raft_lab.game.play import Play
+from raft_lab.game.position import Position
 from raft_lab.game.referee import Referee
 from raft_lab.game.rematch import Rematch
 from raft_lab.game.search import shortest
+from raft_lab.game.story import orders_of
 
 PER_LENGTH = 5
 """How many questions the stock has at most for one change and one number of moves."""
 
-_TRIES = 110
+_TRIES = 120
 _MAX_POSITIONS = 40_000  # of one search
 _MAX_HISTORY = 8
 _MAX_ENTRIES = 6  # so that the picture shows whole logs
@@ -49,8 +51,7 @@ def questions_about(change: RaftChange, starts: set[Hashable]) -> Iterator[Safet
         length = dice.choice(wanted)
         history = _random_history(referee, dice.choice(known_ways), length, dice)
         at = referee.start(history)
-        is_small = len(history.split(",")) <= _MAX_HISTORY and all(len(one.log) <= _MAX_ENTRIES for one in at.states)
-        if not history or at.flying or not is_small or (at, length) in tried:
+        if not _is_easy_to_see(history, at) or (at, length) in tried:
             continue
         tried.add((at, length))
         question = _with_shortest_way(SafetyQuestion(change, change.setting, history, way=""), length)
@@ -60,10 +61,28 @@ def questions_about(change: RaftChange, starts: set[Hashable]) -> Iterator[Safet
         needs_pause_too_soon = "pause" in question.way and question.moves < _LEAST_MOVES_WITH_PAUSE
         if question.moves not in wanted or needs_pause_too_soon or not works_with_all_names(question):
             continue
+        if _sells_from_a_wrong_table(question):
+            continue
         if (start := start_without_names(question)) not in starts:
             starts.add(start)
             counts[question.moves] += 1
             yield question
+
+
+def _is_easy_to_see(history: str, at: Position) -> bool:
+    has_short_logs = all(len(state.log) <= _MAX_ENTRIES for state in at.states)
+    has_few_messages = not at.flying and len(at.stuck) <= 1
+    return bool(history) and history.count(",") < _MAX_HISTORY and has_short_logs and has_few_messages
+
+
+def _sells_from_a_wrong_table(question: SafetyQuestion) -> bool:
+    """Return whether a wrongly elected leader has both orders. Our reasons speak of an erased sale."""
+    if question.change.rule != "The election restriction":
+        return False
+    attempt = Play(question.level, question.way)
+    world, [harm, *_] = attempt.step.world, attempt.harms
+    leader = max((state for state in world.servers.values() if state.is_leader), key=lambda state: state.current_term)
+    return set(harm.victims) <= set(orders_of(leader, world))
 
 
 def _random_history(referee: Referee, known_way: str, moves_left: int, dice: Dice) -> str:

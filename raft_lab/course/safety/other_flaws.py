@@ -27,8 +27,7 @@ def what_has_stopped(play: Play, flaws: Iterable[RaftChange]) -> str:
         return ""
     if shortest(play.referee, play.position, play.level.goal, _MOVES_TO_LOOK_AHEAD) is not None:
         return ""  # the reader is close to a harm, perhaps by another trick
-    parts = "a part" if len(rules) == 1 else "parts"
-    return f"This trick needs another flaw. It is stopped by {parts} of {names(list(rules))} that these servers keep."
+    return f"This attempt is stopped by {names(list(rules))}. Other moves may still work."
 
 
 def _with_flaw(board: Board, flaw: RaftChange) -> Board | None:

@@ -60,7 +60,7 @@ class Setting(NamedTuple):
     Attributes:
         board: the board, with the whole of Raft.
         goal: the harm that these customers can suffer, as an instruction. Any other harm would count, too.
-        note: what the reader must know about its optional rules.
+        note: what the reader must know about its rules and tools.
     """
 
     board: BoardWithHistory
@@ -68,7 +68,7 @@ class Setting(NamedTuple):
     note: str = ""
 
 
-_TOLD_FREE = "Let Noor hear “free” after Ben’s purchase"
+_TOLD_FREE = "Let Noor hear “free” after a sale"
 SETTINGS = {
     "plain": Setting(BoardWithHistory()),
     "three customers": Setting(BoardWithHistory(customers=(BEN, CLEO, DAN))),
@@ -82,11 +82,13 @@ SETTINGS = {
     "slow disks": Setting(
         BoardWithHistory(rules=("slow disk",), tools=("restart",)), note="Here, a disk writes only when it must."
     ),
-    "dismissals": Setting(BoardWithHistory(tools=("dismiss",))),
+    "dismissals": Setting(
+        BoardWithHistory(tools=("dismiss",)), note="Here, a leader can dismiss one voter, without a joint entry."
+    ),
     "moving house": Setting(BoardWithHistory(learners=2, tools=("move house",))),
     "reads": Setting(BoardWithHistory(customers=(BEN, NOOR)), _TOLD_FREE),
     "early reads": Setting(BoardWithHistory(customers=(BEN, NOOR), pauses=1), _TOLD_FREE),
-    "retries": Setting(BoardWithHistory(customers=(Order("buy", ANY, "Ben"),)), "Make Ben pay twice for one order"),
+    "retries": Setting(BoardWithHistory(customers=(Order("buy", ANY, "Ben"),)), "Make Ben pay twice"),
 }
 
 
@@ -114,9 +116,8 @@ class SafetyQuestion(NamedTuple):
 
     @property
     def story(self) -> str:
-        """What has happened before the change, and what else the reader must know."""
-        moves = self.history.replace("tear", "cut off")
-        return f"Before the change, {self.first_leader} led, and then: {moves}. {SETTINGS[self.setting].note}".strip()
+        """What has happened before the change."""
+        return f"So far, with the whole of Raft: {self.first_leader} leads, {self.history.replace('tear', 'cut off')}."
 
     @property
     def level(self) -> Level:

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from raft_lab.course.safety.changes import MEANING_OF_SAFE
 from raft_lab.course.safety.other_flaws import what_has_stopped
+from raft_lab.course.safety.question import SETTINGS
 from raft_lab.course.safety.standing import LENGTHS, SAFE_ONES_NEEDED, QuestionDealer, Standing
 from raft_lab.course.shifts.encoding import encode_struck_run
 from raft_lab.game.moves import MoveRefused
@@ -16,6 +17,7 @@ from raft_lab.view.payload import Json
 
 SPARE_MOVES = 3
 """How many more moves than the shortest way an attempt can have. With no limit, random moves would win in the end."""
+_ABOUT_MOVES = "A leader’s timer sends heartbeats, and a new cut repairs the old one."
 
 
 class SafetySession(GameSession):
@@ -50,6 +52,7 @@ class SafetySession(GameSession):
             state["level"]["rule"] = None  # only some safe changes strike no clause
             state["safety"] = {
                 "number": self._number,
+                "story": self.question.story,
                 "enough": self.question.moves,
                 "lengths": [{"moves": moves, "is_done": moves in LENGTHS[: standing.cheats]} for moves in LENGTHS],
                 "safe_ones": [number < standing.safe_ones for number in range(SAFE_ONES_NEEDED)],
@@ -82,6 +85,7 @@ class SafetySession(GameSession):
                 self._call_it_safe()
             case {"do": "hint"}:
                 self._has_hint = True
+                self._warning = ""
             case {"do": "move"} if len(self.play.made) >= self.question.moves + SPARE_MOVES:
                 enough = f"If the change is unsafe, {self.question.moves} moves are enough."
                 raise MoveRefused(f"You have no moves left. {enough} Undo some, or start again.")
@@ -104,7 +108,8 @@ class SafetySession(GameSession):
         """Return the start as it was just before the change, so that nothing in its picture can tell the answer."""
         level = self.play.level
         before = Play(replace(level, board=level.board.with_all_rules))
-        text = f"{MEANING_OF_SAFE} {self.question.story}"
+        note = SETTINGS[self.question.setting].note or _ABOUT_MOVES
+        text = f"{MEANING_OF_SAFE} The change applies from now on. {note}"
         return acts.Act("playing", [scenes.still(level, before.step)], "Is this change safe? If not, show it.", text)
 
     def _reward_the_cheat(self) -> None:
@@ -122,9 +127,12 @@ class SafetySession(GameSession):
             self._explain_safety("Right: this change is safe.")
             self._count_success(f"Its cost: {self.question.change.cost}")
             return
+        text = f"From the start, {self.question.moves} moves cheat a customer. Look for them, or ask for a hint."
+        if self._standing.cheats or self._standing.safe_ones:
+            text += " A wrong “safe” empties your last box of moves, and both boxes “safe”."
         self._miss()
         self._standing.safe_ones = 0
-        text = f"From the start, {self.question.moves} moves cheat a customer. Look for them, or ask for a hint."
+        self._warning = ""
         self._act = acts.after_move(self.play)._replace(headline="No: this change is not safe.", text=text)
 
     def _show_the_way(self) -> None:

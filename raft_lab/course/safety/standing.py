@@ -75,6 +75,8 @@ class QuestionDealer:
     def deal(self, moves: int | None) -> SafetyQuestion:
         """Return a question in which this many moves are enough, if its change is unsafe. None means any number."""
         fitting = [one for one in unsafe_questions() if moves in (one.moves, None) and one.change in self.changes]
+        if not self._seen:  # the first question needs no tool
+            fitting = [question for question in fitting if question.setting == "plain"]
         unsafe = self._least_seen(dict.fromkeys(question.change for question in fitting))
         question = self._least_seen(question for question in fitting if question.change == unsafe)
         if self._dice.happens(SHARE_OF_SAFE):

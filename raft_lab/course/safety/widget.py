@@ -79,11 +79,11 @@ class _SafetyGame(Game):
         return {**still, "text/plain": f"{level.words.flaw}\n{still['text/plain']}"}
 
 
-def safe_or_not(*, up_to_lesson: int = _LAST_LESSON_WITH_RULES, seed: int | None = None) -> Game:
+def safe_or_not(up_to_lesson: int = _LAST_LESSON_WITH_RULES, *, seed: int | None = None) -> Game:
     """Show a random history and one change to Raft. Cheat a customer in a few moves, or say that the change is safe.
 
     About a third of the changes are safe: nobody is ever cheated, although the shop may stall. The unsafe ones need two
-    moves at first, and five in the end. For the tick, find a way of each length, and recognize two safe changes, all
+    moves at first, and five in the end. For the tick, solve a question of each length, and two safe ones, all
     without a hint. If you miss a way, the next question is shorter.
 
     Args:

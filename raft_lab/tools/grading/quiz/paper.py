@@ -57,9 +57,11 @@ def paper_for(secret: Secret, owner_tag: str, last_lesson: int) -> Paper:
         for role in map(role_named, ROLES)
         if role.lesson <= last_lesson
     ]
-    changes = [change for change in raft_changes() if change.lesson <= last_lesson]
     # With a fixed share of safe changes, two answers would give the third away.
-    return Paper(questions, dice.shuffled(changes)[:_CHANGES])
+    changes = dice.shuffled(change for change in raft_changes() if change.lesson <= last_lesson)
+    # Two changes of one subject can explain each other, so each subject has its turn first.
+    first_of_each = {change.subject: change for change in reversed(changes)}.values()
+    return Paper(questions, sorted(changes, key=lambda change: change not in first_of_each)[:_CHANGES])
 
 
 def write_papers(class_list: ClassList, out: Path, last_lesson: int) -> Printed:
@@ -75,7 +77,7 @@ def write_papers(class_list: ClassList, out: Path, last_lesson: int) -> Printed:
     papers = {student: paper_for(secret, owners.tag_of(student), last_lesson) for student in class_list.people}
     used = {change for paper in papers.values() for change in paper.changes}
     changes = [change for change in raft_changes() if change in used]
-    shared = {"papers": papers, "meaning_of_safe": MEANING_OF_SAFE}
+    shared = {"papers": papers, "meaning_of_safe": MEANING_OF_SAFE, "last_lesson": f"{last_lesson:02}"}
     template = TEMPLATES.get_template("paper.html")
     sheets = template.render(shared, is_key=False)
     key = template.render(shared, is_key=True, changes=changes, run_of=_run_of, version=__version__)

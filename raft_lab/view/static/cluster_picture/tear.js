@@ -65,6 +65,11 @@ export class Tear {
   #middlePoints;
   /** @type {Map<Way, number>} */
   #edges = new Map();
+  /**
+   * A strip of the floor that belongs to a group, although it has no card.
+   * @type {{group: number, box: Box}[]}
+   */
+  #bridge = [];
 
   /**
    * @param {string[][]} groups at least two
@@ -74,7 +79,7 @@ export class Tear {
   constructor(groups, cards, floor) {
     this.groups = groups;
     this.cards = [...cards].map(([id, box]) => ({ group: this.#groupOf(id), box }));
-    const segments = this.#segments(grown(floor, OVERRUN));
+    const segments = this.#segmentsWithoutIslands(floor);
     /** The lines along its middle. */
     this.lines = joinedLines(segments);
     this.#middlePoints = segments.flatMap(([from, to]) =>
@@ -142,11 +147,30 @@ export class Tear {
    */
   #groupAt(point) {
     let nearest = { group: 0, gap: Infinity };
-    for (const { group, box } of this.cards) {
+    for (const { group, box } of [...this.cards, ...this.#bridge]) {
       const gap = distance(point, nearestIn(box, point));
       if (gap < nearest.gap) nearest = { group, gap };
     }
     return nearest.group;
+  }
+
+  /**
+   * On a low floor, a server in the middle would divide the other group in two. Its halves then meet along the bottom.
+   * @param {Box} floor
+   */
+  #segmentsWithoutIslands(floor) {
+    const area = grown(floor, OVERRUN);
+    const segments = this.#segments(area);
+    const ys = segments.flat().map(({ y }) => y);
+    const isThrough = Math.min(...ys) < floor.top && Math.max(...ys) > floor.bottom - TEAR_WIDTH;
+    const y = centreOf(floor).y;
+    const group = this.#groupAt({ x: floor.left, y });
+    if (!isThrough || this.groups.length > 2 || group !== this.#groupAt({ x: floor.right, y })) return segments;
+    this.#bridge = [{ group, box: { ...floor, top: floor.bottom } }];
+    const bridged = this.#segments(area);
+    if (joinedLines(bridged).length === 1) return bridged;
+    this.#bridge = [];
+    return segments;
   }
 
   /**

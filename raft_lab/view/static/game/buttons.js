@@ -9,8 +9,8 @@ import { signPart } from "./signs.js";
 
 /** @typedef {import("./panels.js").Panel} Panel */
 /**
- * @typedef {(words: string, act: GameRequest | (() => void), look?: {isMain?: boolean, isOff?: boolean}) => Content[]}
- *   ButtonMaker
+ * @typedef {(words: string, act: GameRequest | (() => void), look?: Look) => Content[]} ButtonMaker
+ * @typedef {{isMain?: boolean, isOff?: boolean, key?: string}} Look A button keeps the focus as long as its key stays.
  */
 
 /**
@@ -21,13 +21,13 @@ export function buttonsPart(panel) {
   const { state, isSettled, request, openMap, skip, share } = panel;
   const { level, levels, line, phase, obstacle, advice, tricks, safety } = state;
   /** @type {ButtonMaker} */
-  const button = (words, act, { isMain = false, isOff = false } = {}) => {
+  const button = (words, act, { isMain = false, isOff = false, key = words } = {}) => {
     const click = (/** @type {MouseEvent} */ event) => {
       if (isSecondClick(event) && words !== "Undo") return; // by now, another button may be under the pointer
       return typeof act === "function" ? act() : request(act);
     };
     return markup`
-      <button key=${words} class=${["rl-button", isMain && "rl-primary"]} aria-disabled=${isOff} click=${click}>
+      <button key=${key} class=${["rl-button", isMain && "rl-primary"]} aria-disabled=${isOff} click=${click}>
         ${words === "Undo" && signPart("undo")}${words}
       </button>`;
   };
@@ -65,7 +65,7 @@ export function buttonsPart(panel) {
     again,
     isOurs && button("Hint", { do: "hint" }),
     level.pauses > 0 && pausesPart(panel),
-    safety && safetyButtons(panel, safety, button),
+    ...safety ? safetyButtons(panel, safety, button) : [],
     friend,
     tricks.length > 0 && button(hasTriedAll ? "Finish" : "Give up", { do: "give up" }, { isMain: hasTriedAll }),
   ];

@@ -111,7 +111,7 @@ function ruleWords(state) {
 export function scorePart({ line, level: { par } }) {
   return markup`
     <b>${counted(line.length, "move")}</b>
-    <span title="Par is the fewest moves that win.">${par !== null && `par ${par}`}</span>`;
+    <span title=${par !== null && "Par is the fewest moves that win."}>${par !== null && `par ${par}`}</span>`;
 }
 
 /**
@@ -130,6 +130,7 @@ export function detailsPart(panel) {
   return markup`
     <div class="rl-game-details">
       <div hidden=${!isNarrow}><p>${flaw}</p><p class="rl-quiet">${ruleWords(state)}</p></div>
+      <p class="rl-quiet" hidden=${!state.safety}>${state.safety?.story}</p>
       <ol class="rl-game-moves" hidden=${!line}>${moveParts(panel, () => true)}</ol>
       <p class="rl-quiet" hidden=${line !== ""}>Your moves appear here.</p>
       <div class="rl-game-code" hidden=${!hasText}>
@@ -150,7 +151,7 @@ export function showsTipsOnTop({ number }) {
 /** @param {GameState} state */
 function goalWords(state) {
   const { phase, level, is_demonstration, safety } = state;
-  if (safety) return `${level.goal} If that is possible, ${safety.enough} moves are enough.`;
+  if (safety) return `${level.goal} If possible, ${safety.enough} moves are enough.`;
   if (isRematch(state)) return `${is_demonstration ? "The same" : "Your"} moves again, ${rematchName(level)}`;
   return phase === "watching" && !is_demonstration ? ownerWords(state) : `Goal: ${level.goal}`;
 }

@@ -15,7 +15,7 @@ export function standingPart({ lengths, safe_ones }) {
     return markup`<span class="rl-game-trick" data-stopped=${isDone}>${isDone && "✓ "}${words}</span>`;
   };
   return markup`
-    <span class="rl-game-standing" title="Find a way of each length, and two safe changes, without a hint.">
+    <span class="rl-game-standing" title="Solve a question of each length, and two safe ones, without a hint.">
       ${lengths.map(({ moves, is_done }) => box(`${moves} moves`, is_done))}
       ${safe_ones.map((isDone) => box("safe", isDone))}
     </span>`;
@@ -29,15 +29,18 @@ export function standingPart({ lengths, safe_ones }) {
  */
 export function safetyButtons({ state, showsStrip, toggleStrip }, safety, button) {
   const seed = Math.floor(Math.random() * 2 ** 48);
-  const next = button("Next", { do: "next", seed }, { isMain: safety.result !== "" });
+  const key = `verdict ${safety.number}`; // or a second Enter would call the next question safe
+  const next = button("Next", { do: "next", seed }, { isMain: safety.result !== "", key });
   if (!safety.result) {
-    const help = safety.has_hint ? button("Show all", { do: "show the way" }) : button("Hint", { do: "hint" });
-    return [help, safety.has_missed ? next : button("It is safe", { do: "safe" })];
+    return [
+      button(safety.has_hint ? "Show all" : "Hint", { do: safety.has_hint ? "show the way" : "hint" }, { key: "help" }),
+      safety.has_missed ? next : button("It is safe", { do: "safe" }, { key }),
+    ];
   }
   const toStrip = state.phase === "judged" ? "See its cost" : "See another run";
   return [
     next,
-    safety.strip && button(showsStrip ? "Back" : toStrip, toggleStrip),
+    safety.strip && button(showsStrip ? "Back" : toStrip, toggleStrip, { key: "strip" }),
     state.phase === "watching" && !showsStrip && button("Watch again", { do: "show the way" }),
   ];
 }

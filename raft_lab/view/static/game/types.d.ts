@@ -54,6 +54,8 @@ interface GameState {
 interface Safety {
   /** It grows with each question. */
   number: number;
+  /** What has happened before the change. */
+  story: string;
   /** How many moves are enough if the change is unsafe. */
   enough: number;
   lengths: { moves: number; is_done: boolean }[];
