@@ -4,6 +4,7 @@ from .check.explore import Report as Report, explore as explore
 from .check.fuzz.report import Finding as Finding, FuzzReport as FuzzReport
 from .check.fuzz.runs import fuzz as fuzz
 from .check.fuzz.shrink import shrink as shrink
+from .check.search.moves import Bounds as Bounds
 from .course.examining.examination import examine as examine
 from .course.scenes.start import shop as shop
 from .histories.errors import HistoryError as HistoryError
@@ -34,6 +35,8 @@ from .raft.messages import (
     TimeoutNow as TimeoutNow,
     VoteWithEntries as VoteWithEntries,
 )
+from .raft.relatives.flexible import with_quorums as with_quorums
+from .raft.relatives.paxos import Paxos as Paxos
 from .raft.rules import RULES as RULES
 from .raft.server import Server as Server
 from .raft.state import (
@@ -44,9 +47,6 @@ from .raft.state import (
     State as State,
 )
 from .raft.switching import with_rules as with_rules, without as without
-from .relatives.flexible import with_quorums as with_quorums
-from .relatives.paxos import Paxos as Paxos
-from .search.moves import Bounds as Bounds
 from .sim.cluster.cluster import Cluster as Cluster
 from .sim.cluster.handles import Proposal as Proposal, ReadHandle as ReadHandle, Transfer as Transfer
 from .sim.errors import ActionRefused as ActionRefused, UnknownName as UnknownName

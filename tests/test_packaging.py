@@ -62,9 +62,9 @@ def test_the_wheel_holds_everything_that_is_not_python(wheel: Path) -> None:
 def test_the_wheel_has_the_manual_and_what_jupyterlab_needs_to_show_it(wheel: Path) -> None:
     inside = set(zipfile.ZipFile(wheel).namelist())
     pages = {f"raft_lab/_lessons/manual/{page}" for page in pages_of_the_manual()}
-    extension = {path.relative_to(ROOT).as_posix() for path in (ROOT / "raft_lab" / "labextensions").rglob("*.js*")}
+    extension = {path.relative_to(ROOT).as_posix() for path in ROOT.glob("raft_lab/jupyter/labextensions/**/*.js*")}
     assert "raft_lab/_lessons/manual/README.md" in pages
-    assert "raft_lab/labextensions/raft-lab-lessons/entry.js" in extension
+    assert "raft_lab/jupyter/labextensions/raft-lab-lessons/entry.js" in extension
     assert pages | extension <= inside
 
 

@@ -4,6 +4,7 @@ import os
 from pathlib import Path
 
 PACKAGE = Path(__file__).resolve().parents[1]
+FOR_JUPYTER = PACKAGE / "jupyter"  # its folders have the names under which Jupyter looks for settings and extensions
 MANUAL = "manual"
 """The manual's folder among the lessons."""
 CONTENTS = f"{MANUAL}/README.md"

@@ -12,19 +12,19 @@ from raft_lab.base.errors import FailureKind, HandlerError, ImpureHandler, RaftL
 from raft_lab.base.guesses import guides_arguments
 from raft_lab.base.usage_warnings import true_with_warning
 from raft_lab.base.values import Value
+from raft_lab.check.compare.differences import Difference, single_step_difference
+from raft_lab.check.compare.purity import impurity, names_servers
 from raft_lab.check.counterexample import Counterexample, Run, as_wrapping_html
 from raft_lab.check.own_commands import HOW_TO_REACH_A_HANDLER, check_commands, untested_handlers
-from raft_lab.clauses.catalogue import reminder_of, struck_in
-from raft_lab.compare.differences import Difference, single_step_difference
-from raft_lab.compare.purity import impurity, names_servers
+from raft_lab.check.search.moves import Bounds, refused_bounds
+from raft_lab.check.search.raft_system import RaftSystem
+from raft_lab.check.search.renaming import symmetries
+from raft_lab.check.search.search import NOWHERE, Search, Stop
 from raft_lab.raft import Command, Server, base
 from raft_lab.raft.state import REBUILDS_UP_TO
-from raft_lab.search.moves import Bounds, refused_bounds
-from raft_lab.search.raft_system import RaftSystem
-from raft_lab.search.renaming import symmetries
-from raft_lab.search.search import NOWHERE, Search, Stop
 from raft_lab.sim import Action, Cluster, Violation
 from raft_lab.sim.behaviour import behaviour_name
+from raft_lab.sim.clauses.catalogue import reminder_of, struck_in
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.invariants.promised import is_users_own
 from raft_lab.sim.invariants.registry import Invariant

@@ -13,7 +13,7 @@ from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample, as_wrapping_html
 from raft_lab.check.rounds import Path, election, interleavings, order
 from raft_lab.raft import Command, Server
-from raft_lab.relatives.flexible import with_quorums
+from raft_lab.raft.relatives.flexible import with_quorums
 from raft_lab.sim import Cluster, Violation, World
 from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS
 from raft_lab.sim.scenarios.director import order_for

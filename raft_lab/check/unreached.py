@@ -11,18 +11,18 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import inflected, names
+from raft_lab.check.compare.baseline import are_equal_but_for_own_fields
+from raft_lab.check.compare.designs import plain_raft
+from raft_lab.check.compare.situations.situation import Situation
+from raft_lab.check.compare.situations.topics import Topic, topics_of
 from raft_lab.check.directed_runs.harm_trial import HarmTrial
 from raft_lab.check.directed_runs.server_step import ServerStep
 from raft_lab.check.directed_runs.trial import Broken, event_of
 from raft_lab.check.fuzz.generation.performances import Performance, performances
 from raft_lab.check.fuzz.variants import added_rules, lacks_no_op_of
-from raft_lab.compare.baseline import are_equal_but_for_own_fields
-from raft_lab.compare.designs import plain_raft
-from raft_lab.compare.situations.situation import Situation
-from raft_lab.compare.situations.topics import Topic, topics_of
+from raft_lab.check.search.moves import Bounds
 from raft_lab.raft import Event, Outcome, Server, State
 from raft_lab.raft.switching import turned
-from raft_lab.search.moves import Bounds
 from raft_lab.sim import actions as act
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.traits import ServerTraits

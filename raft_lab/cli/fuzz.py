@@ -23,7 +23,7 @@ from raft_lab.check.fuzz.mixes import LEAD, MIXES
 from raft_lab.cli.argument_types import Commands, whole_number
 from raft_lab.cli.output import INTERRUPTED, refuse_to_overwrite, say
 from raft_lab.raft import Server, switched
-from raft_lab.relatives.flexible import with_quorums
+from raft_lab.raft.relatives.flexible import with_quorums
 
 if TYPE_CHECKING:
     from raft_lab.check.counterexample import Counterexample

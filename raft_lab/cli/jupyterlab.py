@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from urllib.parse import quote
 
-from raft_lab.base.lessons_folder import PACKAGE
+from raft_lab.base.lessons_folder import FOR_JUPYTER
 from raft_lab.base.terminal import TYPED_COMMAND
 from raft_lab.cli import greeting
 from raft_lab.cli.notices import VARIABLE
@@ -92,9 +92,9 @@ def jupyterlab_environment() -> dict[str, str]:
     environment = dict(os.environ)
     # Our default settings keep JupyterLab from asking about news, in a window that would cover the first lesson.
     # They also open Markdown pages rendered, and save every few seconds. The user's own settings still win.
-    _put_first(environment, "JUPYTER_CONFIG_PATH", str(PACKAGE))
+    _put_first(environment, "JUPYTER_CONFIG_PATH", str(FOR_JUPYTER))
     # Installing copies our extensions into the environment, but `git pull` changes only those in the package.
-    _put_first(environment, "JUPYTER_PATH", str(PACKAGE))
+    _put_first(environment, "JUPYTER_PATH", str(FOR_JUPYTER))
     # Terminals and cells must find `raft-lab`, even if nobody has activated its virtual environment.
     _put_first(environment, "PATH", sysconfig.get_path("scripts"))
     environment.pop(TYPED_COMMAND, None)  # they are in another folder, where `python3 raft_lab` would fail

@@ -1,7 +1,7 @@
 """An extension of Jupyter's server that takes the notices of `raft-lab lessons` to the browser.
 
-In the terminal, JupyterLab's own messages bury them within a second. `labextensions/raft-lab-lessons` shows each one
-above the lesson that it is about.
+In the terminal, JupyterLab's own messages bury them within a second. `jupyter/labextensions/raft-lab-lessons` shows
+each one above the lesson that it is about.
 """
 
 import json

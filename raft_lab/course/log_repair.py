@@ -7,7 +7,7 @@ from itertools import product
 from typing import NamedTuple
 
 from raft_lab import AppendEntries, AppendEntriesReply, RequestVoteReply, Server
-from raft_lab.compare.situations.situation import make_state
+from raft_lab.check.compare.situations.situation import make_state
 from raft_lab.course.repair_picture import Walk, repair_picture
 from raft_lab.raft.state import ElectionTimeout, Receive
 from raft_lab.sim.choices import Choices

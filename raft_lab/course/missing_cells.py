@@ -71,7 +71,7 @@ def advice_on_a_missing_name(error: BaseException) -> str:
 
 
 def import_missing(words: Collection[str], imports: Sequence[str]) -> None:
-    """Give a notebook the imported names that its next cell uses. `labextensions/raft-lab-lessons` calls this.
+    """Give a notebook the imported names that its next cell uses. `jupyter/labextensions/raft-lab-lessons` calls this.
 
     Names that the notebook already has keep their values.
 

@@ -6,9 +6,9 @@ from functools import lru_cache, partial
 from itertools import combinations, count, islice, product
 
 from raft_lab import Configuration, HandlerError, Server
-from raft_lab.compare.differences import Difference
-from raft_lab.compare.reasons import majority_rule, reason_in_words
-from raft_lab.compare.situations.situation import FIVE, FOUR, JOINT, THREE, WITH_LEARNER, make_state
+from raft_lab.check.compare.differences import Difference
+from raft_lab.check.compare.reasons import majority_rule, reason_in_words
+from raft_lab.check.compare.situations.situation import FIVE, FOUR, JOINT, THREE, WITH_LEARNER, make_state
 from raft_lab.guard.explaining import explained
 from raft_lab.guard.work_limit import limited
 from raft_lab.sim.choices import Choices

@@ -1,11 +1,11 @@
-"""Show a rule of the course by its name. `clauses/` has the rules, and `view/strips/` draws them."""
+"""Show a rule of the course by its name. `sim/clauses/` has the rules, and `view/strips/` draws them."""
 
 from typing import TYPE_CHECKING, cast
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.clauses import catalogue
-from raft_lab.clauses.twins import at_first_moment, play
 from raft_lab.sim import Cluster
+from raft_lab.sim.clauses import catalogue
+from raft_lab.sim.clauses.twins import at_first_moment, play
 from raft_lab.view.strips.card import RuleWithStrip
 from raft_lab.view.strips.recipe import has_pods, has_shop
 

@@ -14,7 +14,7 @@ from types import ModuleType
 from typing import Any
 
 MOVED = {
-    "raft_lab.check.differences": "raft_lab.compare.differences",
+    "raft_lab.check.differences": "raft_lab.check.compare.differences",
     "raft_lab.check.invariants": "raft_lab.sim.invariants",
     "raft_lab.check.linearizability": "raft_lab.histories.linearizability",
     "raft_lab.check.linearizability.histories": "raft_lab.histories.history",
@@ -22,6 +22,8 @@ MOVED = {
     "raft_lab.check.linearizability.recorder": "raft_lab.histories.recorder",
     "raft_lab.check.stories": "raft_lab.check.directed_runs",
     "raft_lab.check.violations": "raft_lab.sim.violations",
+    "raft_lab.clauses": "raft_lab.sim.clauses",
+    "raft_lab.compare": "raft_lab.check.compare",
     "raft_lab.course.breaking": "raft_lab.course.lessons.lesson_08",
     "raft_lab.course.grading": "raft_lab.tools.grading.grader",
     "raft_lab.course.grading.assign": "raft_lab.tools.grading.assign",
@@ -38,6 +40,8 @@ MOVED = {
     "raft_lab.raft.guard": "raft_lab.guard",
     "raft_lab.raft.values": "raft_lab.base.values",
     "raft_lab.recordings": "raft_lab.tools.replay",
+    "raft_lab.relatives": "raft_lab.raft.relatives",
+    "raft_lab.search": "raft_lab.check.search",
     "raft_lab.serve": "raft_lab.tools.serve",
     "raft_lab.sim.stages": "raft_lab.sim.scenarios",
     # `from raft_lab.recordings import incidents` leads here.

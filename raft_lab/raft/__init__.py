@@ -13,7 +13,8 @@ README.md has the order in which to read it, and a table from the paper's rules 
     clients.py                section 8
     server.py                 all parts together
     rules.py, switching.py    turn single rules off or on, to show why each is needed
-    quorums.py, omissions.py  what the classes in the folder `relatives` change or leave out
+    relatives/                Paxos and flexible quorums
+    quorums.py, omissions.py  what these change or leave out
     own_messages.py           how a message finds its handler, and which messages are a user's own
     guarding.py               the hook through which the folder `guard` runs a user's subclass
 

@@ -2,7 +2,7 @@
 
 Each rule is a small method of `Server`, and its switch replaces that method. To add a rule, add it to `RULES`. The
 lab's menu, `Cluster(rules=…)` and saved runs then know it. The course has further switches, for the clauses of its
-rules, and its own names for many of these. They are outside the engine, in `raft_lab/clauses`.
+rules, and its own names for many of these. They are outside the engine, in `raft_lab/sim/clauses`.
 """
 
 import functools
@@ -99,7 +99,7 @@ class ClauseSwitch(Rule):
 
 
 class Catalogue(Protocol):
-    """What knows the course's rules and clauses. `raft_lab/clauses/catalogue.py` explains these functions."""
+    """What knows the course's rules and clauses. `raft_lab/sim/clauses/catalogue.py` explains these functions."""
 
     switch_named: Callable[[str], Rule]
     may_be_struck: Callable[[str, object], bool]
@@ -112,7 +112,7 @@ class Catalogue(Protocol):
 @functools.cache
 def catalogue() -> Catalogue:
     """Return the catalogue. The engine imports it only when it meets a name that is not among `RULES`."""
-    return import_module("raft_lab.clauses.catalogue")
+    return import_module("raft_lab.sim.clauses.catalogue")
 
 
 # The replacements for methods of `Server`

@@ -12,7 +12,7 @@ from pathlib import Path
 from jupyter_core.paths import jupyter_data_dir, jupyter_path
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.lessons_folder import PACKAGE
+from raft_lab.base.lessons_folder import FOR_JUPYTER
 
 _PACKAGES = {
     "@jupyter-widgets/jupyterlab-manager": "jupyterlab_widgets",
@@ -53,7 +53,7 @@ def copy_extensions() -> None:
 
 def _find_original(name: str, own_folder: Path) -> Path | None:
     """Return the folder in which an extension is installed for the kernel, unless that is the user's own folder."""
-    for folder in (PACKAGE / "labextensions", *map(Path, jupyter_path("labextensions"))):
+    for folder in (FOR_JUPYTER / "labextensions", *map(Path, jupyter_path("labextensions"))):
         if folder.resolve() != own_folder.resolve() and (folder / name / "package.json").is_file():
             return folder / name
     return None

@@ -15,9 +15,9 @@ from typing import Any
 
 from check import naive
 from raft_lab import Bounds, Cluster
-from raft_lab.search.raft_system import RaftSystem
-from raft_lab.search.renaming import symmetries
-from raft_lab.search.search import Search
+from raft_lab.check.search.raft_system import RaftSystem
+from raft_lab.check.search.renaming import symmetries
+from raft_lab.check.search.search import Search
 
 BOUNDS: dict[str, int] = {"term": 2, "crashes": 1, "drops": 1, "duplicates": 1, "commands": 1}
 

@@ -28,8 +28,8 @@ from types import SimpleNamespace
 from typing import Any, NamedTuple
 
 from benchmarks import tlc
-from raft_lab.search.search import Search
-from raft_lab.search.system import Bag, Interned, Memoized, Part, Renaming, SearchMove, Vector
+from raft_lab.check.search.search import Search
+from raft_lab.check.search.system import Bag, Interned, Memoized, Part, Renaming, SearchMove, Vector
 
 FOLLOWER, CANDIDATE, LEADER = "Follower", "Candidate", "Leader"
 NIL = -1

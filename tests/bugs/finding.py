@@ -7,8 +7,8 @@ from dataclasses import dataclass, replace
 
 from bugs.bank import Bug
 from raft_lab import Cluster, Counterexample, explore
+from raft_lab.check.compare.differences import Difference, differences
 from raft_lab.check.fuzz.shrink import shrink
-from raft_lab.compare.differences import Difference, differences
 
 
 @dataclass(frozen=True)

@@ -13,7 +13,7 @@ from bugs.bank import Bug
 from bugs.catalogue import CATALOGUE, OUT_OF_REACH
 from bugs.finding import difference, find
 from raft_lab import Server
-from raft_lab.compare.differences import differences
+from raft_lab.check.compare.differences import differences
 
 FORMAT = "{:>3}  {:<27} {:<22} {:<10} {:>7} {:>6} {:>7}  {:<34} {:>7}"
 

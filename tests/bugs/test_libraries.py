@@ -4,10 +4,10 @@ import pytest
 
 from bugs import libraries
 from raft_lab import Cluster, Server, fuzz, with_rules
+from raft_lab.check.compare.differences import differences
 from raft_lab.check.directed_runs import directed, restarts
 from raft_lab.check.fuzz.arguments import make_plan
 from raft_lab.check.fuzz.playing import play
-from raft_lab.compare.differences import differences
 from raft_lab.raft.state import Rejected
 
 

@@ -3,8 +3,8 @@
 import pytest
 
 from raft_lab import Server, fuzz, with_rules
+from raft_lab.check.compare.differences import differences
 from raft_lab.check.directed_runs import beyond
-from raft_lab.compare.differences import differences
 from raft_lab.raft.state import Leader
 
 

@@ -6,15 +6,15 @@ import pytest
 
 from check.changes import CHANGES, changed
 from raft_lab import INVARIANTS, Cluster, HandlerError, Paxos, Server, Shop, as_server, fuzz, with_rules, without
+from raft_lab.check.compare import differences
+from raft_lab.check.compare.baseline import Baseline, without_baselines
 from raft_lab.check.directed_runs import beyond, directed, restarts, troubles
 from raft_lab.check.fuzz import pace, report, what_if
-from raft_lab.clauses.catalogue import switches
-from raft_lab.compare import differences
-from raft_lab.compare.baseline import Baseline, without_baselines
 from raft_lab.one_page import Raft
 from raft_lab.raft.election import Election
 from raft_lab.raft.state import ElectionTimeout, HeartbeatTimeout, Receive
 from raft_lab.raft.switching import switched
+from raft_lab.sim.clauses.catalogue import switches
 
 # --- Single steps ------------------------------------------------------------------------------------------------
 

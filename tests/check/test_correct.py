@@ -7,9 +7,9 @@ import pytest
 from bugs.membership import ConfigurationWhenCommitted as ForgetsConfigurations
 from check import correct
 from raft_lab import Cluster, Server, explore, fuzz
-from raft_lab.compare.designs import alike
-from raft_lab.compare.differences import difference, differences, single_step_difference
-from raft_lab.compare.situations.situation import Crash, Situation, make_state
+from raft_lab.check.compare.designs import alike
+from raft_lab.check.compare.differences import difference, differences, single_step_difference
+from raft_lab.check.compare.situations.situation import Crash, Situation, make_state
 
 pytestmark = pytest.mark.slow
 

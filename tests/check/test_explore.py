@@ -17,10 +17,10 @@ from check import naive
 from check.broken import AnyLogMayLead, TermNotDurable, VotesTwice
 from raft_lab import Bounds, Candidate, Cluster, Follower, HandlerError, Server, explore
 from raft_lab.check.explore import Report
+from raft_lab.check.search.raft_system import RaftSystem
+from raft_lab.check.search.renaming import renamed, symmetries
+from raft_lab.check.search.search import BEYOND, Search
 from raft_lab.raft.rules import RULES
-from raft_lab.search.raft_system import RaftSystem
-from raft_lab.search.renaming import renamed, symmetries
-from raft_lab.search.search import BEYOND, Search
 from raft_lab.sim import scenarios
 from raft_lab.sim.actions import (
     Compact,

@@ -3,8 +3,8 @@
 import pytest
 
 from raft_lab import Candidate, Cluster, Follower, Server, explore, fuzz, without
+from raft_lab.check.compare.differences import differences
 from raft_lab.check.directed_runs import directed
-from raft_lab.compare.differences import differences
 from raft_lab.raft.state import PreCandidate
 from raft_lab.sim.scenarios import led
 from sim.told import opens

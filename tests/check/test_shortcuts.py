@@ -4,10 +4,10 @@ import pytest
 
 from check.changes import changed
 from raft_lab import Cluster, Server, fuzz, with_rules
+from raft_lab.check.compare.shortcuts import shortcuts_in
+from raft_lab.check.compare.situations.situation import Situation, make_state
 from raft_lab.check.directed_runs import beyond, restarts, troubles
 from raft_lab.check.fuzz import what_if
-from raft_lab.compare.shortcuts import shortcuts_in
-from raft_lab.compare.situations.situation import Situation, make_state
 from raft_lab.raft.messages import InstallSnapshot, TimeoutNow
 from raft_lab.raft.state import ElectionTimeout, Receive
 

@@ -9,9 +9,9 @@ import pytest
 
 from raft_lab import Command, Envelope, Server, Shop, check_linearizable, fuzz, history_of, with_rules, without
 from raft_lab.check.directed_runs import beyond, directed, troubles
-from raft_lab.clauses.catalogue import course_rules
-from raft_lab.clauses.clause import Harm, OwnHarm
 from raft_lab.raft.state import ReadDone
+from raft_lab.sim.clauses.catalogue import course_rules
+from raft_lab.sim.clauses.clause import Harm, OwnHarm
 
 pytestmark = pytest.mark.slow
 

@@ -5,10 +5,10 @@ from itertools import combinations
 
 import pytest
 
-from raft_lab.clauses.catalogue import course_rules, find
-from raft_lab.clauses.twins import play_both
 from raft_lab.kube.clauses.pod_script import PodScript
 from raft_lab.kv.clauses.lock_script import LockScript
+from raft_lab.sim.clauses.catalogue import course_rules, find
+from raft_lab.sim.clauses.twins import play_both
 
 pytestmark = pytest.mark.slow
 

@@ -9,11 +9,11 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import Cluster, Shop
-from raft_lab.clauses.catalogue import course_rules, switch_named
-from raft_lab.clauses.clause import Harm, OwnHarm
-from raft_lab.clauses.script import Caption, Script
-from raft_lab.clauses.twins import play, play_both
 from raft_lab.raft import base
+from raft_lab.sim.clauses.catalogue import course_rules, switch_named
+from raft_lab.sim.clauses.clause import Harm, OwnHarm
+from raft_lab.sim.clauses.script import Caption, Script
+from raft_lab.sim.clauses.twins import play, play_both
 from raft_lab.sim.shop.harms import PROMISES, TWO_TICKETS, harms
 
 pytestmark = pytest.mark.slow

@@ -7,9 +7,9 @@ import re
 import pytest
 
 from raft_lab import RULES, Cluster, Paxos, RaftLabError, Server, Shop, as_server, explore, fuzz, with_rules, without
-from raft_lab.clauses.catalogue import course_rules, switches
 from raft_lab.one_page import Raft
 from raft_lab.raft.rules import ClauseSwitch, rule
+from raft_lab.sim.clauses.catalogue import course_rules, switches
 
 SAVED_NAMES = {
     "A higher term wins: adopting the term",

@@ -7,10 +7,10 @@ import pytest
 from check import broken
 from raft_lab import AppendEntries, AppendEntriesReply, Candidate, Configuration, Follower, Leader, Server, with_rules
 from raft_lab.base.values import FrozenMap
-from raft_lab.compare.claims import CLAIMS
-from raft_lab.compare.differences import difference, differences, single_step_difference
-from raft_lab.compare.situations.situation import Situation, make_state
-from raft_lab.compare.situations.small import KINDS, small_situations
+from raft_lab.check.compare.claims import CLAIMS
+from raft_lab.check.compare.differences import difference, differences, single_step_difference
+from raft_lab.check.compare.situations.situation import Situation, make_state
+from raft_lab.check.compare.situations.small import KINDS, small_situations
 from raft_lab.raft import Log
 from raft_lab.raft.state import ElectionTimeout, ReadDone
 
@@ -431,7 +431,7 @@ def test_only_the_kinds_asked_for_are_tried():
 
 
 def test_every_kind_has_situations_and_the_table_names_every_row():
-    from raft_lab.compare import claims
+    from raft_lab.check.compare import claims
 
     for kind in KINDS:
         assert small_situations(kind), kind

@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import Server
-from raft_lab.compare.situations.drawn import drawn_situations, forget_drawn_situations, planned_runs
-from raft_lab.compare.situations.situation import kind_of
-from raft_lab.compare.situations.small import KINDS
-from raft_lab.compare.situations.topics import Topic, topics_of
+from raft_lab.check.compare.situations.drawn import drawn_situations, forget_drawn_situations, planned_runs
+from raft_lab.check.compare.situations.situation import kind_of
+from raft_lab.check.compare.situations.small import KINDS
+from raft_lab.check.compare.situations.topics import Topic, topics_of
 from raft_lab.course.exercises.feedback.harmful_runs import _starting_point
 from raft_lab.course.exercises.feedback.searching import explore_from
 from raft_lab.course.exercises.topics import EVERYTHING, subject_of

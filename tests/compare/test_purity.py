@@ -8,8 +8,8 @@ import pytest
 
 from check.broken import BareHeartbeats, CountsVotesByNumber, FromTheBeginning, VotesTwice
 from raft_lab import Cluster, HandlerError, RequestVoteReply, Server, explore, fuzz, with_rules, without
-from raft_lab.compare.differences import differences
-from raft_lab.compare.purity import impurity, refuse_impure
+from raft_lab.check.compare.differences import differences
+from raft_lab.check.compare.purity import impurity, refuse_impure
 
 heard = []
 dice = random.Random(1)

@@ -19,7 +19,11 @@ PACKAGE = Path(__file__).parents[2] / "raft_lab"
 # These folders offer no names of their own. One file of each stands for its files.
 PLAIN_FOLDERS = {
     "raft_lab.check.stories": "trial",
+    "raft_lab.clauses": "catalogue",
+    "raft_lab.compare": "differences",
     "raft_lab.guard.slips": "finding",
+    "raft_lab.relatives": "paxos",
+    "raft_lab.search": "moves",
     "raft_lab.view.lab.story": "tickets",
 }
 

@@ -62,7 +62,7 @@ return not any(list(state_machine_safety(server, world.ghosts)) for server in wo
         "choose",
         """
 from types import SimpleNamespace
-from raft_lab.relatives.paxos import Paxos
+from raft_lab.raft.relatives.paxos import Paxos
 return Paxos.choose(SimpleNamespace(current_term=1), entries)
 """,
     ),

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import Cluster, Server, Shop, explore, without
-from raft_lab.compare.differences import departure
+from raft_lab.check.compare.differences import departure
 from raft_lab.course.lessons.lesson_08 import FIND_THE_STEP, HIDE_A_BUG, SUSPECTS
 from raft_lab.course.lessons.lesson_08.ravis_tests import RAVIS_TESTS
 from raft_lab.sim import scenarios

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import RequestVoteReply, Server
-from raft_lab.compare.differences import single_step_difference
+from raft_lab.check.compare.differences import single_step_difference
 from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.lessons.answer_cells import solved
 from raft_lab.course.lessons.graded import GRADED

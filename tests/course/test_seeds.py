@@ -14,9 +14,9 @@ from course.blind import with_blind_answers
 from course.careful import CAREFUL
 from course.right import RIGHT
 from raft_lab import Cluster
+from raft_lab.check.compare.situations.situation import Situation
+from raft_lab.check.compare.situations.topics import Topic, topics_of
 from raft_lab.check.fuzz.generation.random_run import RandomRun
-from raft_lab.compare.situations.situation import Situation
-from raft_lab.compare.situations.topics import Topic, topics_of
 from raft_lab.course import APPEND_ENTRIES, TALLY, Exercise
 from raft_lab.course.exercises.exercise import WALKING
 from raft_lab.course.exercises.topics import EVERYTHING, restricted

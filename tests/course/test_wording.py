@@ -4,8 +4,8 @@ import pytest
 
 from course import answer_cells
 from course.wrong import WRONG
-from raft_lab.clauses.catalogue import quote
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.sim.clauses.catalogue import quote
 from sim.told import S1
 
 

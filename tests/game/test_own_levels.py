@@ -5,13 +5,13 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import PrimaryAndBackup, RaftLabError, Server, Shop
-from raft_lab.clauses.catalogue import switches
 from raft_lab.game import LEVELS, Board, Level, MoveRefused, Play, Rematch, solve
 from raft_lab.game.advice import advise
 from raft_lab.game.board import BEN, CLEO, MAX_SERVERS
 from raft_lab.game.goals import ANY_HARM, TWO_TICKETS
 from raft_lab.game.level import Words
 from raft_lab.game.story import tell
+from raft_lab.sim.clauses.catalogue import switches
 from raft_lab.sim.shop.orders import Order
 
 pytestmark = pytest.mark.slow

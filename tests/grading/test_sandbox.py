@@ -21,7 +21,7 @@ from course import answer_cells
 from course.wrong import WRONG
 from grading.handed_in import RIGHT, SETUP, VOTE, submission
 from raft_lab.base.errors import FailureKind
-from raft_lab.compare.situations.small import small_situations
+from raft_lab.check.compare.situations.small import small_situations
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.asking import AnswerFailure

@@ -2,9 +2,9 @@
 
 import pytest
 
-from raft_lab.clauses.catalogue import title_of
 from raft_lab.course.scenes import breaking
 from raft_lab.game import LEVELS, Board, Level, Play, Words, solve
+from raft_lab.sim.clauses.catalogue import title_of
 
 pytestmark = pytest.mark.slow
 

@@ -6,9 +6,9 @@ from raft_lab import ActionRefused, Cluster, Paxos, PrimaryAndBackup, Server, wi
 from raft_lab.raft import RaftLabError
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, RAFTS_HANDLERS, SNAPSHOTS
 from raft_lab.raft.quorums import Quorums
+from raft_lab.raft.relatives.fixed_members import FixedMembers
+from raft_lab.raft.relatives.paxos import OwnTerms
 from raft_lab.raft.rules import RULES, rule
-from raft_lab.relatives.fixed_members import FixedMembers
-from raft_lab.relatives.paxos import OwnTerms
 from raft_lab.sim import actions, scenarios
 
 FLEXIBLE = with_quorums(Server, elect=3, commit=1)

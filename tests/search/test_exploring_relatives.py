@@ -5,8 +5,8 @@ import pytest
 from bugs.paxos import IgnoresTheVotes, KeepsOldTerms, PrefersItsOwn
 from check import naive
 from raft_lab import Bounds, Cluster, Paxos, PaxosShop, Server, Shop, explore, with_quorums, without
-from raft_lab.relatives.paxos import OwnTerms
-from raft_lab.relatives.promises import NOTHING_LOST
+from raft_lab.raft.relatives.paxos import OwnTerms
+from raft_lab.raft.relatives.promises import NOTHING_LOST
 from raft_lab.sim.copies import Copy
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.scenarios.relatives import rivals

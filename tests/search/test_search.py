@@ -6,8 +6,8 @@ from functools import partial
 import pytest
 
 from benchmarks.raft_tla import Bounds, RaftTla, initial, plain_successors, renamed, within
-from raft_lab.search.search import BEYOND, Search
-from raft_lab.search.system import SearchMove
+from raft_lab.check.search.search import BEYOND, Search
+from raft_lab.check.search.system import SearchMove
 
 SMALL = [
     Bounds(servers=2, max_term=2, max_log=1, max_messages=1),

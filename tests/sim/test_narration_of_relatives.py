@@ -15,7 +15,7 @@ from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.mixes import Mix
 from raft_lab.check.quorum_pairs import search_pair
 from raft_lab.raft.messages import VoteWithEntries
-from raft_lab.relatives.paxos import OwnTerms
+from raft_lab.raft.relatives.paxos import OwnTerms
 from raft_lab.sim.narration.narrator import narrate
 from raft_lab.sim.narration.wording import WORDS, Entries, Fact
 from raft_lab.sim.scenarios import relatives

@@ -8,7 +8,7 @@ from dataclasses import FrozenInstanceError, replace
 import pytest
 
 from raft_lab import RULES, ActionRefused, Bounds, Cluster, Server, UnknownName, explore, fuzz, with_rules
-from raft_lab.compare.differences import single_step_difference
+from raft_lab.check.compare.differences import single_step_difference
 from raft_lab.kv import KV, KVServer
 from raft_lab.sim.scenarios import Director
 from sim.told import S1, kinds

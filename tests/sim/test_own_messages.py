@@ -8,8 +8,8 @@ import pytest
 from raft_lab import ActionRefused, Cluster, Envelope, Message, Server, TimeoutNow, as_server, explore, fuzz
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.short_errors import _brief_lines
-from raft_lab.compare.designs import alike
-from raft_lab.compare.differences import differences, is_compared
+from raft_lab.check.compare.designs import alike
+from raft_lab.check.compare.differences import differences, is_compared
 from raft_lab.guard.overrides import mistakes_in_overrides
 from raft_lab.one_page import Raft
 from raft_lab.raft.state import Follower, Leader

@@ -8,7 +8,7 @@ from collections import Counter, defaultdict, deque
 import pytest
 
 from raft_lab import Cluster, HandlerError, RaftLabError, Server, explore, fuzz
-from raft_lab.compare.purity import impurity
+from raft_lab.check.compare.purity import impurity
 from raft_lab.view.lab.encoding.frames import frame
 
 

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import INVARIANTS, Cluster, Command, Entry, Paxos, PaxosShop, Server, explore, invariant, with_quorums
-from raft_lab.relatives.paxos import OwnTerms
-from raft_lab.relatives.promises import OF_CONSENSUS, OF_PAXOS
+from raft_lab.raft.relatives.paxos import OwnTerms
+from raft_lab.raft.relatives.promises import OF_CONSENSUS, OF_PAXOS
 from raft_lab.sim.invariants import Invariant, Scope
 from raft_lab.sim.invariants.promised import not_promised_by
 from raft_lab.sim.scenarios import Director, relatives

@@ -6,9 +6,9 @@ import weakref
 import pytest
 
 from raft_lab import Cluster, Paxos, Server, Shop, as_server, with_quorums, without
+from raft_lab.check.search.memo import MemoizedServer
 from raft_lab.histories.recorder import Recorder, recorder_for
 from raft_lab.one_page import Raft
-from raft_lab.search.memo import MemoizedServer
 from raft_lab.sim.external import ExternalServer
 from raft_lab.sim.traits import ServerTraits
 

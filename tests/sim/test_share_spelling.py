@@ -7,7 +7,7 @@ import pytest
 
 from raft_lab import ActionRefused, Cluster, Paxos, Server, Shop, TraceError, with_quorums, with_rules
 from raft_lab.base.files import Unreadable
-from raft_lab.search.memo import MemoizedServer
+from raft_lab.check.search.memo import MemoizedServer
 from raft_lab.sim.actions import Arguments, Instruct, Propose
 from raft_lab.sim.saved import links, share
 from raft_lab.sim.saved.action_text import action_text, read_action

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 import raft_lab
-from raft_lab.clauses import catalogue
 from raft_lab.game import LEVELS, Board, Level, MoveRefused, Play
+from raft_lab.sim.clauses import catalogue
 from raft_lab.sim.shop.orders import Order
 from raft_lab.view.game.session import GameSession
 from raft_lab.view.game.widget import linked_game

@@ -3,8 +3,8 @@
 import pytest
 
 from raft_lab import RaftLabError, course
-from raft_lab.clauses.catalogue import course_rules, find, struck_in
-from raft_lab.clauses.clause import Harm
+from raft_lab.sim.clauses.catalogue import course_rules, find, struck_in
+from raft_lab.sim.clauses.clause import Harm
 from raft_lab.view.lab.client_requests.client_record import record_of
 from raft_lab.view.strips.recipe import has_pods, has_shop, recipe_for
 from raft_lab.view.strips.strip import strips_of

@@ -6,7 +6,7 @@ from xml.etree import ElementTree
 import pytest
 
 from raft_lab import RaftLabError, course
-from raft_lab.clauses.catalogue import course_rules, find
+from raft_lab.sim.clauses.catalogue import course_rules, find
 from raft_lab.view import palette
 from raft_lab.view.assets import STATIC
 from raft_lab.view.strips.facts import Tally

@@ -5,7 +5,7 @@ from collections import defaultdict
 
 import pytest
 
-from raft_lab.clauses.catalogue import course_rules, find
+from raft_lab.sim.clauses.catalogue import course_rules, find
 from raft_lab.view.palette import ALARM
 from raft_lab.view.strips.figure import figure
 from raft_lab.view.strips.panel import drawing_of

@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from raft_lab.clauses.catalogue import course_rules, find
-from raft_lab.clauses.clause import Harm
+from raft_lab.sim.clauses.catalogue import course_rules, find
+from raft_lab.sim.clauses.clause import Harm
 from raft_lab.view.strips.panel import description_of, drawing_of
 from raft_lab.view.strips.strip import strips_of
 

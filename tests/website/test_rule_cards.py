@@ -5,7 +5,7 @@ import pytest
 from browser.driver import Axe, expect
 from browser.talk import MOST_PRESSES, WORDS_AT_REST
 from raft_lab import course
-from raft_lab.clauses.catalogue import course_rules
+from raft_lab.sim.clauses.catalogue import course_rules
 
 pytestmark = pytest.mark.slow
 

@@ -10,6 +10,7 @@ from typing import Self
 
 from raft_lab.base.errors import TOO_MUCH_WORK
 from raft_lab.base.values import FrozenMap
+from raft_lab.check.compare.baseline import Baseline
 from raft_lab.check.directed_runs.continuation import Harmed
 from raft_lab.check.directed_runs.floods import Allowance, OutOfSteps, flood_among
 from raft_lab.check.directed_runs.promises.every_step import mistakes_in
@@ -17,7 +18,6 @@ from raft_lab.check.directed_runs.server_step import ServerStep, useful_actions
 from raft_lab.check.directed_runs.trial import Broken, Trial, event_of
 from raft_lab.check.harm import HarmCheck
 from raft_lab.check.stale_reads import Performed
-from raft_lab.compare.baseline import Baseline
 from raft_lab.raft import Message, Noop, Outcome, Server, State
 from raft_lab.raft.messages import PreVote, RequestVote
 from raft_lab.raft.own_messages import is_own

@@ -9,7 +9,7 @@ from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.severity import Severity
 from raft_lab.check.harm import HARMS
 from raft_lab.check.own_commands import HOW_TO_REACH_A_HANDLER
-from raft_lab.clauses.catalogue import reminder_of
+from raft_lab.sim.clauses.catalogue import reminder_of
 from raft_lab.sim.tape import ViolationKind
 
 if TYPE_CHECKING:

@@ -5,6 +5,7 @@ from contextlib import suppress
 from statistics import mean
 
 from raft_lab.base.values import Value
+from raft_lab.check.compare.baseline import Baseline
 from raft_lab.check.directed_runs.continuation import Harmed
 from raft_lab.check.directed_runs.harm_trial import HarmTrial
 from raft_lab.check.directed_runs.trial import Broken
@@ -12,7 +13,6 @@ from raft_lab.check.fuzz.generation.performances import Performance, performance
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.recovery.liveness import PROGRESS, recover
 from raft_lab.check.fuzz.replaying import after_trouble
-from raft_lab.compare.baseline import Baseline
 from raft_lab.raft import Server, with_rules
 from raft_lab.sim.traits import ServerTraits
 

@@ -7,6 +7,8 @@ from dataclasses import replace
 from math import ceil
 from typing import TypeVar
 
+from raft_lab.check.compare.baseline import Baseline
+from raft_lab.check.compare.situations import situation
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.directed_runs.continuation import Harmed, harm_after
 from raft_lab.check.directed_runs.floods import CUT_SHORT, Allowance, OutOfSteps
@@ -22,8 +24,6 @@ from raft_lab.check.fuzz.run_result import RunResult
 from raft_lab.check.fuzz.severity import Severity, severity_of_lead
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.check.fuzz.variants import lacks_no_op_of
-from raft_lab.compare.baseline import Baseline
-from raft_lab.compare.situations import situation
 from raft_lab.raft import Outcome, Server
 from raft_lab.sim import World
 from raft_lab.sim.actions import Crash

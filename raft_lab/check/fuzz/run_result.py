@@ -3,10 +3,10 @@
 from collections.abc import Mapping
 
 from raft_lab.base.values import FrozenMap, Value
+from raft_lab.check.compare.shortcuts import Shortcut
+from raft_lab.check.compare.situations.situation import Situation
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.severity import Severity
-from raft_lab.compare.shortcuts import Shortcut
-from raft_lab.compare.situations.situation import Situation
 from raft_lab.sim import Violation
 
 

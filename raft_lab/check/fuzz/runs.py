@@ -7,6 +7,7 @@ from dataclasses import replace
 from raft_lab.base.garbage import seldom_collecting
 from raft_lab.base.guesses import guides_arguments
 from raft_lab.base.values import FrozenMap
+from raft_lab.check.compare.purity import impurity
 from raft_lab.check.fuzz.arguments import (
     DEFAULT_ACTIONS,
     DEFAULT_FINDINGS,
@@ -25,7 +26,6 @@ from raft_lab.check.fuzz.mixes import USUAL_COMMANDS, Mix
 from raft_lab.check.fuzz.report import Finding, FuzzReport
 from raft_lab.check.fuzz.variants import is_changed_raft
 from raft_lab.check.own_commands import check_commands
-from raft_lab.compare.purity import impurity
 from raft_lab.raft import Server, base
 
 __all__ = ["AHEAD", "TASK", "Finding", "FuzzReport", "fuzz"]

@@ -6,7 +6,7 @@ from dataclasses import replace
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.explore import Report, explore
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
-from raft_lab.search.moves import Bounds
+from raft_lab.check.search.moves import Bounds
 from raft_lab.sim import Action, Cluster, Violation, World, actions as act
 from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS
 from raft_lab.sim.invariants.of_the_shop import SHOP_INVARIANTS

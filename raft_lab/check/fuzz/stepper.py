@@ -5,9 +5,9 @@ from copy import copy
 from dataclasses import fields, replace
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.check.compare.baseline import Baseline, ComparedRun
 from raft_lab.check.harm import HarmCheck
 from raft_lab.check.stale_reads import Performed, why_not_linearizable
-from raft_lab.compare.baseline import Baseline, ComparedRun
 from raft_lab.histories.recorder import recorder_for
 from raft_lab.raft import Message
 from raft_lab.sim import Timing, Transition, UnknownName, Violation, World, actions as act

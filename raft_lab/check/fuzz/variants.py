@@ -3,9 +3,9 @@
 import functools
 from typing import Any
 
-from raft_lab.clauses.catalogue import struck_in
 from raft_lab.raft import Server, base
 from raft_lab.raft.switching import without
+from raft_lab.sim.clauses.catalogue import struck_in
 from raft_lab.sim.traits import ServerTraits
 
 

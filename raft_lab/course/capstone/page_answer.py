@@ -8,8 +8,8 @@ from types import FunctionType
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.check.compare.purity import refuse_impure
 from raft_lab.check.directed_runs.directed_run import CRASH, LEADER
-from raft_lab.compare.purity import refuse_impure
 from raft_lab.course.capstone.own_work import borrowed
 from raft_lab.course.capstone.partner import partner
 from raft_lab.course.capstone.stages import names_that_play, names_up_to

@@ -9,7 +9,6 @@ from dataclasses import dataclass, replace
 from typing import Any, ClassVar, NamedTuple
 
 from raft_lab.base.errors import TOO_MUCH_WORK, HandlerError
-from raft_lab.clauses.catalogue import quote
 from raft_lab.course.challenges.agents import Agent, Contestant, Conversation
 from raft_lab.course.challenges.python_mistakes import advice_on
 from raft_lab.course.challenges.story import Harm, Story
@@ -21,6 +20,7 @@ from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, evidence
 from raft_lab.guard.printing import silence
 from raft_lab.guard.student_code import student_code
 from raft_lab.sim.choices import Choices
+from raft_lab.sim.clauses.catalogue import quote
 
 
 class Script(NamedTuple):

@@ -2,7 +2,7 @@
 
 import sys
 
-from raft_lab.compare.purity import OUTSIDE
+from raft_lab.check.compare.purity import OUTSIDE
 from raft_lab.guard.student_code import global_names, imports_in, outside_values, package_of, student_code
 from raft_lab.sim.traits import ServerTraits
 

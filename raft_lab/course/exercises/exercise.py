@@ -14,16 +14,16 @@ from typing import ClassVar, NamedTuple
 from raft_lab import Bounds, Cluster, Counterexample, HandlerError, Server
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.values import Value
+from raft_lab.check.compare.differences import Difference, compare_in, departure, differences, needs_own_runs
+from raft_lab.check.compare.purity import refuse_impure, share_verdict
+from raft_lab.check.compare.situations.drawn import Drawn, drawn_situations, planned_runs, possible_in
+from raft_lab.check.compare.situations.situation import Situation
+from raft_lab.check.compare.situations.small import small_situations
+from raft_lab.check.compare.situations.topics import Topic, topics_of
+from raft_lab.check.compare.wording import extent_in_words
 from raft_lab.check.fuzz.campaign import random_runs
 from raft_lab.check.fuzz.mixes import SWARM, Mix
 from raft_lab.check.fuzz.plan import Plan
-from raft_lab.compare.differences import Difference, compare_in, departure, differences, needs_own_runs
-from raft_lab.compare.purity import refuse_impure, share_verdict
-from raft_lab.compare.situations.drawn import Drawn, drawn_situations, planned_runs, possible_in
-from raft_lab.compare.situations.situation import Situation
-from raft_lab.compare.situations.small import small_situations
-from raft_lab.compare.situations.topics import Topic, topics_of
-from raft_lab.compare.wording import extent_in_words
 from raft_lab.course.exercises.allowed import changes_the_checks, not_allowed
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer

@@ -7,13 +7,13 @@ instructor's `Exercise` has no such tests, so it always searches.
 
 import functools
 
-from raft_lab.compare.differences import Difference, compare_in
-from raft_lab.compare.purity import refuse_impure
-from raft_lab.compare.situations.drawn import possible_in, sample_runs
-from raft_lab.compare.situations.runs import PlannedRun
-from raft_lab.compare.situations.situation import Situation, kind_of, size
-from raft_lab.compare.situations.small import handmade_situations
-from raft_lab.compare.situations.topics import Topic, topics_of
+from raft_lab.check.compare.differences import Difference, compare_in
+from raft_lab.check.compare.purity import refuse_impure
+from raft_lab.check.compare.situations.drawn import possible_in, sample_runs
+from raft_lab.check.compare.situations.runs import PlannedRun
+from raft_lab.check.compare.situations.situation import Situation, kind_of, size
+from raft_lab.check.compare.situations.small import handmade_situations
+from raft_lab.check.compare.situations.topics import Topic, topics_of
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.own_methods import replaces_only

@@ -24,7 +24,7 @@ _SOLVED_ELSEWHERE = {
     "may-write": ("kube.search.fences._accept_unless_older", "kube.clauses.fencing.FencedPrinter.admits"),
     "may-take-over": ("kube.election.elector.LeaderElector.is_lease_valid",),
     "invariant": ("sim.invariants.of_raft.commits.committed_instead",),  # our invariant calls it at each conflict
-    "choose": ("relatives.paxos.Paxos.choose",),
+    "choose": ("raft.relatives.paxos.Paxos.choose",),
 }
 """For each task, our functions that solve it, apart from the methods that it takes out of `Server`."""
 

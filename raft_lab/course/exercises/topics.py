@@ -7,8 +7,8 @@ situation, every starting scenario and every random action in which a snapshot o
 from collections.abc import Collection
 from dataclasses import replace
 
+from raft_lab.check.compare.situations.topics import Topic
 from raft_lab.check.fuzz.mixes import Mix
-from raft_lab.compare.situations.topics import Topic
 
 EVERYTHING = frozenset(Topic)
 

@@ -14,7 +14,7 @@ from raft_lab.course.exercises.record import Record
 from raft_lab.guard.printing import silence
 
 if TYPE_CHECKING:  # a lab that only gives a tick need not load the comparisons
-    from raft_lab.compare.differences import Difference
+    from raft_lab.check.compare.differences import Difference
 
 # The layers of a check, in order. Saved results contain these names, but no report shows them.
 SITUATIONS = "small situations"

@@ -1,7 +1,7 @@
 """Lesson 01: leader election."""
 
 from raft_lab import Bounds, Cluster, RequestVote
-from raft_lab.compare.situations.topics import Topic
+from raft_lab.check.compare.situations.topics import Topic
 from raft_lab.course.exercises.exercise import new_cluster, opened_by_raft
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, ever, leaders

@@ -6,7 +6,7 @@ from itertools import dropwhile
 
 from raft_lab import Bounds, Cluster, Log, Server, with_rules
 from raft_lab.base.authorship import is_ours
-from raft_lab.compare.situations.topics import Topic
+from raft_lab.check.compare.situations.topics import Topic
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.exercise import new_cluster, opened_by_raft
 from raft_lab.course.exercises.feedback.lines import lines_run

@@ -7,9 +7,9 @@ from itertools import pairwise
 from typing import Any, cast
 
 from raft_lab import Bounds, Cluster, HandlerError, InstallSnapshot, Log, Server, Shop, Snapshot, State
-from raft_lab.compare.differences import Difference, difference
-from raft_lab.compare.situations.situation import Crash, Situation, make_state
-from raft_lab.compare.situations.topics import Topic
+from raft_lab.check.compare.differences import Difference, difference
+from raft_lab.check.compare.situations.situation import Crash, Situation, make_state
+from raft_lab.check.compare.situations.topics import Topic
 from raft_lab.course.challenges.challenge import Challenge
 from raft_lab.course.challenges.chunks import ChunksRun
 from raft_lab.course.exercises.check_modes import is_brief

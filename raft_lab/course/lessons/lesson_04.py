@@ -3,8 +3,8 @@
 from itertools import pairwise
 
 from raft_lab import Bounds, Cluster, Command, Server, Shop, with_rules
-from raft_lab.compare.differences import Difference
-from raft_lab.compare.situations.topics import Topic
+from raft_lab.check.compare.differences import Difference
+from raft_lab.check.compare.situations.topics import Topic
 from raft_lab.course.challenges.challenge import Challenge
 from raft_lab.course.challenges.moving import MovingRun
 from raft_lab.course.exercises.check_modes import is_brief

@@ -20,7 +20,7 @@ from raft_lab import (
     Snapshot,
     without,
 )
-from raft_lab.compare.situations.situation import THREE, make_leader, make_state
+from raft_lab.check.compare.situations.situation import THREE, make_leader, make_state
 from raft_lab.course.exercises.feedback.sessions import first_wrong_command
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any
 
 from raft_lab import HandlerError, RaftLabError, Server, State
 from raft_lab.base.errors import FailureKind, failure_kind_of
-from raft_lab.compare.differences import stepped
-from raft_lab.compare.purity import refuse_impure
-from raft_lab.compare.situations.situation import Situation
+from raft_lab.check.compare.differences import stepped
+from raft_lab.check.compare.purity import refuse_impure
+from raft_lab.check.compare.situations.situation import Situation
 from raft_lab.course.challenges.agents import ProgramAgent
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.own_methods import is_plain, own_methods

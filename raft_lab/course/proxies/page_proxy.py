@@ -3,13 +3,13 @@
 import functools
 from typing import Any, ClassVar, cast
 
-from raft_lab.compare.situations.situation import Crash
+from raft_lab.check.compare.situations.situation import Crash
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.proxies.asking import Asker
 from raft_lab.course.proxies.protocol import ProxyRequest, Rules, StepInput, Variant
 from raft_lab.one_page.host import Hosted
 from raft_lab.raft import Event, Log, Outcome, Server, State
-from raft_lab.relatives.fixed_members import FixedMembers
+from raft_lab.raft.relatives.fixed_members import FixedMembers
 from raft_lab.sim.shop.server import Shop
 
 

@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, NoReturn, cast
 from raft_lab import Shop, TraceError
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import FrozenMap
-from raft_lab.compare.situations.situation import Crash
+from raft_lab.check.compare.situations.situation import Crash
 from raft_lab.course.exercises.check_modes import without_records
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task

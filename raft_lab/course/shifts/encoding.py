@@ -4,13 +4,13 @@ from dataclasses import asdict
 from functools import cache
 from typing import Any
 
-from raft_lab.clauses.clause import Harm
-from raft_lab.clauses.panel_facts import Row
-from raft_lab.clauses.script import SEAT
 from raft_lab.course.shifts.dealing import Decision
 from raft_lab.course.shifts.role import Option
 from raft_lab.course.shifts.server_role import clause_named
 from raft_lab.course.shifts.sight import in_words
+from raft_lab.sim.clauses.clause import Harm
+from raft_lab.sim.clauses.panel_facts import Row
+from raft_lab.sim.clauses.script import SEAT
 from raft_lab.view.payload import Json
 from raft_lab.view.picture.pen import QUIET
 from raft_lab.view.strips.panel import Layout, Panel

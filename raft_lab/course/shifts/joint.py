@@ -3,7 +3,6 @@
 from collections.abc import Callable
 
 from raft_lab.base.words import names
-from raft_lab.clauses.script import Script
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.leader import Reply, commit_index_after, confirmations_after, is_news
 from raft_lab.course.shifts.role import Option, Trap
@@ -12,6 +11,7 @@ from raft_lab.course.shifts.sight import Group, Letter, Sight, log_of
 from raft_lab.raft import Server
 from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.sim import Cluster
+from raft_lab.sim.clauses.script import Script
 from raft_lab.sim.scenarios.membership import ready_to_grow
 from raft_lab.sim.shop.server import Shop
 

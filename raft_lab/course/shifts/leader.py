@@ -1,6 +1,5 @@
 """The second shift of lesson 02: a follower confirms entries, and the reader chooses how far to commit."""
 
-from raft_lab.clauses.script import customer_of
 from raft_lab.course.problems.runs import SMALL_STEPS
 from raft_lab.course.shifts.role import Option, Trap
 from raft_lab.course.shifts.server_role import Arrival, ServerRole, lacking
@@ -8,6 +7,7 @@ from raft_lab.course.shifts.sight import Confirmation, Sight, log_of
 from raft_lab.raft import Server, State
 from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.raft.state import Leader as Leading
+from raft_lab.sim.clauses.script import customer_of
 from raft_lab.sim.given_logs.terms import entries, majority_of
 from raft_lab.sim.shop.server import Shop
 

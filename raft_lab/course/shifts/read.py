@@ -1,7 +1,5 @@
 """The shift of lesson 05: Mia asks the reader about a seat, and the reader answers from its table, or waits."""
 
-from raft_lab.clauses.clause import open_shop
-from raft_lab.clauses.script import SEAT, Script, owner_in
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.problems.runs import SMALL_STEPS
 from raft_lab.course.shifts.role import Option, Trap
@@ -12,6 +10,8 @@ from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.raft.state import Leader, ReadDone, ReadRequest
 from raft_lab.raft.switching import with_rules
 from raft_lab.sim import Cluster
+from raft_lab.sim.clauses.clause import open_shop
+from raft_lab.sim.clauses.script import SEAT, Script, owner_in
 from raft_lab.sim.shop.server import Shop
 
 News = Arrival[AppendEntriesReply | ReadRequest]

@@ -5,10 +5,6 @@ from collections.abc import Callable, Hashable, Iterator
 from functools import cache
 from typing import Any, ClassVar, Generic, NamedTuple, TypeVar
 
-from raft_lab.clauses.catalogue import CourseRule, find
-from raft_lab.clauses.clause import Clause, open_shop
-from raft_lab.clauses.script import Script
-from raft_lab.clauses.twins import play
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.role import Meeting, Role, Trap
 from raft_lab.raft import Message, Server, State
@@ -17,6 +13,10 @@ from raft_lab.raft.switching import with_rules, without
 from raft_lab.sim import Cluster, Step
 from raft_lab.sim.actions import Deliver, Read
 from raft_lab.sim.behaviour import Behaviour
+from raft_lab.sim.clauses.catalogue import CourseRule, find
+from raft_lab.sim.clauses.clause import Clause, open_shop
+from raft_lab.sim.clauses.script import Script
+from raft_lab.sim.clauses.twins import play
 from raft_lab.sim.shop.server import Shop
 
 MOST_ENTRIES = 5  # these fit side by side on a phone

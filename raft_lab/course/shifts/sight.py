@@ -2,8 +2,8 @@
 
 from raft_lab.base.values import Value
 from raft_lab.base.words import names
-from raft_lab.clauses.script import customer_of
 from raft_lab.raft import Configuration, Entry, Snapshot, State
+from raft_lab.sim.clauses.script import customer_of
 
 
 class Slip(Value):

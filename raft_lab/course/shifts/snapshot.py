@@ -2,8 +2,6 @@
 
 from typing import NamedTuple
 
-from raft_lab.clauses.clause import open_shop
-from raft_lab.clauses.script import Script
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.role import Option, Trap
 from raft_lab.course.shifts.server_role import CUSTOMERS, MOST_ENTRIES, Arrival, ServerRole, lacking
@@ -12,6 +10,8 @@ from raft_lab.raft import Server
 from raft_lab.raft.messages import InstallSnapshot
 from raft_lab.raft.state import Follower
 from raft_lab.sim import Cluster
+from raft_lab.sim.clauses.clause import open_shop
+from raft_lab.sim.clauses.script import Script
 from raft_lab.sim.shop.server import Shop
 
 Install = Arrival[InstallSnapshot]

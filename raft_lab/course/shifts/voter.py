@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 
-from raft_lab.clauses.script import Script
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.role import Option, Trap
 from raft_lab.course.shifts.server_role import MOST_ENTRIES, Arrival, ServerRole, lacking
@@ -11,6 +10,7 @@ from raft_lab.raft import Server
 from raft_lab.raft.messages import RequestVote, RequestVoteReply
 from raft_lab.raft.state import Follower
 from raft_lab.sim import Cluster
+from raft_lab.sim.clauses.script import Script
 from raft_lab.sim.shop.server import Shop
 
 Request = Arrival[RequestVote]

@@ -2,10 +2,10 @@
 
 from functools import partial
 
-from raft_lab.clauses.changes import Line
-from raft_lab.clauses.script import SEAT, Caption
 from raft_lab.kube.clauses.overlap import WithDeadline, outstay_the_gap
 from raft_lab.kube.clauses.pod_script import PodScript, pod_clause, pods_with
+from raft_lab.sim.clauses.changes import Line
+from raft_lab.sim.clauses.script import SEAT, Caption
 
 
 def _lead_again(s: PodScript) -> None:

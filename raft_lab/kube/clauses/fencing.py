@@ -2,10 +2,10 @@
 
 from functools import partial
 
-from raft_lab.clauses.changes import Line, Part
-from raft_lab.clauses.script import Caption
 from raft_lab.kube.clauses.pod_script import PodScript, pod_clause
 from raft_lab.kube.clauses.printer import Printer, PrintJob
+from raft_lab.sim.clauses.changes import Line, Part
+from raft_lab.sim.clauses.script import Caption
 
 
 class FencedPrinter(Printer):

@@ -2,12 +2,12 @@
 
 from collections.abc import Callable
 
-from raft_lab.clauses.changes import Line
-from raft_lab.clauses.clause import SOLD_TWICE
-from raft_lab.clauses.script import Caption
 from raft_lab.kv import Put, mod_revision
 from raft_lab.kv.clauses.store_script import StoreScript, store_clause
 from raft_lab.kv.protocol.requests import Compare
+from raft_lab.sim.clauses.changes import Line
+from raft_lab.sim.clauses.clause import SOLD_TWICE
+from raft_lab.sim.clauses.script import Caption
 
 _IN_THE_LESSON = "In the lesson’s elector:"
 

@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 from itertools import pairwise
 
-from raft_lab.clauses.panel_facts import Bar, BarKind
 from raft_lab.kube import scenarios
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.timeline import DOWN, PAUSED, WORKS
+from raft_lab.sim.clauses.panel_facts import Bar, BarKind
 
 _FIRST_PODS_COLOUR = 3  # as in the pods' lab
 _INSTANT_S = 0.1  # a request takes less than this

@@ -6,14 +6,14 @@ The script sells for a pod, but only while that pod's elector lets it work.
 from functools import partial
 from typing import Any, Self
 
-from raft_lab.clauses.clause import SOLD_TWICE, Clause, new_shop
-from raft_lab.clauses.panel_facts import Bar, Customer, Facts, Row, Slip, Stopwatches
-from raft_lab.clauses.script import SEAT, Caption, Script
 from raft_lab.kube import scenarios
 from raft_lab.kube.clauses.pod_bars import clock_s, colour_of, handovers, life_of
 from raft_lab.kube.clauses.printer import Printer, PrintJob
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.sim import Cluster
+from raft_lab.sim.clauses.clause import SOLD_TWICE, Clause, new_shop
+from raft_lab.sim.clauses.panel_facts import Bar, Customer, Facts, Row, Slip, Stopwatches
+from raft_lab.sim.clauses.script import SEAT, Caption, Script
 
 _OTHERS_COLOUR = 0  # grey, so that each colour stands for a pod
 

@@ -1,11 +1,11 @@
 """The clauses of "Taking over". Their lines show only a piece of the answer to the task below the card."""
 
-from raft_lab.clauses.changes import Line
-from raft_lab.clauses.clause import OwnHarm
-from raft_lab.clauses.script import Caption
 from raft_lab.kube.clauses.pod_script import PodScript, pod_clause
 from raft_lab.kube.election.elector import SECOND, elector_with
 from raft_lab.kube.records import LeaderElectionRecord
+from raft_lab.sim.clauses.changes import Line
+from raft_lab.sim.clauses.clause import OwnHarm
+from raft_lab.sim.clauses.script import Caption
 
 _HOUR_S = 3600
 

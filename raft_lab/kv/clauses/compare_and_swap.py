@@ -1,10 +1,10 @@
 """The clauses of "Compare-and-swap". The workers of Ben and Cleo each count one visit."""
 
-from raft_lab.clauses.changes import Line
-from raft_lab.clauses.clause import OwnHarm
-from raft_lab.clauses.script import Caption
 from raft_lab.kv import KeyValue, Put, mod_revision
 from raft_lab.kv.clauses.store_script import StoreScript, store_clause
+from raft_lab.sim.clauses.changes import Line
+from raft_lab.sim.clauses.clause import OwnHarm
+from raft_lab.sim.clauses.script import Caption
 
 _LOST_VISIT = OwnHarm("one visit is lost", "both visits are counted")
 

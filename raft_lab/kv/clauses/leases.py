@@ -3,15 +3,15 @@
 from functools import partial
 from typing import Any
 
-from raft_lab.clauses.changes import Line
-from raft_lab.clauses.clause import SOLD_TWICE, OwnHarm
-from raft_lab.clauses.script import Caption
 from raft_lab.kv import KVServer, Put, create_revision
 from raft_lab.kv.clauses.lock_script import BENS_LEASE, LockScript
 from raft_lab.kv.clauses.store_script import StoreScript, in_etcd, store_clause
 from raft_lab.kv.protocol.requests import LeaseGrant, LeaseRevoke
 from raft_lab.kv.store.leases import expire
 from raft_lab.raft import Command, Entry
+from raft_lab.sim.clauses.changes import Line
+from raft_lab.sim.clauses.clause import SOLD_TWICE, OwnHarm
+from raft_lab.sim.clauses.script import Caption
 
 _TTL_S = 5
 _LOCKED_OUT = OwnHarm("Cleo never gets a ticket", "Cleo gets her ticket", is_a_wait=True)

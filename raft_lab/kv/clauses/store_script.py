@@ -4,13 +4,13 @@ from collections.abc import Iterable
 from functools import partial
 from typing import Self
 
-from raft_lab.clauses.changes import Part
-from raft_lab.clauses.clause import Clause
-from raft_lab.clauses.panel_facts import Customer, Facts, Row, Slip
-from raft_lab.clauses.script import SEAT, Script
 from raft_lab.kv import KV, KeyValue, KVServer
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster, Timing
+from raft_lab.sim.clauses.changes import Part
+from raft_lab.sim.clauses.clause import Clause
+from raft_lab.sim.clauses.panel_facts import Customer, Facts, Row, Slip
+from raft_lab.sim.clauses.script import SEAT, Script
 
 _QUIET = Timing(latency_ms=(1, 1), heartbeat_ms=250, election_timeout_ms=(1e6, 2e6))  # only a script starts elections
 STORE_COLOUR, _CLIENT_COLOUR = 1, 2

@@ -1,10 +1,10 @@
 """The clause of "Timeouts"."""
 
-from raft_lab.clauses.changes import Line
-from raft_lab.clauses.clause import OwnHarm
-from raft_lab.clauses.script import Caption
 from raft_lab.kv import Put
 from raft_lab.kv.clauses.store_script import StoreScript, store_clause
+from raft_lab.sim.clauses.changes import Line
+from raft_lab.sim.clauses.clause import OwnHarm
+from raft_lab.sim.clauses.script import Caption
 
 
 def _repeat_a_put(s: StoreScript) -> None:

@@ -2,12 +2,12 @@
 
 from collections.abc import Iterable
 
-from raft_lab.clauses.changes import Line
-from raft_lab.clauses.clause import OwnHarm
-from raft_lab.clauses.script import Caption
 from raft_lab.kv import KeyValue
 from raft_lab.kv.clauses.store_script import StoreScript, store_clause
 from raft_lab.kv.clients.watch import BaseWatch
+from raft_lab.sim.clauses.changes import Line
+from raft_lab.sim.clauses.clause import OwnHarm
+from raft_lab.sim.clauses.script import Caption
 
 _STALE_PAGE = OwnHarm("the web page still shows Ben in seat 14", "the web page agrees with the store")
 

@@ -1,4 +1,4 @@
-"""Choose the invariants for a class of servers, from its attribute `promises`. See `relatives/promises.py`."""
+"""Choose the invariants for a class of servers, from its attribute `promises`. See `raft/relatives/promises.py`."""
 
 import difflib
 from collections.abc import Collection, Iterable
@@ -65,7 +65,7 @@ def promises_of(traits: ServerTraits) -> frozenset[str] | None:
 def _advice(name: str, known: Collection[str]) -> str:
     if meant := difflib.get_close_matches(name.title(), sorted(known), n=1):
         return f"Did you mean {meant[0]!r}?"
-    return "INVARIANTS and raft_lab.relatives.promises list the names."
+    return "INVARIANTS and raft_lab.raft.relatives.promises list the names."
 
 
 def known_names(names: str | Iterable[str], *others: str) -> frozenset[str]:

@@ -8,8 +8,8 @@ from importlib import import_module
 from typing import Any
 
 SERVERS = {
-    "Paxos": "raft_lab.relatives.paxos",
-    "OwnTerms": "raft_lab.relatives.paxos",
+    "Paxos": "raft_lab.raft.relatives.paxos",
+    "OwnTerms": "raft_lab.raft.relatives.paxos",
     "Copy": "raft_lab.sim.copies",
     "SwitchesAtOnce": "raft_lab.sim.scenarios.membership",
     "PrimaryAndBackup": "raft_lab.sim.shop.backup",

@@ -2,7 +2,7 @@
 
 from typing import ClassVar
 
-from raft_lab.relatives.paxos import Paxos
+from raft_lab.raft.relatives.paxos import Paxos
 from raft_lab.sim.shop.server import Shop
 
 

@@ -8,9 +8,9 @@ from os import PathLike
 from pathlib import Path
 
 from raft_lab.base.files import write_whole
-from raft_lab.clauses.catalogue import CourseRule
-from raft_lab.clauses.clause import Clause
-from raft_lab.clauses.twins import at_first_moment, play
+from raft_lab.sim.clauses.catalogue import CourseRule
+from raft_lab.sim.clauses.clause import Clause
+from raft_lab.sim.clauses.twins import at_first_moment, play
 from raft_lab.view.assets import Script
 from raft_lab.view.lab.encoding.frames import compress
 from raft_lab.view.lab.session import LabSession

@@ -2,8 +2,8 @@
 
 import re
 
-from raft_lab.clauses.catalogue import CourseRule
-from raft_lab.clauses.clause import Clause
+from raft_lab.sim.clauses.catalogue import CourseRule
+from raft_lab.sim.clauses.clause import Clause
 from raft_lab.view.palette import ACCENT, ALARM, FLOOR, INK, LINE, PAPER, SOFT
 from raft_lab.view.picture.pen import MARGIN, QUIET, Block, Font, box, element, escaped, paragraph, placed, stacked
 from raft_lab.view.strips.panel import drawing_of, svg_of

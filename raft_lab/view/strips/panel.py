@@ -9,7 +9,7 @@ from itertools import accumulate, pairwise, zip_longest
 from typing import NamedTuple
 
 from raft_lab.base.words import counted, names
-from raft_lab.clauses.panel_facts import Customer, Facts, Row, SessionRow, Slip
+from raft_lab.sim.clauses.panel_facts import Customer, Facts, Row, SessionRow, Slip
 from raft_lab.view.palette import ACCENT, ALARM_GROUND, FLOOR, FONT, INK, OFF, PAPER, SOFT, WIRE, hue_of
 from raft_lab.view.picture.cards import slip_paper
 from raft_lab.view.picture.clients import customer_head, ticket

@@ -3,10 +3,10 @@
 import json
 from typing import NamedTuple
 
-from raft_lab.clauses.catalogue import CourseRule
-from raft_lab.clauses.changes import Line, Part
-from raft_lab.clauses.clause import Clause
-from raft_lab.clauses.script import Script
+from raft_lab.sim.clauses.catalogue import CourseRule
+from raft_lab.sim.clauses.changes import Line, Part
+from raft_lab.sim.clauses.clause import Clause
+from raft_lab.sim.clauses.script import Script
 
 
 class Recipe(NamedTuple):

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from raft_lab.base.words import names
-from raft_lab.clauses.panel_facts import Bar, BarKind, Stopwatches
+from raft_lab.sim.clauses.panel_facts import Bar, BarKind, Stopwatches
 from raft_lab.view.palette import ACCENT, INK, PAPER, hue_of
 from raft_lab.view.picture.pen import BOLD, PLAIN, QUIET, Font, box, element, label
 

@@ -4,10 +4,10 @@ import functools
 from typing import NamedTuple
 
 from raft_lab.base.words import names
-from raft_lab.clauses.catalogue import CourseRule
-from raft_lab.clauses.clause import Clause, OwnHarm
-from raft_lab.clauses.script import JOINT, OTHER_SEATS, Moment, Script
-from raft_lab.clauses.twins import harm_in_words, outcome_in_words, play_both
+from raft_lab.sim.clauses.catalogue import CourseRule
+from raft_lab.sim.clauses.clause import Clause, OwnHarm
+from raft_lab.sim.clauses.script import JOINT, OTHER_SEATS, Moment, Script
+from raft_lab.sim.clauses.twins import harm_in_words, outcome_in_words, play_both
 from raft_lab.view.payload import Json
 from raft_lab.view.strips.facts import facts_at, tallies
 from raft_lab.view.strips.panel import Layout, Panel, description_of, drawing_of, svg_of

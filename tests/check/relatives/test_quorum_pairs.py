@@ -6,7 +6,7 @@ import pytest
 from bugs.paxos import IgnoresTheVotes
 from raft_lab import Cluster, Paxos, PaxosShop, Server, Shop, with_rules
 from raft_lab.check.quorum_pairs import search_pair, search_pairs
-from raft_lab.relatives.paxos import OwnTerms
+from raft_lab.raft.relatives.paxos import OwnTerms
 
 pytestmark = pytest.mark.slow
 

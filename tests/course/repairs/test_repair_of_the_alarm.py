@@ -11,10 +11,10 @@ import pytest
 
 from course.repairs.searching import can_happen
 from raft_lab import Shop
+from raft_lab.check.search import shoppers
 from raft_lab.course import question
 from raft_lab.course.claim_harms import waiting_without_alarm
 from raft_lab.raft.state import Applied
-from raft_lab.search import shoppers
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 

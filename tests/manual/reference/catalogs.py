@@ -10,9 +10,9 @@ from manual.reference.links import links_on
 from manual.reference.signatures import literal
 from manual.reference.sources import parse
 from raft_lab import RULES, Cluster, Paxos, Server
-from raft_lab.clauses.catalogue import Switch, switches
 from raft_lab.raft.rules import Rule
 from raft_lab.sim import scenarios
+from raft_lab.sim.clauses.catalogue import Switch, switches
 from raft_lab.sim.invariants import Invariant
 from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS
 from raft_lab.sim.invariants.of_own_programs import PROGRAM_INVARIANTS, RERUN_THE_PROGRAM

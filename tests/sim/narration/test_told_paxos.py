@@ -2,8 +2,8 @@
 
 from raft_lab import Paxos, PaxosShop, Server, with_quorums
 from raft_lab.raft.messages import RequestVote, RequestVoteReply, VoteWithEntries
+from raft_lab.raft.relatives.paxos import OwnTerms
 from raft_lab.raft.state import Candidate, Leader
-from raft_lab.relatives.paxos import OwnTerms
 from raft_lab.sim.actions import Heartbeat, Read, Timeout
 from sim.narration.prepared import (
     append,

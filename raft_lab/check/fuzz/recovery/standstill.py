@@ -4,6 +4,7 @@ from dataclasses import replace
 from typing import cast
 
 from raft_lab.base.words import counted, names
+from raft_lab.check.compare.wording import log_in_words, role_in_words
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.generation.relatives import has_own_quorums
@@ -12,7 +13,6 @@ from raft_lab.check.fuzz.recovery.continuation import continue_aside
 from raft_lab.check.fuzz.recovery.liveness import AFTER_THE_RUN, recover, servers_that_owe_progress
 from raft_lab.check.fuzz.shrink import Shrinker, replay
 from raft_lab.check.fuzz.stepper import Stepper
-from raft_lab.compare.wording import log_in_words, role_in_words
 from raft_lab.raft import Server, State
 from raft_lab.sim import Action, World, actions as act
 from raft_lab.sim.tape import ViolationKind

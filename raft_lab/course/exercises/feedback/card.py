@@ -18,8 +18,8 @@ from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.guard.explaining import parts_of
 
 if TYPE_CHECKING:
+    from raft_lab.check.compare.differences import Difference
     from raft_lab.check.counterexample import Counterexample
-    from raft_lab.compare.differences import Difference
     from raft_lab.course.exercises.verdict import Verdict
 
 PAPER = "https://raft.github.io/raft.pdf"

@@ -6,9 +6,9 @@ from dataclasses import replace
 from itertools import islice
 
 from raft_lab import Bounds, Cluster, Counterexample, HandlerError, Server, explore
-from raft_lab.compare.differences import difference
-from raft_lab.compare.situations.drawn import Drawn
-from raft_lab.compare.situations.situation import kind_of
+from raft_lab.check.compare.differences import difference
+from raft_lab.check.compare.situations.drawn import Drawn
+from raft_lab.check.compare.situations.situation import kind_of
 from raft_lab.course.exercises.feedback.searching import explore_from
 from raft_lab.sim.invariants.of_raft.order import SAFETY
 

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from raft_lab.check.explore import Report, explore
-from raft_lab.search.moves import Bounds
+from raft_lab.check.search.moves import Bounds
 from raft_lab.sim import Cluster
 
 

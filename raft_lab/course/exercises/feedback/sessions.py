@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from raft_lab import AppendEntries, Command, Counterexample, HandlerError
-from raft_lab.compare.situations.situation import make_state
+from raft_lab.check.compare.situations.situation import make_state
 from raft_lab.raft import Machine
 from raft_lab.raft.state import Receive
 from raft_lab.sim import World

@@ -10,11 +10,11 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from raft_lab import Bounds, Cluster, Counterexample, RaftLabError, Server
+from raft_lab.check.compare.purity import share_verdict
 from raft_lab.check.fuzz.campaign import random_runs
 from raft_lab.check.fuzz.mixes import USUAL_COMMANDS
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.report import Finding
-from raft_lab.compare.purity import share_verdict
 from raft_lab.course.exercises.feedback.searching import explore_from
 from raft_lab.sim import actions
 from raft_lab.sim.shop.server import as_shop

@@ -5,8 +5,8 @@ from functools import partial
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import FailureKind, HandlerError
-from raft_lab.compare.differences import Difference, failure_in, stepped
-from raft_lab.compare.situations.situation import Situation
+from raft_lab.check.compare.differences import Difference, failure_in, stepped
+from raft_lab.check.compare.situations.situation import Situation
 from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.guard.step import latest_failure

@@ -11,7 +11,6 @@ from typing import Any, NamedTuple
 
 from raft_lab import ActionRefused, Cluster
 from raft_lab.base.errors import FailureKind, HandlerError, failure_kind_of
-from raft_lab.clauses.catalogue import quote
 from raft_lab.course.exercises.function import Case, CaseFailure, FunctionExercise, with_rule
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.lesson_06.race import Exchange, Increment, Race
@@ -25,6 +24,7 @@ from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.keyspace import keyspace
 from raft_lab.kv.store.store import Store
 from raft_lab.sim.choices import Choices
+from raft_lab.sim.clauses.catalogue import quote
 
 _KEY = "visits"
 _OTHER_KEYS = ("hits", "shop/Visits", "page-7")

@@ -5,7 +5,6 @@ import itertools
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
-from raft_lab.clauses.catalogue import quote
 from raft_lab.course.exercises.feedback.shrinking import shrunk
 from raft_lab.course.exercises.function import Case, FunctionExercise, with_rule
 from raft_lab.kv.protocol.requests import DeleteRange, Put, Txn
@@ -14,6 +13,7 @@ from raft_lab.kv.store.keyspace import keyspace
 from raft_lab.kv.store.store import Store
 from raft_lab.kv.store.transactions import MAX_OPERATIONS, carry_out
 from raft_lab.sim.choices import Choices
+from raft_lab.sim.clauses.catalogue import quote
 
 _Transaction = tuple[Put | DeleteRange, ...]
 

@@ -9,11 +9,11 @@ from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 from raft_lab.base.words import exact_seconds
-from raft_lab.clauses.catalogue import quote
 from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_value, with_rule
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.records import LeaderElectionRecord
 from raft_lab.sim.choices import Choices
+from raft_lab.sim.clauses.catalogue import quote
 
 _OWN_CLOCK = f"{quote('Taking over')} The times in the record come from another pod's clock."
 _HOUR = 3_600 * SECOND

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 from raft_lab import ActionRefused, Bounds, Cluster, Counterexample, HandlerError, Server
 from raft_lab.base.words import counted
-from raft_lab.compare.differences import Difference, compare_in, departure, differences, needs_own_runs
-from raft_lab.compare.purity import refuse_impure
-from raft_lab.compare.situations.drawn import drawn_situations
-from raft_lab.compare.situations.topics import Topic
+from raft_lab.check.compare.differences import Difference, compare_in, departure, differences, needs_own_runs
+from raft_lab.check.compare.purity import refuse_impure
+from raft_lab.check.compare.situations.drawn import drawn_situations
+from raft_lab.check.compare.situations.topics import Topic
 from raft_lab.course.exercises.allowed import changes_the_checks, not_allowed
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer

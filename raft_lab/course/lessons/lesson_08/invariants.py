@@ -8,7 +8,6 @@ from raft_lab import Bounds, Counterexample, RaftLabError, Server
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import failure_kind_of
 from raft_lab.check.counterexample import Run
-from raft_lab.clauses.catalogue import title_of
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.exercise import StartingPoint
@@ -24,6 +23,7 @@ from raft_lab.course.lessons.lesson_08.legal_worlds import MAX_SERVERS, legal_wo
 from raft_lab.guard.explaining import explain
 from raft_lab.guard.work_limit import limited
 from raft_lab.sim import Violation, World, scenarios
+from raft_lab.sim.clauses.catalogue import title_of
 
 Predicate = Callable[[World], bool]
 

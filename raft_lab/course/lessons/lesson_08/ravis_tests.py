@@ -6,7 +6,7 @@ So a decision that is always the same is no hidden bug. Students must find a cas
 from collections.abc import Callable
 from typing import NamedTuple
 
-from raft_lab.compare.situations.situation import THREE, entries
+from raft_lab.check.compare.situations.situation import THREE, entries
 from raft_lab.raft import (
     Command,
     Configuration,

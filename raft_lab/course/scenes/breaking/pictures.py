@@ -1,10 +1,10 @@
 """The pictures of lesson 08 that need no search by the reader. They work without a kernel."""
 
 from raft_lab import AppendEntries, AppendEntriesReply, Cluster, RequestVote, Shop, without
-from raft_lab.clauses.catalogue import switch_named, title_of
 from raft_lab.course.scenes.breaking.film import as_tape, as_text, film_until, steps_with_captions
 from raft_lab.course.scenes.breaking.labs import run_of_suspect
 from raft_lab.sim import Step
+from raft_lab.sim.clauses.catalogue import switch_named, title_of
 from raft_lab.view.lab.encoding.clients import encode_layer
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture

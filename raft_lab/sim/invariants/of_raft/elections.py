@@ -1,8 +1,8 @@
 """Raft's invariants about terms, votes and roles."""
 
 from raft_lab.raft.messages import PreVote, PreVoteReply
+from raft_lab.raft.relatives.paxos import OwnTerms
 from raft_lab.raft.state import Candidate, Follower, PreCandidate, State
-from raft_lab.relatives.paxos import OwnTerms
 from raft_lab.sim.actions import Crash
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.invariants.alarms import Alarm

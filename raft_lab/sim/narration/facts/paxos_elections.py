@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from raft_lab.base.words import names
 from raft_lab.raft import Entry, Noop, messages as rpc
-from raft_lab.relatives.paxos import OwnTerms
+from raft_lab.raft.relatives.paxos import OwnTerms
 from raft_lab.sim.narration.facts.commands import operation_of
 from raft_lab.sim.narration.facts.paxos_state import reported_logs
 from raft_lab.sim.narration.facts.server_step import ServerStep, entry_at

@@ -9,8 +9,8 @@ from typing import Any, TypeVar, cast
 
 from raft_lab import HandlerError
 from raft_lab.base.errors import TOO_MUCH_WORK, FailureKind
+from raft_lab.check.compare.purity import as_bag
 from raft_lab.check.counterexample import Counterexample
-from raft_lab.compare.purity import as_bag
 from raft_lab.course.capstone.verdict import CapstoneVerdict
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.puzzle import RunExercise

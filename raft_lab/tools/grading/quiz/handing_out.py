@@ -15,10 +15,10 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable, write_whole
-from raft_lab.clauses import catalogue
 from raft_lab.course.quiz.codes import PLACES, PuzzleCode, codes_in, task_name, title_of
 from raft_lab.game.personal.kinds import TOPICS
 from raft_lab.game.personal.making import PuzzleMaker, Solved
+from raft_lab.sim.clauses import catalogue
 from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.classroom.tables import as_csv
 from raft_lab.tools.grading.quiz.answers import answer_in

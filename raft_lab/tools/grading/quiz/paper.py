@@ -7,12 +7,12 @@ from string import ascii_uppercase
 from typing import Any, NamedTuple
 
 from raft_lab import __version__
-from raft_lab.clauses import catalogue
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.safety.changes import MEANING_OF_SAFE, RaftChange, raft_changes
 from raft_lab.course.shifts.dealing import Decision, random_decision
 from raft_lab.course.shifts.roles import ROLES, role_named
 from raft_lab.course.shifts.still import sight_svg
+from raft_lab.sim.clauses import catalogue
 from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.quiz.owners import Owners
 from raft_lab.tools.grading.quiz.printed import TEMPLATES, Printed, label_for, write_pages

@@ -3,11 +3,11 @@
 import json
 from collections.abc import Sequence
 
-from raft_lab.clauses import catalogue
 from raft_lab.course.copies.notebook_files import code_cell, markdown_cell, new_notebook
 from raft_lab.course.quiz.codes import PuzzleCode, task_name, title_of
 from raft_lab.game.level import Level
 from raft_lab.game.personal.puzzle import MOVES
+from raft_lab.sim.clauses import catalogue
 from raft_lab.tools.grading.plain_text import as_written
 
 NAME = "raft-quiz"

@@ -16,8 +16,8 @@ import sys
 import time
 
 import raft_lab
-from raft_lab.compare.situations.drawn import sample_runs
-from raft_lab.compare.situations.small import KINDS, small_situations
+from raft_lab.check.compare.situations.drawn import sample_runs
+from raft_lab.check.compare.situations.small import KINDS, small_situations
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.earlier.names import MOVED
@@ -34,8 +34,6 @@ _FOR_ANSWERS = (
     "guard",
     "sim",
     "histories",
-    "search",
-    "compare",
     "check",
     "kv",
     "kube",

@@ -28,9 +28,9 @@ from raft_lab.tools.website.kernel.packs import HOMES
 from raft_lab.tools.website.kernel.unpacking import BOOT_ZIP, FIRST_PACK, LIBRARY, PACKAGES
 
 EXERCISES = (
+    "check/compare/",
     "check/explore.py",
     "check/fuzz/",
-    "compare/",
     "course/exercises/",
     "course/figure_8.py",
     "course/lessons/lesson_0",
@@ -44,7 +44,6 @@ EXERCISES = (
 ADVANCED = (
     "check/quorum_pairs.py",
     "check/rounds.py",
-    "clauses/twins.py",
     "course/card/",
     "course/challenges/",
     "course/claim_harms.py",
@@ -84,6 +83,7 @@ ADVANCED = (
     "game/personal/",
     "histories/",
     "guard/drift.py",
+    "sim/clauses/twins.py",
     "sim/given_logs/future.py",
     "sim/given_logs/layout.py",
     "sim/given_logs/notation.py",
@@ -206,10 +206,10 @@ _SHOWN_TO_READERS = f"{_OURS}one_page/raft.py"  # lesson 14 needs its source
 _WITHOUT_DOCSTRINGS = 2  # a level of optimization
 _INTERNAL = (
     "base/",
+    "check/compare/",
     "check/fuzz/generation/",
     "check/fuzz/recovery/",
-    "clauses/",
-    "compare/",
+    "check/search/",
     "course/copies/",
     "course/exercises/feedback/",
     "course/lessons/lesson_",
@@ -217,7 +217,7 @@ _INTERNAL = (
     "course/runs/",
     "histories/formats/",
     "guard/",
-    "search/",
+    "sim/clauses/",
     "sim/cluster/awaited.py",
     "sim/cluster/blocks.py",
     "sim/cluster/checking.py",

@@ -7,7 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from raft_lab.base.lessons_folder import PACKAGE
+from raft_lab.base.lessons_folder import FOR_JUPYTER
 from raft_lab.base.terminal import pip_install
 from raft_lab.tools.website.errors import CannotPublish
 from raft_lab.view.payload import Json
@@ -76,7 +76,7 @@ def build_lite(work: Path, pyodide: Path | None, packages: Json) -> None:
 
 def _write_configuration(work: Path, lock: Json) -> None:
     extensions = [Path(sys.prefix, "share", "jupyter", "labextensions", name) for name in _EXTENSIONS]
-    extensions += (PACKAGE / "labextensions").iterdir()
+    extensions += (FOR_JUPYTER / "labextensions").iterdir()
     build = {
         "contents": [str(work / "files")],
         "output_dir": str(work / "site"),

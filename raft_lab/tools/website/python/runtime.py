@@ -12,7 +12,7 @@ from pathlib import Path
 from raft_lab.tools.website.errors import CannotPublish
 
 _PACKAGES = ("raft_lab", "lazy_loader", "traitlets", "tqdm", "yaml")  # all of them work without compiled modules
-_LEFT_OUT = {"__pycache__", "_lessons", "labconfig", "labextensions", "templates"}
+_LEFT_OUT = {"__pycache__", "_lessons", "jupyter", "templates"}
 _SUFFIXES_LEFT_OUT = (".js", ".ts", ".md", ".png", ".proto", ".so", ".pyd")  # the page itself loads the scripts
 _LINES_OF_A_FAILURE = 15
 

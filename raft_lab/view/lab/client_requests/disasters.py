@@ -6,7 +6,7 @@ from enum import IntEnum, auto
 from pathlib import Path
 from typing import NamedTuple
 
-from raft_lab.relatives.promises import NOTHING_LOST
+from raft_lab.raft.relatives.promises import NOTHING_LOST
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.invariants.alarms import Alarm, alarm_of, risk_of
 from raft_lab.sim.invariants.of_raft.order import SAFETY

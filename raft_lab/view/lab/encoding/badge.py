@@ -1,9 +1,9 @@
 """The badge in a lab's band, which says how the servers differ from Raft."""
 
 from raft_lab.base.authorship import is_all_ours
-from raft_lab.clauses.catalogue import find
 from raft_lab.raft.switching import HANDLERS_OF, WITHOUT
 from raft_lab.sim import Step
+from raft_lab.sim.clauses.catalogue import find
 from raft_lab.sim.tape import UNTIL_STEP
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.relatives import name_of_relative

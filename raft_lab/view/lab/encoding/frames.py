@@ -16,9 +16,9 @@ from collections.abc import Callable
 from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
-from raft_lab.clauses.catalogue import switches
 from raft_lab.raft import Command, State
 from raft_lab.sim import World, actions
+from raft_lab.sim.clauses.catalogue import switches
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.cluster.history import step_code
 from raft_lab.sim.saved import links, share

@@ -1,0 +1,52 @@
+"""The optional rule "Check-quorum"."""
+
+from raft_lab.sim.clauses import moments
+from raft_lab.sim.clauses.clause import Clause, Harm
+from raft_lab.sim.clauses.script import Caption, Script
+
+TWO_TIMEOUTS_MS = 600
+"""Check-quorum has noticed a lost majority by then."""
+
+
+def _order_from_a_lonely_leader(s: Script) -> None:
+    s.begin().tear("S1").elect("S3", "S2").heartbeat("S3")
+    s.moment(
+        Caption(
+            "S1 is cut off, and S3 replaces it.",
+            "No message can tell S1 of the higher term.",
+            fact=s.leads("S1") and s.leads("S3"),
+        )
+    )
+    s.attempt("run", TWO_TIMEOUTS_MS).arrive("Ben").take_orders("S1", "Ben")
+    s.moment(
+        Caption(
+            "S1 turns Ben away.",
+            "It has stepped down, because no majority answered it.",
+            fact=not s.leads("S1") and not s.copies_of("Ben"),
+        ),
+        Caption(
+            "S1 takes Ben’s order.",
+            f"Nobody has answered it for {TWO_TIMEOUTS_MS} ms, but it still believes that it leads.",
+            fact=s.copies_of("Ben") == ["S1"],
+        ),
+    )
+    moments.ben_waits_in_vain(
+        s,
+        whole="He has tried another server.",
+        struck="S3 could sell him the seat, but nothing tells him to go there.",
+        cause={"S1": "still leads"},
+    )
+
+
+CLAUSES = (
+    Clause(
+        name="stepping down",
+        words="steps down",
+        struck="check-quorum",
+        script=_order_from_a_lonely_leader,
+        harm=Harm.NO_ANSWER,
+        condition="Without check-quorum",
+        reason="A leader that is cut off never hears of a higher term, so it has to notice the silence by itself.",
+        setting=("check-quorum",),
+    ),
+)

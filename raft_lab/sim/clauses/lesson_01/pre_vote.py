@@ -1,0 +1,53 @@
+"""The optional rule "Pre-vote". It plays together with the other two rules that etcd uses for elections."""
+
+from raft_lab.sim.clauses import moments
+from raft_lab.sim.clauses.clause import Clause, Harm
+from raft_lab.sim.clauses.script import Caption, Script
+
+
+def _return_after_a_second(s: Script) -> None:
+    s.begin().tear("S3").sell("Mia", "S1").attempt("run", 1000)
+    s.moment(
+        Caption(
+            "S3 is cut off for a second.",
+            "It asks whether it could win, and gets no answer. So it stays in term 1.",
+            fact=s.term_of("S3") == 1,
+        ),
+        Caption(
+            "S3 is cut off for a second.",
+            f"It hears no heartbeats, starts one election after another, and reaches term {s.term_of('S3')}.",
+            fact=s.term_of("S3") > 2,
+        ),
+    )
+    s.heal().heartbeat("S1").arrive("Ben")
+    s.moment(
+        Caption(
+            "S3 returns, and follows S1.",
+            "It catches up, and disturbs nobody.",
+            fact=s.leads("S1") and s.orders_in("S3") == ["Mia"],
+            arrow=("S1", "S3"),
+        ),
+        Caption(
+            "S3 returns, and unseats S1.",
+            "Its higher term makes the healthy leader step down.",
+            fact=s.cluster.leader is None,
+            notes={"S1": "steps down"},
+            arrow=("S3", "S1"),
+        ),
+    )
+    moments.ben_waits_longer(s, whole="S1 has led all the time.", struck="The shop was closed for a needless election.")
+
+
+CLAUSES = (
+    Clause(
+        name="asking first",
+        words="asks whether the others would vote for it",
+        struck="pre-vote",
+        script=_return_after_a_second,
+        harm=Harm.LONG_WAIT,
+        condition="Without pre-vote",
+        reason="With it, a server that gets no majority stays in its term, and disturbs nobody when it returns. "
+        "We staged Ben’s arrival for that moment.",
+        setting=("pre-vote", "leader stickiness", "check-quorum"),
+    ),
+)

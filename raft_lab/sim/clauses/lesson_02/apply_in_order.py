@@ -1,0 +1,125 @@
+"""The clauses of "Apply in order"."""
+
+from raft_lab.raft import Command, Leader, Server
+from raft_lab.raft.state import Applied
+from raft_lab.sim.clauses import moments
+from raft_lab.sim.clauses.clause import Clause, Harm
+from raft_lab.sim.clauses.script import Caption, Column, Script
+
+
+class AppliesAtOnce(Server):
+    """Applies each order as soon as it has stored it."""
+
+    def apply_committed(self) -> None:
+        committed = self.commit_index
+        unapplied = enumerate(self.log.after(self.last_applied), start=self.last_applied + 1)
+        self.commit_index = max([committed, *(index for index, entry in unapplied if isinstance(entry.value, Command))])
+        super().apply_committed()
+        self.commit_index = max(committed, self.log.snapshot.last_included_index)
+
+    def on_compact(self) -> None:
+        super().on_compact()
+        self.commit_index = max(self.commit_index, self.log.snapshot.last_included_index)  # as after a restart
+
+    def replicate_new_entry(self) -> None:
+        super().replicate_new_entry()
+        self.apply_committed()
+
+
+def _apply_an_order_that_is_erased(s: Script) -> None:
+    s.begin(column=Column.OWNER).tear("S1").take_orders("S1", "Ben")
+    s.moment(
+        Caption("Ben has to wait.", "S1 is cut off, so it cannot commit his order.", fact=not s.owner_on("S1")),
+        Caption(
+            "S1 applies Ben’s order at once.",
+            "It sends his ticket, although it is cut off, and has the only copy.",
+            fact=s.has_ticket("Ben") and s.copies_of("Ben") == ["S1"],
+        ),
+    )
+    s.elect("S3", "S2").heal().heartbeat("S3")
+    s.moment(
+        Caption(
+            "S3 wins, and erases the order.",
+            "S1’s table has never changed, so there is nothing to take back.",
+            fact=not s.copies_of("Ben") and not s.owner_on("S1"),
+            arrow=("S3", "S1"),
+        ),
+        Caption(
+            "S3 wins, and erases the order.",
+            "S1 deletes the entry, but it cannot take the sale back.",
+            fact=not s.copies_of("Ben") and s.owner_on("S1") == "Ben",
+            arrow=("S3", "S1"),
+        ),
+    )
+    moments.cleo_buys(s, "S3", struck="In its table, the seat was free.")
+
+
+class AppliesNewestFirst(Server):
+    """If several entries are committed at once, applies the last of them first."""
+
+    def apply_committed(self) -> None:
+        first, last = self.last_applied + 1, min(self.commit_index, self.log.last_index)
+        for index in range(last, first - 1, -1):
+            value = self.log.entry(index).value
+            if isinstance(value, Command):
+                reply = self.apply_command(value)
+                if isinstance(self.role, Leader):
+                    self.answer(Applied(index, value, reply))
+        self.last_applied = max(self.last_applied, last)
+        super().apply_committed()
+
+
+def _apply_cleo_first(s: Script) -> None:
+    s.begin(column=Column.OWNER).tear("S3").sell("Ben", "S1").sell("Cleo", "S1")
+    s.moment(
+        Caption(
+            "Ben orders first, and gets the seat.",
+            "Cleo’s order comes next in the log. S3 is cut off.",
+            fact=s.only_buyer_is("Ben") and s.orders_in("S1") == ["Ben", "Cleo"],
+        )
+    )
+    s.heal().heartbeat("S1")
+    s.moment(
+        Caption(
+            "S3 gets both orders together.",
+            "It applies Ben’s first, so all three tables agree.",
+            fact=s.owner_on("S3") == "Ben",
+            arrow=("S1", "S3"),
+        ),
+        Caption(
+            "S3 gets both orders together.",
+            "It applies Cleo’s first. The logs agree, but the tables do not.",
+            fact=s.owner_on("S3") == "Cleo",
+            arrow=("S1", "S3"),
+        ),
+    )
+    s.crash("S1").elect("S3", "S2")
+    moments.cleo_orders(
+        s,
+        "S3",
+        whole="S3 takes over. Cleo tries again, and gets the same answer.",
+        struck="S3 takes over, and Cleo tries again. In its table, the seat is hers.",
+    )
+
+
+CLAUSES = (
+    Clause(
+        name="only when committed",
+        words="only when it knows that the entry is committed",
+        struck=AppliesAtOnce,
+        script=_apply_an_order_that_is_erased,
+        harm=Harm.SOLD_TWICE,
+        condition="If servers apply at once",
+        reason="An uncommitted entry can still be erased, and a state machine cannot take a sale back.",
+        caveat="With this switch off, a snapshot makes the orders in it count as committed.",
+    ),
+    Clause(
+        name="log order",
+        words="always in log order",
+        struck=AppliesNewestFirst,
+        script=_apply_cleo_first,
+        harm=Harm.SOLD_TWICE,
+        condition="If a server swaps two orders",
+        reason="If two orders ask for one seat, the one that is applied first gets it.",
+    ),
+)

@@ -1,0 +1,127 @@
+"""The clauses of "The commit rule". The first plays Figure 8 of the paper, with three servers."""
+
+from collections.abc import Callable
+from functools import partial
+
+from raft_lab.raft import Server
+from raft_lab.sim.clauses import moments
+from raft_lab.sim.clauses.clause import Clause, Harm, open_shop
+from raft_lab.sim.clauses.script import Caption, Count, Script
+
+
+def _count_an_old_entry(s: Script) -> None:
+    s.begin().tear("S1").take_orders("S1", "Ben").elect("S3", "S2").lose_all()
+    s.moment(
+        Caption(
+            "Two leaders write one entry each.",
+            "S1 has Ben’s order, from term 1. S3 has its no-op, from term 2. Nobody gets a copy.",
+            fact=s.copies_of("Ben") == ["S1"] and s.leads("S3") and s.cluster["S2"].log.last_index == 1,
+        )
+    )
+    s.tear("S3").heartbeat("S1").elect("S1", "S2").ask("S1", "S2", times=2)
+    has_two_copies = s.copies_of("Ben") == ["S1", "S2"] and s.cluster["S2"].log.last_term == 1
+    s.moment(
+        Caption(
+            "S1 wins again, and copies the order.",
+            "A majority has it, but it is from term 1. So S1 waits for a copy of its no-op.",
+            fact=has_two_copies and not s.has_ticket("Ben"),
+            count=Count("Ben"),
+            arrow=("S1", "S2"),
+        ),
+        Caption(
+            "S1 wins again, and copies the order.",
+            "With S2’s vote and copy, S1 sends the ticket. But S2’s log still ends in term 1.",
+            fact=has_two_copies and s.has_ticket("Ben"),
+            count=Count("Ben"),
+            arrow=("S1", "S2"),
+        ),
+    )
+    s.crash("S1").heartbeat("S3").elect("S3", "S2")
+    moments.cleo_buys(s, "S3", struck="S1 crashes. S3’s log ends in term 2, so S2 elects it. S3 erases Ben’s order.")
+
+
+# Reads and leases call `quorum_min`, too. The next two classes change only how it counts copies.
+
+
+class NeedsOneCopyLess(Server):
+    """Commits an entry if one more copy would put it on a majority."""
+
+    def quorum_min(self, value: Callable[[str], int]) -> int:
+        voters = [peer for peer in self.peers if self.configuration.is_voter(peer)]
+        if value != self.match_index or not voters:
+            return super().quorum_min(value)
+        slowest = min(voters, key=value)
+        return super().quorum_min(lambda server: self.log.last_index if server == slowest else value(server))
+
+
+class CountsWhatItSent(Server):
+    """Assumes that every follower has all the entries of its log."""
+
+    def quorum_min(self, value: Callable[[str], int]) -> int:
+        return self.log.last_index if value == self.match_index else super().quorum_min(value)
+
+
+def _commit_on_the_small_side(s: Script, struck_headline: str, struck_reason: str) -> None:
+    s.begin().tear("S1", "S2").sell("Ben", "S1")
+    s.moment(
+        Caption(
+            "Ben has to wait.",
+            "Only S1 and S2 have stored his order.",
+            fact=not s.has_ticket("Ben"),
+            count=Count("Ben"),
+        ),
+        Caption(struck_headline, struck_reason, fact=s.has_ticket("Ben"), count=Count("Ben")),
+    )
+    s.elect("S5", "S3", "S4")
+    s.moment(
+        Caption(
+            "The other three elect S5.",
+            "None of them has Ben’s order, so none of them refuses.",
+            fact=s.leads("S5") and s.copies_of("Ben") == ["S1", "S2"],
+            count=Count("S5"),
+        )
+    )
+    moments.cleo_buys(s, "S5", struck="It has never seen Ben’s order.")
+
+
+CLAUSES = (
+    Clause(
+        name="its own term",
+        words="never commits an entry of an older term",
+        struck="current-term commit",
+        script=_count_an_old_entry,
+        harm=Harm.SOLD_TWICE,
+        condition="If an older entry’s copies count",
+        reason="A copy helps only if its server refuses candidates that lack it, and voters compare only last entries.",
+        setting=("one entry a message",),
+    ),
+    Clause(
+        name="a majority",
+        words="a majority",
+        struck=NeedsOneCopyLess,
+        start=partial(open_shop, servers=5),
+        script=partial(
+            _commit_on_the_small_side,
+            struck_headline="Two copies are enough for S1.",
+            struck_reason="It sends Ben’s ticket as soon as S2 has confirmed.",
+        ),
+        harm=Harm.SOLD_TWICE,
+        condition="If two of five copies are enough",
+        reason="The servers without the order are a majority, and can elect one of themselves.",
+        caveat="With this switch off, a leader commits with one copy less.",
+    ),
+    Clause(
+        name="confirmed copies",
+        words="has confirmed storing it",
+        struck=CountsWhatItSent,
+        start=partial(open_shop, servers=5),
+        script=partial(
+            _commit_on_the_small_side,
+            struck_headline="S1 does not wait for replies.",
+            struck_reason="It has sent Ben’s order to all four followers, but three of those messages are lost.",
+        ),
+        harm=Harm.SOLD_TWICE,
+        condition="If sending is enough",
+        reason="A message can be lost. Only a reply proves that a copy exists.",
+    ),
+)

@@ -1,0 +1,49 @@
+"""The clause of "The strong leader" that lesson 02 argues for."""
+
+from raft_lab.raft import Server
+from raft_lab.sim.clauses import moments
+from raft_lab.sim.clauses.clause import Clause, Harm
+from raft_lab.sim.clauses.script import Caption, Script
+
+
+class TidiesUpAsLeader(Server):
+    """When it wins, deletes the entries that it does not know to be committed."""
+
+    def become_leader(self) -> None:
+        if self.commit_index < self.log.last_index:
+            self.log = self.log.truncate(self.commit_index + 1)
+        super().become_leader()
+
+
+def _delete_what_looks_uncommitted(s: Script) -> None:
+    moments.ben_buys_without_s3(s.begin())
+    s.crash("S1").elect("S2", "S3")
+    s.moment(
+        Caption(
+            "S2 takes over, and keeps the order.",
+            "S1 has crashed, so S2 cannot tell whether Ben has a ticket.",
+            fact=s.leads("S2") and s.orders_in("S2") == ["Ben"],
+        ),
+        Caption(
+            "S2 takes over, and deletes the order.",
+            "S1 has crashed, and never told S2 of the commit.",
+            fact=s.leads("S2") and not s.orders_in("S2"),
+            notes={"S2": "tidies up"},
+        ),
+    )
+    moments.cleo_orders(
+        s, "S2", whole="S2 still has his order, and applies it first.", struck="No running server has Ben’s order."
+    )
+
+
+CLAUSES = (
+    Clause(
+        name="only appending",
+        words="never overwrites or deletes an entry",
+        struck=TidiesUpAsLeader,
+        script=_delete_what_looks_uncommitted,
+        harm=Harm.SOLD_TWICE,
+        condition="If a leader deletes entries",
+        reason="A new leader has every committed entry, but it may not know which they are. So it keeps them all.",
+    ),
+)

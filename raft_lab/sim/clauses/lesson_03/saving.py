@@ -1,0 +1,287 @@
+"""The clauses of "Save before you send". Three of them matter only if writing takes time."""
+
+from dataclasses import replace
+from typing import ClassVar
+
+from raft_lab.base.values import FrozenMap
+from raft_lab.raft import Leader, Log, Server, State
+from raft_lab.raft.state import Progress
+from raft_lab.sim.clauses import moments
+from raft_lab.sim.clauses.clause import Clause, Harm, new_shop
+from raft_lab.sim.clauses.lesson_01.two_leaders import both_sell, s2_elects_s1
+from raft_lab.sim.clauses.script import Caption, Count, Script
+
+_ONLY_WITH_A_SLOW_DISK = "In the lab, a write takes no time. So this matters only if you also turn on “slow disk”."
+
+
+def _forget_the_vote(s: Script) -> None:
+    s2_elects_s1(s)
+    s.restart("S2").ask("S3", "S2")
+    s.moment(
+        Caption(
+            "S2 restarts, and refuses S3.",
+            "It finds its vote for S1 on its disk.",
+            fact=s.vote_of("S2") == "S1",
+            notes={"S2": "no"},
+            arrow=("S2", "S3"),
+        ),
+        Caption(
+            "S2 restarts, and elects S3, too.",
+            "Its vote was only in memory. Now term 1 has two leaders.",
+            fact=s.leads("S1") and s.leads("S3"),
+            notes={"S2": "forgot its vote"},
+            arrow=("S2", "S3"),
+        ),
+    )
+    both_sell(s)
+
+
+class ForgetsItsTerm(Server):
+    """Restarts in the term of its last entry."""
+
+    @classmethod
+    def crashed(cls, state: State) -> State:
+        after_crash = super().crashed(state)
+        return replace(after_crash, current_term=after_crash.log.last_term)
+
+
+def _forget_the_term(s: Script) -> None:
+    s.begin().tear("S1").elect("S3", "S2")
+    s.moment(
+        Caption(
+            "S2 elects S3 in term 2.",
+            "The old leader S1 is cut off, and hears nothing of that.",
+            fact=s.leads("S1") and s.leads("S3"),
+            arrow=("S2", "S3"),
+        )
+    )
+    s.tear("S3").restart("S2").sell("Ben", "S1")
+    s.moment(
+        Caption(
+            "S2 restarts, and refuses S1.",
+            "It finds term 2 on its disk. S1 steps down, and sends Ben no ticket.",
+            fact=not s.leads("S1") and not s.has_ticket("Ben"),
+            notes={"S2": "still in term 2"},
+            arrow=("S2", "S1"),
+        ),
+        Caption(
+            "S2 restarts, and obeys S1.",
+            "Its last entry says “term 1”, so it confirms Ben’s order. S1 sends his ticket.",
+            fact=s.term_of("S2") == 1 and s.has_ticket("Ben"),
+            notes={"S2": "forgot term 2"},
+            arrow=("S2", "S1"),
+        ),
+    )
+    moments.cleo_buys(s.tear("S1"), "S3", struck="It has never seen Ben’s order, and overwrites S2’s copy.")
+
+
+class ForgetsItsLog(Server):
+    """Restarts with its snapshot, but without any entries."""
+
+    @classmethod
+    def crashed(cls, state: State) -> State:
+        after_crash = super().crashed(state)
+        return replace(after_crash, log=Log(after_crash.log.snapshot))
+
+
+def _forget_the_log(s: Script) -> None:
+    moments.ben_buys_without_s3(s)
+    s.restart("S2")
+    s.moment(
+        Caption(
+            "S2 restarts with its log.",
+            "A majority still has Ben’s order.",
+            fact=s.orders_in("S2") == ["Ben"],
+            count=Count("Ben"),
+        ),
+        Caption(
+            "S2 restarts with an empty log.",
+            "Now only S1 has Ben’s order.",
+            fact=s.copies_of("Ben") == ["S1"],
+            notes={"S2": "forgot its log"},
+            count=Count("Ben"),
+        ),
+    )
+    moments.s3_asks_s2(s, struck="S1 crashes. S2 no longer has Ben’s order, so it elects S3.")
+
+
+def _has_saved(s: Script, server: str) -> bool:
+    return s.cluster[server].on_disk.log == s.cluster[server].log
+
+
+def _crash_before_saving(s: Script, server: str, other: str) -> None:
+    """Play two moments: a server loses its unsaved copy of Ben's order, and elects S3 when the other copy is down."""
+    s.restart(server)
+    s.moment(
+        Caption(
+            f"{server} crashes, and restarts.",
+            f"The order had not reached its disk, so only {other} has it.",
+            fact=s.copies_of("Ben") == [other],
+            count=Count("Ben"),
+        )
+    )
+    s.crash(other).elect("S3", server)
+    moments.cleo_buys(s, "S3", struck=f"{other} crashes. {server} no longer has Ben’s order, so it elects S3.")
+
+
+def _reply_before_saving(s: Script) -> None:
+    s.begin().tear("S3").take_orders("S1", "Ben").write()
+    s.attempt("deliver", "S1", "S2").attempt("deliver", "S2", "S1")  # `deliver` itself would let the disk write
+    is_unsaved = not _has_saved(s, "S2")
+    s.moment(
+        Caption(
+            "S2 holds its reply back.",
+            "It is still writing Ben’s order to disk, so Ben has to wait.",
+            fact=is_unsaved and not s.has_ticket("Ben"),
+            notes={"S2": "not on disk yet"},
+        ),
+        Caption(
+            "S2 confirms Ben’s order at once.",
+            "It is still writing to disk. S1 counts two copies, and sends the ticket.",
+            fact=is_unsaved and s.has_ticket("Ben"),
+            notes={"S2": "not on disk yet"},
+            arrow=("S2", "S1"),
+        ),
+    )
+    _crash_before_saving(s, "S2", other="S1")
+
+
+class CountsItsUnsavedCopy(Server):
+    """As a leader, counts its own copy of an entry before that is on disk."""
+
+    def durable_index(self) -> int:
+        return self.log.last_index
+
+
+def _count_an_unsaved_copy(s: Script) -> None:
+    s.begin().tear("S3").take_orders("S1", "Ben")
+    s.attempt("deliver", "S1", "S2").attempt("write_disk", "S2").attempt("deliver", "S2", "S1")
+    is_unsaved = not _has_saved(s, "S1")
+    s.moment(
+        Caption(
+            "S1 counts only S2’s copy.",
+            "It is still writing Ben’s order to disk, so Ben has to wait.",
+            fact=is_unsaved and not s.has_ticket("Ben"),
+            notes={"S1": "not on disk yet"},
+        ),
+        Caption(
+            "S1 counts its own unsaved copy.",
+            "With S2’s, that makes two, so it sends Ben’s ticket.",
+            fact=is_unsaved and s.has_ticket("Ben"),
+            notes={"S1": "not on disk yet"},
+        ),
+    )
+    _crash_before_saving(s, "S1", other="S2")
+
+
+class RestartsAsLeader(Server):
+    """If it crashes as a leader, goes on leading the same term after its restart."""
+
+    durable: ClassVar = {"was_leader": False}
+    was_leader: bool
+
+    @classmethod
+    def crashed(cls, state: State) -> State:
+        return super().crashed(replace(state, extra=state.extra.with_item("was_leader", state.is_leader)))
+
+    def on_restart(self) -> None:
+        super().on_restart()
+        if self.was_leader:
+            self.role = Leader(FrozenMap(dict.fromkeys(self.peers, Progress(self.log.last_index + 1))))
+
+    def note_match(self, peer: str, match_index: int) -> None:
+        super().note_match(peer, min(match_index, self.log.last_index))  # a reply can confirm an entry that it has lost
+
+
+def _lead_on_after_a_crash(s: Script) -> None:
+    s.begin().take_orders("S1", "Mia").attempt("deliver", "S1", "S2").attempt("write_disk", "S2").lose_all()
+    s.moment(
+        Caption(
+            "S1 sends an order while it saves it.",
+            "A leader may do that. Only S2 gets the message.",
+            fact=not _has_saved(s, "S1") and s.copies_of("Mia") == ["S1", "S2"],
+            notes={"S1": "not on disk yet"},
+            arrow=("S1", "S2"),
+        )
+    )
+    s.restart("S1").take_orders("S1", "Ben").talk("S1", "S2")
+    s.moment(
+        Caption(
+            "S1 restarts as a follower.",
+            "It has lost Mia’s order. It turns Ben away, so term 1 gets no other entry in that place.",
+            fact=not s.leads("S1") and not s.orders_in("S1"),
+        ),
+        Caption(
+            "S1 restarts, and goes on leading.",
+            "Ben’s order gets the index of Mia’s lost one. S2 mistakes it for Mia’s, and confirms.",
+            fact=s.has_ticket("Ben") and s.copies_of("Ben") == ["S1"],
+            arrow=("S2", "S1"),
+        ),
+    )
+    s.crash("S1").elect("S2", "S3")
+    moments.cleo_buys(s, "S2", struck="S1 has crashed again, with the only copy of Ben’s order.")
+
+
+CLAUSES = (
+    Clause(
+        name="its vote",
+        words="its vote",
+        struck="durable vote",
+        start=new_shop,
+        script=_forget_the_vote,
+        harm=Harm.SOLD_TWICE,
+        condition="If a server forgets its vote",
+        reason="A vote is a promise to refuse every other candidate of that term.",
+    ),
+    Clause(
+        name="its term",
+        words="its current term",
+        struck=ForgetsItsTerm,
+        script=_forget_the_term,
+        harm=Harm.SOLD_TWICE,
+        condition="If a server forgets its term",
+        reason="A vote is also a promise to refuse the leaders of all earlier terms.",
+        caveat="With this switch off, a server restarts in the term of its last entry.",
+    ),
+    Clause(
+        name="its log",
+        words="its log",
+        struck=ForgetsItsLog,
+        script=_forget_the_log,
+        harm=Harm.SOLD_TWICE,
+        condition="If a server forgets its log",
+        reason="A confirmation is a promise to keep the entry, and to refuse candidates that lack it.",
+    ),
+    Clause(
+        name="saving first",
+        words="before it sends",
+        struck="disk before answer",
+        script=_reply_before_saving,
+        harm=Harm.SOLD_TWICE,
+        condition="If a server replies first",
+        reason="A follower can crash between the two steps, and forget a promise that the leader counts on.",
+        setting=("slow disk",),
+    ),
+    Clause(
+        name="its own copy",
+        words="or copy",
+        struck=CountsItsUnsavedCopy,
+        script=_count_an_unsaved_copy,
+        harm=Harm.SOLD_TWICE,
+        condition="If an unsaved copy counts",
+        reason="After the leader’s crash, a committed order has one copy too few.",
+        caveat=_ONLY_WITH_A_SLOW_DISK,
+        setting=("slow disk",),
+    ),
+    Clause(
+        name="restarting as a follower",
+        words="as a follower",
+        struck=RestartsAsLeader,
+        script=_lead_on_after_a_crash,
+        harm=Harm.SOLD_TWICE,
+        condition="If a leader restarts as leader",
+        reason="It may have sent entries that it has lost, and would write others with the same index and term.",
+        caveat="Its strip needs “slow disk”. Without that, a restarted leader can still give a stale read.",
+        setting=("slow disk",),
+    ),
+)

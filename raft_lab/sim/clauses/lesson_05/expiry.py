@@ -1,0 +1,114 @@
+"""The clauses of "Sessions expire". A session lasts 60 idle seconds, which the scripts skip without heartbeats."""
+
+from dataclasses import replace
+from typing import Any
+
+from raft_lab.raft import Command, Server
+from raft_lab.raft.clients import EXPIRED
+from raft_lab.sim.clauses.clause import SOLD_TWICE, Clause
+from raft_lab.sim.clauses.lesson_05.ordering import (
+    EXTRA_SEAT,
+    dan_orders,
+    his_seats,
+    lose_his_reply,
+    open_his_session,
+    s3_takes_over,
+)
+from raft_lab.sim.clauses.script import Caption, Script
+from raft_lab.sim.shop.harms import PAID_TWICE, TWO_TICKETS
+
+
+class ExpiresByItsOwnClock(Server):
+    """Takes the time at which it applies a command for that command's time."""
+
+    def _log_time(self, _command: Command) -> int:
+        return self.now
+
+
+def _apply_two_seconds_later(s: Script) -> None:
+    open_his_session(s).cluster.stall(seconds=59)
+    dan_orders(s.tear("S3"), "S1")
+    s.moment(
+        Caption(
+            "After 59 idle seconds, Dan buys.",
+            "His session lasts 60 s, so S1 and S2 execute his order. S3 is cut off.",
+            fact=s.only_buyer_is("Dan"),
+            notes={"S1": "at 59 s"},
+        )
+    )
+    s.cluster.stall(seconds=2)
+    s.heal().heartbeat("S1")
+    s.moment(
+        Caption(
+            "S3 applies the order at 61 s.",
+            "The entry says “59 s”, so S3 executes it, too.",
+            fact=his_seats(s, "S3") == 1,
+            notes={"S3": "log: 59 s"},
+            arrow=("S1", "S3"),
+        ),
+        Caption(
+            "S3 applies the order at 61 s.",
+            "By its own clock, the session is over. So it refuses what the others have executed.",
+            fact=s.orders_in("S3") == ["Dan"] and not his_seats(s, "S3"),
+            notes={"S3": "own clock: 61 s"},
+            arrow=("S1", "S3"),
+        ),
+    )
+    s3_takes_over(s)
+
+
+class ReopensSessions(Server):
+    """Opens a new session for a command whose session it does not know."""
+
+    def apply_command(self, command: Command) -> Any:
+        if command.client:
+            super().apply_command(replace(command, seq=0))  # this leaves a session alone that is still open
+        return super().apply_command(command)
+
+
+def _retry_after_a_minute(s: Script) -> None:
+    lose_his_reply(s)
+    s.cluster.stall(seconds=61)
+    s.sell("Mia", "S2").heartbeat("S2")
+    s.moment(
+        Caption(
+            "A minute later, his session ends.",
+            "Mia’s order carries the leader’s time. When they apply it, the servers delete Dan’s row.",
+            fact="Dan" not in s.cluster["S2"].machine.sessions,
+            notes={"S2": "at 61 s"},
+        )
+    )
+    dan_orders(s, "S2").judge(is_harmed=his_seats(s, "S2") == 2)
+    s.moment(
+        Caption(
+            "His retry gets an error.", "Dan must look up whether he has a seat.", fact=s.answer_to("Dan") == EXPIRED
+        ),
+        Caption(
+            "His retry buys another seat.", "It opens a new session, in which number 1 looks new.", fact=s.is_harmed
+        ),
+    )
+
+
+CLAUSES = (
+    Clause(
+        name="by the log alone",
+        words="from the log alone",
+        struck=ExpiresByItsOwnClock,
+        script=_apply_two_seconds_later,
+        harm=SOLD_TWICE,
+        protects=TWO_TICKETS,
+        caveat="Each state machine then notes another time, so “State Is the Fold” breaks even without a session.",
+        condition="If each server uses its own clock",
+        reason="Servers apply an entry at different times, so they would treat the same entry differently.",
+    ),
+    Clause(
+        name="unknown sessions",
+        words="refuse a command",
+        struck=ReopensSessions,
+        script=_retry_after_a_minute,
+        harm=EXTRA_SEAT,
+        protects=PAID_TWICE,
+        condition="If an order can open a session",
+        reason="Without the row, a server cannot tell a retry from a new order.",
+    ),
+)
