@@ -1,8 +1,11 @@
 """What the guides say in tables and sentences, where no example shows it."""
 
 import re
+import subprocess
+import sys
 from pathlib import Path
 
+import pandas as pd
 import pytest
 
 from manual.examples import examples_of
@@ -31,6 +34,16 @@ def test_the_guide_to_experiments_lists_every_table_with_its_columns() -> None:
         actual[name] = [label for label in (table.index.name, *table.columns) if label]
 
     assert listed == actual
+
+
+@pytest.mark.slow
+def test_the_script_for_several_cores_collects_all_its_trials(tmp_path: Path) -> None:
+    [script] = [example.code for example in examples_of(text_of("experiments.md")) if "pool.map" in example.code]
+    (tmp_path / "trials.py").write_text(script, encoding="utf-8")
+
+    subprocess.run([sys.executable, "trials.py"], cwd=tmp_path, check=True, timeout=120)
+
+    assert set(pd.read_csv(tmp_path / "leaders.csv").seed) == {0, 1, 2, 3}
 
 
 @pytest.mark.slow
