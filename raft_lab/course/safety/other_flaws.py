@@ -27,7 +27,7 @@ def what_has_stopped(play: Play, flaws: Iterable[RaftChange]) -> str:
         return ""
     if shortest(play.referee, play.position, play.level.goal, _MOVES_TO_LOOK_AHEAD) is not None:
         return ""  # the reader is close to a harm, perhaps by another trick
-    return f"This attempt is stopped by {names(list(rules))}. Other moves may still work."
+    return f"This attempt is stopped by {names(list(rules))}. If you undo some moves, others may still work."
 
 
 def _with_flaw(board: Board, flaw: RaftChange) -> Board | None:

@@ -151,7 +151,7 @@ export function showsTipsOnTop({ number }) {
 /** @param {GameState} state */
 function goalWords(state) {
   const { phase, level, is_demonstration, safety } = state;
-  if (safety) return `${level.goal} If possible, ${safety.enough} moves are enough.`;
+  if (safety) return `${level.goal} If it can be done, ${safety.enough} moves are enough.`;
   if (isRematch(state)) return `${is_demonstration ? "The same" : "Your"} moves again, ${rematchName(level)}`;
   return phase === "watching" && !is_demonstration ? ownerWords(state) : `Goal: ${level.goal}`;
 }

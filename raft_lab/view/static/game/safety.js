@@ -16,7 +16,8 @@ export function standingPart({ lengths, safe_ones }) {
   };
   return markup`
     <span class="rl-game-standing" title="Solve a question of each length, and two safe ones, without a hint.">
-      ${lengths.map(({ moves, is_done }) => box(`${moves} moves`, is_done))}
+      Your progress:
+      ${lengths.map(({ moves, is_done }) => box(moves === lengths[0].moves ? `${moves} moves` : `${moves}`, is_done))}
       ${safe_ones.map((isDone) => box("safe", isDone))}
     </span>`;
 }

@@ -19,13 +19,13 @@ const UNTIL_TRIED = new Map([["cable", "tear"], ["send", "send"], ["takeover", "
  * @returns {Tip | undefined}
  */
 export function tipFor(state, handles, memory) {
-  if (state.phase !== "playing" || state.obstacle || state.advice) return undefined;
+  if (state.phase !== "playing" || state.obstacle || state.advice || state.safety?.has_hint) return undefined;
   const tips = [
     ...aboutFoldedButtons(handles),
     ...aboutTwoLeaders(state),
     ...aboutFirstMoves(state, handles),
     ...aboutTools(state, handles),
-    ...aboutUsualMoves(state, handles),
+    ...aboutUsualMoves(state, handles).map((tip) => ({ ...tip, isQuiet: tip.isQuiet || "safety" in state })),
     ...aboutMarks(state).map((tip) => ({ ...tip, isQuiet: true })),
   ];
   const targets = [...handles.map(({ key }) => key), ...state.pauses.stops.length ? ["pauses"] : []];
