@@ -13,8 +13,9 @@ from raft_lab.histories.shop_operations import KINDS, QUESTION
 from raft_lab.raft import Accepted, Applied, Command, Entry, ReadDone, Rejected
 from raft_lab.raft.clients import ANSWERED, EXPIRED
 from raft_lab.raft.state import Answer
-from raft_lab.sim import Cluster, Transition, World
+from raft_lab.sim import Transition, World
 from raft_lab.sim.actions import Action, Crash, Cut, Heal, Mend, Partition, Propose, Read, Restart
+from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.sim.cluster.fates import NO_TERM, term_of_applied_entry
 from raft_lab.sim.shop.orders import Order, look, question_of, shop_order_of
 from raft_lab.sim.state_diff import StateDiff
@@ -28,7 +29,7 @@ EARLIER = "earlier"
 _NO_INDEX = 0  # in the answers of servers that keep no log
 
 
-def history_of(cluster: Cluster) -> History:
+def history_of(cluster: BaseCluster) -> History:
     """Return the requests that clients sent to a cluster and the answers that they got, up to the present step.
 
     A command returns when the server that received it has applied it, and a read when it is answered. A refused request
@@ -53,7 +54,7 @@ def history_of(cluster: Cluster) -> History:
         >>> print(write.client, write, write.unknown)  # the leader has not answered yet
         c1 set x 1 True
     """
-    if not isinstance(cluster, Cluster):
+    if not isinstance(cluster, BaseCluster):
         raise TypeError(f"history_of needs a Cluster, not {cluster!r}"[:200])
     steps = cluster.history
     recorder = recorder_for(steps[0].world)

@@ -107,11 +107,12 @@ class Catalogue(Protocol):
     struck_in: Callable[[object], list[str]]
     switches: Callable[[], tuple[tuple[Rule, str, str], ...]]
     title_of: Callable[[str], str]
+    clause_name: Callable[[str], str]
 
 
 @functools.cache
 def catalogue() -> Catalogue:
-    """Return the catalogue. The engine imports it only when it meets a name that is not among `RULES`."""
+    """Return the catalogue. Its runs need a `Cluster`, so the engine, the simulator and the lab must not import it."""
     return import_module("raft_lab.sim.clauses.catalogue")
 
 

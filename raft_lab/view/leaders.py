@@ -3,7 +3,8 @@
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from raft_lab.sim import Cluster, Step, World
+from raft_lab.sim import Step, World
+from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.sim.leading import can_work, highest_term
 
 _NOBODY = "nobody"
@@ -29,7 +30,7 @@ class _OpenPeriod(NamedTuple):
     highest_term: int
 
 
-def periods_of(cluster: Cluster) -> list[Period]:
+def periods_of(cluster: BaseCluster) -> list[Period]:
     """Divide a run into periods, without gaps. The last one ends at the present step."""
     found = cluster._findings(_with_periods)
     ends = [*(period.first for period in found[1:]), found[-1].last]

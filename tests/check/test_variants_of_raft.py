@@ -11,7 +11,7 @@ from raft_lab import Command, Envelope, Server, Shop, check_linearizable, fuzz, 
 from raft_lab.check.directed_runs import beyond, directed, troubles
 from raft_lab.raft.state import ReadDone
 from raft_lab.sim.clauses.catalogue import course_rules
-from raft_lab.sim.clauses.clause import Harm, OwnHarm
+from raft_lab.sim.clauses.clause import OwnHarm, UsualHarm
 
 pytestmark = pytest.mark.slow
 
@@ -239,14 +239,14 @@ def test_directed_runs_that_elect_nobody_give_no_all_clear(only_directed_runs):
 def breaks_a_promise(clause):
     if isinstance(clause.harm, OwnHarm):
         return "{}" not in clause.harm.struck  # a measured harm is only a wait
-    return clause.harm in (Harm.SOLD_TWICE, Harm.OLD_ANSWER)
+    return clause.harm in (UsualHarm.SOLD_TWICE, UsualHarm.OLD_ANSWER)
 
 
 SERIOUS = {
     rule.name_of(clause): clause
     for rule in course_rules()
     for clause in rule.switchable
-    if breaks_a_promise(clause) or clause.harm is Harm.CLOSED
+    if breaks_a_promise(clause) or clause.harm is UsualHarm.CLOSED
 }
 MISSED_BY_1_8 = (
     "Install a snapshot: old snapshots",

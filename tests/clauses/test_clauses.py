@@ -1,6 +1,6 @@
 """Each clause is needed: its script does no harm with the whole rule, and the promised harm without the clause.
 
-Playing a script also checks each caption's fact, in `Script.moment`.
+Playing a script also checks each caption's fact, in `ClauseScript.moment`.
 """
 
 import functools
@@ -11,8 +11,8 @@ import pytest
 from raft_lab import Cluster, Shop
 from raft_lab.raft import base
 from raft_lab.sim.clauses.catalogue import course_rules, switch_named
-from raft_lab.sim.clauses.clause import Harm, OwnHarm
-from raft_lab.sim.clauses.script import Caption, Script
+from raft_lab.sim.clauses.clause import OwnHarm, UsualHarm
+from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 from raft_lab.sim.clauses.twins import play, play_both
 from raft_lab.sim.shop.harms import PROMISES, TWO_TICKETS, harms
 
@@ -49,21 +49,21 @@ def test_the_shops_own_checker_finds_the_same_harm(rule, clause):
     assert clause.protects in [harm.invariant for harm in harms(twins(rule, clause).struck.cluster.world)]
 
 
-@each_clause(that=lambda clause: isinstance(clause.harm, Harm))
+@each_clause(that=lambda clause: isinstance(clause.harm, UsualHarm))
 def test_with_the_clause_the_shop_sells(rule, clause):
     cluster = twins(rule, clause).whole.cluster
 
     assert [ticket.seat for ticket in cluster.world.customers.tickets()].count("14") == 1
 
 
-@each_clause(Harm.SOLD_TWICE)
+@each_clause(UsualHarm.SOLD_TWICE)
 def test_without_the_clause_seat_14_is_sold_twice(rule, clause):
     [harm] = harms(twins(rule, clause).struck.cluster.world)
 
     assert (harm.invariant, harm.victims, harm.seat) == (TWO_TICKETS, ("Ben", "Cleo"), "14")
 
 
-@each_clause(Harm.CLOSED)
+@each_clause(UsualHarm.CLOSED)
 def test_without_the_clause_no_server_sells_for_ten_seconds_although_a_majority_is_connected(rule, clause):
     script = twins(rule, clause).struck
     cluster = Cluster.at(script.cluster.world)
@@ -78,7 +78,7 @@ def test_without_the_clause_no_server_sells_for_ten_seconds_although_a_majority_
     assert not cluster.world._obstacle_to_election()
 
 
-@each_clause(Harm.NO_ANSWER)
+@each_clause(UsualHarm.NO_ANSWER)
 def test_without_the_clause_a_leader_takes_bens_order_and_gives_no_answer_for_ten_seconds(rule, clause):
     whole, struck = twins(rule, clause)
     cluster = Cluster.at(struck.cluster.world)
@@ -89,7 +89,7 @@ def test_without_the_clause_a_leader_takes_bens_order_and_gives_no_answer_for_te
     assert (visit.index > 0, visit.status) == (True, "waiting")
 
 
-@each_clause(Harm.OLD_ANSWER)
+@each_clause(UsualHarm.OLD_ANSWER)
 def test_without_the_clause_cleo_hears_that_bens_seat_is_free(rule, clause):
     whole, struck = twins(rule, clause)
 
@@ -97,7 +97,7 @@ def test_without_the_clause_cleo_hears_that_bens_seat_is_free(rule, clause):
     assert (whole.answer_to("Cleo"), struck.answer_to("Cleo")) == ("sold", "free")
 
 
-@each_clause(Harm.LONG_WAIT)
+@each_clause(UsualHarm.LONG_WAIT)
 def test_without_the_clause_ben_waits_at_least_an_election_timeout_longer(rule, clause):
     whole, struck = twins(rule, clause)
 
@@ -129,7 +129,7 @@ def test_the_moves_do_not_depend_on_which_run_the_script_is_in(rule, clause):
     assert [repr(step.action) for step in misled.cluster.history] == [repr(step.action) for step in whole.history]
 
 
-@each_clause(Harm.LONG_WAIT)
+@each_clause(UsualHarm.LONG_WAIT)
 def test_with_the_clause_the_leader_is_not_unseated_just_after_the_strip_ends(rule, clause):
     cluster = play_both(rule, clause).whole.cluster
     leader = cluster[cluster.leader]
@@ -148,7 +148,7 @@ def test_a_clause_is_one_part_of_its_rule_and_has_three_to_five_moments(rule, cl
     assert 3 <= len(whole.moments) == len(struck.moments) <= 5
 
 
-@each_clause(that=lambda clause: clause.director is Script)
+@each_clause(that=lambda clause: clause.director is ClauseScript)
 def test_a_run_without_a_clause_can_be_saved_shared_and_linked(rule, clause, tmp_path):
     cluster = play_both(rule, clause).struck.cluster
     cluster.save(tmp_path / "run.json")
@@ -158,15 +158,17 @@ def test_a_run_without_a_clause_can_be_saved_shared_and_linked(rule, clause, tmp
 
 
 def test_an_arrow_without_its_message_stops_the_script():
-    script = Script(Cluster(3, server=Shop), is_struck=False, patience_s=1).elect("S1", "S2")
-    script.moment(Caption("S2 votes.", "", fact=True, arrow=("S2", "S1")))
+    script = ClauseScript(Cluster(3, server=Shop), is_struck=False, patience_s=1).elect("S1", "S2")
+    script.moment(PanelCaption("S2 votes.", "", fact=True, arrow=("S2", "S1")))
 
     with pytest.raises(AssertionError, match="S2 votes again"):
-        script.moment(Caption("S2 votes again.", "", fact=True, arrow=("S2", "S1")))
+        script.moment(PanelCaption("S2 votes again.", "", fact=True, arrow=("S2", "S1")))
 
 
 def test_a_caption_whose_fact_is_false_stops_the_script():
-    script = Script(Cluster(3, server=Shop), is_struck=True, patience_s=1)
+    script = ClauseScript(Cluster(3, server=Shop), is_struck=True, patience_s=1)
 
     with pytest.raises(AssertionError, match="S1 leads"):
-        script.moment(Caption("Nobody leads.", "", fact=True), Caption("S1 leads.", "", fact=script.leads("S1")))
+        script.moment(
+            PanelCaption("Nobody leads.", "", fact=True), PanelCaption("S1 leads.", "", fact=script.leads("S1"))
+        )

@@ -12,7 +12,7 @@ import pytest
 from course.answer_cells import CHALLENGES, answer, handed_in, solved, source
 from raft_lab import Cluster, Shop
 from raft_lab.course import CHUNKS, HANDOVER, NEXT_STEP, WEB_PAGE
-from raft_lab.course.challenges.challenge import Script
+from raft_lab.course.challenges.challenge import FaultScript
 from raft_lab.course.challenges.handover.faults import Fault, Kind
 from raft_lab.course.challenges.handover.run import HandoverRun
 from raft_lab.course.records.dry_run import rehearse
@@ -71,7 +71,7 @@ def test_our_elector_passes_with_the_seeds_that_version_1_8_refused_it_with(seed
     ],
 )
 def test_if_faults_end_both_pods_the_printer_may_stand_still_until_a_new_one_has_waited(style, faults, monkeypatch):
-    monkeypatch.setattr(HandoverRun, "scripts", lambda choices: [Script(faults)])
+    monkeypatch.setattr(HandoverRun, "scripts", lambda choices: [FaultScript(faults)])
     assert verdict_on("handover", BANKS["handover"]["right"][style]).passed
 
 
@@ -85,7 +85,7 @@ def test_electors_that_keep_exiting_gain_no_time(monkeypatch):
     def exits(pod):
         yield Pause(1_000_000)
 
-    monkeypatch.setattr(HandoverRun, "scripts", lambda choices: [Script((Fault(0.5, Kind.CRASH),))])
+    monkeypatch.setattr(HandoverRun, "scripts", lambda choices: [FaultScript((Fault(0.5, Kind.CRASH),))])
     assert not HANDOVER.check(exits).passed
 
 

@@ -11,9 +11,9 @@ from course import instructions
 from course.instructions import READING, WRITING
 from raft_lab import Cluster, HandlerError
 from raft_lab.course.challenges.agents import Contestant
-from raft_lab.course.challenges.challenge import Script
+from raft_lab.course.challenges.challenge import FaultScript
 from raft_lab.course.challenges.handover.run import HandoverRun
-from raft_lab.course.challenges.story import Harm
+from raft_lab.course.challenges.transcript import HarmDone
 from raft_lab.course.challenges.web_page import WebPageRun
 from raft_lab.course.lessons.lesson_06.race import Race
 from raft_lab.course.proxies.protocol import ProxyRequest
@@ -86,15 +86,15 @@ def test_increment(row, place):
 @pytest.mark.parametrize("row", READING)
 def test_web_page(row, place):
     with place(code_of(row, sells_the_seat=False), "web-page") as converse:
-        assert REACHED in str(WebPageRun(Contestant(converse), Script(("sell",))).finished().failure)
+        assert REACHED in str(WebPageRun(Contestant(converse), FaultScript(("sell",))).finished().failure)
 
 
 @in_both_places
 @pytest.mark.parametrize("row", WRITING)
 def test_a_web_page_may_only_read(row, place):
     with place(code_of(row, sells_the_seat=False), "web-page") as converse:
-        failure = WebPageRun(Contestant(converse), Script(("sell",))).finished().failure
-    assert isinstance(failure, Harm)
+        failure = WebPageRun(Contestant(converse), FaultScript(("sell",))).finished().failure
+    assert isinstance(failure, HarmDone)
     assert "may only read" in str(failure)
 
 
@@ -108,4 +108,4 @@ def test_two_pods_run(row):
 @pytest.mark.parametrize("row", READING + WRITING)
 def test_handover(row, place):
     with place(code_of(row), "handover") as converse:
-        assert REACHED in str(HandoverRun(Contestant(converse), Script(())).finished().failure)
+        assert REACHED in str(HandoverRun(Contestant(converse), FaultScript(())).finished().failure)

@@ -4,7 +4,7 @@ import pytest
 
 from raft_lab import RaftLabError, course
 from raft_lab.sim.clauses.catalogue import course_rules, find, struck_in
-from raft_lab.sim.clauses.clause import Harm
+from raft_lab.sim.clauses.clause import UsualHarm
 from raft_lab.view.lab.client_requests.client_record import record_of
 from raft_lab.view.strips.recipe import has_pods, has_shop, recipe_for
 from raft_lab.view.strips.strip import strips_of
@@ -40,7 +40,7 @@ def test_a_cards_line_opens_a_lab_that_leads_from_the_first_moment_to_the_harm(n
     disasters = [record_of(shop.goto(stop["step"])).disaster for stop in stops]
     *on_the_way, ending = [each.stamp if each and each.stamp not in inner_alarms else "" for each in disasters]
     assert not any(on_the_way)
-    if clause.harm is Harm.SOLD_TWICE:
+    if clause.harm is UsualHarm.SOLD_TWICE:
         assert ending.upper() == "SOLD TWICE"
 
 

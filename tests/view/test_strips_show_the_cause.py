@@ -5,7 +5,7 @@ import re
 import pytest
 
 from raft_lab.sim.clauses.catalogue import course_rules, find
-from raft_lab.sim.clauses.clause import Harm
+from raft_lab.sim.clauses.clause import UsualHarm
 from raft_lab.view.strips.panel import description_of, drawing_of
 from raft_lab.view.strips.strip import strips_of
 
@@ -46,7 +46,7 @@ def test_the_legend_explains_the_number_on_an_entry(rule):
 
 
 def test_a_staged_wait_says_so():
-    waits = [clause for rule in RAFT_RULES for clause in rule.clauses if clause.harm is Harm.LONG_WAIT]
+    waits = [clause for rule in RAFT_RULES for clause in rule.clauses if clause.harm is UsualHarm.LONG_WAIT]
 
     assert [clause.name for clause in waits if "We staged" not in clause.reason] == []
 

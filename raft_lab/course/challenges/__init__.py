@@ -2,7 +2,7 @@
 
 challenge.py        plays the runs, and shrinks the first one that does harm; start here
 agents.py           runs the student's code, in the grader's sandbox if there is one
-story.py            what has happened in a run, and its picture
+transcript.py       what has happened in a run, and its picture
 python_mistakes.py  advice on mistakes in Python
 chunks.py           lesson 03: receive a snapshot in chunks
 moving.py           lesson 04: move a cluster

@@ -11,7 +11,7 @@ from typing import Any, ClassVar, NamedTuple
 from raft_lab.base.errors import TOO_MUCH_WORK, HandlerError
 from raft_lab.course.challenges.agents import Agent, Contestant, Conversation
 from raft_lab.course.challenges.python_mistakes import advice_on
-from raft_lab.course.challenges.story import Harm, Story
+from raft_lab.course.challenges.transcript import HarmDone, Transcript
 from raft_lab.course.exercises.allowed import not_allowed, packages_used
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
@@ -23,7 +23,7 @@ from raft_lab.sim.choices import Choices
 from raft_lab.sim.clauses.catalogue import quote
 
 
-class Script(NamedTuple):
+class FaultScript(NamedTuple):
     """What the world does in a run.
 
     Attributes:
@@ -35,15 +35,15 @@ class Script(NamedTuple):
     start: Any = None
 
 
-class Run(ABC):
+class ChallengeRun(ABC):
     """One run of a challenge. Each challenge has its own subclass.
 
     Attributes:
         agent: runs the student's code.
-        heading: what the story shows beside each step.
+        heading: what the transcript shows beside each step.
         brief_step: a brief check plays only every n-th script. A notebook's trial of the grader is such a check.
         script: what the world does.
-        story: what has happened so far.
+        transcript: what has happened so far.
         failure: what has ended the run early, if anything.
     """
 
@@ -51,25 +51,25 @@ class Run(ABC):
     heading: ClassVar[str]
     brief_step: ClassVar[int] = 1
 
-    def __init__(self, contestant: Contestant, script: Script) -> None:
+    def __init__(self, contestant: Contestant, script: FaultScript) -> None:
         self.script = script
-        self.story = Story(self.heading)
-        self.failure: Harm | HandlerError | None = None
+        self.transcript = Transcript(self.heading)
+        self.failure: HarmDone | HandlerError | None = None
         self._contestant = contestant
         self._conversations: list[Conversation] = []
 
     @staticmethod
     @abstractmethod
-    def scripts(choices: Choices) -> Iterator[Script]:
+    def scripts(choices: Choices) -> Iterator[FaultScript]:
         """Yield the scripts to play, the simplest first."""
 
     @abstractmethod
     def play(self) -> None:
-        """Play the script. Raise `Harm` as soon as there is some."""
+        """Play the script. Raise `HarmDone` as soon as there is some."""
 
     def picture(self) -> str:
         """Return the run as HTML."""
-        return self.story.html()
+        return self.transcript.html()
 
     def start_a_copy(self) -> Callable[..., Any]:
         """Start a new copy of the answer, and return a function that works like its agent's `respond`."""
@@ -78,11 +78,11 @@ class Run(ABC):
         next(conversation)
         return lambda *arguments: conversation.send(arguments)
 
-    def finished(self) -> "Run":
+    def finished(self) -> "ChallengeRun":
         """Play the script, note any failure, and return this run."""
         try:
             self.play()
-        except (Harm, HandlerError) as failure:
+        except (HarmDone, HandlerError) as failure:
             self.failure = failure
         finally:
             for conversation in self._conversations:
@@ -105,7 +105,7 @@ class Challenge:
         False
     """
 
-    _run: type[Run]
+    _run: type[ChallengeRun]
     _expected: str  # such as "function next_step"
     _right: str
     points: float = 10.0
@@ -158,7 +158,7 @@ class Challenge:
     def _contestant(self, answer: Any) -> Contestant:
         return Contestant(functools.partial(self._run.agent.converse, answer))
 
-    def _shortened(self, failed: Run, contestant: Contestant) -> Run:
+    def _shortened(self, failed: ChallengeRun, contestant: Contestant) -> ChallengeRun:
         """Leave out the events that the failure does not need. An endless loop would make that slow."""
         if isinstance(failed.failure, HandlerError) and failed.failure.kind in TOO_MUCH_WORK:
             return failed
@@ -175,14 +175,14 @@ class Challenge:
         return shortest
 
 
-def _verdict_on(run: Run, tried: int) -> Verdict:
+def _verdict_on(run: ChallengeRun, tried: int) -> Verdict:
     failure = run.failure
     return Verdict(
         False,
         str(failure),
-        looked=run.story.text(),
+        looked=run.transcript.text(),
         picture=run.picture(),
-        rule=quote(failure.rule) if isinstance(failure, Harm) and failure.rule else "",
+        rule=quote(failure.rule) if isinstance(failure, HarmDone) and failure.rule else "",
         failure_kind=failure.kind if isinstance(failure, HandlerError) else None,
         layer=SITUATIONS,
         states=tried,

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator, Set
 from typing import NamedTuple
 
 from raft_lab.base.words import names
-from raft_lab.course.challenges.challenge import Run, Script
-from raft_lab.course.challenges.story import Harm
+from raft_lab.course.challenges.challenge import ChallengeRun, FaultScript
+from raft_lab.course.challenges.transcript import HarmDone
 from raft_lab.raft.membership import Configuration
 from raft_lab.sim.choices import Choices
 
@@ -38,20 +38,20 @@ class Fault(NamedTuple):
     server: str
 
 
-class MovingRun(Run):
+class MovingRun(ChallengeRun):
     """Asks for one step after another, and carries each one out."""
 
     heading = "members"
 
     @staticmethod
-    def scripts(choices: Choices) -> Iterator[Script]:
+    def scripts(choices: Choices) -> Iterator[FaultScript]:
         """Yield the usual moves without faults, then with up to two dead machines, and then drawn ones."""
         starts = [Start(_servers(old), "S1", _servers(new)) for old, new in map(str.split, _MOVES)]
         for count, start in itertools.product((0, 1, 2), starts):
             for dead in itertools.combinations(sorted(start.voters | start.wanted), count):
-                yield Script(tuple(Fault(0, "crash", server) for server in dead), start)
+                yield FaultScript(tuple(Fault(0, "crash", server) for server in dead), start)
         for start, learner, turn in itertools.product(starts[:3], ("S4", "S9"), (0, 1, 2, 9)):
-            yield Script((Fault(0, "join", learner), Fault(turn, "crash", learner)), start)
+            yield FaultScript((Fault(0, "join", learner), Fault(turn, "crash", learner)), start)
         for _ in range(_DRAWN_RUNS):
             yield _drawn(choices)
 
@@ -79,7 +79,7 @@ class MovingRun(Run):
                 self._check_the_end()
                 return
             self.carry_out(step)
-        raise Harm(self._why_it_never_ends())
+        raise HarmDone(self._why_it_never_ends())
 
     def _situation(self) -> tuple[object, ...]:
         """Return the arguments of `next_step`. They are copies, which the answer may change."""
@@ -134,27 +134,27 @@ class MovingRun(Run):
             case "wait":
                 self._let_time_pass()
             case (str(verb), str(server)) if verb in _DEEDS and server in MACHINES:
-                self.story.tell(f"You {_DEEDS[verb].format(server)}.")
+                self.transcript.tell(f"You {_DEEDS[verb].format(server)}.")
                 do = {"add": self._add, "promote": self._promote, "remove": self._remove, "transfer": self._transfer}
                 do[verb](server)
-                self.story.add_state(self._members_in_words())
+                self.transcript.add_state(self._members_in_words())
             case _:
-                raise Harm(f'You return {step!r:.60}. A step is "wait", "done", or a pair such as ("add", "S4").')
+                raise HarmDone(f'You return {step!r:.60}. A step is "wait", "done", or a pair such as ("add", "S4").')
 
     def _add(self, server: str) -> None:
         if server in self.voters | self.learners:
-            raise Harm(f"The leader refuses to add {server}, because it is a member already.")
+            raise HarmDone(f"The leader refuses to add {server}, because it is a member already.")
         if self.learners:
-            raise Harm(f"The leader refuses to add {server}, because {_listed(self.learners)} is still a learner.")
+            raise HarmDone(f"The leader refuses to add {server}, because {_listed(self.learners)} is still a learner.")
         self.learners.add(server)
 
     def _promote(self, server: str) -> None:
         if server not in self.learners:
-            raise Harm(f"The leader refuses to promote {server}, because it is not a learner.", "Learners first")
+            raise HarmDone(f"The leader refuses to promote {server}, because it is not a learner.", "Learners first")
         if server not in self.healthy:
-            raise Harm(f"{server} is down, so it would be a voter that cannot store any order.")
+            raise HarmDone(f"{server} is down, so it would be a voter that cannot store any order.")
         if server not in self.caught_up:
-            raise Harm(
+            raise HarmDone(
                 f"{server} is still copying the log, so it would be a voter that cannot store new orders.",
                 "Learners first",
             )
@@ -165,25 +165,27 @@ class MovingRun(Run):
 
     def _remove(self, server: str) -> None:
         if server not in self.voters | self.learners:
-            raise Harm(f"The leader refuses to remove {server}, because it is not a member.")
+            raise HarmDone(f"The leader refuses to remove {server}, because it is not a member.")
         if server == self.leader:
-            raise Harm(f"{server} leads, and refuses to remove itself.")
+            raise HarmDone(f"{server} leads, and refuses to remove itself.")
         had_a_margin = self._survives_a_crash(self.voters) and self._survives_a_crash(self.wanted)
         for group in (self.voters, self.learners, self.caught_up):
             group.discard(server)
-        self.story.add_state(self._members_in_words())
+        self.transcript.add_state(self._members_in_words())
         if not _has_majority(self.voters, self.healthy):
-            raise Harm(f"The shop stops. Without {server}, the healthy voters are no majority.")
+            raise HarmDone(f"The shop stops. Without {server}, the healthy voters are no majority.")
         if had_a_margin and not self._survives_a_crash(self.voters):
             victim = max((self.voters & self.healthy) - {self.leader}, default=self.leader)
             self.healthy.remove(victim)
             self._tell(f"{victim} fails.")
-            raise Harm(f"One crash stops the shop. It would have survived if you had not removed {server} so early.")
+            raise HarmDone(
+                f"One crash stops the shop. It would have survived if you had not removed {server} so early."
+            )
 
     def _transfer(self, server: str) -> None:
         if server not in self.voters & self.healthy:
             reason = "it is down" if server in self.voters else "it is not a voter"
-            raise Harm(f"Sales stop while the leader waits in vain: {server} cannot take over, because {reason}.")
+            raise HarmDone(f"Sales stop while the leader waits in vain: {server} cannot take over, because {reason}.")
         self.leader = server
 
     def _survives_a_crash(self, voters: Set[str]) -> bool:
@@ -194,7 +196,7 @@ class MovingRun(Run):
     def _check_the_end(self) -> None:
         self._tell('You say "done".')
         if unfinished := self._unfinished():
-            raise Harm(f"The move is not done: {unfinished}.")
+            raise HarmDone(f"The move is not done: {unfinished}.")
 
     def _why_it_never_ends(self) -> str:
         if not self._unfinished():
@@ -210,7 +212,7 @@ class MovingRun(Run):
         return ""
 
     def _tell(self, sentence: str) -> None:
-        self.story.tell(sentence, self._members_in_words())
+        self.transcript.tell(sentence, self._members_in_words())
 
     def _members_in_words(self) -> str:
         notes = {self.leader: " (leads)"} | dict.fromkeys(set(MACHINES) - self.healthy, " (down)")
@@ -230,11 +232,11 @@ def _listed(servers: Iterable[str]) -> str:
     return names(sorted(servers))
 
 
-def _drawn(choices: Choices) -> Script:
+def _drawn(choices: Choices) -> FaultScript:
     voters = choices.shuffled(MACHINES)[: choices.between(2, 7)]
     wanted = choices.shuffled(MACHINES)[: choices.between(1, 5)]
     faults = [Fault(0, "join", choices.one_of(MACHINES))] if choices.happens(0.3) else []
     for _ in range(choices.between(2, 7)):
         kind = choices.one_of(("crash", "crash", "crash", "restart", "win"))
         faults.append(Fault(choices.between(0, 9), kind, choices.one_of(voters + wanted)))
-    return Script(tuple(faults), Start(frozenset(voters), voters[0], frozenset(wanted)))
+    return FaultScript(tuple(faults), Start(frozenset(voters), voters[0], frozenset(wanted)))

@@ -11,8 +11,8 @@ from dataclasses import replace
 from typing import Any
 
 from raft_lab.course.challenges.agents import ProgramAgent
-from raft_lab.course.challenges.challenge import Run, Script
-from raft_lab.course.challenges.story import Harm
+from raft_lab.course.challenges.challenge import ChallengeRun, FaultScript
+from raft_lab.course.challenges.transcript import HarmDone
 from raft_lab.kv import DeleteRange, EtcdError, Put, Range, Txn, Unknown, WatchCreate
 from raft_lab.kv.clients.instructions import ResumeAtOnce, SendRequest, SleepFor, meaning_of
 from raft_lab.kv.clients.one_store import StoreWatch
@@ -30,7 +30,7 @@ TURN = "|"
 _CHANGES = ("sell", "return", "move", "resell", "visit")
 _OUTAGES = ("outage", "silence")
 _FAULTS = ("crash", "timeout", "compact", *_OUTAGES)
-_STORIES = (
+_EVENINGS = (
     "sell | sell | | sell | return | move | resell | visit",
     "| sell | | return",
     "sell return sell return compact",
@@ -43,7 +43,7 @@ _STORIES = (
     "sell | | sell | resell | resell | crash",
     "sell | | visit visit compact crash | | | | sell",
 )
-_STORIES_FOR_FAULTS = ("sell | | sell | return | move |", "sell | | return sell compact | | | move | resell |")
+_EVENINGS_FOR_FAULTS = ("sell | | sell | return | move |", "sell | | return sell compact | | | move | resell |")
 _CUSTOMERS = ("Ben", "Mia", "Dan", "Cleo", "Noor", "Zoë")
 _DRAWN_RUNS = 40
 _OUTAGE = 12  # requests fail in a row
@@ -58,26 +58,26 @@ class _Finished(Exception):
     """The page is up to date, and nothing more will happen."""
 
 
-class WebPageRun(Run):
+class WebPageRun(ChallengeRun):
     """Answers the requests of one page, and compares each copy that it shows with the store's past."""
 
     agent = ProgramAgent
     heading = "the seats"
 
     @staticmethod
-    def scripts(choices: Choices) -> Iterator[Script]:
-        """Yield the stories, then two with each fault at each of their requests, and then drawn ones."""
-        for story in _STORIES:
-            yield Script(tuple(story.split()))
-        for story, fault in itertools.product(_STORIES_FOR_FAULTS, _FAULTS):
-            events = story.split()
+    def scripts(choices: Choices) -> Iterator[FaultScript]:
+        """Yield the evenings, then two with each fault at each of their requests, and then drawn ones."""
+        for evening in _EVENINGS:
+            yield FaultScript(tuple(evening.split()))
+        for evening, fault in itertools.product(_EVENINGS_FOR_FAULTS, _FAULTS):
+            events = evening.split()
             for place in (place for place, event in enumerate(events) if event == TURN):
-                yield Script((*events[:place], fault, *events[place:]))
+                yield FaultScript((*events[:place], fault, *events[place:]))
         for first, second in itertools.product(_CHANGES, repeat=2):  # the page can just go on after this compaction
-            yield Script(tuple(f"sell sell | | {first} | crash {second} compact".split()))
+            yield FaultScript(tuple(f"sell sell | | {first} | crash {second} compact".split()))
         kinds = (*_CHANGES, *_CHANGES, "sell", "crash", "timeout", "compact", *[TURN] * 9)
         for _ in range(_DRAWN_RUNS):
-            yield Script(tuple(choices.one_of(kinds) for _ in range(40)))
+            yield FaultScript(tuple(choices.one_of(kinds) for _ in range(40)))
 
     def play(self) -> None:
         """Run the page until it waits for a change that will never come."""
@@ -100,13 +100,13 @@ class WebPageRun(Run):
             self._yields += 1
             has_ended, instruction = resume(outcome)
             if has_ended:
-                raise Harm("Your function returns, so the page will miss every later sale.")
+                raise HarmDone("Your function returns, so the page will miss every later sale.")
             try:
                 outcome = self._carry_out(instruction)
             except _Finished:
                 return
-        self.story.drop_repetitions()
-        raise Harm(
+        self.transcript.drop_repetitions()
+        raise HarmDone(
             "Your function goes round in circles, and never waits for the next sale on a working watch. "
             "Only `yield watch` lets it show each sale at once."
         )
@@ -121,7 +121,7 @@ class WebPageRun(Run):
                 self._change(event)
             elif event == "compact":
                 self._store, _ = apply(self._store, Compaction(self._store.revision))
-                self.story.tell(f"Ada compacts the revisions before {self._store.revision}.")
+                self.transcript.tell(f"Ada compacts the revisions before {self._store.revision}.")
             else:
                 self._connected = []
                 self._errors = [event] * (_OUTAGE if event in _OUTAGES else 1)
@@ -148,7 +148,7 @@ class WebPageRun(Run):
         )
         self._store, _ = apply(self._store, Txn((), operations))
         self._past[self._store.revision] = self._store
-        self.story.tell(f"Revision {self._store.revision}: {sentence}", _in_words(_seats_in(self._store)))
+        self.transcript.tell(f"Revision {self._store.revision}: {sentence}", _in_words(_seats_in(self._store)))
 
     def _error_for(self, what: str, request: Any) -> Exception | None:
         """Return the error with which the page's next request fails, if it does."""
@@ -159,11 +159,11 @@ class WebPageRun(Run):
         name = type(error).__name__
         if fault not in _OUTAGES:
             cause = "The member crashes" if fault == "crash" else "The connection breaks"
-            self.story.tell(f"{cause}, so your {what} raises {name}.")
+            self.transcript.tell(f"{cause}, so your {what} raises {name}.")
         elif len(self._errors) == _OUTAGE - 1:
-            self.story.tell(f"etcd cannot be reached, so your next {_OUTAGE} requests raise {name}.")
+            self.transcript.tell(f"etcd cannot be reached, so your next {_OUTAGE} requests raise {name}.")
         elif not self._errors and self._paused_us < _MIN_PAUSES_US:
-            raise Harm(
+            raise HarmDone(
                 f"Your page floods etcd: between {_OUTAGE} errors, it pauses for {self._paused_us:.0f} µs in all."
             )
         return error
@@ -177,7 +177,7 @@ class WebPageRun(Run):
         match meaning_of(yielded, self._now_us, advice="To show the seats, yield a dict."):
             case ResumeAtOnce(outcome):
                 if isinstance(outcome, Exception):
-                    self.story.tell(f"You yield {yielded!r:.60}, which raises {type(outcome).__name__}.")
+                    self.transcript.tell(f"You yield {yielded!r:.60}, which raises {type(outcome).__name__}.")
                 return outcome
             case SleepFor(us):
                 self._now_us += max(us, 0)
@@ -185,7 +185,9 @@ class WebPageRun(Run):
                 return None
             case SendRequest(request):
                 if not all(map(only_reads, _operations_in(request))):
-                    raise Harm(f"You send “{request!s:.60}”. A page may only read, because the store is the shop's.")
+                    raise HarmDone(
+                        f"You send “{request!s:.60}”. A page may only read, because the store is the shop's."
+                    )
                 self._go_on()
                 return self._error_for("read", request) or self._read(request)
             case WatchCreate() as request:
@@ -200,43 +202,43 @@ class WebPageRun(Run):
         store = self._store
         if self._member_lags and _is_serializable(request):
             store = self._past[max(self._shown_revision - 1, 1)]
-            self.story.tell("The member that answers your serializable read lags behind.")
+            self.transcript.tell("The member that answers your serializable read lags behind.")
         self._member_lags = False
         _, response = apply(store, request)
         if isinstance(response, EtcdError):
-            self.story.tell(f"Your read raises EtcdError: {response}.")
+            self.transcript.tell(f"Your read raises EtcdError: {response}.")
             return response
         for read in _ranges_read(request, response):
             self._note_read(read, read.revision or response.revision)
         return response
 
     def _note_read(self, read: Range, revision: int) -> None:
-        self.story.tell(f"You read at revision {revision}.")
+        self.transcript.tell(f"You read at revision {revision}.")
         if read.count_only or not read.range_end:  # such a read is cheap, and makes no copy
             return
         self._unfinished_read = revision
         if self._known_revision and self._store.compacted <= self._known_revision + 1:
-            raise Harm(
+            raise HarmDone(
                 "You read the whole hall again, although etcd still has every change that you lack: "
                 f"those after revision {self._known_revision}."
             )
 
     def _watch(self, request: WatchCreate) -> StoreWatch:
         start = f"revision {request.start_revision}" if request.start_revision else "now on"
-        self.story.tell(f"You watch from {start}.")
+        self.transcript.tell(f"You watch from {start}.")
         self._connected.append(StoreWatch(request, self._store))
         return self._connected[-1]
 
     def _wait_for(self, watch: BaseWatch) -> object:
         """Return a watch's next responses, or its error. While it has nothing to say, the page must be up to date."""
         if watch.ended and watch.taken == len(watch.responses):
-            raise Harm("You wait on a watch that is canceled, so the page will miss every later sale.")
+            raise HarmDone("You wait on a watch that is canceled, so the page will miss every later sale.")
         while True:
             self._go_on()
             if error := self._error_for("watch", watch.request):
                 return error
             if not isinstance(watch, StoreWatch) or watch not in self._connected:
-                self.story.tell("You wait on a watch whose connection is lost, so it raises EtcdError.")
+                self.transcript.tell("You wait on a watch whose connection is lost, so it raises EtcdError.")
                 return replace(_LOST)
             watch.look(self._store, _REVISIONS_AT_ONCE)  # so that catching up can break off halfway
             if responses := watch.hand_over():
@@ -250,21 +252,21 @@ class WebPageRun(Run):
         for response in responses:
             if response.canceled:
                 reason = "it needs a compacted revision" if response.compact_revision else "its range is empty"
-                self.story.tell(f"etcd cancels your watch, because {reason}.")
+                self.transcript.tell(f"etcd cancels your watch, because {reason}.")
                 continue
             events = ", ".join(f"{event} (revision {event.kv.mod_revision})" for event in response.events)
-            self.story.tell(f"A member at revision {response.revision} delivers {events}.")
+            self.transcript.tell(f"A member at revision {response.revision} delivers {events}.")
             self._known_revision = max(self._known_revision, response.events[-1].kv.mod_revision)
 
     def _show(self, seats: Seats) -> None:
         if seats == self._shown:
             return
-        self.story.tell("You show a new copy.", _in_words(seats))
+        self.transcript.tell("You show a new copy.", _in_words(seats))
         revisions = [revision for revision, store in self._past.items() if _seats_in(store) == seats]
         if not revisions:
-            raise Harm(f"The page shows seats that the hall never had at one moment: {_in_words(seats)}.")
+            raise HarmDone(f"The page shows seats that the hall never had at one moment: {_in_words(seats)}.")
         if revisions[-1] < self._shown_revision:
-            raise Harm(
+            raise HarmDone(
                 f"The page goes back in time, from the seats of revision {self._shown_revision} "
                 f"to those of revision {revisions[-1]}."
             )
@@ -274,8 +276,8 @@ class WebPageRun(Run):
     def _check_that_it_is_current(self) -> None:
         seats = _seats_in(self._store)
         if seats != self._shown:
-            self.story.tell("You wait on your watch, which has nothing to deliver.")
-            raise Harm(f"The page stays wrong. It shows {_in_words(self._shown)}, but etcd has {_in_words(seats)}.")
+            self.transcript.tell("You wait on your watch, which has nothing to deliver.")
+            raise HarmDone(f"The page stays wrong. It shows {_in_words(self._shown)}, but etcd has {_in_words(seats)}.")
 
 
 def _operations_in(request: Any) -> Iterator[Any]:
@@ -307,7 +309,9 @@ def _seats_in(store: Store) -> Seats:
 
 def _text(value: object) -> str:
     if not isinstance(value, str | bytes):
-        raise Harm(f"Your dict contains a {type(value).__name__}. It must map each key to its value, as bytes or text.")
+        raise HarmDone(
+            f"Your dict contains a {type(value).__name__}. It must map each key to its value, as bytes or text."
+        )
     return value.decode(errors="replace") if isinstance(value, bytes) else value
 
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 from raft_lab.course.safety.changes import MEANING_OF_SAFE
 from raft_lab.course.safety.other_flaws import what_has_stopped
 from raft_lab.course.safety.question import SETTINGS
-from raft_lab.course.safety.standing import LENGTHS, SAFE_ONES_NEEDED, QuestionDealer, Standing
+from raft_lab.course.safety.standing import LENGTHS, SAFE_ONES_NEEDED, QuestionDealer, SafetyStanding
 from raft_lab.course.shifts.encoding import encode_struck_run
 from raft_lab.game.moves import MoveRefused
 from raft_lab.game.play import Play
@@ -36,7 +36,7 @@ class SafetySession(GameSession):
         question: the present question.
     """
 
-    def __init__(self, dealer: QuestionDealer, standing: Standing, on_success: Callable[[], object]) -> None:
+    def __init__(self, dealer: QuestionDealer, standing: SafetyStanding, on_success: Callable[[], object]) -> None:
         self._dealer = dealer
         self._standing = standing
         self._on_success = on_success
@@ -129,7 +129,7 @@ class SafetySession(GameSession):
             return
         text = f"From the start, {self.question.moves} moves cheat a customer. Look for them, or ask for a hint."
         if self._standing.cheats or self._standing.safe_ones:
-            text += " A wrong “safe” empties your last box of moves, and both boxes “safe”."
+            text += " In your progress above, you lose the latest box of moves, and any box “safe”."
         self._miss()
         self._standing.safe_ones = 0
         self._warning = ""
@@ -159,7 +159,9 @@ class SafetySession(GameSession):
 
     def _count_success(self, result: str) -> None:
         self._result = result
-        if not (self._has_hint or self._has_missed):
+        if self._has_hint:
+            self._result += " With a hint, you tick no box."
+        elif not self._has_missed:
             self._standing.note_success(self.question)
             self._on_success()
 

@@ -18,7 +18,7 @@ SHARE_OF_SAFE = 1 / 3
 _Dealt = TypeVar("_Dealt", RaftChange, SafetyQuestion)
 
 
-class Standing:
+class SafetyStanding:
     """One reader's way to the tick. It takes a cheat of each length, so no guess about safety can earn it.
 
     Attributes:

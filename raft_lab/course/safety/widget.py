@@ -5,7 +5,7 @@ from raft_lab.course.problems.dice import opening_seed
 from raft_lab.course.progress import answers, earning, outline
 from raft_lab.course.safety.changes import LESSON_OF_SUBJECT
 from raft_lab.course.safety.session import SafetySession
-from raft_lab.course.safety.standing import LENGTHS, SAFE_ONES_NEEDED, QuestionDealer, Standing
+from raft_lab.course.safety.standing import LENGTHS, SAFE_ONES_NEEDED, QuestionDealer, SafetyStanding
 from raft_lab.view.game.widget import Game
 
 _LESSON = 12
@@ -24,7 +24,7 @@ class _SafetyGame(Game):
         # On the site, a widget must open as it was recorded. So seed and progress wait for the browser's requests.
         self._awaits_seed = seed is None and on_a_page()
         self._dealer = QuestionDealer(last_lesson, opening_seed() if seed is None else seed)
-        self._standing = Standing()
+        self._standing = SafetyStanding()
         self._has_read_progress = False
         if not self._awaits_seed:
             self._read_progress()

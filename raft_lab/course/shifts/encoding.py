@@ -8,7 +8,7 @@ from raft_lab.course.shifts.dealing import Decision
 from raft_lab.course.shifts.role import Option
 from raft_lab.course.shifts.server_role import clause_named
 from raft_lab.course.shifts.sight import in_words
-from raft_lab.sim.clauses.clause import Harm
+from raft_lab.sim.clauses.clause import UsualHarm
 from raft_lab.sim.clauses.panel_facts import Row
 from raft_lab.sim.clauses.script import SEAT
 from raft_lab.view.payload import Json
@@ -46,7 +46,7 @@ def _encode_harm(decision: Decision[Any]) -> Json:
     strip = encode_struck_run(decision.trap.clause, decision.role.culprit(decision.trap), is_you=meeting is not None)
     _, clause = clause_named(decision.trap.clause)
     blame = strip["headline"]
-    if meeting and meeting.is_only_mistake and clause.harm is Harm.SOLD_TWICE:
+    if meeting and meeting.is_only_mistake and clause.harm is UsualHarm.SOLD_TWICE:
         blame = f"Your decision sold seat {SEAT} twice."
     elif meeting:
         blame = blame.replace(clause.condition, "If servers decide as you did")

@@ -7,7 +7,7 @@ from raft_lab.course.shifts.server_role import MOST_ENTRIES, Arrival, ServerRole
 from raft_lab.course.shifts.sight import Letter, Sight, Slip, log_of, peers_of, slip_of
 from raft_lab.raft import AppendEntries, Server
 from raft_lab.raft.messages import AppendEntriesReply
-from raft_lab.raft.state import Follower as Following
+from raft_lab.raft.state import Follower
 from raft_lab.sim.given_logs.terms import entries
 from raft_lab.sim.shop.server import Shop
 
@@ -103,7 +103,7 @@ _TRAPS = (
 )
 
 
-class Follower(ServerRole[AppendEntries]):
+class FollowerRole(ServerRole[AppendEntries]):
     """Refuses entries, or accepts them, and perhaps deletes some of its own."""
 
     name = "follower"
@@ -120,9 +120,7 @@ class Follower(ServerRole[AppendEntries]):
         """Leave out heartbeats, messages for the very beginning of the log, and servers that do not follow."""
         state, message = arrival
         has_room = message.prev_log_index + len(message.entries) <= MOST_ENTRIES
-        return (
-            isinstance(state.role, Following) and has_room and message.prev_log_index > 0 and len(message.entries) > 0
-        )
+        return isinstance(state.role, Follower) and has_room and message.prev_log_index > 0 and len(message.entries) > 0
 
     def decide(self, situation: Append) -> Result:
         """Return Raft's log afterwards."""

@@ -11,7 +11,7 @@ from raft_lab.course.shifts.sight import Group, Letter, Sight, log_of
 from raft_lab.raft import Server
 from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.script import Script
+from raft_lab.sim.clauses.script import ClauseScript
 from raft_lab.sim.scenarios.membership import ready_to_grow
 from raft_lab.sim.shop.server import Shop
 
@@ -113,7 +113,7 @@ class LeaderWithTwoLists(ServerRole[AppendEntriesReply]):
 
     def play(self, dice: Dice) -> Cluster:
         """Return a run in which the leader begins a change and takes an order, and the others reply one by one."""
-        script = Script(ready_to_grow(Shop), False, 0)
+        script = ClauseScript(ready_to_grow(Shop), False, 0)
         script.attempt("reconfigure", dice.choice(_NEW_LISTS).split()).lose_all()
         script.take_orders("S1", dice.choice(CUSTOMERS))
         for server in dice.shuffled(script.cluster.servers):

@@ -6,7 +6,7 @@ from raft_lab.course.shifts.server_role import Arrival, ServerRole, lacking
 from raft_lab.course.shifts.sight import Confirmation, Sight, log_of
 from raft_lab.raft import Server, State
 from raft_lab.raft.messages import AppendEntriesReply
-from raft_lab.raft.state import Leader as Leading
+from raft_lab.raft.state import Leader
 from raft_lab.sim.clauses.script import customer_of
 from raft_lab.sim.given_logs.terms import entries, majority_of
 from raft_lab.sim.shop.server import Shop
@@ -20,7 +20,7 @@ def commit_index_after(reply: Reply, server: type[Server] = Shop) -> int:
 
 
 def _confirmed(state: State) -> dict[str, int]:
-    assert isinstance(state.role, Leading)
+    assert isinstance(state.role, Leader)
     return {peer: progress.match_index for peer, progress in sorted(state.role.progress.items())}
 
 
@@ -114,7 +114,7 @@ _TRAPS = (
 )
 
 
-class Leader(ServerRole[AppendEntriesReply]):
+class LeaderRole(ServerRole[AppendEntriesReply]):
     """Moves the commit index, or leaves it where it is."""
 
     name = "leader"

@@ -11,7 +11,7 @@ from raft_lab.raft.state import Leader, ReadDone, ReadRequest
 from raft_lab.raft.switching import with_rules
 from raft_lab.sim import Cluster
 from raft_lab.sim.clauses.clause import open_shop
-from raft_lab.sim.clauses.script import SEAT, Script, owner_in
+from raft_lab.sim.clauses.script import SEAT, ClauseScript, owner_in
 from raft_lab.sim.shop.server import Shop
 
 News = Arrival[AppendEntriesReply | ReadRequest]
@@ -89,7 +89,7 @@ class LeaderWithRead(ServerRole[AppendEntriesReply | ReadRequest]):
 
     def play(self, dice: Dice) -> Cluster:
         """Return a run in which a leader, perhaps a new one, gets some orders, and then Mia's question."""
-        script, leader = Script(open_shop(with_rules(Shop, SMALL_STEPS)), False, 0), dice.choice(self.you)
+        script, leader = ClauseScript(open_shop(with_rules(Shop, SMALL_STEPS)), False, 0), dice.choice(self.you)
         customers = dice.shuffled(name for name in CUSTOMERS if name != "Mia")
         for customer in customers[: dice.between(0, 2)]:
             script.take_orders("S1", customer).talk("S1", "S2", *["S3"][: dice.between(0, 1)])

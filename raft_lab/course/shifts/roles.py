@@ -3,9 +3,9 @@
 from functools import cache
 from typing import Any
 
-from raft_lab.course.shifts.follower import Follower
+from raft_lab.course.shifts.follower import FollowerRole
 from raft_lab.course.shifts.joint import LeaderWithTwoLists
-from raft_lab.course.shifts.leader import Leader
+from raft_lab.course.shifts.leader import LeaderRole
 from raft_lab.course.shifts.read import LeaderWithRead
 from raft_lab.course.shifts.role import Role
 from raft_lab.course.shifts.snapshot import FollowerWithSnapshot
@@ -13,7 +13,7 @@ from raft_lab.course.shifts.voter import Voter
 
 _OF_SERVERS: dict[str, Role[Any]] = {
     role.name: role
-    for role in (Voter(), Follower(), Leader(), FollowerWithSnapshot(), LeaderWithTwoLists(), LeaderWithRead())
+    for role in (Voter(), FollowerRole(), LeaderRole(), FollowerWithSnapshot(), LeaderWithTwoLists(), LeaderWithRead())
 }
 ROLES = (*_OF_SERVERS, "worker", "pod")
 

@@ -15,7 +15,7 @@ from raft_lab.sim.actions import Deliver, Read
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.clauses.catalogue import CourseRule, find
 from raft_lab.sim.clauses.clause import Clause, open_shop
-from raft_lab.sim.clauses.script import Script
+from raft_lab.sim.clauses.script import ClauseScript
 from raft_lab.sim.clauses.twins import play
 from raft_lab.sim.shop.server import Shop
 
@@ -60,7 +60,7 @@ class ServerRole(Role[Arrival[_M]]):
 
     def play(self, dice: Dice) -> Cluster:
         """Return a run in which one leader after another takes orders, and reaches only some of its followers."""
-        script = Script(open_shop(with_rules(Shop, *dice.choice(self.rules)), dice.choice(self.sizes)), False, 0)
+        script = ClauseScript(open_shop(with_rules(Shop, *dice.choice(self.rules)), dice.choice(self.sizes)), False, 0)
         customers, leader = dice.shuffled(CUSTOMERS), dice.choice(("S1", *self.you))
         script.elect(leader, *script.cluster.servers).heartbeat(leader)
         for _ in range(dice.between(2, _MOST_LEADERS)):
@@ -73,7 +73,7 @@ class ServerRole(Role[Arrival[_M]]):
             leader = self._elect(script.lose_all(), dice)
         return script.cluster
 
-    def _elect(self, script: Script, dice: Dice) -> str:
+    def _elect(self, script: ClauseScript, dice: Dice) -> str:
         """Let two servers ask for votes. Only the second is heard, and may win. Return its name."""
         servers = script.cluster.servers
         candidate = dice.choice([*servers, *self.you])

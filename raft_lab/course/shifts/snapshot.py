@@ -11,7 +11,7 @@ from raft_lab.raft.messages import InstallSnapshot
 from raft_lab.raft.state import Follower
 from raft_lab.sim import Cluster
 from raft_lab.sim.clauses.clause import open_shop
-from raft_lab.sim.clauses.script import Script
+from raft_lab.sim.clauses.script import ClauseScript
 from raft_lab.sim.shop.server import Shop
 
 Install = Arrival[InstallSnapshot]
@@ -90,7 +90,7 @@ class FollowerWithSnapshot(ServerRole[InstallSnapshot]):
 
     def play(self, dice: Dice) -> Cluster:
         """Return a run in which the leader hears little from the reader, so that it often sends its snapshot."""
-        script, customers = Script(open_shop(Shop), False, 0), dice.shuffled(CUSTOMERS)
+        script, customers = ClauseScript(open_shop(Shop), False, 0), dice.shuffled(CUSTOMERS)
         if dice.happens(0.4):  # the reader leads for a while, and is replaced
             script.elect("S2", "S3").take_orders("S2", *customers[: dice.between(1, 3)]).lose_all()
             script.attempt("heartbeat", "S1").ask("S1", "S3").lose_all().elect("S1", "S3")

@@ -10,7 +10,7 @@ from raft_lab.raft import Server
 from raft_lab.raft.messages import RequestVote, RequestVoteReply
 from raft_lab.raft.state import Follower
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.script import Script
+from raft_lab.sim.clauses.script import ClauseScript
 from raft_lab.sim.shop.server import Shop
 
 Request = Arrival[RequestVote]
@@ -101,7 +101,7 @@ class Voter(ServerRole[RequestVote]):
 
     def play(self, dice: Dice) -> Cluster:
         """Return a run at whose end both other servers ask for votes in one term, with whatever logs they have."""
-        script = Script(super().play(dice), False, 0).lose_all().restart("S1", "S3")
+        script = ClauseScript(super().play(dice), False, 0).lose_all().restart("S1", "S3")
         term = 1 + max(map(script.term_of, script.cluster.servers))
         for candidate in dice.shuffled(("S1", "S3")):
             while script.term_of(candidate) < term:

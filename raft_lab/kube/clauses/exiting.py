@@ -5,7 +5,7 @@ from functools import partial
 from raft_lab.kube.clauses.overlap import WithDeadline, outstay_the_gap
 from raft_lab.kube.clauses.pod_script import PodScript, pod_clause, pods_with
 from raft_lab.sim.clauses.changes import Line
-from raft_lab.sim.clauses.script import SEAT, Caption
+from raft_lab.sim.clauses.script import SEAT, PanelCaption
 
 
 def _lead_again(s: PodScript) -> None:
@@ -13,7 +13,7 @@ def _lead_again(s: PodScript) -> None:
     s.three_pods(restart_after=None).electors.cut("pod-a")
     s.await_work("pod-b").sell("Ben", "pod-b").run_to(19)
     s.moment(
-        Caption(
+        PanelCaption(
             "pod-b takes over, and sells to Ben.",
             "pod-a was cut off, and has given up. Its next seat was 14.",
             fact=s.has_ticket("Ben") and not s.works("pod-a"),
@@ -26,13 +26,13 @@ def _lead_again(s: PodScript) -> None:
     s.await_work("pod-a").electors.run(3)
     seat = s.next_seats["pod-a"] = s.line(printer=s.printer, remembered_seat=s.next_seats["pod-a"])
     s.moment(
-        Caption(
+        PanelCaption(
             "Later, pod-a leads again.",
             "The others have crashed. It remembers nothing, so it asks the printer.",
             fact=seat == SEAT + 1,
             notes={"pod-a": f"asks, and hears {seat}"},
         ),
-        Caption(
+        PanelCaption(
             "Later, pod-a leads again.",
             "The others have crashed. It goes on counting where it had stopped.",
             fact=seat == SEAT,

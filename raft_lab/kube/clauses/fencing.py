@@ -5,7 +5,7 @@ from functools import partial
 from raft_lab.kube.clauses.pod_script import PodScript, pod_clause
 from raft_lab.kube.clauses.printer import Printer, PrintJob
 from raft_lab.sim.clauses.changes import Line, Part
-from raft_lab.sim.clauses.script import Caption
+from raft_lab.sim.clauses.script import PanelCaption
 
 
 class FencedPrinter(Printer):
@@ -38,7 +38,7 @@ def _pod_b_sells(s: PodScript) -> None:
     _replace_a_frozen_leader(s)
     s.sell("Ben", "pod-b")
     s.moment(
-        Caption(
+        PanelCaption(
             "pod-b takes over, and sells to Ben.",
             f"pod-a has frozen. Its token is {s.token_of('pod-a')}, and pod-b’s is {s.token_of('pod-b')}.",
             fact=s.has_ticket("Ben"),
@@ -62,10 +62,10 @@ def _pod_a_wakes_up(s: PodScript, struck_reason: str) -> None:
 def _print_everything(s: PodScript) -> None:
     s.printer = s.variant()
     s.three_pods().moment(
-        Caption(
+        PanelCaption(
             "pod-a leads.", "Its next seat is 14. The printer has noted its token.", fact=s.printer.highest_token > 0
         ),
-        Caption(
+        PanelCaption(
             "pod-a leads.",
             "Its next seat is 14. The printer takes no notice of tokens.",
             fact=not s.printer.highest_token,
@@ -83,13 +83,13 @@ def _read_without_a_token(s: PodScript) -> None:
     has_seen_it = s.printer.highest_token == s.token_of("pod-b")
     headline = "pod-b asks for the next free seat."
     s.moment(
-        Caption(
+        PanelCaption(
             headline,
             "It has replaced the frozen pod-a, and shows its token. The printer says “seat 14”.",
             fact=has_seen_it,
             notes={"printer": "read with token"},
         ),
-        Caption(
+        PanelCaption(
             headline,
             "It has replaced the frozen pod-a, but shows no token. The printer says “seat 14”.",
             fact=not has_seen_it,
@@ -99,10 +99,10 @@ def _read_without_a_token(s: PodScript) -> None:
     s.electors.resume("pod-a")
     s.sell("Cleo", "pod-a").run_to(s.time_s + 2)
     s.moment(
-        Caption(
+        PanelCaption(
             "pod-a wakes up, and is refused.", "The printer has seen a higher token.", fact=not s.has_ticket("Cleo")
         ),
-        Caption(
+        PanelCaption(
             "pod-a wakes up, and sells to Cleo.",
             "Its token is still the highest that the printer has seen.",
             fact=s.has_ticket("Cleo"),
@@ -126,13 +126,13 @@ def _restart_the_printer(s: PodScript) -> None:
     _pod_b_sells(s.three_pods())
     s.printer.restart()
     s.moment(
-        Caption(
+        PanelCaption(
             "The printer restarts.",
             "It finds pod-b’s token on its disk.",
             fact=s.printer.highest_token == s.token_of("pod-b"),
             notes={"printer": "restarted"},
         ),
-        Caption(
+        PanelCaption(
             "The printer restarts.",
             "pod-b’s token was only in its memory.",
             fact=not s.printer.highest_token,
@@ -163,13 +163,13 @@ def _print_a_stuck_job(s: PodScript) -> None:
     job = s.three_pods().send_ticket("pod-a", "Cleo")
     headline, is_stuck = "Cleo’s ticket gets stuck.", not s.printer.printed
     s.moment(
-        Caption(
+        PanelCaption(
             headline,
             "pod-a has sent it, for seat 14. The printer has not checked it yet.",
             fact=is_stuck,
             notes={"printer": "stuck, not checked"},
         ),
-        Caption(
+        PanelCaption(
             headline,
             "pod-a has sent it, for seat 14. Its token has already passed the check.",
             fact=is_stuck,

@@ -7,7 +7,7 @@ from raft_lab.kv.clauses.store_script import StoreScript, store_clause
 from raft_lab.kv.protocol.requests import Compare
 from raft_lab.sim.clauses.changes import Line
 from raft_lab.sim.clauses.clause import SOLD_TWICE
-from raft_lab.sim.clauses.script import Caption
+from raft_lab.sim.clauses.script import PanelCaption
 
 _IN_THE_LESSON = "In the lesson’s elector:"
 
@@ -24,7 +24,7 @@ def _race(s: StoreScript, starts_work: Callable[[Compare, Put], bool], struck_re
     read = s.store.get("lease")
     s.show("pod-a", "has read", read.kvs).show("pod-b", "has read", read.kvs)
     s.moment(
-        Caption(
+        PanelCaption(
             "Both pods find the Lease free.",
             "Both have seen revision 2. The next free seat is 14.",
             fact=read.revision == 2,
@@ -32,15 +32,15 @@ def _race(s: StoreScript, starts_work: Callable[[Compare, Put], bool], struck_re
     )
     write("pod-a", "Ben")
     s.moment(
-        Caption(
+        PanelCaption(
             "pod-a writes first, and sells.", "The Lease is now at revision 3.", fact=s.contents() == {"lease": "pod-a"}
         )
     )
     write("pod-b", "Cleo")
     s.judge(is_harmed=s.buyers == ["Ben", "Cleo"])
     s.moment(
-        Caption("pod-b stays on standby.", "Its write asks for revision 2, and fails.", fact=s.buyers == ["Ben"]),
-        Caption("A moment later, pod-b sells, too.", struck_reason, fact=s.is_harmed, notes={"pod-b": note}),
+        PanelCaption("pod-b stays on standby.", "Its write asks for revision 2, and fails.", fact=s.buyers == ["Ben"]),
+        PanelCaption("A moment later, pod-b sells, too.", struck_reason, fact=s.is_harmed, notes={"pod-b": note}),
     )
 
 

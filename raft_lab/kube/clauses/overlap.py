@@ -3,7 +3,7 @@
 from raft_lab.kube.clauses.pod_bars import last_steps_of
 from raft_lab.kube.clauses.pod_script import PodScript
 from raft_lab.sim.clauses.panel_facts import Bar
-from raft_lab.sim.clauses.script import Caption
+from raft_lab.sim.clauses.script import PanelCaption
 
 _CUT_OFF = {"Lease": "pod-a cut off"}
 
@@ -26,7 +26,7 @@ def outstay_the_gap(
     """Cut pod-a off, and let it sell once more if it still works when pod-b starts."""
     s.start_by_the_line().electors.cut("pod-a")
     s.moment(
-        Caption(
+        PanelCaption(
             "pod-a loses the API server.",
             "It last wrote the Lease at 0 s. It still reaches the printer, and its next seat is 14.",
             fact=s.works("pod-a"),
@@ -35,8 +35,8 @@ def outstay_the_gap(
     )
     s.run_to(14.5)
     s.moment(
-        Caption("pod-a has stopped.", whole_reason, fact=not s.electors.workers, notes=_CUT_OFF),
-        Caption("pod-a still works.", struck_reason, fact=s.works("pod-a"), notes={"Lease": struck_note}),
+        PanelCaption("pod-a has stopped.", whole_reason, fact=not s.electors.workers, notes=_CUT_OFF),
+        PanelCaption("pod-a still works.", struck_reason, fact=s.works("pod-a"), notes={"Lease": struck_note}),
     )
     s.await_work("pod-b").sell("Ben", "pod-b").sell("Cleo", "pod-a").run_to(22)
     s.count_tickets(

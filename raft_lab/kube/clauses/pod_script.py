@@ -12,8 +12,8 @@ from raft_lab.kube.clauses.printer import Printer, PrintJob
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.sim import Cluster
 from raft_lab.sim.clauses.clause import SOLD_TWICE, Clause, new_shop
-from raft_lab.sim.clauses.panel_facts import Bar, Customer, Facts, Row, Slip, Stopwatches
-from raft_lab.sim.clauses.script import SEAT, Caption, Script
+from raft_lab.sim.clauses.panel_facts import Bar, Customer, Facts, PanelSlip, Row, Stopwatches
+from raft_lab.sim.clauses.script import SEAT, ClauseScript, PanelCaption
 
 _OTHERS_COLOUR = 0  # grey, so that each colour stands for a pod
 
@@ -27,7 +27,7 @@ def pods_with(**settings: object) -> str:
     return f"scenarios.three_pods({arguments})"
 
 
-class PodScript(Script):
+class PodScript(ClauseScript):
     """A script with three pods, of which pod-a leads first.
 
     Attributes:
@@ -132,7 +132,7 @@ class PodScript(Script):
         self.judge(is_harmed=self.is_sold_twice)
         is_sold_once = self.has_ticket("Ben") != self.has_ticket("Cleo")
         notes = {"printer": refusal} if refusal else {}
-        self.moment(Caption(*whole, fact=is_sold_once, notes=notes), Caption(*struck, fact=self.is_harmed))
+        self.moment(PanelCaption(*whole, fact=is_sold_once, notes=notes), PanelCaption(*struck, fact=self.is_harmed))
 
     def own_facts(self) -> Facts:
         holder = (self._slip(self.holder, self.holder, self.token_of(self.holder)),) if self.holder else ()
@@ -160,8 +160,8 @@ class PodScript(Script):
         """Return what the time axis shows of a pod."""
         return life_of(self.electors, pod)
 
-    def _slip(self, words: str, pod: str, token: int) -> Slip:
-        return Slip(colour_of(pod), words, True, tag=str(token) if self.shows_tokens else pod.removeprefix("pod-"))
+    def _slip(self, words: str, pod: str, token: int) -> PanelSlip:
+        return PanelSlip(colour_of(pod), words, True, tag=str(token) if self.shows_tokens else pod.removeprefix("pod-"))
 
     def _row_of(self, name: str) -> Row:
         pod = self.electors[name]

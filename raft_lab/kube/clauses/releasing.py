@@ -8,7 +8,7 @@ from raft_lab.kube.election.elector import LeaderElector
 from raft_lab.kube.records import LeaderElectionRecord
 from raft_lab.sim.clauses.changes import Line, Part
 from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import Caption
+from raft_lab.sim.clauses.script import PanelCaption
 
 _RELEASES = pods_with(release_on_cancel=True)
 _LONGEST_READ_INTERVAL_S = 4.4
@@ -23,8 +23,8 @@ def _leave_the_name(s: PodScript) -> None:
     _stop_the_leader(s.arrive("Ben"))
     stopped_s = s.time_s
     s.moment(
-        Caption("Ada stops pod-a on purpose.", "It erases its name, and exits.", fact=not s.holder),
-        Caption(
+        PanelCaption("Ada stops pod-a on purpose.", "It erases its name, and exits.", fact=not s.holder),
+        PanelCaption(
             "Ada stops pod-a on purpose.",
             "It exits, and leaves its name in the Lease.",
             fact=s.holder == "pod-a",
@@ -33,8 +33,8 @@ def _leave_the_name(s: PodScript) -> None:
     )
     s.run_to(3)
     s.moment(
-        Caption("pod-b takes over at its next read.", "There is no holder to wait for.", fact=s.works("pod-b")),
-        Caption(
+        PanelCaption("pod-b takes over at its next read.", "There is no holder to wait for.", fact=s.works("pod-b")),
+        PanelCaption(
             "The others wait.",
             "They cannot tell a pod that has exited from one that is cut off.",
             fact=not s.electors.workers,
@@ -44,7 +44,7 @@ def _leave_the_name(s: PodScript) -> None:
     waited_s = round(s.time_s - stopped_s)
     s.judge(is_harmed=waited_s > _LONGEST_READ_INTERVAL_S, measured=waited_s).run_to(19)
     s.moment(
-        Caption(
+        PanelCaption(
             f"Ben has his ticket after {waited_s} s.", "pod-b is the only pod that works.", fact=s.has_ticket("Ben")
         )
     )
@@ -53,12 +53,12 @@ def _leave_the_name(s: PodScript) -> None:
 def _release_beside_unfinished_work(s: PodScript) -> None:
     _stop_the_leader(s)
     s.moment(
-        Caption(
+        PanelCaption(
             "Ada stops pod-a on purpose.",
             "It first ends its work, which is quick here. Then it erases its name.",
             fact=not s.holder and not s.works("pod-a"),
         ),
-        Caption(
+        PanelCaption(
             "Ada stops pod-a on purpose.",
             "It erases its name at once, but its work needs 6 s to stop.",
             fact=not s.holder and s.works("pod-a"),
@@ -67,7 +67,7 @@ def _release_beside_unfinished_work(s: PodScript) -> None:
     )
     s.await_work("pod-b").sell("Ben", "pod-b")
     s.moment(
-        Caption(
+        PanelCaption(
             "pod-b takes over at its next read.",
             "There is no holder to wait for. It sells seat 14 to Ben.",
             fact=s.has_ticket("Ben"),
@@ -93,7 +93,7 @@ def _release_late(s: PodScript) -> None:
     s.electors.stop("pod-a")
     s.await_work("pod-b").ask_the_printer("pod-b")
     s.moment(
-        Caption(
+        PanelCaption(
             "pod-b takes over after 15 s.",
             "pod-a is shutting down, but has frozen just before its release.",
             fact=s.electors.workers == ("pod-b",),
@@ -102,8 +102,10 @@ def _release_late(s: PodScript) -> None:
     s.electors.resume("pod-a")
     s.electors.run(0.1)
     s.moment(
-        Caption("pod-a wakes up, and exits.", "It finds pod-b’s name, and leaves it there.", fact=s.holder == "pod-b"),
-        Caption(
+        PanelCaption(
+            "pod-a wakes up, and exits.", "It finds pod-b’s name, and leaves it there.", fact=s.holder == "pod-b"
+        ),
+        PanelCaption(
             "pod-a wakes up, and releases.",
             "It reads first, so its compare-and-swap succeeds. But it ignores pod-b’s name.",
             fact=not s.holder,

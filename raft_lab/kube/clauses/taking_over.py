@@ -5,7 +5,7 @@ from raft_lab.kube.election.elector import SECOND, elector_with
 from raft_lab.kube.records import LeaderElectionRecord
 from raft_lab.sim.clauses.changes import Line
 from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import Caption
+from raft_lab.sim.clauses.script import PanelCaption
 
 _HOUR_S = 3600
 
@@ -24,7 +24,7 @@ def _set_a_clock_ahead(s: PodScript) -> None:
     s.electors.set_clock("pod-b", step=_HOUR_S)
     ahead = {"pod-b": "clock: 1 h ahead"}
     s.moment(
-        Caption(
+        PanelCaption(
             "pod-a leads, and is healthy.",
             "It renews every 2 s. But pod-b’s clock is an hour ahead.",
             fact=s.works("pod-a"),
@@ -33,13 +33,13 @@ def _set_a_clock_ahead(s: PodScript) -> None:
     )
     s.run_to(3).ask_the_printer("pod-b")
     s.moment(
-        Caption(
+        PanelCaption(
             "pod-b stays on standby.",
             "It has just seen the record change, so its stopwatch starts again.",
             fact=s.holder == "pod-a",
             notes=ahead,
         ),
-        Caption(
+        PanelCaption(
             "pod-b takes the Lease.",
             "To its clock, the latest renewal looks an hour old.",
             fact=s.holder == "pod-b",
@@ -57,12 +57,12 @@ def _wait_for_a_dead_leader(s: PodScript) -> None:
     _start(s)
     s.arrive("Ben").electors.crash("pod-a")
     s.moment(
-        Caption("pod-a crashes.", "Nobody reports that, so its name stays in the Lease.", fact=s.holder == "pod-a")
+        PanelCaption("pod-a crashes.", "Nobody reports that, so its name stays in the Lease.", fact=s.holder == "pod-a")
     )
     s.run_to(16)
     s.moment(
-        Caption("pod-b takes the Lease.", "It has seen no change for 15 s.", fact=s.holder == "pod-b"),
-        Caption(
+        PanelCaption("pod-b takes the Lease.", "It has seen no change for 15 s.", fact=s.holder == "pod-b"),
+        PanelCaption(
             "The others stay on standby.",
             "They never count how long it has been silent.",
             fact=s.holder == "pod-a",
@@ -71,8 +71,10 @@ def _wait_for_a_dead_leader(s: PodScript) -> None:
     )
     s.await_work("pod-b", at_most_s=14).sell("Ben", "pod-b").run_to(31).judge(is_harmed=not s.has_ticket("Ben"))
     s.moment(
-        Caption("Ben gets his ticket.", "The sale goes on.", fact=s.has_ticket("Ben")),
-        Caption("Ben finds nobody who sells.", "The Lease still names the dead pod-a.", fact=not s.electors.workers),
+        PanelCaption("Ben gets his ticket.", "The sale goes on.", fact=s.has_ticket("Ben")),
+        PanelCaption(
+            "Ben finds nobody who sells.", "The Lease still names the dead pod-a.", fact=not s.electors.workers
+        ),
     )
 
 

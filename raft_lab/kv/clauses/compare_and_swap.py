@@ -4,7 +4,7 @@ from raft_lab.kv import KeyValue, Put, mod_revision
 from raft_lab.kv.clauses.store_script import StoreScript, store_clause
 from raft_lab.sim.clauses.changes import Line
 from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import Caption
+from raft_lab.sim.clauses.script import PanelCaption
 
 _LOST_VISIT = OwnHarm("one visit is lost", "both visits are counted")
 
@@ -25,7 +25,7 @@ def _ben_counts_first(s: StoreScript) -> KeyValue:
     s.store.put("visits", "41")
     bens, cleos = _read(s, "Ben"), _read(s, "Cleo")
     s.moment(
-        Caption(
+        PanelCaption(
             "Two workers read 41.",
             "One counts Ben’s visit, and the other Cleo’s. Both see mod_revision 2.",
             fact=bens == cleos and bens.mod_revision == 2,
@@ -33,7 +33,7 @@ def _ben_counts_first(s: StoreScript) -> KeyValue:
     )
     has_written = _count(s, bens, 42)
     s.show("Ben", "done").moment(
-        Caption("Ben’s worker writes 42.", "The key’s mod_revision is now 3.", fact=has_written)
+        PanelCaption("Ben’s worker writes 42.", "The key’s mod_revision is now 3.", fact=has_written)
     )
     return cleos
 
@@ -41,12 +41,12 @@ def _ben_counts_first(s: StoreScript) -> KeyValue:
 def _cleo_has_counted(s: StoreScript, struck_reason: str, note: str) -> None:
     s.show("Cleo", "done").judge(is_harmed=s.contents() != {"visits": "43"})
     s.moment(
-        Caption(
+        PanelCaption(
             "Cleo’s worker writes 43.",
             "Its check for mod_revision 2 has failed, so it has read again.",
             fact=not s.is_harmed,
         ),
-        Caption(
+        PanelCaption(
             "Cleo’s worker writes 42, too.", struck_reason, fact=s.contents() == {"visits": "42"}, notes={"Cleo": note}
         ),
     )

@@ -11,7 +11,7 @@ from raft_lab.kv.store.leases import expire
 from raft_lab.raft import Command, Entry
 from raft_lab.sim.clauses.changes import Line
 from raft_lab.sim.clauses.clause import SOLD_TWICE, OwnHarm
-from raft_lab.sim.clauses.script import Caption
+from raft_lab.sim.clauses.script import PanelCaption
 
 _TTL_S = 5
 _LOCKED_OUT = OwnHarm("Cleo never gets a ticket", "Cleo gets her ticket", is_a_wait=True)
@@ -33,8 +33,8 @@ def _cleo_keeps_trying(s: StoreScript, lease_id: int, struck_reason: str) -> Non
             break
     s.judge(is_harmed=not s.buyers)
     s.moment(
-        Caption("Cleo’s worker gets the lock.", "It prints her ticket.", fact=s.buyers == ["Cleo"]),
-        Caption(f"{patience_s} s later, Cleo still waits.", struck_reason, fact="lock" in s.contents()),
+        PanelCaption("Cleo’s worker gets the lock.", "It prints her ticket.", fact=s.buyers == ["Cleo"]),
+        PanelCaption(f"{patience_s} s later, Cleo still waits.", struck_reason, fact="lock" in s.contents()),
     )
 
 
@@ -42,7 +42,7 @@ def _crash_with_the_lock(s: StoreScript) -> None:
     s.store.ask(s.line(Put=Put, customer="Ben", lease=s.store.lease(_TTL_S, id=BENS_LEASE)))
     s.waiting["Cleo"] = "waits"
     s.show("worker", "down").moment(
-        Caption(
+        PanelCaption(
             "Ben’s worker crashes with the lock.",
             "It will neither delete the key nor renew its lease.",
             fact=s.contents() == {"lock": "Ben"},
@@ -51,8 +51,8 @@ def _crash_with_the_lock(s: StoreScript) -> None:
     s.store.wait(_TTL_S + 1)
     headline = f"After {_TTL_S} s, the lease expires."
     s.moment(
-        Caption(headline, "etcd deletes the key that is attached to it.", fact=not s.contents()),
-        Caption(headline, "No key is attached to it, so the lock stays.", fact=s.contents() == {"lock": "Ben"}),
+        PanelCaption(headline, "etcd deletes the key that is attached to it.", fact=not s.contents()),
+        PanelCaption(headline, "No key is attached to it, so the lock stays.", fact=s.contents() == {"lock": "Ben"}),
     )
     _cleo_keeps_trying(s, s.store.lease(_TTL_S).keep_alive().id, "Only the dead worker would have deleted the lock.")
 
@@ -76,7 +76,7 @@ def _apply_on_both_sides_of_the_end(s: StoreScript) -> None:
     s.store.wait(_TTL_S - 0.1)
     has_lock = _lock(s, "Cleo", cleos_lease.id)
     s.moment(
-        Caption(
+        PanelCaption(
             "At 4.9 s, S1 refuses Cleo the lock.",
             "Ben’s worker has crashed, but its lease lasts until 5 s.",
             fact=not has_lock and s.contents("S2") == {"lock": "Ben"},
@@ -86,12 +86,12 @@ def _apply_on_both_sides_of_the_end(s: StoreScript) -> None:
     s.heartbeat("S1").heartbeat("S1")
     headline = "At 5.1 s, S2 applies the same entry."
     s.moment(
-        Caption(
+        PanelCaption(
             headline,
             "It refuses her, too. Then S1’s next entry deletes the lock on both.",
             fact=s.contents("S1") == s.contents("S2") == {},
         ),
-        Caption(
+        PanelCaption(
             headline,
             "By its own clock, the lease is over. So it gives Cleo the lock.",
             fact=s.contents("S2") == {"lock": "Cleo"} != s.contents("S1"),
@@ -124,7 +124,7 @@ def _hold_the_lock_across_an_election(s: StoreScript) -> None:
     _lock(s, "Ben", bens_lease.id)
     s.store.wait(_TTL_S + 1)
     s.moment(
-        Caption(
+        PanelCaption(
             "Ben’s worker has had the lock for 6 s.",
             "It is healthy, and keeps renewing its lease of 5 s.",
             fact=s.contents() == {"lock": "Ben"},
@@ -132,12 +132,12 @@ def _hold_the_lock_across_an_election(s: StoreScript) -> None:
     )
     s.fail_over()
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 takes over, and keeps the lock.",
             "It gives the lease its full 5 s again.",
             fact=s.contents() == {"lock": "Ben"},
         ),
-        Caption(
+        PanelCaption(
             "S2 takes over, and deletes the lock.",
             "As in a real etcd, it knows of no renewal. So it believes that the 5 s are over.",
             fact=not s.contents(),
@@ -149,8 +149,8 @@ def _hold_the_lock_across_an_election(s: StoreScript) -> None:
         s.buyers.append("Ben")
     s.judge(is_harmed=len(s.buyers) == 2)
     s.moment(
-        Caption("Only Ben’s worker prints.", "Cleo’s has to wait for the lock.", fact=s.buyers == ["Ben"]),
-        Caption(
+        PanelCaption("Only Ben’s worker prints.", "Cleo’s has to wait for the lock.", fact=s.buyers == ["Ben"]),
+        PanelCaption(
             "Both workers print.",
             "Cleo’s worker has got the lock. Ben’s worker will notice that only at its next renewal.",
             fact=s.is_harmed,

@@ -6,7 +6,7 @@ from raft_lab.kv import DeleteRange, KVServer, Put, Txn
 from raft_lab.kv.clauses.store_script import StoreScript, in_etcd, store_clause
 from raft_lab.kv.protocol.requests import TxnResponse
 from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import Caption
+from raft_lab.sim.clauses.script import PanelCaption
 
 
 class CountsEachKey(KVServer):
@@ -26,22 +26,22 @@ def _read_half_a_transaction(s: StoreScript) -> None:
     s.cluster.swap(s.variant)
     s.store.put("seat7", "Ben")
     s.show("Ada").moment(
-        Caption("Ben has seat 7.", "He wants to move to seat 14.", fact=s.contents() == {"seat7": "Ben"})
+        PanelCaption("Ben has seat 7.", "He wants to move to seat 14.", fact=s.contents() == {"seat7": "Ben"})
     )
     revision = s.store.txn([], [DeleteRange(b"seat7"), Put(b"seat14", b"Ben")]).revision
     s.moment(
-        Caption("One transaction moves him.", "Its delete and its put share revision 3.", fact=revision == 3),
-        Caption(
+        PanelCaption("One transaction moves him.", "Its delete and its put share revision 3.", fact=revision == 3),
+        PanelCaption(
             "One transaction moves him.", "Its delete gets revision 3, and its put revision 4.", fact=revision == 4
         ),
     )
     guests = s.store.get("seat", prefix=True, revision=3).kvs
     s.show("Ada", "rev. 3", guests).judge(is_harmed=not guests)
     s.moment(
-        Caption(
+        PanelCaption(
             "Ada lists her guests at revision 3.", "Every revision has Ben in exactly one seat.", fact=len(guests) == 1
         ),
-        Caption(
+        PanelCaption(
             "Ada lists her guests at revision 3.",
             "She sees the delete, but not the put.",
             fact=not guests,

@@ -9,8 +9,8 @@ from raft_lab.raft import Server
 from raft_lab.sim import Cluster, Timing
 from raft_lab.sim.clauses.changes import Part
 from raft_lab.sim.clauses.clause import Clause
-from raft_lab.sim.clauses.panel_facts import Customer, Facts, Row, Slip
-from raft_lab.sim.clauses.script import SEAT, Script
+from raft_lab.sim.clauses.panel_facts import Customer, Facts, PanelSlip, Row
+from raft_lab.sim.clauses.script import SEAT, ClauseScript
 
 _QUIET = Timing(latency_ms=(1, 1), heartbeat_ms=250, election_timeout_ms=(1e6, 2e6))  # only a script starts elections
 STORE_COLOUR, _CLIENT_COLOUR = 1, 2
@@ -29,7 +29,7 @@ def in_etcd(struck: type[KVServer]) -> Part:
     return Part(KVServer, struck, "etcd does this itself, so there is no client code to change.")
 
 
-class StoreScript(Script):
+class StoreScript(ClauseScript):
     """A script with a client of the store.
 
     Attributes:
@@ -83,8 +83,10 @@ class StoreScript(Script):
         return Row(title, STORE_COLOUR, leads, slips=_slips(store.keys, STORE_COLOUR), state=f"rev. {store.revision}")
 
 
-def _slips(keys: Iterable[KeyValue], colour: int) -> tuple[Slip, ...]:
-    return tuple(Slip(colour, f"{kv.key.decode()}: {kv.value.decode()}", True, tag=str(kv.mod_revision)) for kv in keys)
+def _slips(keys: Iterable[KeyValue], colour: int) -> tuple[PanelSlip, ...]:
+    return tuple(
+        PanelSlip(colour, f"{kv.key.decode()}: {kv.value.decode()}", True, tag=str(kv.mod_revision)) for kv in keys
+    )
 
 
 store_clause = partial(Clause, start=quiet_etcd, director=StoreScript)

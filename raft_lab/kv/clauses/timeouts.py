@@ -4,14 +4,14 @@ from raft_lab.kv import Put
 from raft_lab.kv.clauses.store_script import StoreScript, store_clause
 from raft_lab.sim.clauses.changes import Line
 from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import Caption
+from raft_lab.sim.clauses.script import PanelCaption
 
 
 def _repeat_a_put(s: StoreScript) -> None:
     put = s.cluster.propose(Put(b"colour", b"pink"))  # unlike etcd's client, `KV` would retry within a session
     s.deliver("S1", "S2").fail_over().show("Ada", "no reply").show("Jonas")
     s.moment(
-        Caption(
+        PanelCaption(
             "Ada puts “pink”, and gets no reply.",
             "Her member has crashed, but the put is committed all the same.",
             fact=not put.is_answered and s.contents() == {"colour": "pink"},
@@ -19,7 +19,7 @@ def _repeat_a_put(s: StoreScript) -> None:
     )
     s.show("Jonas", "has read", s.store.get("colour").kvs).store.put("colour", "green")
     s.moment(
-        Caption(
+        PanelCaption(
             "Jonas sees pink, and puts “green”.",
             "Ada is still waiting for her reply.",
             fact=s.contents() == {"colour": "green"},
@@ -28,12 +28,12 @@ def _repeat_a_put(s: StoreScript) -> None:
     s.line(store=s.store)
     s.show("Ada", "done").judge(is_harmed=s.contents() != {"colour": "green"})
     s.moment(
-        Caption(
+        PanelCaption(
             "Ada times out, and only reads.",
             "Her put’s fate stays unknown. For a safe retry, she needs the condition of a transaction.",
             fact=not s.is_harmed,
         ),
-        Caption(
+        PanelCaption(
             "Ada times out, and repeats her put.",
             "etcd applies it a second time, after Jonas’s.",
             fact=s.contents() == {"colour": "pink"},

@@ -8,7 +8,7 @@ from raft_lab.kv.store.transactions import holds
 from raft_lab.raft.state import Applied, ClientRequest
 from raft_lab.sim.clauses.changes import Line
 from raft_lab.sim.clauses.clause import SOLD_TWICE, OwnHarm
-from raft_lab.sim.clauses.script import Caption
+from raft_lab.sim.clauses.script import PanelCaption
 
 _IS_FREE = create_revision("seat14") == 0
 
@@ -22,8 +22,10 @@ def _tell(s: StoreScript, customer: str, *, has_seat: bool) -> None:
 def _cleo_comes_second(s: StoreScript, struck_reason: str, notes: dict[str, str]) -> None:
     s.judge(is_harmed=s.buyers == ["Ben", "Cleo"])
     s.moment(
-        Caption("Cleo’s condition fails.", "When her entry is applied, the key exists.", fact=s.buyers == ["Ben"]),
-        Caption("Cleo’s put overwrites Ben’s.", struck_reason, fact=s.contents() == {"seat14": "Cleo"}, notes=notes),
+        PanelCaption("Cleo’s condition fails.", "When her entry is applied, the key exists.", fact=s.buyers == ["Ben"]),
+        PanelCaption(
+            "Cleo’s put overwrites Ben’s.", struck_reason, fact=s.contents() == {"seat14": "Cleo"}, notes=notes
+        ),
     )
 
 
@@ -37,14 +39,14 @@ def _write_without_a_condition(s: StoreScript) -> None:
     reads = [s.store.get("seat14") for _ in s.waiting]
     s.show("Ben", "has read").show("Cleo", "has read")
     s.moment(
-        Caption(
+        PanelCaption(
             "Two workers find the seat free.",
             "Both read before either writes.",
             fact=not any(read.kvs for read in reads),
         )
     )
     sell("Ben")
-    s.moment(Caption("Ben’s worker writes first.", "It prints his ticket.", fact=s.buyers == ["Ben"]))
+    s.moment(PanelCaption("Ben’s worker writes first.", "It prints his ticket.", fact=s.buyers == ["Ben"]))
     sell("Cleo")
     _cleo_comes_second(s, "Her worker relies on its read, which is out of date by now.", {"Cleo": "sent no condition"})
 
@@ -73,10 +75,10 @@ def _arrive_together(s: StoreScript) -> None:
     for customer in s.waiting:
         s.cluster.propose(Txn((_IS_FREE,), (Put(b"seat14", customer.encode()),)))
     s.moment(
-        Caption(
+        PanelCaption(
             "Both transactions enter the log.", "Nothing is applied yet, and nothing is checked.", fact=not s.contents()
         ),
-        Caption(
+        PanelCaption(
             "Both transactions pass the check.",
             "Ben’s is not applied yet when Cleo’s arrives, so the seat still looks free.",
             fact=not s.contents(),
@@ -84,7 +86,7 @@ def _arrive_together(s: StoreScript) -> None:
         ),
     )
     _apply_next(s, "Ben")
-    s.moment(Caption("Ben’s entry is applied.", "He gets his ticket.", fact=s.contents() == {"seat14": "Ben"}))
+    s.moment(PanelCaption("Ben’s entry is applied.", "He gets his ticket.", fact=s.contents() == {"seat14": "Ben"}))
     _apply_next(s, "Cleo")
     _cleo_comes_second(s, "Her condition is not checked again.", {})
 
@@ -93,7 +95,7 @@ def _crash_in_between(s: StoreScript) -> None:
     s.store.put("seat7", "Ben")
     s.waiting = {"Ben": "waits"}
     s.show("worker").moment(
-        Caption(
+        PanelCaption(
             "Ben wants to move to seat 14.",
             "His worker has to delete one key, and put another.",
             fact=s.contents() == {"seat7": "Ben"},
@@ -102,10 +104,10 @@ def _crash_in_between(s: StoreScript) -> None:
     requests = s.line(Txn=Txn, delete=DeleteRange(b"seat7"), put=Put(b"seat14", b"Ben"))
     s.store.ask(requests[0])
     s.moment(
-        Caption(
+        PanelCaption(
             "One request makes both changes.", "Nothing can come between them.", fact=s.contents() == {"seat14": "Ben"}
         ),
-        Caption(
+        PanelCaption(
             "The first request frees seat 7.",
             "The put is to follow in a second request.",
             fact=not s.contents(),
@@ -116,8 +118,8 @@ def _crash_in_between(s: StoreScript) -> None:
     s.waiting["Ben"] = "has no seat"
     s.buyers = list(s.contents().values())
     s.moment(
-        Caption("The worker crashes.", "It had nothing left to send.", fact=len(requests) == 1),
-        Caption("The worker crashes.", "It never sends the put.", fact=len(requests) == 2),
+        PanelCaption("The worker crashes.", "It had nothing left to send.", fact=len(requests) == 1),
+        PanelCaption("The worker crashes.", "It never sends the put.", fact=len(requests) == 2),
     )
 
 

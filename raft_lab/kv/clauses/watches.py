@@ -7,7 +7,7 @@ from raft_lab.kv.clauses.store_script import StoreScript, store_clause
 from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.sim.clauses.changes import Line
 from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import Caption
+from raft_lab.sim.clauses.script import PanelCaption
 
 _STALE_PAGE = OwnHarm("the web page still shows Ben in seat 14", "the web page agrees with the store")
 
@@ -36,7 +36,7 @@ def _skip_the_compacted(s: StoreScript) -> None:
     s.store.delete("seat14")
     s.show("page", "offline", old.kvs)
     s.moment(
-        Caption(
+        PanelCaption(
             "Ben returns his seat, in revision 5.",
             "The web page is offline. Its copy is from revision 4.",
             fact=old.revision == 4 and s.contents() == {"seat7": "Dan"},
@@ -47,7 +47,7 @@ def _skip_the_compacted(s: StoreScript) -> None:
     watch = s.store.watch("seat", prefix=True, revision=old.revision + 1)
     s.show("page", "canceled", old.kvs)
     s.moment(
-        Caption(
+        PanelCaption(
             "etcd cancels the page’s watch.",
             "A compaction at revision 6 has erased the only record that Ben left.",
             fact=watch.ended and revision == 6,
@@ -56,12 +56,12 @@ def _skip_the_compacted(s: StoreScript) -> None:
     )
     _follow(s, s.line(store=s.store, old_copy=old.kvs), s.store.watch("seat", prefix=True, revision=revision + 1))
     s.moment(
-        Caption(
+        PanelCaption(
             "The page reads all seats again.",
             "Ben is not among them. Then its new watch brings Eva’s sale.",
             fact=not s.is_harmed,
         ),
-        Caption(
+        PanelCaption(
             "The page just starts a new watch.",
             "It gets Eva’s sale, but the page has missed revision 5 for good.",
             fact=s.is_harmed,
@@ -74,11 +74,11 @@ def _watch_from_now(s: StoreScript) -> None:
     _sell_two_seats(s)
     read = s.store.get("seat", prefix=True)
     s.show("page", "has read", read.kvs).moment(
-        Caption("The web page reads all seats.", "The response names its revision, 3.", fact=read.revision == 3)
+        PanelCaption("The web page reads all seats.", "The response names its revision, 3.", fact=read.revision == 3)
     )
     deletion = s.store.delete("seat14")
     s.moment(
-        Caption(
+        PanelCaption(
             "Ben returns his seat, in revision 4.",
             "The page has not started its watch yet.",
             fact=deletion.revision == 4,
@@ -86,10 +86,10 @@ def _watch_from_now(s: StoreScript) -> None:
     )
     _follow(s, read.kvs, s.line(store=s.store, read=read))
     s.moment(
-        Caption(
+        PanelCaption(
             "The page watches from revision 4.", "It gets Ben’s deletion, and then Eva’s sale.", fact=not s.is_harmed
         ),
-        Caption(
+        PanelCaption(
             "The page watches from now on.",
             "It gets Eva’s sale, but the page has missed revision 4 for good.",
             fact=s.is_harmed,

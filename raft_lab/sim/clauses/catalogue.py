@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.raft.omissions import RAFTS_HANDLERS
 from raft_lab.raft.rules import RULES, ClauseSwitch, Rule
-from raft_lab.sim.clauses.clause import Clause, Harm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm
 from raft_lab.sim.shop.harms import TWO_TICKETS
 
 
@@ -145,7 +145,7 @@ def quote(name: str, *words: str) -> str:
     return f"{'. '.join(sentences)} (“{rule.short_name}”{source})."
 
 
-# Switches. The layers below this one reach these functions through `catalogue` in `raft/rules.py`.
+# Switches. The engine, the simulator and the lab reach these functions through `catalogue` in `raft/rules.py`.
 
 _OLDER = {rule.name: rule for rule in RULES}
 
@@ -225,7 +225,7 @@ def _switch_of(rule: CourseRule, clause: Clause) -> Rule:
     return ClauseSwitch(
         name=rule.name_of(clause),
         section=rule.source.removeprefix("The paper, "),
-        protects=TWO_TICKETS if clause.harm is Harm.SOLD_TWICE else clause.protects,
+        protects=TWO_TICKETS if clause.harm is UsualHarm.SOLD_TWICE else clause.protects,
         statement=f"{_sentence_with(clause, rule)} This switch is for “{clause.words}”.",
         methods={name: value for name, value in own.items() if name not in ("durable", "volatile")},
         caveat=clause.caveat,
@@ -259,6 +259,12 @@ def _switches_of(rule: CourseRule) -> Iterator[Switch]:
             yield Switch(switch, rule.name, rule.lesson)
     for name in rule.other_switches:
         yield Switch(_OLDER[name], name, rule.lesson)
+
+
+def clause_name(name: str) -> str:
+    """Return the whole name of the clause that has this name, perhaps an older one. Return '' for any other name."""
+    named = find(name)
+    return named.rule.name_of(named.clause) if named and named.clause else ""
 
 
 def title_of(name: str) -> str:

@@ -6,7 +6,7 @@ from typing import NamedTuple
 class Line(NamedTuple):
     """An expression in a client's code, with the `whole` rule and with the clause `struck`.
 
-    Both are text, because the card shows them. `Script.line` runs that very text, so the card cannot show other code
+    Both are text, because the card shows them. `ClauseScript.line` runs that text, so the card cannot show other code
     than the code that did the harm. Neither may be a line of a task's solution. `where` comes before them on the
     card. Give it if the reader has this code, or can type it in. If it `starts_the_pods`, the card shows
     the code that opens their lab instead.

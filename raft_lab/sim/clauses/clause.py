@@ -9,12 +9,12 @@ from raft_lab.raft import Server
 from raft_lab.raft.switching import with_rules
 from raft_lab.sim import Cluster
 from raft_lab.sim.clauses.changes import Line, Part
-from raft_lab.sim.clauses.script import SEAT, Script
+from raft_lab.sim.clauses.script import SEAT, ClauseScript
 from raft_lab.sim.scenarios.director import Director, committed, led_by_s1
 from raft_lab.sim.shop.server import Shop
 
 
-class Harm(Enum):
+class UsualHarm(Enum):
     """What a customer notices without a clause.
 
     Attributes:
@@ -33,7 +33,7 @@ class Harm(Enum):
 
 
 class OwnHarm(NamedTuple):
-    """Another harm, which the script itself looks for with `Script.judge`.
+    """Another harm, which the script itself looks for with `ClauseScript.judge`.
 
     Attributes:
         struck: what happens without the clause, as the end of a sentence.
@@ -94,8 +94,8 @@ class Clause:
     struck: type[Server] | str | Line | Part
     start: Callable[[type[Server]], Cluster] = open_shop
     script: Callable[[Any], None]
-    director: type[Script] = Script
-    harm: Harm | OwnHarm
+    director: type[ClauseScript] = ClauseScript
+    harm: UsualHarm | OwnHarm
     condition: str
     reason: str
     protects: str = ""

@@ -4,7 +4,7 @@ from enum import Enum
 from typing import NamedTuple
 
 
-class Slip(NamedTuple):
+class PanelSlip(NamedTuple):
     """An entry: its term, the customer or the list that it names, and whether its server knows it to be committed.
 
     A snapshot is a slip, too. It has the term of its last entry, and takes the `places` of all its entries.
@@ -37,7 +37,7 @@ class Row(NamedTuple):
     leads: bool = False
     is_down: bool = False
     lacks: int = 0
-    slips: tuple[Slip, ...] = ()
+    slips: tuple[PanelSlip, ...] = ()
     aside: str = ""
     state: str | None = None
 

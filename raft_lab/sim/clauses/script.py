@@ -51,7 +51,7 @@ class Count(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Caption:
+class PanelCaption:
     """What a panel says about one of the two runs.
 
     Attributes:
@@ -84,14 +84,14 @@ class Moment(NamedTuple):
     """
 
     step: Step
-    caption: Caption
+    caption: PanelCaption
     waiting: tuple[str, ...]
     is_disaster: bool
     facts: Facts | None
     stopwatches: Stopwatches | None
 
 
-class Script(Director):
+class ClauseScript(Director):
     """A director that also notes moments, and knows the questions that captions ask about a run.
 
     Args:
@@ -143,7 +143,7 @@ class Script(Director):
         self.earlier_entries = max(self.cluster[name].commit_index for name in self.cluster.servers)
         return self
 
-    def moment(self, whole: Caption, struck: Caption | None = None) -> Self:
+    def moment(self, whole: PanelCaption, struck: PanelCaption | None = None) -> Self:
         """Note the present step, with its caption for the `whole` rule. Give `struck` if the other run differs here."""
         caption = struck if self._is_struck and struck else whole
         if not caption.fact or (caption.arrow and caption.arrow not in self._links_just_used()):

@@ -6,8 +6,8 @@ from raft_lab.raft.switching import with_rules, without
 from raft_lab.sim import Cluster, step_notes
 from raft_lab.sim.clauses.catalogue import CourseRule
 from raft_lab.sim.clauses.changes import Line, Part
-from raft_lab.sim.clauses.clause import Clause, Harm, OwnHarm
-from raft_lab.sim.clauses.script import SEAT, Script
+from raft_lab.sim.clauses.clause import Clause, OwnHarm, UsualHarm
+from raft_lab.sim.clauses.script import SEAT, ClauseScript
 from raft_lab.sim.shop.server import Shop
 
 PATIENCE_S = 2
@@ -17,11 +17,11 @@ PATIENCE_S = 2
 class Twins(NamedTuple):
     """The two runs of a clause."""
 
-    whole: Script
-    struck: Script
+    whole: ClauseScript
+    struck: ClauseScript
 
 
-def play(rule: CourseRule, clause: Clause, *, is_struck: bool, patience_s: int = PATIENCE_S) -> Script:
+def play(rule: CourseRule, clause: Clause, *, is_struck: bool, patience_s: int = PATIENCE_S) -> ClauseScript:
     """Play one of a clause's two runs to its end."""
     server = with_rules(Shop, *clause.setting)
     if is_struck and clause.is_switch:
@@ -38,7 +38,7 @@ def play_both(rule: CourseRule, clause: Clause, patience_s: int = PATIENCE_S) ->
     return Twins(*(play(rule, clause, is_struck=is_struck, patience_s=patience_s) for is_struck in (False, True)))
 
 
-def at_first_moment(script: Script) -> Cluster:
+def at_first_moment(script: ClauseScript) -> Cluster:
     """Take a finished script's cluster back to its first moment. A lab then leads through the other moments."""
     cluster = script.cluster
     step_notes.stories[cluster.tape.start] = tuple(moment.step.id for moment in script.moments)
@@ -50,9 +50,9 @@ def outcome_in_words(clause: Clause, twins: Twins) -> str:
     """Say in one sentence how the run with the whole rule ends."""
     if isinstance(clause.harm, OwnHarm):
         return f"With the whole rule, {clause.harm.whole.format(twins.whole.measured)}."
-    if clause.harm is Harm.SOLD_TWICE:
+    if clause.harm is UsualHarm.SOLD_TWICE:
         return f"With the whole rule, seat {SEAT} is sold only once."
-    if clause.harm is Harm.OLD_ANSWER:
+    if clause.harm is UsualHarm.OLD_ANSWER:
         return f"With the whole rule, Cleo hears that seat {SEAT} is sold."
     return f"With the whole rule, Ben has his ticket after {twins.whole.waited_ms('Ben')} ms."
 
@@ -62,14 +62,14 @@ def harm_in_words(clause: Clause, twins: Twins) -> str:
     match clause.harm:
         case OwnHarm(struck=harm):
             return f"{clause.condition}, {harm.format(twins.struck.measured)}."
-        case Harm.SOLD_TWICE:
+        case UsualHarm.SOLD_TWICE:
             return f"{clause.condition}, seat {SEAT} is sold twice."
-        case Harm.CLOSED:
+        case UsualHarm.CLOSED:
             return f"{clause.condition}, the shop stays closed."
-        case Harm.NO_ANSWER:
+        case UsualHarm.NO_ANSWER:
             return f"{clause.condition}, Ben never gets an answer."
-        case Harm.OLD_ANSWER:
+        case UsualHarm.OLD_ANSWER:
             return f"{clause.condition}, Cleo hears that a sold seat is free."
-        case Harm.LONG_WAIT:
+        case UsualHarm.LONG_WAIT:
             without_it, with_it = twins.struck.waited_ms("Ben"), twins.whole.waited_ms("Ben")
             return f"{clause.condition}, Ben waits {without_it} ms instead of {with_it}."

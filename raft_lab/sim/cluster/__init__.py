@@ -10,7 +10,7 @@ and each group has a class and a module of its own. All groups build on `Simulat
 - `history`: the steps of a run and its branches. `paths` keeps the steps that lead to the present one.
 - `saving`: runs as files and as lines of text.
 
-The module `cluster` puts them together.
+`base_cluster` puts them together, and `cluster` adds the constructor and the views.
 """
 
 import lazy_loader

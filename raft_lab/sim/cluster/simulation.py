@@ -60,6 +60,10 @@ class Driver(Protocol):
 class Clients(Protocol):
     """Clients that live in the cluster's own time."""
 
+    @property
+    def watches(self) -> Iterable[Any]:
+        """Their watches of the store, which a lab shows."""
+
     def next(self) -> tuple[int, Action] | None:
         """Return when a client needs the next step, and this step: a request to a server, or that time passes."""
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from string import Template
 
 from raft_lab.base.files import write_whole
-from raft_lab.sim import Cluster
+from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view import picture
 from raft_lab.view.assets import STATIC, bundle
@@ -21,7 +21,7 @@ _LAB_SCRIPT = "lab/lab.js"
 _PAGE = Template((STATIC / "lab/page.html").read_text(encoding="utf-8"))
 
 
-def recording(cluster: Cluster, *, title: str = "") -> Json:
+def recording(cluster: BaseCluster, *, title: str = "") -> Json:
     """Return the whole tape with all branches as JSON. The page opens it at the current step."""
     return frames.Recording(cluster).whole(title)
 
@@ -77,7 +77,7 @@ def _as_preformatted(text: str) -> str:
 
 def save(
     path: str | PathLike[str],
-    cluster: Cluster,
+    cluster: BaseCluster,
     *,
     title: str = "",
     account: str = "",

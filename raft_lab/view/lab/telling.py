@@ -5,7 +5,8 @@ from itertools import chain
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import counted
-from raft_lab.sim import Cluster, Step, step_notes
+from raft_lab.sim import Step, step_notes
+from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.sim.narration.captions.choice import Caption, caption_of
 from raft_lab.sim.narration.captions.conditions import condition
 from raft_lab.sim.narration.key_steps.choice import LONGEST_RUN, KeyStep, has_a_story, key_steps
@@ -40,7 +41,7 @@ def _encoded(key_step: KeyStep) -> Json:
     return {"after": key_step.after, **key_step.caption._asdict()}
 
 
-def background(cluster: Cluster, *, has_task: bool) -> Json:
+def background(cluster: BaseCluster, *, has_task: bool) -> Json:
     """Return the option "story", "past" or "prologue", if the lab has something to explain.
 
     The run of a clause is told by the moments of its strip.
@@ -64,7 +65,7 @@ def background(cluster: Cluster, *, has_task: bool) -> Json:
     return {"past": _past(cluster.now)} if has_a_story(cluster.now.path()[1:]) else {}
 
 
-def _story(cluster: Cluster) -> Json:
+def _story(cluster: BaseCluster) -> Json:
     """Return the moments of a clause's run, unless the cluster has none, or has gone another way."""
     moments = [cluster.tape[number] for number in step_notes.stories.get(cluster.tape.start, ())]
     if not moments or cluster.now not in moments[-1].path():
@@ -101,7 +102,7 @@ def _step_of_disaster(step: Step) -> Step:
     return step
 
 
-def _with_prologues(last: Step) -> Cluster | None:
+def _with_prologues(last: Step) -> BaseCluster | None:
     """Return a cluster that has repeated how a scene was set up, and its steps so far; or None if that adds nothing."""
     parts = [last.path()]
     while parts[0][0] in step_notes.prologues:
@@ -111,7 +112,7 @@ def _with_prologues(last: Step) -> Cluster | None:
     if len(parts) < 2:
         return None
     start = parts[0][0]
-    whole = Cluster.resume(start.world, start.schedule)
+    whole = BaseCluster.resume(start.world, start.schedule)
     try:
         for step in chain.from_iterable(parts):
             if step.action is not None:

@@ -6,7 +6,8 @@ from raft_lab.base.showing import shortened
 from raft_lab.base.words import inflected
 from raft_lab.raft import State
 from raft_lab.raft.switching import HANDLERS_OF
-from raft_lab.sim import Cluster, Step
+from raft_lab.sim import Step
+from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.view.lab.encoding.badge import YOUR_CODE, badge_of
 from raft_lab.view.lab.encoding.relatives import name_of_relative
 
@@ -14,7 +15,7 @@ _ENTRIES_IN_TEXT = 6  # how many of the latest entries of a log the text shows
 _VIOLATIONS_IN_TEXT = 6
 
 
-def text(cluster: Cluster) -> str:
+def text(cluster: BaseCluster) -> str:
     """Describe the current step in a few lines of text."""
     now = cluster.now
     lines = [f"Step {now.id}, {now.schedule.now_us / 1000:.1f} ms. {now.sentence}"]
@@ -43,7 +44,7 @@ def _log_text(state: State) -> str:
     return "  ".join(words) or "empty"
 
 
-def _network_notes(cluster: Cluster) -> Iterator[str]:
+def _network_notes(cluster: BaseCluster) -> Iterator[str]:
     count = len(cluster.schedule.flights)
     yield f"{count} {inflected(count, 'message')} in flight"
     if cuts := sorted(cluster.world.cuts):

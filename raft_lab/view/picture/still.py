@@ -4,7 +4,8 @@ It is drawn from the same frame as the lab. It brings its own white paper, so it
 """
 
 from raft_lab.base.words import inflected
-from raft_lab.sim import Cluster, Step
+from raft_lab.sim import Step
+from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.view.alt_text import image_with_text
 from raft_lab.view.lab.encoding import frames
 from raft_lab.view.lab.encoding.caption import caption_in_lab
@@ -36,13 +37,13 @@ _STAMP_TILT = -3
 _INSET = 6  # between the edge of the paper and a vermilion band
 
 
-def mimebundle(cluster: Cluster) -> dict[str, str]:
+def mimebundle(cluster: BaseCluster) -> dict[str, str]:
     """Return what a notebook shows for a cluster at the end of a cell."""
     words, picture = text(cluster), svg(cluster)
     return {"text/plain": words, "image/svg+xml": picture, "text/html": image_with_text(picture, words)}
 
 
-def svg(cluster: Cluster, *, with_logs: bool = True) -> str:
+def svg(cluster: BaseCluster, *, with_logs: bool = True) -> str:
     """Draw the current step: the servers on their floor, the clients, what has happened, and the logs."""
     step = cluster.now
     frame = frames.frame(step)

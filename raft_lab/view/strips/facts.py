@@ -7,8 +7,8 @@ from typing import NamedTuple
 from raft_lab.raft import Command, Configuration, Entry, State
 from raft_lab.raft.machine import Session
 from raft_lab.sim import World
-from raft_lab.sim.clauses.panel_facts import Customer, Facts, Row, SessionRow, Slip
-from raft_lab.sim.clauses.script import MERGED, OTHER_SEATS, Column, Count, Moment, Script, customer_of, owner_in
+from raft_lab.sim.clauses.panel_facts import Customer, Facts, PanelSlip, Row, SessionRow
+from raft_lab.sim.clauses.script import MERGED, OTHER_SEATS, ClauseScript, Column, Count, Moment, customer_of, owner_in
 from raft_lab.sim.shop.customers import Status
 from raft_lab.sim.shop.harms import harms
 from raft_lab.sim.shop.orders import Ticket, owners
@@ -30,7 +30,7 @@ class Tally(NamedTuple):
         return 2 * self.have > self.of
 
 
-def facts_at(moment: Moment, script: Script) -> Facts:
+def facts_at(moment: Moment, script: ClauseScript) -> Facts:
     """Return what there is to see at a moment."""
     if moment.facts:
         return moment.facts._replace(is_disaster=moment.is_disaster, stopwatches=moment.stopwatches)
@@ -45,7 +45,7 @@ def facts_at(moment: Moment, script: Script) -> Facts:
     return Facts(rows, script.column, tears, customers, is_disaster, moment.stopwatches, first_index, sessions)
 
 
-def _sessions(world: World, script: Script) -> tuple[SessionRow, ...]:
+def _sessions(world: World, script: ClauseScript) -> tuple[SessionRow, ...]:
     """Return Dan's row once for all running servers that agree about it."""
     alike: defaultdict[str, list[str]] = defaultdict(list)
     for name in script.rows:
@@ -68,23 +68,23 @@ def _only_fills_the_log(customer: str, world: World) -> bool:
     return visit is not None and visit.order.seat == str(OTHER_SEATS.get(customer))
 
 
-def _row(state: State, world: World, script: Script) -> Row:
+def _row(state: State, world: World, script: ClauseScript) -> Row:
     is_down = state.id in world.crashed
     lacks = max(script.earlier_entries - state.log.last_index, 0)
     aside = "" if is_down else _aside(state, world, script)
     return Row(state.id, state.current_term, state.is_leader, is_down, lacks, tuple(_slips(state, script)), aside)
 
 
-def _slips(state: State, script: Script) -> Iterator[Slip]:
+def _slips(state: State, script: ClauseScript) -> Iterator[PanelSlip]:
     snapshot = state.log.snapshot
     if (replaced := snapshot.last_included_index - script.earlier_entries) > 0:
-        yield Slip(snapshot.last_included_term, SNAPSHOT, is_committed=True, places=replaced)
+        yield PanelSlip(snapshot.last_included_term, SNAPSHOT, is_committed=True, places=replaced)
     for index, entry in state.log:
         if index > script.earlier_entries:
-            yield Slip(entry.term, _words_on(entry, script), index <= state.commit_index)
+            yield PanelSlip(entry.term, _words_on(entry, script), index <= state.commit_index)
 
 
-def _aside(state: State, world: World, script: Script) -> str:
+def _aside(state: State, world: World, script: ClauseScript) -> str:
     match script.column:
         case Column.NONE:
             return ""
@@ -98,7 +98,7 @@ def _aside(state: State, world: World, script: Script) -> str:
             return ", ".join(seat for seat, owner in owners(state.machine.data).items() if owner == "Dan") or "none"
 
 
-def _words_on(entry: Entry, script: Script) -> str:
+def _words_on(entry: Entry, script: ClauseScript) -> str:
     """Return the name of an entry's list or customer. A no-op has no words."""
     if isinstance(entry.value, Configuration):
         return script.name_of(entry.value)
@@ -121,7 +121,7 @@ def _customer(name: str, world: World) -> Customer:
     )
 
 
-def tallies(count: Count, world: World, script: Script) -> list[Tally]:
+def tallies(count: Count, world: World, script: ClauseScript) -> list[Tally]:
     """Count the votes for a server, or the copies of a customer's order, on each of the lists."""
     if count.of in world.servers:
         term = world.servers[count.of].current_term

@@ -9,7 +9,7 @@ from itertools import accumulate, pairwise, zip_longest
 from typing import NamedTuple
 
 from raft_lab.base.words import counted, names
-from raft_lab.sim.clauses.panel_facts import Customer, Facts, Row, SessionRow, Slip
+from raft_lab.sim.clauses.panel_facts import Customer, Facts, PanelSlip, Row, SessionRow
 from raft_lab.view.palette import ACCENT, ALARM_GROUND, FLOOR, FONT, INK, OFF, PAPER, SOFT, WIRE, hue_of
 from raft_lab.view.picture.cards import slip_paper
 from raft_lab.view.picture.clients import customer_head, ticket
@@ -117,11 +117,11 @@ def _widths_of_places(row: Row) -> list[float]:
     return [_slip_width(slip) / slip.places for slip in row.slips for _ in range(slip.places)]
 
 
-def _tag_width(slip: Slip) -> int:
+def _tag_width(slip: PanelSlip) -> int:
     return _TERM_WIDTH if len(slip.tag) < 2 else _TERM_WIDTH + 7
 
 
-def _slip_width(slip: Slip) -> int:
+def _slip_width(slip: PanelSlip) -> int:
     return _tag_width(slip) + round(PLAIN.width_of(slip.words) * 0.9) + 5 if slip.words else _NO_OP_WIDTH
 
 
@@ -225,7 +225,7 @@ def _card(row: Row, width: float) -> str:
     return "".join(parts)
 
 
-def _slip(slip: Slip, width: float) -> str:
+def _slip(slip: PanelSlip, width: float) -> str:
     hue, end = hue_of(slip.term), _tag_width(slip)
     parts = [
         slip_paper(width, _SLIP_HEIGHT, slip.term, slip.is_committed),
@@ -315,7 +315,7 @@ def description_of(panel: Panel) -> str:
     return " ".join(sentences)
 
 
-def _describe_slip(slip: Slip) -> str:
+def _describe_slip(slip: PanelSlip) -> str:
     if slip.tag:
         return f"“{slip.words}” marked {slip.tag}"
     return f"“{slip.words or 'no-op'}” of term {slip.term}"

@@ -6,7 +6,7 @@ from typing import NamedTuple
 from raft_lab.sim.clauses.catalogue import CourseRule
 from raft_lab.sim.clauses.changes import Line, Part
 from raft_lab.sim.clauses.clause import Clause
-from raft_lab.sim.clauses.script import Script
+from raft_lab.sim.clauses.script import ClauseScript
 
 
 class Recipe(NamedTuple):
@@ -28,7 +28,7 @@ def has_pods(clause: Clause) -> bool:
 
 def has_shop(clause: Clause) -> bool:
     """Return whether a cluster's lab can show a clause's run. It has no web page, no workers and no printer."""
-    return clause.director is Script
+    return clause.director is ClauseScript
 
 
 def recipe_for(rule: CourseRule, clause: Clause) -> Recipe:

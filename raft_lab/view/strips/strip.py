@@ -6,7 +6,7 @@ from typing import NamedTuple
 from raft_lab.base.words import names
 from raft_lab.sim.clauses.catalogue import CourseRule
 from raft_lab.sim.clauses.clause import Clause, OwnHarm
-from raft_lab.sim.clauses.script import JOINT, OTHER_SEATS, Moment, Script
+from raft_lab.sim.clauses.script import JOINT, OTHER_SEATS, ClauseScript, Moment
 from raft_lab.sim.clauses.twins import harm_in_words, outcome_in_words, play_both
 from raft_lab.view.payload import Json
 from raft_lab.view.strips.facts import facts_at, tallies
@@ -77,7 +77,7 @@ def strips_of(rule: CourseRule, clause: Clause) -> Strips:
     )
 
 
-def _panel(moment: Moment, script: Script, clause: Clause) -> Panel:
+def _panel(moment: Moment, script: ClauseScript, clause: Clause) -> Panel:
     if isinstance(clause.harm, OwnHarm) and clause.harm.is_a_wait:
         moment = moment._replace(is_disaster=False)
     world, caption = moment.step.world, moment.caption
@@ -88,11 +88,11 @@ def _panel(moment: Moment, script: Script, clause: Clause) -> Panel:
     return panel._replace(counted=counted, tallies=tallies(count, world, script))
 
 
-def _captions(script: Script) -> list[tuple[str, str]]:
+def _captions(script: ClauseScript) -> list[tuple[str, str]]:
     return [(moment.caption.headline, moment.caption.reason) for moment in script.moments]
 
 
-def _key(script: Script, panels: list[Panel]) -> str:
+def _key(script: ClauseScript, panels: list[Panel]) -> str:
     """Explain the names of the lists, and those signs of the logs that occur."""
     if script.key:
         return script.key

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from enum import Enum, auto
 from typing import NamedTuple
 
-from raft_lab.course.challenges.challenge import Script
+from raft_lab.course.challenges.challenge import FaultScript
 from raft_lab.sim.choices import Choices
 
 _DRAWN_RUNS = 8
@@ -45,7 +45,7 @@ class Fault(NamedTuple):
     delays_watches: bool = False
 
 
-def scripts(choices: Choices) -> Iterator[Script]:
+def scripts(choices: Choices) -> Iterator[FaultScript]:
     """Yield the scripts for each role, and then drawn ones. A script's `start` delays the second pod, in seconds."""
     yield from _for_the_leader()
     yield from _for_the_standby()
@@ -56,53 +56,53 @@ def scripts(choices: Choices) -> Iterator[Script]:
             Fault(at_s, choices.one_of(list(Kind)), choices.between(0, 2), on_standby=choices.happens(0.3))
             for at_s in times
         )
-        yield Script(drawn, start=choices.between(0, 19) / 10)
+        yield FaultScript(drawn, start=choices.between(0, 19) / 10)
 
 
-def _for_the_leader() -> Iterator[Script]:
+def _for_the_leader() -> Iterator[FaultScript]:
     """Yield no fault, single faults, and faults at each request of a takeover and of a shutdown."""
     stop = Fault(5, Kind.STOP)
-    yield Script(())
+    yield FaultScript(())
     for kind in (Kind.CRASH, Kind.CUT):
-        yield Script((Fault(3, Kind.LATE_TICKET), Fault(5, kind)))
+        yield FaultScript((Fault(3, Kind.LATE_TICKET), Fault(5, kind)))
     for at_s in (5, 4.05, 4.09, 0.03):
-        yield Script((Fault(at_s, Kind.STOP), Fault(20, Kind.STOP)))
+        yield FaultScript((Fault(at_s, Kind.STOP), Fault(20, Kind.STOP)))
     for at_s in (3.5, 5, 5.5):
-        yield Script((Fault(at_s, Kind.SLOW_TICKETS), stop))
-    yield Script((Fault(3, Kind.CUT), Fault(32, Kind.STOP)))  # the first leader may get a second turn
-    yield Script((Fault(3, Kind.CUT), stop))
-    yield Script((Fault(5, Kind.CUT), Fault(13, Kind.LATE_TICKET)))
-    yield Script((stop, Fault(14, Kind.FREEZE_AFTER)))
+        yield FaultScript((Fault(at_s, Kind.SLOW_TICKETS), stop))
+    yield FaultScript((Fault(3, Kind.CUT), Fault(32, Kind.STOP)))  # the first leader may get a second turn
+    yield FaultScript((Fault(3, Kind.CUT), stop))
+    yield FaultScript((Fault(5, Kind.CUT), Fault(13, Kind.LATE_TICKET)))
+    yield FaultScript((stop, Fault(14, Kind.FREEZE_AFTER)))
     for kind, spared in itertools.product(OF_A_REQUEST, range(3)):
-        yield Script((Fault(0, kind, spared, delays_watches=kind is Kind.FREEZE_AFTER),))
-        yield Script((Fault(3, kind, spared), stop))
-        yield Script((stop, Fault(5, kind, spared)))
+        yield FaultScript((Fault(0, kind, spared, delays_watches=kind is Kind.FREEZE_AFTER),))
+        yield FaultScript((Fault(3, kind, spared), stop))
+        yield FaultScript((stop, Fault(5, kind, spared)))
     for kind, spared in itertools.product((Kind.FREEZE_BEFORE, Kind.FREEZE_AFTER), range(2)):
-        yield Script((Fault(3, kind, spared), Fault(22.5, Kind.STOP)))  # it wakes up, and finds the Lease free
-    yield Script((Fault(3, Kind.FREEZE),))  # between two requests
+        yield FaultScript((Fault(3, kind, spared), Fault(22.5, Kind.STOP)))  # it wakes up, and finds the Lease free
+    yield FaultScript((Fault(3, Kind.FREEZE),))  # between two requests
     for spared in range(3):  # the write that wins may be its first request, or a later one
-        yield Script((Fault(0, Kind.LOST_ANSWER, spared), Fault(1, Kind.STOP)))  # it does not know that it has won
+        yield FaultScript((Fault(0, Kind.LOST_ANSWER, spared), Fault(1, Kind.STOP)))  # it does not know that it has won
 
 
-def _for_the_standby() -> Iterator[Script]:
+def _for_the_standby() -> Iterator[FaultScript]:
     """Yield faults that tempt the pod on standby to take over too early."""
-    yield Script((Fault(5, Kind.STOP, on_standby=True),))
+    yield FaultScript((Fault(5, Kind.STOP, on_standby=True),))
     for delay_s in (0.2, 1.1):  # it reads just after a renewal, or halfway between two
-        yield Script((Fault(5, Kind.CRASH),), start=delay_s)
+        yield FaultScript((Fault(5, Kind.CRASH),), start=delay_s)
     # The leader renews while the standby sees nothing, and falls silent just before the standby looks again.
     for kind in (Kind.FREEZE_BEFORE, Kind.FREEZE_AFTER, Kind.CUT):
-        yield Script((Fault(3, kind, on_standby=True), Fault(25, Kind.CUT)))
+        yield FaultScript((Fault(3, kind, on_standby=True), Fault(25, Kind.CUT)))
     for kind in (Kind.LOST_ANSWER, Kind.LATE_REQUEST):
-        yield Script((Fault(3, kind, on_standby=True), Fault(9, Kind.CRASH)))
+        yield FaultScript((Fault(3, kind, on_standby=True), Fault(9, Kind.CRASH)))
     for kind in (Kind.FREEZE_BEFORE, Kind.CUT):  # its first look is late
-        yield Script((Fault(0, kind, on_standby=True), Fault(23, Kind.CRASH)))
+        yield FaultScript((Fault(0, kind, on_standby=True), Fault(23, Kind.CRASH)))
 
 
-def _with_a_lost_race() -> Iterator[Script]:
+def _with_a_lost_race() -> Iterator[FaultScript]:
     """Yield faults after which the Lease changes between a pod's read and its write, so that the write must fail."""
     # The standby has seen the leader miss a renewal, and freezes. The leader goes on, under the same name.
-    yield Script((Fault(3, Kind.LOST_ANSWER), Fault(5, Kind.FREEZE_AFTER, on_standby=True)))
+    yield FaultScript((Fault(3, Kind.LOST_ANSWER), Fault(5, Kind.FREEZE_AFTER, on_standby=True)))
     # A pod has read its own name, and freezes before its first renewal. The other one takes over.
-    yield Script((Fault(0, Kind.LOST_ANSWER, spared=1), Fault(1, Kind.FREEZE_BEFORE, spared=1)))
+    yield FaultScript((Fault(0, Kind.LOST_ANSWER, spared=1), Fault(1, Kind.FREEZE_BEFORE, spared=1)))
     # The standby freezes just before it takes over. A new pod is faster, and then misses a renewal.
-    yield Script((Fault(3, Kind.CRASH), Fault(18.5, Kind.FREEZE_BEFORE, spared=1), Fault(38, Kind.LOST_ANSWER)))
+    yield FaultScript((Fault(3, Kind.CRASH), Fault(18.5, Kind.FREEZE_BEFORE, spared=1), Fault(38, Kind.LOST_ANSWER)))

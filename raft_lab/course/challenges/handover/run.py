@@ -12,11 +12,11 @@ from dataclasses import dataclass, field, replace
 from string import ascii_lowercase
 from typing import Any
 
-from raft_lab.course.challenges.challenge import Run
+from raft_lab.course.challenges.challenge import ChallengeRun
 from raft_lab.course.challenges.handover import faults
 from raft_lab.course.challenges.handover.faults import OF_A_REQUEST, PLANNED, Fault, Kind
 from raft_lab.course.challenges.handover.pod import ElectorAgent, is_next_seat
-from raft_lab.course.challenges.story import Harm
+from raft_lab.course.challenges.transcript import HarmDone
 from raft_lab.course.scenes.stack.elector_chart import chart_of
 from raft_lab.course.scenes.stack.own_elector import KEY, Holder, Period
 from raft_lab.kube.clauses.fencing import FencedPrinter
@@ -80,7 +80,7 @@ class _PodState:
         return bool(self.work) and self.work[-1].end_s > now
 
 
-class HandoverRun(Run):
+class HandoverRun(ChallengeRun):
     """Runs two pods. When one exits, Kubernetes starts another."""
 
     agent = ElectorAgent
@@ -109,7 +109,7 @@ class HandoverRun(Run):
         while (end := self._calm_since() + _RECOVERY_S) > self._now:
             self._run_until(end)
         if self._now - self._last_sale > _TIMEOUT_S:
-            raise Harm(
+            raise HarmDone(
                 f"The printer has stood still for {self._now - self._last_sale:.0f} s, although nothing is broken."
             )
 
@@ -141,10 +141,10 @@ class HandoverRun(Run):
         heapq.heappush(self._agenda, (self._now + after_s, next(self._order), activity))
 
     def _tell(self, sentence: str) -> None:
-        self.story.tell(sentence, f"{self._now:.1f} s")
+        self.transcript.tell(sentence, f"{self._now:.1f} s")
 
     def _tell_once(self, sentence: str) -> None:
-        if all(step.sentence != sentence for step in self.story.steps):
+        if all(step.sentence != sentence for step in self.transcript.steps):
             self._tell(sentence)
 
     # Faults
@@ -191,12 +191,12 @@ class HandoverRun(Run):
             if pod.works_at(self._now):
                 self._tell(f"{pod.name} is still working, and sends new tickets.")
             if self._holders[-1].name == pod.name:
-                raise Harm(f"The handover is slow: {late}, the Lease still has its name.", "Releasing")
+                raise HarmDone(f"The handover is slow: {late}, the Lease still has its name.", "Releasing")
             if pod.is_running:
-                raise Harm(f"The update is stuck: {late}, its elector has not returned.")
+                raise HarmDone(f"The update is stuck: {late}, its elector has not returned.")
             is_the_only_stop = sum(other.is_stopping for other in self._pods) == 1
             if self._is_planned and is_the_only_stop and not self._workers():
-                raise Harm(f"The handover is slow: {late}, no pod works.")
+                raise HarmDone(f"The handover is slow: {late}, no pod works.")
         elif pod.is_running:
             self._disturb(pod, 0, f"Kubernetes kills {pod.name}.")
             self._end(pod)
@@ -223,14 +223,14 @@ class HandoverRun(Run):
             if has_ended:
                 self._tell(f"{name} exits.")
                 if self._is_planned and not pod.is_stopping:
-                    raise Harm(f"{name} exits, although nothing has failed, and nobody has asked it to.")
+                    raise HarmDone(f"{name} exits, although nothing has failed, and nobody has asked it to.")
                 self._end(pod)
             else:
                 began_at = self._now
                 outcome = yield from self._carry_out(pod, yielded)
                 yields_at_once = yields_at_once + 1 if self._now == began_at else 0
                 if yields_at_once > _MAX_YIELDS_AT_ONCE:
-                    raise Harm(f"{name} goes round in circles, and never waits. It yields {yielded!r:.60}.")
+                    raise HarmDone(f"{name} goes round in circles, and never waits. It yields {yielded!r:.60}.")
 
     def _end(self, pod: _PodState) -> None:
         pod.is_running = False
@@ -280,7 +280,7 @@ class HandoverRun(Run):
         yield _ONE_WAY_S
         pod.requests += 1
         if pod.requests > _MAX_REQUESTS_A_SECOND * (self._now + _SLOW_S):
-            raise Harm(f"{pod.name} floods etcd with requests. `yield Pause(2_000_000)` waits for 2 s.")
+            raise HarmDone(f"{pod.name} floods etcd with requests. `yield Pause(2_000_000)` waits for 2 s.")
         fault = pod.request_faults.get(pod.requests)
         kind = fault.kind if fault else None
         if fault and fault.delays_watches:
@@ -345,13 +345,13 @@ class HandoverRun(Run):
             self._tell(f"{pod.name} {'takes' if after else 'empties'} the Lease, at revision {self._store.revision}.")
         for worker in self._workers():
             if worker is not pod and not after:
-                raise Harm(f"{pod.name} erases the name of {worker.name}, which is still working.", "Releasing")
+                raise HarmDone(f"{pod.name} erases the name of {worker.name}, which is still working.", "Releasing")
             if worker is not pod:
                 left_s = worker.work[-1].end_s - self._now
-                raise Harm(f"{pod.name} takes the Lease, but {worker.name} will work for another {left_s:.1f} s.")
+                raise HarmDone(f"{pod.name} takes the Lease, but {worker.name} will work for another {left_s:.1f} s.")
         is_a_takeover = after == pod.name and any(other.name == before for other in self._pods)
         if is_a_takeover and unchanged_s < _LEASE_DURATION_S - _LEEWAY_S:
-            raise Harm(
+            raise HarmDone(
                 f"{pod.name} takes the Lease too early, {unchanged_s:.1f} s after {before} has written it. "
                 f"LeaseDuration is {_LEASE_DURATION_S} s.",
                 "Taking over",
@@ -367,13 +367,13 @@ class HandoverRun(Run):
             if KEY in lease.keys:
                 self._tell(f"The lease that etcd has granted to {pod.name} expires, and its keys are deleted.")
                 if self._holders[-1].name and lease.ttl < _LEASE_DURATION_S:
-                    raise Harm(
+                    raise HarmDone(
                         f"The Lease becomes free too early, {lease.ttl} s after its last renewal. "
                         f"LeaseDuration is {_LEASE_DURATION_S} s.",
                         "Taking over",
                     )
                 for worker in self._workers():
-                    raise Harm(f"The Lease expires, but {worker.name} is still working.", "Giving up")
+                    raise HarmDone(f"The Lease expires, but {worker.name} is still working.", "Giving up")
             self._apply(pod, LeaseExpire())
 
     # The work and the printer
@@ -389,7 +389,7 @@ class HandoverRun(Run):
                 self._work_until(pod, deadline - pod.clock_at_start)
                 ahead_s = deadline - pod.clock_at_start - self._now
                 if ahead_s > _LONGEST_WORK_S + _LEEWAY_S:
-                    raise Harm(
+                    raise HarmDone(
                         f"{pod.name} would work for {ahead_s:.1f} s without a renewal. "
                         f"RetryPeriod and RenewDeadline together allow {_LONGEST_WORK_S} s.",
                         "Giving up",
@@ -406,9 +406,9 @@ class HandoverRun(Run):
             pod.work.append(Period(self._now, end))
             self._tell(f"{pod.name} starts to work, with a deadline in {end - self._now:.0f} s.")
             if others:
-                raise Harm(f"Two pods lead: {pod.name} starts while {others[0].name} is still working.")
+                raise HarmDone(f"Two pods lead: {pod.name} starts while {others[0].name} is still working.")
             if not any(holder.name for holder in self._holders):
-                raise Harm(f'{pod.name} starts to work, but no pod has written its name into the key "lease".')
+                raise HarmDone(f'{pod.name} starts to work, but no pod has written its name into the key "lease".')
             self._start(self._sell(pod, pod.work[-1]))
 
     def _sell(self, pod: _PodState, work: Period) -> Activity:
@@ -445,18 +445,20 @@ class HandoverRun(Run):
         if self._printer.printed == printed:
             self._tell(f"The printer refuses {ticket}. It has seen {self._printer.highest_token:g}.")
             if job.pod == self._holders[-1].name:
-                raise Harm(f"The fence refuses a ticket of {job.pod}, although that pod holds the Lease.", "Fencing")
+                raise HarmDone(
+                    f"The fence refuses a ticket of {job.pod}, although that pod holds the Lease.", "Fencing"
+                )
             if self._is_planned:
-                raise Harm(f"A planned handover loses a ticket: seat {job.seat} was still on its way.", "Releasing")
+                raise HarmDone(f"A planned handover loses a ticket: seat {job.seat} was still on its way.", "Releasing")
             return
         self._last_sale = self._now
         twin = next((other for other in printed if other.seat == job.seat), None)
         if twin or not printed or printed[-1].pod != job.pod:
             self._tell(f"The printer prints {ticket}.")
         if twin and twin.pod == job.pod:
-            raise Harm(f"{job.pod} sells seat {job.seat} twice.")
+            raise HarmDone(f"{job.pod} sells seat {job.seat} twice.")
         if twin:
-            raise Harm(f"Seat {job.seat} is sold twice: by {twin.pod}, and then by {job.pod}.", "Fencing")
+            raise HarmDone(f"Seat {job.seat} is sold twice: by {twin.pod}, and then by {job.pod}.", "Fencing")
 
 
 def _kind_of(request: Any) -> str:

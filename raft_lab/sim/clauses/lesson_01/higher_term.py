@@ -3,19 +3,19 @@
 from raft_lab.raft import Event, Message, Server
 from raft_lab.raft.state import Follower, Receive
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm
 from raft_lab.sim.clauses.lesson_01.older_terms import obey_the_old_leader
-from raft_lab.sim.clauses.script import Caption, Script
+from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 
 
-def _go_on_leading(s: Script) -> None:
+def _go_on_leading(s: ClauseScript) -> None:
     moments.s3_replaces_s1(s.begin())
     s.tear("S3").heartbeat("S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 steps down.", "It reaches S2, whose reply says “term 2”.", fact=not s.leads("S1"), arrow=("S2", "S1")
         ),
-        Caption(
+        PanelCaption(
             "S1 leads term 2 beside S3.",
             "It reaches S2, whose reply says “term 2”. S1 has never won that term.",
             fact=s.leads("S1") and s.term_of("S1") == 2,
@@ -41,15 +41,15 @@ class KeepsItsTerm(Server):
             self.current_term = term
 
 
-def _stay_in_term_1(s: Script) -> None:
+def _stay_in_term_1(s: ClauseScript) -> None:
     s.begin().tear("S1").elect("S3", "S2").sell("Ben", "S3")
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 wins term 2, and sells to Ben.",
             "Its voter S2 is in term 2, too. The old leader S1 is cut off.",
             fact=s.has_ticket("Ben") and s.term_of("S2") == 2,
         ),
-        Caption(
+        PanelCaption(
             "S3 wins term 2, and sells to Ben.",
             "Its voter S2 stays in term 1. The old leader S1 is cut off.",
             fact=s.has_ticket("Ben") and s.term_of("S2") == 1,
@@ -68,12 +68,12 @@ class KeepsItsVote(Server):
         self.voted_for = vote
 
 
-def _keep_the_old_vote(s: Script) -> None:
+def _keep_the_old_vote(s: ClauseScript) -> None:
     moments.the_leader_crashes(s)
     s.elect("S2", "S3", tries=1)
     s.moment(
-        Caption("S3 elects S2.", "In term 2, it has a new vote to give.", fact=s.leads("S2"), arrow=("S3", "S2")),
-        Caption(
+        PanelCaption("S3 elects S2.", "In term 2, it has a new vote to give.", fact=s.leads("S2"), arrow=("S3", "S2")),
+        PanelCaption(
             "S3 refuses S2.",
             "It moves to term 2, but believes that it has already voted.",
             fact=(s.term_of("S3"), s.vote_of("S3")) == (2, "S1"),
@@ -92,7 +92,7 @@ CLAUSES = (
         words="becomes a follower",
         struck="step down on a higher term",
         script=_go_on_leading,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If the old leader stays",
         reason="It leads a term that it has not won. Followers say yes to both leaders, because both name that term.",
     ),
@@ -101,7 +101,7 @@ CLAUSES = (
         words="adopts that term",
         struck=KeepsItsTerm,
         script=_stay_in_term_1,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a server stays in its term",
         reason="Only a server that knows the newer term can recognize a replaced leader’s messages as old.",
         caveat="With this switch off, run_until(leader=True) can wait in vain for followers in the leader’s term.",
@@ -111,7 +111,7 @@ CLAUSES = (
         words="clears its vote",
         struck=KeepsItsVote,
         script=_keep_the_old_vote,
-        harm=Harm.CLOSED,
+        harm=UsualHarm.CLOSED,
         condition="If votes are never cleared",
         reason="A vote belongs to one term. Each later election needs new votes.",
     ),

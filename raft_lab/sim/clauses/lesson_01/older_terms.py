@@ -6,22 +6,22 @@ from functools import partial
 from raft_lab.raft import AppendEntries, Server
 from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm, open_shop
-from raft_lab.sim.clauses.script import Caption, Script
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, open_shop
+from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 
 
-def obey_the_old_leader(s: Script, struck_reason: str) -> None:
+def obey_the_old_leader(s: ClauseScript, struck_reason: str) -> None:
     """Play two moments: the replaced leader S1 sends Cleo's order to S2, and gets the reply."""
     s.tear("S3").take_orders("S1", "Cleo").deliver("S1", "S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 refuses the old leader.",
             "S1 reaches it again, with Cleo’s order. But that message says “term 1”.",
             fact=s.orders_in("S2") == ["Ben"],
             notes={"S2": "refuses"},
             arrow=("S1", "S2"),
         ),
-        Caption(
+        PanelCaption(
             "S2 overwrites Ben’s order.",
             struck_reason,
             fact=s.orders_in("S2") == ["Cleo"],
@@ -31,13 +31,13 @@ def obey_the_old_leader(s: Script, struck_reason: str) -> None:
     )
     s.deliver("S2", "S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 steps down.",
             "The refusal says “term 2”. Cleo gets no ticket.",
             fact=s.only_buyer_is("Ben") and not s.leads("S1"),
             arrow=("S2", "S1"),
         ),
-        Caption(
+        PanelCaption(
             "S1 sells Ben’s seat to Cleo.",
             "Two of the three servers have her order, so S1 commits it.",
             fact=s.is_sold_twice,
@@ -46,7 +46,7 @@ def obey_the_old_leader(s: Script, struck_reason: str) -> None:
     )
 
 
-def _accept_term_1(s: Script) -> None:
+def _accept_term_1(s: ClauseScript) -> None:
     moments.s3_replaces_s1(s.begin())
     obey_the_old_leader(s, "S1 reaches it again, with Cleo’s order. S2 obeys, although that message says “term 1”.")
 
@@ -58,11 +58,11 @@ class RefusesInSilence(Server):
         pass
 
 
-def _leave_s1_in_the_dark(s: Script) -> None:
+def _leave_s1_in_the_dark(s: ClauseScript) -> None:
     s.begin().tear("S1").elect("S3", "S2").heartbeat("S3").heal()
     s.attempt("cut", "S1", "S3").attempt("cut", "S3", "S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 wins term 2.",
             "The old leader S1 hears nothing of that, because its cable to S3 is cut.",
             fact=s.leads("S1") and s.leads("S3"),
@@ -71,10 +71,10 @@ def _leave_s1_in_the_dark(s: Script) -> None:
     )
     s.heartbeat("S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 steps down.", "S2 refuses its heartbeat, and says “term 2”.", fact=not s.leads("S1"), arrow=("S2", "S1")
         ),
-        Caption(
+        PanelCaption(
             "S1 still believes that it leads.",
             "S2 refuses its heartbeats, but does not tell it.",
             fact=s.leads("S1"),
@@ -99,12 +99,12 @@ class CountsOldReplies(Server):
         super().on_append_entries_reply(m)
 
 
-def _count_an_old_reply(s: Script) -> None:
+def _count_an_old_reply(s: ClauseScript) -> None:
     s.shows_indexes = True
     s.begin().take_orders("S1", "Mia", "Dan").lose_all().take_orders("S1", "Eva")
     s.deliver("S1", "S3").hold("S3", "S1").lose_all()
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 confirms three orders.",
             "Eva’s is entry 4. The reply is slow. A leader of term 2 will erase all three.",
             fact=s.copies_of("Eva") == ["S1", "S3"],
@@ -115,13 +115,13 @@ def _count_an_old_reply(s: Script) -> None:
     s.take_orders("S1", "Ben").talk("S1", "S2").deliver_late()
     has_two_copies = s.copies_of("Ben") == ["S1", "S2"] and not s.copies_of("Eva")
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 leads again, and ignores the reply.",
             "That reply says “term 1”. Ben’s order has only two copies, so he has to wait.",
             fact=has_two_copies and not s.has_ticket("Ben"),
             arrow=("S3", "S1"),
         ),
-        Caption(
+        PanelCaption(
             "S1 leads again, and counts the reply.",
             "The reply says “I have entry 4”. That was Eva’s order, but S1’s entry 4 is now Ben’s.",
             fact=has_two_copies and s.has_ticket("Ben"),
@@ -139,7 +139,7 @@ CLAUSES = (
         words="refuses a request from an older term",
         struck="refuse older terms",
         script=_accept_term_1,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a follower obeys an old leader",
         reason="A replaced leader knows nothing of its successor’s sales, so its entries overwrite them.",
     ),
@@ -148,7 +148,7 @@ CLAUSES = (
         words="replies with its own term",
         struck=RefusesInSilence,
         script=_leave_s1_in_the_dark,
-        harm=Harm.NO_ANSWER,
+        harm=UsualHarm.NO_ANSWER,
         condition="If the refusal is silent",
         reason="The term in the refusal tells an old leader to step down, even if its successor cannot reach it.",
         caveat="With this switch off, servers still reply to old snapshots and vote requests.",
@@ -159,7 +159,7 @@ CLAUSES = (
         struck=CountsOldReplies,
         start=partial(open_shop, servers=5),
         script=_count_an_old_reply,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If an old reply counts",
         reason="It describes a situation that is over. Since then, other entries may have taken those places.",
         caveat="With this switch off, only old confirmations of entries count. “A majority elects” covers old votes.",

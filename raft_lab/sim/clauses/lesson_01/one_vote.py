@@ -3,25 +3,25 @@
 from raft_lab.raft import Server
 from raft_lab.raft.messages import RequestVote
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm, new_shop
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, new_shop
 from raft_lab.sim.clauses.lesson_01.two_leaders import both_sell, s2_elects_s1
-from raft_lab.sim.clauses.script import Caption, Column, Script
+from raft_lab.sim.clauses.script import ClauseScript, Column, PanelCaption
 
 _SHORTEST_TIMEOUT_MS = 150
 
 
-def _vote_twice(s: Script) -> None:
+def _vote_twice(s: ClauseScript) -> None:
     s2_elects_s1(s)
     s.ask("S3", "S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 refuses S3.",
             "It has already voted in term 1.",
             fact=s.vote_of("S2") == "S1",
             notes={"S2": "no"},
             arrow=("S2", "S3"),
         ),
-        Caption(
+        PanelCaption(
             "S2 elects S3, too.",
             "Each candidate has two of the three votes, so term 1 has two leaders.",
             fact=s.leads("S1") and s.leads("S3"),
@@ -39,11 +39,11 @@ class SaysYesOnce(Server):
         return self.voted_for != candidate and super().may_vote_for(candidate)
 
 
-def _lose_the_first_yes(s: Script) -> None:
+def _lose_the_first_yes(s: ClauseScript) -> None:
     s.begin(column=Column.VOTE).crash("S1").arrive("Ben").attempt("timeout", "S2").attempt("duplicate", "S2", "S3")
     s.deliver("S2", "S3").lose_to("S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 votes for S2, but the reply is lost.",
             "The leader S1 has crashed, so S2 needs this vote.",
             fact=s.vote_of("S3") == "S2" and not s.leads("S2"),
@@ -52,14 +52,14 @@ def _lose_the_first_yes(s: Script) -> None:
     )
     s.ask("S2", "S3")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2’s request arrives again.",
             "S3 repeats its yes, and S2 wins.",
             fact=s.leads("S2"),
             notes={"S3": "yes"},
             arrow=("S3", "S2"),
         ),
-        Caption(
+        PanelCaption(
             "S2’s request arrives again.",
             "S3 refuses, because it has already voted. Nobody can use that vote now.",
             fact=not s.leads("S2"),
@@ -80,10 +80,10 @@ class WaitsAfterARefusal(Server):
         self.reset_election_timer()
 
 
-def _ask_again_and_again(s: Script) -> None:
+def _ask_again_and_again(s: ClauseScript) -> None:
     s.begin().tear("S3").sell("Mia", "S1").crash("S1").arrive("Ben")
     s.moment(
-        Caption(
+        PanelCaption(
             "The leader S1 crashes.",
             "S3 has missed Mia’s order, so only S2 can win.",
             fact=s.copies_of("Mia") == ["S1", "S2"],
@@ -94,13 +94,13 @@ def _ask_again_and_again(s: Script) -> None:
         if s.vote_of("S2") != "S2":
             s.elect("S3", "S2", tries=1)
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 asks first, in vain.",
             "S2 refuses. Its own timer runs on, and soon it asks for votes itself.",
             fact=s.vote_of("S2") == "S2",
             notes={"S2": "candidate"},
         ),
-        Caption(
+        PanelCaption(
             "S3 asks first, five times in a row.",
             "We give it the shortest timeout each time. S2 refuses, and restarts its own timer.",
             fact=s.term_of("S2") == 6 and s.cluster.leader is None,
@@ -122,7 +122,7 @@ CLAUSES = (
         struck="one vote per term",
         start=new_shop,
         script=_vote_twice,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a server votes twice",
         reason="Two majorities share a server. That prevents a second leader only if this server votes once.",
     ),
@@ -131,7 +131,7 @@ CLAUSES = (
         words="gets the same yes",
         struck=SaysYesOnce,
         script=_lose_the_first_yes,
-        harm=Harm.LONG_WAIT,
+        harm=UsualHarm.LONG_WAIT,
         condition="If a yes is never repeated",
         reason="The first reply may have been lost. Repeating it is safe, because it is still the same vote. "
         "We staged that loss.",
@@ -142,7 +142,7 @@ CLAUSES = (
         words="lets its election timer run on",
         struck=WaitsAfterARefusal,
         script=_ask_again_and_again,
-        harm=Harm.LONG_WAIT,
+        harm=UsualHarm.LONG_WAIT,
         condition="If a refusal restarts the timer",
         reason="Each request of a hopeless candidate delays the servers that can win. "
         "We staged five in a row, which is rare.",

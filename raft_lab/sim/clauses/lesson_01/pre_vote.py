@@ -1,19 +1,19 @@
 """The optional rule "Pre-vote". It plays together with the other two rules that etcd uses for elections."""
 
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm
-from raft_lab.sim.clauses.script import Caption, Script
+from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 
 
-def _return_after_a_second(s: Script) -> None:
+def _return_after_a_second(s: ClauseScript) -> None:
     s.begin().tear("S3").sell("Mia", "S1").attempt("run", 1000)
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 is cut off for a second.",
             "It asks whether it could win, and gets no answer. So it stays in term 1.",
             fact=s.term_of("S3") == 1,
         ),
-        Caption(
+        PanelCaption(
             "S3 is cut off for a second.",
             f"It hears no heartbeats, starts one election after another, and reaches term {s.term_of('S3')}.",
             fact=s.term_of("S3") > 2,
@@ -21,13 +21,13 @@ def _return_after_a_second(s: Script) -> None:
     )
     s.heal().heartbeat("S1").arrive("Ben")
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 returns, and follows S1.",
             "It catches up, and disturbs nobody.",
             fact=s.leads("S1") and s.orders_in("S3") == ["Mia"],
             arrow=("S1", "S3"),
         ),
-        Caption(
+        PanelCaption(
             "S3 returns, and unseats S1.",
             "Its higher term makes the healthy leader step down.",
             fact=s.cluster.leader is None,
@@ -44,7 +44,7 @@ CLAUSES = (
         words="asks whether the others would vote for it",
         struck="pre-vote",
         script=_return_after_a_second,
-        harm=Harm.LONG_WAIT,
+        harm=UsualHarm.LONG_WAIT,
         condition="Without pre-vote",
         reason="With it, a server that gets no majority stays in its term, and disturbs nobody when it returns. "
         "We staged Ben’s arrival for that moment.",

@@ -4,22 +4,22 @@ from functools import partial
 
 from raft_lab.raft import Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm
-from raft_lab.sim.clauses.script import Caption, Script
+from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 
 
-def _elect_s3(s: Script, struck_reason: str, struck_note: str) -> None:
+def _elect_s3(s: ClauseScript, struck_reason: str, struck_note: str) -> None:
     moments.ben_buys_without_s3(s.begin())
     s.crash("S1").elect("S3", "S2", tries=1)
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 crashes, and S2 refuses S3.",
             "Both logs end in term 1, and S2’s is longer.",
             fact=s.vote_of("S2") is None,
             notes={"S2": "no"},
             arrow=("S2", "S3"),
         ),
-        Caption(
+        PanelCaption(
             "S1 crashes, and S2 elects S3.",
             struck_reason,
             fact=s.leads("S3"),
@@ -35,18 +35,18 @@ def _elect_s3(s: Script, struck_reason: str, struck_note: str) -> None:
     )
 
 
-def _elect_the_longest_log(s: Script) -> None:
+def _elect_the_longest_log(s: ClauseScript) -> None:
     moments.s3_replaces_s1(s.begin(), "Mia", "Dan", "Eva")
     s.crash("S3").heartbeat("S1").elect("S1", "S2", tries=1)
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 crashes, and S2 refuses S1.",
             "S1’s log is longer, but S2’s ends in a higher term.",
             fact=s.vote_of("S2") is None,
             notes={"S2": "no"},
             arrow=("S2", "S1"),
         ),
-        Caption(
+        PanelCaption(
             "S3 crashes, and S2 elects S1.",
             "S2 compares only the lengths, and S1’s log is longer.",
             fact=s.leads("S1"),
@@ -84,12 +84,12 @@ class DemandsABetterLog(Server):
         return super().log_is_up_to_date(last_log_index - 1, last_log_term)
 
 
-def _refuse_an_equal_log(s: Script) -> None:
+def _refuse_an_equal_log(s: ClauseScript) -> None:
     moments.the_leader_crashes(s)
     s.elect("S2", "S3", tries=1)
     s.moment(
-        Caption("S3 elects S2.", "An equal log is good enough.", fact=s.leads("S2"), arrow=("S3", "S2")),
-        Caption(
+        PanelCaption("S3 elects S2.", "An equal log is good enough.", fact=s.leads("S2"), arrow=("S3", "S2")),
+        PanelCaption(
             "S3 refuses S2.",
             "S2’s log is no better than its own.",
             fact=s.vote_of("S3") is None,
@@ -106,7 +106,7 @@ CLAUSES = (
         words="only for a candidate",
         struck="election restriction",
         script=partial(_elect_s3, struck_reason="S2 does not look at the candidate’s log.", struck_note="any log"),
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If any log can win",
         reason="Followers copy their leader’s log, so a leader without Ben’s order erases it everywhere.",
     ),
@@ -115,7 +115,7 @@ CLAUSES = (
         words="at least as",
         struck=DemandsABetterLog,
         script=_refuse_an_equal_log,
-        harm=Harm.CLOSED,
+        harm=UsualHarm.CLOSED,
         condition="If an equal log is not enough",
         reason="Healthy servers have equal logs, so none of them could win.",
         caveat="With this switch off, a new cluster does not elect its first leader either.",
@@ -129,7 +129,7 @@ CLAUSES = (
             struck_reason="S2 leaves Ben’s order out of the comparison, because it has not heard of the commit.",
             struck_note="skips Ben",
         ),
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If only known commits count",
         reason="A leader can send a ticket, and crash before it tells any follower.",
     ),
@@ -138,7 +138,7 @@ CLAUSES = (
         words="has the higher term",
         struck="later term before longer log",
         script=_elect_the_longest_log,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If only the length counts",
         reason="A leader that is cut off can pile up any number of entries, and commits none of them.",
     ),
@@ -151,7 +151,7 @@ CLAUSES = (
             struck_reason="Both logs ended in term 1, and S3’s was shorter. The winner adds its no-op.",
             struck_note="ignores length",
         ),
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If only the term counts",
         reason="Both logs come from the same leader, so the shorter one lacks an entry that may be committed.",
     ),

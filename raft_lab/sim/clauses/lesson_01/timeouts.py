@@ -5,19 +5,19 @@ from functools import partial
 from raft_lab.raft import Candidate, Server
 from raft_lab.raft.messages import RequestVote
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm, open_shop
-from raft_lab.sim.clauses.script import Caption, Column, Script
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, open_shop
+from raft_lab.sim.clauses.script import ClauseScript, Column, PanelCaption
 
 _S3_IS_DUE_FIRST = partial(open_shop, seed=2)
 
 
-def _ms_left(s: Script, server: str) -> float:
+def _ms_left(s: ClauseScript, server: str) -> float:
     """Return how soon a server's election timer will run out."""
     return s.cluster.schedule.timers[server, "election"].due_us / 1000 - s.cluster.time_ms
 
 
-def _s2_wins(s: Script) -> Caption:
-    return Caption(
+def _s2_wins(s: ClauseScript) -> PanelCaption:
+    return PanelCaption(
         "S2 wins term 2.",
         "Its timer runs out, and S3 gives it the second vote.",
         fact=s.leads("S2"),
@@ -32,12 +32,12 @@ class NeverCampaigns(Server):
         self.reset_election_timer()
 
 
-def _ignore_the_silence(s: Script) -> None:
+def _ignore_the_silence(s: ClauseScript) -> None:
     moments.the_leader_crashes(s)
     s.elect("S2", "S3", tries=1)
     s.moment(
         _s2_wins(s),
-        Caption(
+        PanelCaption(
             "S2’s timer runs out, to no effect.",
             "It goes on waiting for a heartbeat from S1.",
             fact=s.term_of("S2") == 1,
@@ -62,11 +62,11 @@ class CampaignsOnce(Server):
             super().on_election_timeout()
 
 
-def _split_the_vote(s: Script) -> None:
+def _split_the_vote(s: ClauseScript) -> None:
     moments.the_leader_crashes(s)
     s.attempt("timeout", "S2").attempt("timeout", "S3").talk("S2", "S3")
     s.moment(
-        Caption(
+        PanelCaption(
             "The vote is split.",
             "Both timers run out together, and each server votes for itself.",
             fact=(s.vote_of("S2"), s.vote_of("S3")) == ("S2", "S3"),
@@ -87,12 +87,12 @@ class CampaignsInItsTerm(Server):
         return self.current_term or super().next_election_term()
 
 
-def _ask_for_spent_votes(s: Script) -> None:
+def _ask_for_spent_votes(s: ClauseScript) -> None:
     moments.the_leader_crashes(s)
     s.elect("S2", "S3", tries=1)
     s.moment(
         _s2_wins(s),
-        Caption(
+        PanelCaption(
             "S2 asks for votes in term 1.",
             "S3 refuses, because it has already voted in that term.",
             fact=s.term_of("S2") == 1 and not s.leads("S2"),
@@ -113,18 +113,18 @@ class VotesWithoutWaiting(Server):
         self._timer_reset = False
 
 
-def _compete_with_the_winner(s: Script) -> None:
+def _compete_with_the_winner(s: ClauseScript) -> None:
     s.begin(column=Column.VOTE).crash("S1").cluster.wait(_ms_left(s, "S3") - 1)
     s.elect("S2", "S3").arrive("Ben")
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 elects S2.",
             "S1 has crashed. S3’s timer had 1 ms left, and starts again.",
             fact=s.leads("S2") and _ms_left(s, "S3") > 100,
             notes={"S3": "timer restarts"},
             arrow=("S3", "S2"),
         ),
-        Caption(
+        PanelCaption(
             "S3 elects S2.",
             "S1 has crashed. S3’s timer has 1 ms left, and runs on.",
             fact=s.leads("S2") and round(_ms_left(s, "S3")) == 1,
@@ -134,13 +134,13 @@ def _compete_with_the_winner(s: Script) -> None:
     )
     s.attempt("run", 20)
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 follows S2.",
             "The first heartbeat arrives in time.",
             fact=s.cluster["S3"].leader_id == "S2",
             arrow=("S2", "S3"),
         ),
-        Caption(
+        PanelCaption(
             "S3 unseats S2.",
             "It starts term 3 before the first heartbeat arrives.",
             fact=s.cluster.leader is None and s.term_of("S2") == 3,
@@ -160,17 +160,17 @@ class FollowsWithoutWaiting(Server):
         self._timer_reset = False
 
 
-def _unseat_a_healthy_leader(s: Script) -> None:
+def _unseat_a_healthy_leader(s: ClauseScript) -> None:
     s.begin().cluster.run(_ms_left(s, "S3") - 1)
     s.arrive("Ben").take_orders("S1", "Ben")
     s.moment(
-        Caption(
+        PanelCaption(
             "Ben orders from S1.",
             "Nothing has failed. Each heartbeat has restarted S3’s timer.",
             fact=_ms_left(s, "S3") > 50,
             notes={"S3": "timer restarts"},
         ),
-        Caption(
+        PanelCaption(
             "Ben orders from S1.",
             "Nothing has failed. But S3’s timer has drained, although every heartbeat arrived.",
             fact=round(_ms_left(s, "S3")) == 1,
@@ -179,8 +179,8 @@ def _unseat_a_healthy_leader(s: Script) -> None:
     )
     s.attempt("run", 2).ask("S3", "S2", "RequestVote")
     s.moment(
-        Caption("S3 stays a follower.", "Ben’s order is on its way to the followers.", fact=s.term_of("S3") == 1),
-        Caption(
+        PanelCaption("S3 stays a follower.", "Ben’s order is on its way to the followers.", fact=s.term_of("S3") == 1),
+        PanelCaption(
             "S3 wins a needless election.",
             "Its request reaches S2 before Ben’s order does.",
             fact=s.leads("S3"),
@@ -190,7 +190,7 @@ def _unseat_a_healthy_leader(s: Script) -> None:
     s.attempt("run", 30)
     s.moment(
         moments.served(s, "S1 has led all the time."),
-        Caption(
+        PanelCaption(
             "S3 erases Ben’s order.",
             "S1 has stepped down, so it will never answer him.",
             fact=not s.copies_of("Ben") and not s.leads("S1"),
@@ -204,7 +204,7 @@ CLAUSES = (
         words="becomes a candidate",
         struck=NeverCampaigns,
         script=_ignore_the_silence,
-        harm=Harm.CLOSED,
+        harm=UsualHarm.CLOSED,
         condition="If a timeout starts nothing",
         reason="A crashed leader cannot announce its crash, so silence is the only sign that its followers get.",
         caveat="With this switch off, a new cluster does not elect its first leader either.",
@@ -215,7 +215,7 @@ CLAUSES = (
         earlier_words=("or candidate",),
         struck=CampaignsOnce,
         script=_split_the_vote,
-        harm=Harm.CLOSED,
+        harm=UsualHarm.CLOSED,
         condition="If a candidate never tries again",
         reason="An election can end without a winner. So a candidate restarts its timer, and then starts a new term.",
     ),
@@ -224,7 +224,7 @@ CLAUSES = (
         words="in the next term",
         struck=CampaignsInItsTerm,
         script=_ask_for_spent_votes,
-        harm=Harm.CLOSED,
+        harm=UsualHarm.CLOSED,
         condition="Without a new term",
         reason="The present term’s votes are spent. Worse, a voter could now vote again, for itself, so two could win.",
         protects="Election Safety",
@@ -236,7 +236,7 @@ CLAUSES = (
         struck=VotesWithoutWaiting,
         start=_S3_IS_DUE_FIRST,
         script=_compete_with_the_winner,
-        harm=Harm.LONG_WAIT,
+        harm=UsualHarm.LONG_WAIT,
         condition="If a voter’s timer runs on",
         reason="The voter competes with the candidate that it has just supported. "
         "We staged the run so that its timer is nearly due.",
@@ -247,7 +247,7 @@ CLAUSES = (
         struck=FollowsWithoutWaiting,
         start=_S3_IS_DUE_FIRST,
         script=_unseat_a_healthy_leader,
-        harm=Harm.NO_ANSWER,
+        harm=UsualHarm.NO_ANSWER,
         protects="Fresh Reads",  # a follower's promise ends too early, so a lease can outlast it
         condition="If heartbeats restart no timer",
         reason="No leader lasts longer than a timeout, and each election can erase the orders that are under way.",

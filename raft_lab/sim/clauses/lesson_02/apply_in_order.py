@@ -3,8 +3,8 @@
 from raft_lab.raft import Command, Leader, Server
 from raft_lab.raft.state import Applied
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm
-from raft_lab.sim.clauses.script import Caption, Column, Script
+from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.script import ClauseScript, Column, PanelCaption
 
 
 class AppliesAtOnce(Server):
@@ -26,11 +26,11 @@ class AppliesAtOnce(Server):
         self.apply_committed()
 
 
-def _apply_an_order_that_is_erased(s: Script) -> None:
+def _apply_an_order_that_is_erased(s: ClauseScript) -> None:
     s.begin(column=Column.OWNER).tear("S1").take_orders("S1", "Ben")
     s.moment(
-        Caption("Ben has to wait.", "S1 is cut off, so it cannot commit his order.", fact=not s.owner_on("S1")),
-        Caption(
+        PanelCaption("Ben has to wait.", "S1 is cut off, so it cannot commit his order.", fact=not s.owner_on("S1")),
+        PanelCaption(
             "S1 applies Ben’s order at once.",
             "It sends his ticket, although it is cut off, and has the only copy.",
             fact=s.has_ticket("Ben") and s.copies_of("Ben") == ["S1"],
@@ -38,13 +38,13 @@ def _apply_an_order_that_is_erased(s: Script) -> None:
     )
     s.elect("S3", "S2").heal().heartbeat("S3")
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 wins, and erases the order.",
             "S1’s table has never changed, so there is nothing to take back.",
             fact=not s.copies_of("Ben") and not s.owner_on("S1"),
             arrow=("S3", "S1"),
         ),
-        Caption(
+        PanelCaption(
             "S3 wins, and erases the order.",
             "S1 deletes the entry, but it cannot take the sale back.",
             fact=not s.copies_of("Ben") and s.owner_on("S1") == "Ben",
@@ -69,10 +69,10 @@ class AppliesNewestFirst(Server):
         super().apply_committed()
 
 
-def _apply_cleo_first(s: Script) -> None:
+def _apply_cleo_first(s: ClauseScript) -> None:
     s.begin(column=Column.OWNER).tear("S3").sell("Ben", "S1").sell("Cleo", "S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "Ben orders first, and gets the seat.",
             "Cleo’s order comes next in the log. S3 is cut off.",
             fact=s.only_buyer_is("Ben") and s.orders_in("S1") == ["Ben", "Cleo"],
@@ -80,13 +80,13 @@ def _apply_cleo_first(s: Script) -> None:
     )
     s.heal().heartbeat("S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 gets both orders together.",
             "It applies Ben’s first, so all three tables agree.",
             fact=s.owner_on("S3") == "Ben",
             arrow=("S1", "S3"),
         ),
-        Caption(
+        PanelCaption(
             "S3 gets both orders together.",
             "It applies Cleo’s first. The logs agree, but the tables do not.",
             fact=s.owner_on("S3") == "Cleo",
@@ -108,7 +108,7 @@ CLAUSES = (
         words="only when it knows that the entry is committed",
         struck=AppliesAtOnce,
         script=_apply_an_order_that_is_erased,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If servers apply at once",
         reason="An uncommitted entry can still be erased, and a state machine cannot take a sale back.",
         caveat="With this switch off, a snapshot makes the orders in it count as committed.",
@@ -118,7 +118,7 @@ CLAUSES = (
         words="always in log order",
         struck=AppliesNewestFirst,
         script=_apply_cleo_first,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a server swaps two orders",
         reason="If two orders ask for one seat, the one that is applied first gets it.",
     ),

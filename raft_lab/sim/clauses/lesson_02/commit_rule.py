@@ -5,14 +5,14 @@ from functools import partial
 
 from raft_lab.raft import Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm, open_shop
-from raft_lab.sim.clauses.script import Caption, Count, Script
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, open_shop
+from raft_lab.sim.clauses.script import ClauseScript, Count, PanelCaption
 
 
-def _count_an_old_entry(s: Script) -> None:
+def _count_an_old_entry(s: ClauseScript) -> None:
     s.begin().tear("S1").take_orders("S1", "Ben").elect("S3", "S2").lose_all()
     s.moment(
-        Caption(
+        PanelCaption(
             "Two leaders write one entry each.",
             "S1 has Ben’s order, from term 1. S3 has its no-op, from term 2. Nobody gets a copy.",
             fact=s.copies_of("Ben") == ["S1"] and s.leads("S3") and s.cluster["S2"].log.last_index == 1,
@@ -21,14 +21,14 @@ def _count_an_old_entry(s: Script) -> None:
     s.tear("S3").heartbeat("S1").elect("S1", "S2").ask("S1", "S2", times=2)
     has_two_copies = s.copies_of("Ben") == ["S1", "S2"] and s.cluster["S2"].log.last_term == 1
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 wins again, and copies the order.",
             "A majority has it, but it is from term 1. So S1 waits for a copy of its no-op.",
             fact=has_two_copies and not s.has_ticket("Ben"),
             count=Count("Ben"),
             arrow=("S1", "S2"),
         ),
-        Caption(
+        PanelCaption(
             "S1 wins again, and copies the order.",
             "With S2’s vote and copy, S1 sends the ticket. But S2’s log still ends in term 1.",
             fact=has_two_copies and s.has_ticket("Ben"),
@@ -61,20 +61,20 @@ class CountsWhatItSent(Server):
         return self.log.last_index if value == self.match_index else super().quorum_min(value)
 
 
-def _commit_on_the_small_side(s: Script, struck_headline: str, struck_reason: str) -> None:
+def _commit_on_the_small_side(s: ClauseScript, struck_headline: str, struck_reason: str) -> None:
     s.begin().tear("S1", "S2").sell("Ben", "S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "Ben has to wait.",
             "Only S1 and S2 have stored his order.",
             fact=not s.has_ticket("Ben"),
             count=Count("Ben"),
         ),
-        Caption(struck_headline, struck_reason, fact=s.has_ticket("Ben"), count=Count("Ben")),
+        PanelCaption(struck_headline, struck_reason, fact=s.has_ticket("Ben"), count=Count("Ben")),
     )
     s.elect("S5", "S3", "S4")
     s.moment(
-        Caption(
+        PanelCaption(
             "The other three elect S5.",
             "None of them has Ben’s order, so none of them refuses.",
             fact=s.leads("S5") and s.copies_of("Ben") == ["S1", "S2"],
@@ -90,7 +90,7 @@ CLAUSES = (
         words="never commits an entry of an older term",
         struck="current-term commit",
         script=_count_an_old_entry,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If an older entry’s copies count",
         reason="A copy helps only if its server refuses candidates that lack it, and voters compare only last entries.",
         setting=("one entry a message",),
@@ -105,7 +105,7 @@ CLAUSES = (
             struck_headline="Two copies are enough for S1.",
             struck_reason="It sends Ben’s ticket as soon as S2 has confirmed.",
         ),
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If two of five copies are enough",
         reason="The servers without the order are a majority, and can elect one of themselves.",
         caveat="With this switch off, a leader commits with one copy less.",
@@ -120,7 +120,7 @@ CLAUSES = (
             struck_headline="S1 does not wait for replies.",
             struck_reason="It has sent Ben’s order to all four followers, but three of those messages are lost.",
         ),
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If sending is enough",
         reason="A message can be lost. Only a reply proves that a copy exists.",
     ),

@@ -6,22 +6,22 @@ messages go only to logs that already match.
 
 from raft_lab.raft import AppendEntries, Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm
 from raft_lab.sim.clauses.lesson_02.short_messages import ONLY_WITH_SHORT_MESSAGES, SHORT_MESSAGES
-from raft_lab.sim.clauses.script import Caption, Script
+from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 
 
-def _compare_only_the_length(s: Script) -> None:
+def _compare_only_the_length(s: ClauseScript) -> None:
     moments.s3_replaces_s1(s.begin(), "Mia", "Dan")
     s.crash("S3").elect("S2", "S1").heartbeat("S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 takes over, and repairs S1’s log.",
             "S1 refuses the no-op until S2 has gone back to where the logs agree.",
             fact=s.orders_in("S1") == ["Ben"],
             arrow=("S2", "S1"),
         ),
-        Caption(
+        PanelCaption(
             "S1 accepts the new leader’s entry.",
             "It ignores the term of the entry before. Its log now ends like S2’s, but lacks Ben’s order.",
             fact=s.orders_in("S1") == ["Mia", "Dan"] and s.cluster["S1"].log.last_term == 3,
@@ -47,12 +47,12 @@ class ConfirmsItsWholeLog(Server):
         super().note_match(peer, min(match_index, self.log.last_index))  # the follower's log can be the longer one
 
 
-def _confirm_the_old_orders(s: Script) -> None:
+def _confirm_the_old_orders(s: ClauseScript) -> None:
     s.shows_indexes = True
     s.tear("S1").take_orders("S1", "Mia", "Dan", "Eva").elect("S2", "S3").heartbeat("S2")
     s.elect("S3", "S2").heartbeat("S3").take_orders("S3", "Ben").lose_all()
     s.moment(
-        Caption(
+        PanelCaption(
             "Only S3 has Ben’s order.",
             "The old leader S1 is cut off, and has other orders in those places.",
             fact=s.copies_of("Ben") == ["S3"] and s.leads("S3"),
@@ -61,13 +61,13 @@ def _confirm_the_old_orders(s: Script) -> None:
     s.heal().attempt("heartbeat", "S3").ask("S3", "S1", times=2)
     is_alone = s.copies_of("Ben") == ["S3"]
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 confirms only entry 1.",
             "S3 has gone back, and its message reaches only that far. Ben has to wait.",
             fact=is_alone and not s.has_ticket("Ben"),
             arrow=("S1", "S3"),
         ),
-        Caption(
+        PanelCaption(
             "S1 confirms all its four entries.",
             "S3 has sent only entry 1. But S1 replies “I have 4”, so S3 counts Eva’s order as Ben’s.",
             fact=is_alone and s.has_ticket("Ben"),
@@ -84,7 +84,7 @@ CLAUSES = (
         words="with the same index and term",
         struck="log consistency check",
         script=_compare_only_the_length,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If any entry in that place will do",
         reason="The follower keeps an old leader’s entries, and applies them in place of the committed ones.",
     ),
@@ -93,7 +93,7 @@ CLAUSES = (
         words="only as far as the message reaches",
         struck=ConfirmsItsWholeLog,
         script=_confirm_the_old_orders,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a follower confirms its whole log",
         reason="The leader counts each confirmed entry as a copy of its own, although nothing has compared them.",
         caveat=ONLY_WITH_SHORT_MESSAGES,

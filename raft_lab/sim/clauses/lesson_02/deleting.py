@@ -2,15 +2,15 @@
 
 from raft_lab.raft import AppendEntries, Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm
-from raft_lab.sim.clauses.script import Caption, Count, Script
+from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.script import ClauseScript, Count, PanelCaption
 
 
-def _deliver_a_short_message_late(s: Script) -> None:
+def _deliver_a_short_message_late(s: ClauseScript) -> None:
     s.begin().take_orders("S1", "Mia").hold("S1", "S2").talk("S1", "S3")
     s.tear("S3").take_orders("S1", "Ben").talk("S1", "S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 confirms Ben’s order.",
             "He gets his ticket. An earlier message to S2, with only Mia’s order, is still on its way.",
             fact=s.has_ticket("Ben") and s.orders_in("S2") == ["Mia", "Ben"],
@@ -19,14 +19,14 @@ def _deliver_a_short_message_late(s: Script) -> None:
     )
     s.deliver_late()
     s.moment(
-        Caption(
+        PanelCaption(
             "The late message changes nothing.",
             "S2 already has Mia’s order, so there is no conflict.",
             fact=s.orders_in("S2") == ["Mia", "Ben"],
             count=Count("Ben"),
             arrow=("S1", "S2"),
         ),
-        Caption(
+        PanelCaption(
             "The late message erases it.",
             "S2 cuts its log where that message ends, after Mia’s order.",
             fact=s.orders_in("S2") == ["Mia"],
@@ -49,10 +49,10 @@ class OverwritesInPlace(Server):
             self.log = self.log.append(*before.after(self.log.last_index))
 
 
-def _keep_an_old_tail(s: Script) -> None:
+def _keep_an_old_tail(s: ClauseScript) -> None:
     s.begin("S1 S3 S2").tear("S1").take_orders("S1", "Mia", "Dan", "Eva").elect("S3", "S2").heartbeat("S3")
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 wins term 2.",
             "The old leader S1 is cut off, and takes orders that it cannot commit.",
             fact=s.leads("S3") and s.copies_of("Eva") == ["S1"],
@@ -60,13 +60,13 @@ def _keep_an_old_tail(s: Script) -> None:
     )
     s.tear("S2").sell("Ben", "S3")
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 confirms Ben’s order.",
             "It deletes all three old orders, so its log ends in term 2.",
             fact=s.has_ticket("Ben") and s.orders_in("S1") == ["Ben"],
             arrow=("S1", "S3"),
         ),
-        Caption(
+        PanelCaption(
             "S1 confirms Ben’s order.",
             "It overwrites two entries, but keeps Eva’s. So its log still ends in term 1.",
             fact=s.has_ticket("Ben") and s.orders_in("S1") == ["Ben", "Eva"],
@@ -88,7 +88,7 @@ CLAUSES = (
         words="no server deletes entries for any other reason",
         struck="truncate only at a conflict",
         script=_deliver_a_short_message_late,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a late message cuts the log",
         reason="A copy that the leader has counted is gone, so a server without the order can win.",
     ),
@@ -97,7 +97,7 @@ CLAUSES = (
         words="and all later ones",
         struck=OverwritesInPlace,
         script=_keep_an_old_tail,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If the later entries stay",
         reason="They belong to a history that the leader does not have, and they make the log look older than it is.",
     ),

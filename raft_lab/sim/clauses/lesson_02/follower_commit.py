@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from raft_lab.raft import AppendEntries, Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm
 from raft_lab.sim.clauses.lesson_02.short_messages import ONLY_WITH_SHORT_MESSAGES, SHORT_MESSAGES
-from raft_lab.sim.clauses.script import SEAT, Caption, Column, Script
+from raft_lab.sim.clauses.script import SEAT, ClauseScript, Column, PanelCaption
 from raft_lab.sim.shop.orders import FREE, SOLD
 
 
@@ -18,19 +18,19 @@ class CommitsBeyondTheMessage(Server):
         self.commit_index = max(self.commit_index, min(m.leader_commit, self.log.last_index))
 
 
-def _apply_the_old_orders(s: Script) -> None:
+def _apply_the_old_orders(s: ClauseScript) -> None:
     s.shows_indexes = True  # and no `begin`, which would hide entry 1
     moments.s3_replaces_s1(s, "Mia", "Dan")
     s.crash("S3").elect("S2", "S1").ask("S2", "S1").deliver("S2", "S1")
     has_old_orders = s.orders_in("S1") == ["Mia", "Dan"]
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 commits neither old order.",
             "The new leader S2 says “commit up to 3”. But its message reaches only to entry 1.",
             fact=has_old_orders and s.cluster["S1"].last_applied == 1,
             arrow=("S2", "S1"),
         ),
-        Caption(
+        PanelCaption(
             "S1 applies Mia’s and Dan’s orders.",
             "The new leader S2 says “commit up to 3”. It means Ben’s order, but has not sent it yet.",
             fact=has_old_orders and s.cluster["S1"].last_applied == 3,
@@ -53,10 +53,10 @@ class IgnoresLeadersCommit(Server):
         super().on_append_entries(replace(m, leader_commit=0))
 
 
-def _ask_a_follower(s: Script) -> None:
+def _ask_a_follower(s: ClauseScript) -> None:
     s.begin(column=Column.OWNER).take_orders("S1", "Ben").talk("S1", "S2", "S3")
     s.moment(
-        Caption(
+        PanelCaption(
             "Ben buys seat 14.",
             "All three store his order. Only S1 gets the replies, so only S1 knows of the commit.",
             fact=s.has_ticket("Ben") and len(s.copies_of("Ben")) == 3 and not s.owner_on("S2"),
@@ -64,13 +64,13 @@ def _ask_a_follower(s: Script) -> None:
     )
     s.heartbeat("S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "The followers apply the order.",
             "The next heartbeat carries S1’s commit index.",
             fact=s.owner_on("S2") == s.owner_on("S3") == "Ben",
             arrow=("S1", "S2"),
         ),
-        Caption(
+        PanelCaption(
             "The followers apply nothing.",
             "They ignore the commit index in S1’s heartbeats.",
             fact=s.owner_on("S2") == s.owner_on("S3") == "",
@@ -80,8 +80,8 @@ def _ask_a_follower(s: Script) -> None:
     s.attempt("run", 1000 * s.patience_s).cluster.ask("Cleo", SEAT, "S2", how="local")
     headline = f"After {s.patience_s} s, Cleo looks at S2’s table."
     s.moment(
-        Caption(headline, "S2 has applied Ben’s order.", fact=s.answer_to("Cleo") == SOLD),
-        Caption(
+        PanelCaption(headline, "S2 has applied Ben’s order.", fact=s.answer_to("Cleo") == SOLD),
+        PanelCaption(
             headline,
             "It has not changed, although S2 has had Ben’s order all the time.",
             fact=s.answer_to("Cleo") == FREE,
@@ -95,7 +95,7 @@ CLAUSES = (
         words="not beyond the last entry",
         struck=CommitsBeyondTheMessage,
         script=_apply_the_old_orders,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a follower commits further",
         reason="The commit index is about the leader’s entries. Beyond the message, the follower may have others.",
         caveat=ONLY_WITH_SHORT_MESSAGES,
@@ -106,7 +106,7 @@ CLAUSES = (
         words="raises its commit index",
         struck=IgnoresLeadersCommit,
         script=_ask_a_follower,
-        harm=Harm.OLD_ANSWER,
+        harm=UsualHarm.OLD_ANSWER,
         condition="If followers never commit",
         reason="No sale is lost. But a follower’s table stays behind until it becomes leader itself.",
         caveat="With “follower reads”, even a strong read at a follower is then stale.",

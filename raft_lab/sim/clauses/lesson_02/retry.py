@@ -3,8 +3,8 @@
 from raft_lab.raft import Server
 from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm
-from raft_lab.sim.clauses.script import Caption, Script
+from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 
 
 class NeverGoesBack(Server):
@@ -17,10 +17,10 @@ class NeverGoesBack(Server):
             self.answer_reads()
 
 
-def _repeat_the_refused_message(s: Script) -> None:
+def _repeat_the_refused_message(s: ClauseScript) -> None:
     s.begin().tear("S3").sell("Mia", "S1").crash("S1").elect("S2", "S3").ask("S2", "S3").arrive("Ben")
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 refuses its new leader’s no-op.",
             "It has missed the entry before it. S1 has crashed, so S2 needs S3 for a majority.",
             fact=s.leads("S2") and s.cluster["S3"].log.last_term == 1,
@@ -30,13 +30,13 @@ def _repeat_the_refused_message(s: Script) -> None:
     )
     s.heartbeat("S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 goes back.",
             "It sends Mia’s order, too, and S3 accepts both entries.",
             fact=s.orders_in("S3") == ["Mia"],
             arrow=("S2", "S3"),
         ),
-        Caption(
+        PanelCaption(
             "S2 sends the same message again.",
             "S3 still lacks Mia’s order, so the check fails again.",
             fact=not s.orders_in("S3"),
@@ -57,7 +57,7 @@ CLAUSES = (
         words="lowers that follower's next index",
         struck=NeverGoesBack,
         script=_repeat_the_refused_message,
-        harm=Harm.CLOSED,
+        harm=UsualHarm.CLOSED,
         condition="If the leader never goes back",
         reason="The next index is only a guess. If it is too high, the follower can accept nothing.",
     ),

@@ -2,8 +2,8 @@
 
 from raft_lab.raft import Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm
-from raft_lab.sim.clauses.script import Caption, Script
+from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 
 
 class TidiesUpAsLeader(Server):
@@ -15,16 +15,16 @@ class TidiesUpAsLeader(Server):
         super().become_leader()
 
 
-def _delete_what_looks_uncommitted(s: Script) -> None:
+def _delete_what_looks_uncommitted(s: ClauseScript) -> None:
     moments.ben_buys_without_s3(s.begin())
     s.crash("S1").elect("S2", "S3")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 takes over, and keeps the order.",
             "S1 has crashed, so S2 cannot tell whether Ben has a ticket.",
             fact=s.leads("S2") and s.orders_in("S2") == ["Ben"],
         ),
-        Caption(
+        PanelCaption(
             "S2 takes over, and deletes the order.",
             "S1 has crashed, and never told S2 of the commit.",
             fact=s.leads("S2") and not s.orders_in("S2"),
@@ -42,7 +42,7 @@ CLAUSES = (
         words="never overwrites or deletes an entry",
         struck=TidiesUpAsLeader,
         script=_delete_what_looks_uncommitted,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a leader deletes entries",
         reason="A new leader has every committed entry, but it may not know which they are. So it keeps them all.",
     ),

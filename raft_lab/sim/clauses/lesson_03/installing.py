@@ -7,14 +7,14 @@ that would stay break Log Matching, but the leader's next entry overwrites them.
 from raft_lab.raft import Message, Server, Snapshot
 from raft_lab.raft.messages import InstallSnapshot
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm
-from raft_lab.sim.clauses.script import Caption, Column, Count, Script
+from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.script import ClauseScript, Column, Count, PanelCaption
 
 
-def _s3_misses_an_order(s: Script) -> None:
+def _s3_misses_an_order(s: ClauseScript) -> None:
     s.begin().tear("S3").sell("Mia", "S1").attempt("compact", "S1").crash("S2").arrive("Ben")
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 needs an entry that S1 has deleted.",
             "It has missed Mia’s order. S2 has crashed, so S1 needs S3 for a majority.",
             fact=s.copies_of("Mia") == ["S2"],
@@ -22,7 +22,7 @@ def _s3_misses_an_order(s: Script) -> None:
     )
 
 
-def _snapshot_end(s: Script, server: str) -> int:
+def _snapshot_end(s: ClauseScript, server: str) -> int:
     return s.cluster[server].log.snapshot.last_included_index
 
 
@@ -36,17 +36,17 @@ class SendsNoSnapshot(Server):
         super().send(message)
 
 
-def _send_only_entries(s: Script) -> None:
+def _send_only_entries(s: ClauseScript) -> None:
     _s3_misses_an_order(s)
     s.heartbeat("S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 sends its snapshot.",
             "S3 loads it, and has caught up.",
             fact=_snapshot_end(s, "S3") == 2,
             arrow=("S1", "S3"),
         ),
-        Caption(
+        PanelCaption(
             "S1 cannot go back far enough.",
             "Its messages begin after Mia’s order, so they fail S3’s check.",
             fact=s.cluster["S3"].log.last_index == 1,
@@ -72,17 +72,17 @@ class InstallsOldSnapshots(Server):
         return not has_deleted_that_entry and super().keeps_tail(snapshot)
 
 
-def _overtake_a_snapshot(s: Script) -> None:
+def _overtake_a_snapshot(s: ClauseScript) -> None:
     """Let S2 confirm Ben's order, while a snapshot that ends before it is still on its way."""
     s.take_orders("S1", "Mia").deliver("S1", "S3").take_orders("S1", "Ben").hold("S1", "S2").deliver("S3", "S1")
     s.attempt("compact", "S1").attempt("heartbeat", "S1").hold("S1", "S2").tear("S3").deliver_late().deliver("S2", "S1")
 
 
-def _go_back_in_time(s: Script) -> None:
+def _go_back_in_time(s: ClauseScript) -> None:
     _overtake_a_snapshot(s.begin(column=Column.OWNER))
     s.heartbeat("S1").attempt("compact", "S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2’s own snapshot has Ben’s seat.",
             "An older snapshot from S1, which ends before his order, is still on its way.",
             fact=s.has_ticket("Ben") and _snapshot_end(s, "S2") == 3,
@@ -90,13 +90,13 @@ def _go_back_in_time(s: Script) -> None:
     )
     s.deliver_late()
     s.moment(
-        Caption(
+        PanelCaption(
             "The old snapshot changes nothing.",
             "It ends before S2’s commit index, so it has no news.",
             fact=s.owner_on("S2") == "Ben",
             arrow=("S1", "S2"),
         ),
-        Caption(
+        PanelCaption(
             "The old snapshot replaces it.",
             "That takes Ben’s seat out of S2’s table, and S2 has no entry to replay.",
             fact=not s.owner_on("S2") and not s.orders_in("S2"),
@@ -115,17 +115,17 @@ class KeepsItsOwnTable(Server):
         self.machine = machine
 
 
-def _store_without_loading(s: Script) -> None:
+def _store_without_loading(s: ClauseScript) -> None:
     moments.ben_buys_without_s3(s.begin(column=Column.OWNER))
     s.attempt("compact", "S1").heal().heartbeat("S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 gets S1’s snapshot.",
             "It loads the table, which has Ben’s seat.",
             fact=s.owner_on("S3") == "Ben",
             arrow=("S1", "S3"),
         ),
-        Caption(
+        PanelCaption(
             "S3 gets S1’s snapshot.",
             "It stores it, but keeps its own table. It will never get Ben’s order to apply.",
             fact=_snapshot_end(s, "S3") == 2 and not s.owner_on("S3"),
@@ -148,10 +148,10 @@ class DeletesEveryTail(Server):
         return False
 
 
-def _delete_a_counted_copy(s: Script) -> None:
+def _delete_a_counted_copy(s: ClauseScript) -> None:
     _overtake_a_snapshot(s.begin())
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 confirms Ben’s order, at last.",
             "It replied late, so S1 has also sent it a snapshot. That ends before Ben’s order.",
             fact=s.has_ticket("Ben") and s.orders_in("S2") == ["Mia", "Ben"],
@@ -160,14 +160,14 @@ def _delete_a_counted_copy(s: Script) -> None:
     )
     s.deliver_late()
     s.moment(
-        Caption(
+        PanelCaption(
             "The snapshot replaces Mia’s order.",
             "S2 has that entry, with the same term. So it keeps Ben’s.",
             fact=s.orders_in("S2") == ["Ben"],
             count=Count("Ben"),
             arrow=("S1", "S2"),
         ),
-        Caption(
+        PanelCaption(
             "The snapshot replaces S2’s whole log.",
             "Ben’s order is gone, although S1 has counted that copy for his ticket.",
             fact=not s.orders_in("S2"),
@@ -188,11 +188,11 @@ class RepliesOnlyToNews(Server):
             super().on_install_snapshot(m)
 
 
-def _lose_the_only_reply(s: Script) -> None:
+def _lose_the_only_reply(s: ClauseScript) -> None:
     _s3_misses_an_order(s)
     s.attempt("heartbeat", "S1").deliver("S1", "S3").lose_all()
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 installs S1’s snapshot.",
             "Its reply is lost, so S1 will send the snapshot again.",
             fact=_snapshot_end(s, "S3") == 2,
@@ -213,7 +213,7 @@ CLAUSES = (
         words="it sends its snapshot",
         struck=SendsNoSnapshot,
         script=_send_only_entries,
-        harm=Harm.CLOSED,
+        harm=UsualHarm.CLOSED,
         condition="If the leader sends only entries",
         reason="A follower accepts an entry only if it has the one before, and the leader has deleted that.",
     ),
@@ -222,7 +222,7 @@ CLAUSES = (
         words="changes nothing",
         struck=InstallsOldSnapshots,
         script=_go_back_in_time,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If an old snapshot is installed",
         reason="A snapshot can arrive late, or twice. Loading it then takes later sales out of the table.",
     ),
@@ -231,7 +231,7 @@ CLAUSES = (
         words="loads the snapshot's state machine",
         struck=KeepsItsOwnTable,
         script=_store_without_loading,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If the follower keeps its table",
         reason="The snapshot’s table is all that it will ever get of the deleted orders.",
     ),
@@ -240,7 +240,7 @@ CLAUSES = (
         words="keeps the later entries",
         struck=DeletesEveryTail,
         script=_delete_a_counted_copy,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If the later entries go",
         reason="By Log Matching, the snapshot is the result of S2’s own entries, and says nothing against later ones.",
     ),
@@ -249,7 +249,7 @@ CLAUSES = (
         words="in every case",
         struck=RepliesOnlyToNews,
         script=_lose_the_only_reply,
-        harm=Harm.CLOSED,
+        harm=UsualHarm.CLOSED,
         condition="If a repeat gets no reply",
         reason="The first reply may have been lost, and only a reply tells the leader to go on.",
     ),

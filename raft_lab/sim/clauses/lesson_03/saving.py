@@ -7,25 +7,25 @@ from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Leader, Log, Server, State
 from raft_lab.raft.state import Progress
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm, new_shop
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, new_shop
 from raft_lab.sim.clauses.lesson_01.two_leaders import both_sell, s2_elects_s1
-from raft_lab.sim.clauses.script import Caption, Count, Script
+from raft_lab.sim.clauses.script import ClauseScript, Count, PanelCaption
 
 _ONLY_WITH_A_SLOW_DISK = "In the lab, a write takes no time. So this matters only if you also turn on “slow disk”."
 
 
-def _forget_the_vote(s: Script) -> None:
+def _forget_the_vote(s: ClauseScript) -> None:
     s2_elects_s1(s)
     s.restart("S2").ask("S3", "S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 restarts, and refuses S3.",
             "It finds its vote for S1 on its disk.",
             fact=s.vote_of("S2") == "S1",
             notes={"S2": "no"},
             arrow=("S2", "S3"),
         ),
-        Caption(
+        PanelCaption(
             "S2 restarts, and elects S3, too.",
             "Its vote was only in memory. Now term 1 has two leaders.",
             fact=s.leads("S1") and s.leads("S3"),
@@ -45,10 +45,10 @@ class ForgetsItsTerm(Server):
         return replace(after_crash, current_term=after_crash.log.last_term)
 
 
-def _forget_the_term(s: Script) -> None:
+def _forget_the_term(s: ClauseScript) -> None:
     s.begin().tear("S1").elect("S3", "S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 elects S3 in term 2.",
             "The old leader S1 is cut off, and hears nothing of that.",
             fact=s.leads("S1") and s.leads("S3"),
@@ -57,14 +57,14 @@ def _forget_the_term(s: Script) -> None:
     )
     s.tear("S3").restart("S2").sell("Ben", "S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 restarts, and refuses S1.",
             "It finds term 2 on its disk. S1 steps down, and sends Ben no ticket.",
             fact=not s.leads("S1") and not s.has_ticket("Ben"),
             notes={"S2": "still in term 2"},
             arrow=("S2", "S1"),
         ),
-        Caption(
+        PanelCaption(
             "S2 restarts, and obeys S1.",
             "Its last entry says “term 1”, so it confirms Ben’s order. S1 sends his ticket.",
             fact=s.term_of("S2") == 1 and s.has_ticket("Ben"),
@@ -84,17 +84,17 @@ class ForgetsItsLog(Server):
         return replace(after_crash, log=Log(after_crash.log.snapshot))
 
 
-def _forget_the_log(s: Script) -> None:
+def _forget_the_log(s: ClauseScript) -> None:
     moments.ben_buys_without_s3(s)
     s.restart("S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 restarts with its log.",
             "A majority still has Ben’s order.",
             fact=s.orders_in("S2") == ["Ben"],
             count=Count("Ben"),
         ),
-        Caption(
+        PanelCaption(
             "S2 restarts with an empty log.",
             "Now only S1 has Ben’s order.",
             fact=s.copies_of("Ben") == ["S1"],
@@ -105,15 +105,15 @@ def _forget_the_log(s: Script) -> None:
     moments.s3_asks_s2(s, struck="S1 crashes. S2 no longer has Ben’s order, so it elects S3.")
 
 
-def _has_saved(s: Script, server: str) -> bool:
+def _has_saved(s: ClauseScript, server: str) -> bool:
     return s.cluster[server].on_disk.log == s.cluster[server].log
 
 
-def _crash_before_saving(s: Script, server: str, other: str) -> None:
+def _crash_before_saving(s: ClauseScript, server: str, other: str) -> None:
     """Play two moments: a server loses its unsaved copy of Ben's order, and elects S3 when the other copy is down."""
     s.restart(server)
     s.moment(
-        Caption(
+        PanelCaption(
             f"{server} crashes, and restarts.",
             f"The order had not reached its disk, so only {other} has it.",
             fact=s.copies_of("Ben") == [other],
@@ -124,18 +124,18 @@ def _crash_before_saving(s: Script, server: str, other: str) -> None:
     moments.cleo_buys(s, "S3", struck=f"{other} crashes. {server} no longer has Ben’s order, so it elects S3.")
 
 
-def _reply_before_saving(s: Script) -> None:
+def _reply_before_saving(s: ClauseScript) -> None:
     s.begin().tear("S3").take_orders("S1", "Ben").write()
     s.attempt("deliver", "S1", "S2").attempt("deliver", "S2", "S1")  # `deliver` itself would let the disk write
     is_unsaved = not _has_saved(s, "S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 holds its reply back.",
             "It is still writing Ben’s order to disk, so Ben has to wait.",
             fact=is_unsaved and not s.has_ticket("Ben"),
             notes={"S2": "not on disk yet"},
         ),
-        Caption(
+        PanelCaption(
             "S2 confirms Ben’s order at once.",
             "It is still writing to disk. S1 counts two copies, and sends the ticket.",
             fact=is_unsaved and s.has_ticket("Ben"),
@@ -153,18 +153,18 @@ class CountsItsUnsavedCopy(Server):
         return self.log.last_index
 
 
-def _count_an_unsaved_copy(s: Script) -> None:
+def _count_an_unsaved_copy(s: ClauseScript) -> None:
     s.begin().tear("S3").take_orders("S1", "Ben")
     s.attempt("deliver", "S1", "S2").attempt("write_disk", "S2").attempt("deliver", "S2", "S1")
     is_unsaved = not _has_saved(s, "S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 counts only S2’s copy.",
             "It is still writing Ben’s order to disk, so Ben has to wait.",
             fact=is_unsaved and not s.has_ticket("Ben"),
             notes={"S1": "not on disk yet"},
         ),
-        Caption(
+        PanelCaption(
             "S1 counts its own unsaved copy.",
             "With S2’s, that makes two, so it sends Ben’s ticket.",
             fact=is_unsaved and s.has_ticket("Ben"),
@@ -193,10 +193,10 @@ class RestartsAsLeader(Server):
         super().note_match(peer, min(match_index, self.log.last_index))  # a reply can confirm an entry that it has lost
 
 
-def _lead_on_after_a_crash(s: Script) -> None:
+def _lead_on_after_a_crash(s: ClauseScript) -> None:
     s.begin().take_orders("S1", "Mia").attempt("deliver", "S1", "S2").attempt("write_disk", "S2").lose_all()
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 sends an order while it saves it.",
             "A leader may do that. Only S2 gets the message.",
             fact=not _has_saved(s, "S1") and s.copies_of("Mia") == ["S1", "S2"],
@@ -206,12 +206,12 @@ def _lead_on_after_a_crash(s: Script) -> None:
     )
     s.restart("S1").take_orders("S1", "Ben").talk("S1", "S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 restarts as a follower.",
             "It has lost Mia’s order. It turns Ben away, so term 1 gets no other entry in that place.",
             fact=not s.leads("S1") and not s.orders_in("S1"),
         ),
-        Caption(
+        PanelCaption(
             "S1 restarts, and goes on leading.",
             "Ben’s order gets the index of Mia’s lost one. S2 mistakes it for Mia’s, and confirms.",
             fact=s.has_ticket("Ben") and s.copies_of("Ben") == ["S1"],
@@ -229,7 +229,7 @@ CLAUSES = (
         struck="durable vote",
         start=new_shop,
         script=_forget_the_vote,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a server forgets its vote",
         reason="A vote is a promise to refuse every other candidate of that term.",
     ),
@@ -238,7 +238,7 @@ CLAUSES = (
         words="its current term",
         struck=ForgetsItsTerm,
         script=_forget_the_term,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a server forgets its term",
         reason="A vote is also a promise to refuse the leaders of all earlier terms.",
         caveat="With this switch off, a server restarts in the term of its last entry.",
@@ -248,7 +248,7 @@ CLAUSES = (
         words="its log",
         struck=ForgetsItsLog,
         script=_forget_the_log,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a server forgets its log",
         reason="A confirmation is a promise to keep the entry, and to refuse candidates that lack it.",
     ),
@@ -257,7 +257,7 @@ CLAUSES = (
         words="before it sends",
         struck="disk before answer",
         script=_reply_before_saving,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a server replies first",
         reason="A follower can crash between the two steps, and forget a promise that the leader counts on.",
         setting=("slow disk",),
@@ -267,7 +267,7 @@ CLAUSES = (
         words="or copy",
         struck=CountsItsUnsavedCopy,
         script=_count_an_unsaved_copy,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If an unsaved copy counts",
         reason="After the leader’s crash, a committed order has one copy too few.",
         caveat=_ONLY_WITH_A_SLOW_DISK,
@@ -278,7 +278,7 @@ CLAUSES = (
         words="as a follower",
         struck=RestartsAsLeader,
         script=_lead_on_after_a_crash,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a leader restarts as leader",
         reason="It may have sent entries that it has lost, and would write others with the same index and term.",
         caveat="Its strip needs “slow disk”. Without that, a restarted leader can still give a stale read.",

@@ -5,8 +5,8 @@ from functools import partial
 
 from raft_lab.raft import Leader, Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, Harm, open_shop
-from raft_lab.sim.clauses.script import Caption, Column, Script
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, open_shop
+from raft_lab.sim.clauses.script import ClauseScript, Column, PanelCaption
 
 
 class LeavesOutTheSeats(Server):
@@ -18,12 +18,12 @@ class LeavesOutTheSeats(Server):
         self.log = self.log.compact(replace(self.log.snapshot, machine=previous.machine))
 
 
-def _restart_without_seats(s: Script) -> None:
+def _restart_without_seats(s: ClauseScript) -> None:
     s.begin(column=Column.OWNER).sell("Ben", "S1").heartbeat("S1").attempt("compact", "S2")
     has_seats = bool(s.cluster["S2"].log.snapshot.machine.data)
     s.moment(
-        Caption("S2 takes a snapshot.", "It deletes Ben’s order, and saves its table of seats.", fact=has_seats),
-        Caption(
+        PanelCaption("S2 takes a snapshot.", "It deletes Ben’s order, and saves its table of seats.", fact=has_seats),
+        PanelCaption(
             "S2 takes a snapshot.",
             "It deletes Ben’s order. His seat is now only in its memory.",
             fact=not has_seats and not s.orders_in("S2"),
@@ -32,13 +32,13 @@ def _restart_without_seats(s: Script) -> None:
     )
     s.restart("S2").heartbeat("S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 restarts.",
             "It loads Ben’s seat from the snapshot.",
             fact=s.owner_on("S2") == "Ben",
             notes={"S2": "restarted"},
         ),
-        Caption(
+        PanelCaption(
             "S2 restarts with an empty table.",
             "It has nothing to replay. Its log ends where S1’s does, so S1 sends nothing.",
             fact=not s.owner_on("S2"),
@@ -47,7 +47,7 @@ def _restart_without_seats(s: Script) -> None:
     _s2_takes_over(s)
 
 
-def _s2_takes_over(s: Script) -> None:
+def _s2_takes_over(s: ClauseScript) -> None:
     s.crash("S1").elect("S2", "S3")
     moments.cleo_orders(
         s,
@@ -65,17 +65,17 @@ class CutsTheWholeLog(Server):
         super().on_compact()
 
 
-def _cut_an_unapplied_order(s: Script) -> None:
+def _cut_an_unapplied_order(s: ClauseScript) -> None:
     s.column = Column.OWNER  # `begin` would hide entry 1, and with it the snapshot of the run with the whole rule
     moments.ben_buys_without_s3(s)
     s.attempt("compact", "S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2’s snapshot ends before the order.",
             "It has not applied that entry yet, so the entry stays.",
             fact=s.orders_in("S2") == ["Ben"] and s.cluster["S2"].log.first_index == 2,
         ),
-        Caption(
+        PanelCaption(
             "S2’s snapshot replaces the order.",
             "It has not applied that entry yet. Now it has neither the order nor its result.",
             fact=not s.orders_in("S2") and not s.owner_on("S2"),
@@ -94,17 +94,17 @@ class StampsItsCurrentTerm(Server):
             self.log = self.log.compact(replace(self.log.snapshot, last_included_term=self.current_term))
 
 
-def _look_newer(s: Script) -> None:
+def _look_newer(s: ClauseScript) -> None:
     moments.ben_buys_without_s3(s)
     s.attempt("timeout", "S3").attempt("compact", "S3")
     last_term = s.cluster["S3"].log.last_term
     s.moment(
-        Caption(
+        PanelCaption(
             "S3’s snapshot says “term 1”.",
             "A timeout has taken S3 to term 2, but its last entry is from term 1.",
             fact=last_term == 1,
         ),
-        Caption(
+        PanelCaption(
             "S3’s snapshot says “term 2”.",
             "That is S3’s own term, after a timeout. Now its log looks newer than S2’s.",
             fact=last_term == 2,
@@ -126,13 +126,13 @@ class KeepsTheFirstList(Server):
             self.adopt_configuration()
 
 
-def _forget_the_new_servers(s: Script) -> None:
+def _forget_the_new_servers(s: ClauseScript) -> None:
     s.attempt("reconfigure", learners={"S2", "S3"}).heartbeat("S1").heartbeat("S1")
     s.attempt("reconfigure", add={"S2"}, single=True).heartbeat("S1")
     s.begin(lists={"old": frozenset({"S1"}), "new": frozenset({"S1", "S2", "S3"})})
     s.attempt("reconfigure", add={"S3"}, single=True).heartbeat("S1").heartbeat("S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "The shop has grown to three servers.",
             "It began with S1 alone. The new list is an entry in the log.",
             fact=s.use("new", "S1", "S2", "S3"),
@@ -140,12 +140,12 @@ def _forget_the_new_servers(s: Script) -> None:
     )
     s.tear("S1").attempt("compact", "S1").sell("Ben", "S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S1’s snapshot has the new list.",
             "S1 is cut off, and needs a second copy. So Ben has to wait.",
             fact=s.use("new", "S1") and not s.has_ticket("Ben"),
         ),
-        Caption(
+        PanelCaption(
             "S1’s snapshot loses the new list.",
             "S1 is cut off. But it believes that it is the only server, so it sells to Ben.",
             fact=s.use("old", "S1") and s.has_ticket("Ben"),
@@ -164,18 +164,18 @@ class SavesTheLatestList(Server):
         self.log = self.log.compact(replace(self.log.snapshot, configuration=self.log.configuration))
 
 
-def _save_an_uncommitted_list(s: Script) -> None:
+def _save_an_uncommitted_list(s: ClauseScript) -> None:
     three = frozenset({"S1", "S2", "S3"})
     s.begin(lists={"old": three, "new": three - {"S3"}}).sell("Mia", "S1")
     s.tear("S1").attempt("reconfigure", remove={"S3"}, single=True).attempt("compact", "S1")
     saved = s.name_of(s.cluster["S1"].log.snapshot.configuration)
     s.moment(
-        Caption(
+        PanelCaption(
             "S1’s snapshot has the old list.",
             "An uncommitted entry removes S3. It comes after the snapshot, so it stays in the log.",
             fact=saved == "old",
         ),
-        Caption(
+        PanelCaption(
             "S1’s snapshot has the new list.",
             "An uncommitted entry removes S3. S1 already saves that shorter list in its snapshot.",
             fact=saved == "new",
@@ -184,13 +184,13 @@ def _save_an_uncommitted_list(s: Script) -> None:
     )
     s.elect("S2", "S3").tear("S3").heartbeat("S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 wins, and overwrites that entry.",
             "S1 goes back to the list in its snapshot.",
             fact=s.use("old", "S1"),
             arrow=("S2", "S1"),
         ),
-        Caption(
+        PanelCaption(
             "S2 wins, and overwrites that entry.",
             "S1 cannot go back to the old list, because it has deleted it.",
             fact=s.use("new", "S1") and not s.lists_in("S1"),
@@ -211,7 +211,7 @@ CLAUSES = (
         words="the state machine",
         struck=LeavesOutTheSeats,
         script=_restart_without_seats,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a snapshot lacks the seats",
         reason="A server cannot replay entries that it has deleted, so the snapshot must contain their result.",
     ),
@@ -220,7 +220,7 @@ CLAUSES = (
         words="only applied entries",
         struck=CutsTheWholeLog,
         script=_cut_an_unapplied_order,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If unapplied entries are cut",
         reason="The server treats everything up to the snapshot’s index as applied, so it skips those orders.",
     ),
@@ -229,7 +229,7 @@ CLAUSES = (
         words="and term",
         struck=StampsItsCurrentTerm,
         script=_look_newer,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a snapshot has a later term",
         reason="A snapshot can stand for the last entry. With a later term, an outdated log wins an election.",
     ),
@@ -239,7 +239,7 @@ CLAUSES = (
         struck=KeepsTheFirstList,
         start=partial(open_shop, servers=1),
         script=_forget_the_new_servers,
-        harm=Harm.SOLD_TWICE,
+        harm=UsualHarm.SOLD_TWICE,
         condition="If a snapshot lacks the list",
         reason="The server falls back on the list that it started with, and takes too few servers for a majority.",
     ),
@@ -248,7 +248,7 @@ CLAUSES = (
         words="at that entry",
         struck=SavesTheLatestList,
         script=_save_an_uncommitted_list,
-        harm=Harm.CLOSED,
+        harm=UsualHarm.CLOSED,
         condition="If a snapshot has a later list",
         reason="The server keeps a list that was never committed. In other runs, that can also lose a sale.",
         protects="Leader Completeness",

@@ -2,9 +2,9 @@
 
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.clause import Clause, Harm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm
 from raft_lab.sim.clauses.lesson_04.growing import THREE
-from raft_lab.sim.clauses.script import JOINT, SEAT, Caption, Count, Script
+from raft_lab.sim.clauses.script import JOINT, SEAT, ClauseScript, Count, PanelCaption
 from raft_lab.sim.scenarios.director import committed
 
 _NEWCOMERS = frozenset({"S4", "S5", "S6"})
@@ -25,19 +25,19 @@ def _shop_with_ten_sales(server: type[Server]) -> Cluster:
     return committed(cluster)
 
 
-def _add_three_empty_voters(s: Script) -> None:
+def _add_three_empty_voters(s: ClauseScript) -> None:
     cluster = s.cluster
     s.attempt("reconfigure", learners=_NEWCOMERS).ask("S1", "S2").ask("S1", "S3")
     s.begin("S1 S2 S3 S4 S5 S6", {"old": THREE, "new": THREE | _NEWCOMERS}).attempt("reconfigure", add=_NEWCOMERS)
     are_empty = all(cluster[name].log.last_index == 0 for name in _NEWCOMERS)
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 refuses three empty voters.",
             "S4, S5 and S6 have just started, so they stay learners.",
             fact=are_empty and s.use("old", "S1"),
             notes={"S1": "refuses"},
         ),
-        Caption(
+        PanelCaption(
             "S1 gives three empty servers a vote.",
             "S4, S5 and S6 have just started. A majority of six is four.",
             fact=are_empty and s.use(JOINT, "S1"),
@@ -47,13 +47,13 @@ def _add_three_empty_voters(s: Script) -> None:
     s.arrive("Ben").attempt("order", "Ben", SEAT).attempt("run", _USUAL_WAIT_MS)
     are_behind = all(cluster[name].log.last_index < s.earlier_entries for name in _NEWCOMERS)
     s.moment(
-        Caption(
+        PanelCaption(
             f"Ben has his ticket after {s.waited_ms('Ben')} ms.",
             "The learners are still copying the log, but no majority needs them.",
             fact=are_behind and s.has_ticket("Ben"),
             count=Count("Ben", ("old",)),
         ),
-        Caption(
+        PanelCaption(
             "Ben waits, although nothing has failed.",
             "A newcomer can store his order only after all earlier entries.",
             fact=are_behind and not s.has_ticket("Ben"),
@@ -64,12 +64,12 @@ def _add_three_empty_voters(s: Script) -> None:
     cluster.run_until(lambda: any(cluster[name].log.last_index > s.earlier_entries for name in _NEWCOMERS))
     s.run_until_served("Ben")
     s.moment(
-        Caption(
+        PanelCaption(
             "The learners catch up in peace.",
             "Once they have the whole log, Ada can ask again.",
             fact=s.use("old", "S1") and s.has_ticket("Ben"),
         ),
-        Caption(
+        PanelCaption(
             f"Ben has his ticket after {s.waited_ms('Ben')} ms.",
             "At last, a newcomer has the whole log. With a real log, that takes minutes.",
             fact=s.has_ticket("Ben"),
@@ -85,7 +85,7 @@ CLAUSES = (
         struck=PromotesAtOnce,
         start=_shop_with_ten_sales,
         script=_add_three_empty_voters,
-        harm=Harm.LONG_WAIT,
+        harm=UsualHarm.LONG_WAIT,
         condition="If empty servers vote",
         reason="Sales stop while a majority needs a server that is still copying. We staged a short log.",
         setting=("one entry a message",),

@@ -14,7 +14,7 @@ from raft_lab.sim.clauses.lesson_05.ordering import (
     open_his_session,
     s3_takes_over,
 )
-from raft_lab.sim.clauses.script import Caption, Script
+from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 from raft_lab.sim.shop.harms import PAID_TWICE, TWO_TICKETS
 
 
@@ -25,11 +25,11 @@ class ExpiresByItsOwnClock(Server):
         return self.now
 
 
-def _apply_two_seconds_later(s: Script) -> None:
+def _apply_two_seconds_later(s: ClauseScript) -> None:
     open_his_session(s).cluster.stall(seconds=59)
     dan_orders(s.tear("S3"), "S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "After 59 idle seconds, Dan buys.",
             "His session lasts 60 s, so S1 and S2 execute his order. S3 is cut off.",
             fact=s.only_buyer_is("Dan"),
@@ -39,14 +39,14 @@ def _apply_two_seconds_later(s: Script) -> None:
     s.cluster.stall(seconds=2)
     s.heal().heartbeat("S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 applies the order at 61 s.",
             "The entry says “59 s”, so S3 executes it, too.",
             fact=his_seats(s, "S3") == 1,
             notes={"S3": "log: 59 s"},
             arrow=("S1", "S3"),
         ),
-        Caption(
+        PanelCaption(
             "S3 applies the order at 61 s.",
             "By its own clock, the session is over. So it refuses what the others have executed.",
             fact=s.orders_in("S3") == ["Dan"] and not his_seats(s, "S3"),
@@ -66,12 +66,12 @@ class ReopensSessions(Server):
         return super().apply_command(command)
 
 
-def _retry_after_a_minute(s: Script) -> None:
+def _retry_after_a_minute(s: ClauseScript) -> None:
     lose_his_reply(s)
     s.cluster.stall(seconds=61)
     s.sell("Mia", "S2").heartbeat("S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "A minute later, his session ends.",
             "Mia’s order carries the leader’s time. When they apply it, the servers delete Dan’s row.",
             fact="Dan" not in s.cluster["S2"].machine.sessions,
@@ -80,10 +80,10 @@ def _retry_after_a_minute(s: Script) -> None:
     )
     dan_orders(s, "S2").judge(is_harmed=his_seats(s, "S2") == 2)
     s.moment(
-        Caption(
+        PanelCaption(
             "His retry gets an error.", "Dan must look up whether he has a seat.", fact=s.answer_to("Dan") == EXPIRED
         ),
-        Caption(
+        PanelCaption(
             "His retry buys another seat.", "It opens a new session, in which number 1 looks new.", fact=s.is_harmed
         ),
     )

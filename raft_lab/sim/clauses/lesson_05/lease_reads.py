@@ -13,7 +13,7 @@ from raft_lab.sim.clauses.changes import Line
 from raft_lab.sim.clauses.clause import Clause, OwnHarm, new_shop
 from raft_lab.sim.clauses.lesson_05.lease_times import show_the_lease
 from raft_lab.sim.clauses.lesson_05.reading import STALE_READ, judge_her_answer
-from raft_lab.sim.clauses.script import SEAT, Caption, Column, Script
+from raft_lab.sim.clauses.script import SEAT, ClauseScript, Column, PanelCaption
 from raft_lab.sim.shop.harms import TOLD_FREE
 from raft_lab.sim.shop.orders import FREE
 
@@ -29,22 +29,22 @@ _lease_clause = partial(
 )
 
 
-def _has_promised(s: Script, server: str) -> bool:
+def _has_promised(s: ClauseScript, server: str) -> bool:
     role = s.cluster[server].role
     return isinstance(role, Follower) and role.in_touch
 
 
-def _let_the_promises_end(s: Script, *servers: str) -> None:
+def _let_the_promises_end(s: ClauseScript, *servers: str) -> None:
     """Move the clock past the promises of these servers. No message arrives in that time."""
     s.cluster.stall(_AFTER_THE_PROMISE_MS)
     for server in servers:
         s.attempt("silence", server)
 
 
-def _s1_has_a_lease(s: Script) -> None:
+def _s1_has_a_lease(s: ClauseScript) -> None:
     show_the_lease(s.begin(column=Column.OWNER)).heartbeat("S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 has a lease.",
             "S2 and S3 have answered its heartbeat. They will vote for nobody for 150 ms.",
             fact=_has_promised(s, "S2") and _has_promised(s, "S3"),
@@ -52,11 +52,11 @@ def _s1_has_a_lease(s: Script) -> None:
     )
 
 
-def _s3_sells_after_the_promises(s: Script) -> None:
+def _s3_sells_after_the_promises(s: ClauseScript) -> None:
     _let_the_promises_end(s.tear("S1"), "S2", "S3")
     s.elect("S3", "S2").sell("Ben", "S3")
     s.moment(
-        Caption(
+        PanelCaption(
             f"After {_AFTER_THE_PROMISE_MS} ms, S3 sells to Ben.",
             "S1 is cut off. The promises have ended, so S2 has elected S3.",
             fact=s.has_ticket("Ben"),
@@ -64,7 +64,7 @@ def _s3_sells_after_the_promises(s: Script) -> None:
     )
 
 
-def _mia_asks(s: Script, *, whole: str, struck: str) -> None:
+def _mia_asks(s: ClauseScript, *, whole: str, struck: str) -> None:
     s.cluster.ask("Mia", SEAT, "S1", how="lease")
     judge_her_answer(s, whole=whole, struck=struck)
 
@@ -76,18 +76,18 @@ class NeverUsesItsLease(Server):
         return False
 
 
-def _wait_for_a_round(s: Script) -> None:
+def _wait_for_a_round(s: ClauseScript) -> None:
     _s1_has_a_lease(s)
     asked_ms = s.cluster.time_ms
     read = s.cluster.ask("Mia", SEAT, "S1", how="lease")
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 answers Mia from memory.",
             "While the promises last, no other server can have sold the seat.",
             fact=read.status == "done",
             notes={"S1": "uses its lease"},
         ),
-        Caption(
+        PanelCaption(
             "S1 lets Mia wait.",
             "It sends a round of heartbeats, although no rival can have won.",
             fact=read.status == "pending",
@@ -98,7 +98,7 @@ def _wait_for_a_round(s: Script) -> None:
     waited_ms = round(s.cluster.time_ms - asked_ms)
     s.judge(is_harmed=waited_ms > 0, measured=waited_ms)
     s.moment(
-        Caption(
+        PanelCaption(
             f"Mia has her answer after {waited_ms} ms.",
             "It is right: nobody has bought the seat.",
             fact=s.answer_to("Mia") == FREE,
@@ -113,12 +113,12 @@ class UsesItsLeaseAtOnce(Server):
         return self.is_sticky() and self.has_lease()
 
 
-def _ask_a_new_leader(s: Script) -> None:
+def _ask_a_new_leader(s: ClauseScript) -> None:
     moments.ben_buys_without_s3(s.begin(column=Column.OWNER))
     _let_the_promises_end(s.crash("S1"), "S2", "S3")
     s.elect("S2", "S3").ask("S2", "S3")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 takes over, and gets a lease.",
             "S3 promises, but lacks Ben’s entry. So S2 cannot commit its no-op, or apply the sale.",
             fact=_has_promised(s, "S3") and not s.owner_on("S2"),
@@ -142,10 +142,10 @@ class CountsFromTheReply(Server):
         return super().hear(m if m.sent_at == NEVER else replace(m, sent_at=self.now))
 
 
-def _count_from_a_slow_reply(s: Script) -> None:
+def _count_from_a_slow_reply(s: ClauseScript) -> None:
     show_the_lease(s.begin(column=Column.OWNER)).attempt("heartbeat", "S1").deliver("S1", "S2").hold("S2", "S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 answers a heartbeat.",
             "Its promise begins now, but its reply is very slow.",
             fact=_has_promised(s, "S2"),
@@ -168,23 +168,23 @@ class OutlastsThePromises(Server):
     lease_us = 300_000
 
 
-def _use_a_long_lease(s: Script, struck_reason: str = "She asks S1, whose lease lasts 300 ms.") -> None:
+def _use_a_long_lease(s: ClauseScript, struck_reason: str = "She asks S1, whose lease lasts 300 ms.") -> None:
     _s1_has_a_lease(s)
     _s3_sells_after_the_promises(s)
     _mia_asks(s, whole="S1’s lease has ended after 135 ms, and its heartbeats get no reply.", struck=struck_reason)
 
 
-def _use_a_slow_clock(s: Script) -> None:
+def _use_a_slow_clock(s: ClauseScript) -> None:
     s.cluster = Cluster.at(s.cluster.world, timing=s.line(Timing=Timing))
     _use_a_long_lease(s, "She asks S1. By its clock, only 80 of the lease’s 135 ms have passed.")
 
 
-def _only_s2_promises(s: Script) -> None:
+def _only_s2_promises(s: ClauseScript) -> None:
     _let_the_promises_end(s.begin(column=Column.OWNER).tear("S3"), "S3")
     _let_the_promises_end(s.attempt("timeout", "S3"))  # so that its next timeout can come at once
     show_the_lease(s).heartbeat("S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S1’s lease rests on S2.",
             "S2 promises to vote for nobody for 150 ms. S3 is cut off, and has timed out.",
             fact=_has_promised(s, "S2") and not _has_promised(s, "S3"),
@@ -193,16 +193,16 @@ def _only_s2_promises(s: Script) -> None:
     s.cluster.stall(_DURING_THE_PROMISE_MS)
 
 
-def _s3_asks_early(s: Script, event: str, struck_reason: str) -> None:
+def _s3_asks_early(s: ClauseScript, event: str, struck_reason: str) -> None:
     s.elect("S3", "S2", tries=1).sell("Ben", "S3")
     s.moment(
-        Caption(
+        PanelCaption(
             f"S2 {event}, and ignores S3.",
             "A lease may still rest on it, so it waits. S3 cannot sell to Ben yet.",
             fact=not s.has_ticket("Ben"),
             notes={"S3": "ignored by S2"},
         ),
-        Caption(f"S2 {event}, and elects S3.", struck_reason, fact=s.has_ticket("Ben")),
+        PanelCaption(f"S2 {event}, and elects S3.", struck_reason, fact=s.has_ticket("Ben")),
     )
     _mia_asks(
         s,
@@ -220,7 +220,7 @@ class ForgetsItsPromise(Server):
             self.role = replace(self.role, in_touch=False)
 
 
-def _restart_and_vote(s: Script) -> None:
+def _restart_and_vote(s: ClauseScript) -> None:
     _only_s2_promises(s)
     _s3_asks_early(s.tear("S1").restart("S2"), "restarts", "Its promise was only in memory. S3 sells to Ben at once.")
 
@@ -235,7 +235,7 @@ class PromisesForOneTerm(Server):
             self.role = replace(self.role, in_touch=False)
 
 
-def _hear_of_a_term_and_vote(s: Script) -> None:
+def _hear_of_a_term_and_vote(s: ClauseScript) -> None:
     s.attempt("timeout", "S2").hold("S2", "S3").lose_all().elect("S1", "S3").heartbeat("S1")  # S2 has lost term 1
     _only_s2_promises(s)
     s.tear("S1").deliver_late().deliver("S3", "S2")
@@ -253,12 +253,12 @@ class KeepsLeaseInATransfer(Server):
             self.role = replace(self.role, asked_over=False)
 
 
-def _hand_over(s: Script) -> None:
+def _hand_over(s: ClauseScript) -> None:
     _s1_has_a_lease(s)
     s.cluster.stall(_DURING_THE_PROMISE_MS)
     s.attempt("transfer_leadership", "S3").deliver("S1", "S3").talk("S2", "S3").tear("S1").sell("Ben", "S3")
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 hands over, and S3 sells to Ben.",
             "TimeoutNow has lifted S2’s promise. S1 is cut off before it hears of the result.",
             fact=s.has_ticket("Ben") and s.leads("S1"),

@@ -9,7 +9,7 @@ from raft_lab.raft.state import Leader
 from raft_lab.sim import Step
 from raft_lab.sim.actions import Crash, Deliver, TransferLeadership
 from raft_lab.sim.clauses.panel_facts import Bar, BarKind, Stopwatches
-from raft_lab.sim.clauses.script import Script
+from raft_lab.sim.clauses.script import ClauseScript
 from raft_lab.sim.traits import ServerTraits
 
 
@@ -20,14 +20,14 @@ class _Span(NamedTuple):
     end_us: int
 
 
-def show_the_lease(s: Script) -> Script:
+def show_the_lease(s: ClauseScript) -> ClauseScript:
     """Give the strip a time axis that begins now, with S1's lease and S2's promise. S2's lane replaces its row."""
     s.read_times = partial(_times, s, s.cluster.now, leader="S1", follower="S2")
     s.rows = ("S1", "S3")
     return s
 
 
-def _times(s: Script, first: Step, leader: str, follower: str) -> Stopwatches:
+def _times(s: ClauseScript, first: Step, leader: str, follower: str) -> Stopwatches:
     steps = [step for step in s.cluster.history if step.id >= first.id]
     length = f": {ServerTraits(first.world.behaviour).lease_us // 1000} ms"
     if first.schedule.timing.speeds.get(leader, 1) < 1:

@@ -4,14 +4,14 @@ from raft_lab.sim.clauses import moments
 from raft_lab.sim.clauses.changes import Line
 from raft_lab.sim.clauses.clause import Clause
 from raft_lab.sim.clauses.lesson_05.reading import STALE_READ, judge_her_answer
-from raft_lab.sim.clauses.script import SEAT, Caption, Column, Script
+from raft_lab.sim.clauses.script import SEAT, ClauseScript, Column, PanelCaption
 
 
-def _ask_a_follower(s: Script) -> None:
+def _ask_a_follower(s: ClauseScript) -> None:
     moments.ben_buys_without_s3(s.begin(column=Column.OWNER))
     s.heartbeat("S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S3’s table is out of date.",
             "Ben shows Mia his ticket. Her app is connected to S3.",
             fact=s.owner_on("S2") == "Ben" and not s.owner_on("S3"),

@@ -8,13 +8,13 @@ from raft_lab.raft.state import Leader, Progress
 from raft_lab.sim.clauses import moments
 from raft_lab.sim.clauses.clause import Clause
 from raft_lab.sim.clauses.lesson_05.reading import STALE_READ, judge_her_answer
-from raft_lab.sim.clauses.script import SEAT, Caption, Column, Script
+from raft_lab.sim.clauses.script import SEAT, ClauseScript, Column, PanelCaption
 from raft_lab.sim.shop.harms import TOLD_FREE
 
 
-def _s1_leads(s: Script) -> None:
+def _s1_leads(s: ClauseScript) -> None:
     s.moment(
-        Caption(
+        PanelCaption(
             "S1 leads, and the seat is free.",
             "S2 and S3 have just answered its heartbeats.",
             fact=s.leads("S1") and not s.owner_on("S1"),
@@ -22,7 +22,7 @@ def _s1_leads(s: Script) -> None:
     )
 
 
-def _ask_a_replaced_leader(s: Script) -> None:
+def _ask_a_replaced_leader(s: ClauseScript) -> None:
     _s1_leads(s.begin(column=Column.OWNER))
     moments.s3_replaces_s1(s)
     s.cluster.ask("Mia", SEAT, "S1")
@@ -34,11 +34,11 @@ def _ask_a_replaced_leader(s: Script) -> None:
     )
 
 
-def _ask_a_new_leader(s: Script) -> None:
+def _ask_a_new_leader(s: ClauseScript) -> None:
     moments.ben_buys_without_s3(s.begin(column=Column.OWNER))
     s.crash("S1").elect("S2", "S3").lose_all().cluster.ask("Mia", SEAT, "S2")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 takes over, and Mia asks it.",
             "It has Ben’s order, but has not applied it. It sends a round of heartbeats.",
             fact=s.leads("S2") and not s.owner_on("S2"),
@@ -63,10 +63,10 @@ class CountsAnyRound(Server):
         return super().hear(replace(m, round=self.role.round) if isinstance(self.role, Leader) else m)
 
 
-def _count_a_slow_reply(s: Script) -> None:
+def _count_a_slow_reply(s: ClauseScript) -> None:
     s.begin(column=Column.OWNER).attempt("heartbeat", "S1").deliver("S1", "S2").hold("S2", "S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 answers a heartbeat.",
             "Its reply says “term 1”, and is very slow.",
             fact=s.term_of("S2") == 1,

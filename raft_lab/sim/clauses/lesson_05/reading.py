@@ -3,14 +3,19 @@
 from collections.abc import Mapping
 
 from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import Caption, Script
+from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 from raft_lab.sim.shop.orders import FREE, SOLD
 
 STALE_READ = OwnHarm("Mia hears that a sold seat is free", "Mia gets no stale answer")
 
 
 def judge_her_answer(
-    s: Script, *, whole: str, struck: str, cause: Mapping[str, str] | None = None, arrow: tuple[str, str] | None = None
+    s: ClauseScript,
+    *,
+    whole: str,
+    struck: str,
+    cause: Mapping[str, str] | None = None,
+    arrow: tuple[str, str] | None = None,
 ) -> None:
     """Note the last moment. Ben's order has gone as far as it can before Mia asked.
 
@@ -20,6 +25,6 @@ def judge_her_answer(
     s.judge(is_harmed=s.has_ticket("Ben") and answer == FREE)
     headline = f"Mia hears “{answer}”." if answer in (FREE, SOLD) else "Mia gets no answer yet."
     s.moment(
-        Caption(headline, whole, fact=not s.is_harmed, arrow=arrow),
-        Caption(headline, struck, fact=s.is_harmed, notes=cause or {}, arrow=arrow),
+        PanelCaption(headline, whole, fact=not s.is_harmed, arrow=arrow),
+        PanelCaption(headline, struck, fact=s.is_harmed, notes=cause or {}, arrow=arrow),
     )

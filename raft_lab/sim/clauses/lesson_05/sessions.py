@@ -17,15 +17,15 @@ from raft_lab.sim.clauses.lesson_05.ordering import (
     open_his_session,
     s3_takes_over,
 )
-from raft_lab.sim.clauses.script import Caption, Script
+from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 from raft_lab.sim.shop.harms import PAID_TWICE, TWO_TICKETS
 
 
-def _retry(s: Script) -> None:
+def _retry(s: ClauseScript) -> None:
     lose_his_reply(s)
     s.cluster.order("Dan", "any", "S2", client="Dan", seq=1)
     s.moment(
-        Caption(
+        PanelCaption(
             "His app tries again at S2.",
             "The retry keeps its number, and enters the log.",
             fact=s.orders_in("S2") == ["Dan", "Dan"],
@@ -34,20 +34,20 @@ def _retry(s: Script) -> None:
     s.heartbeat("S2").heartbeat("S2")
 
 
-def _repeats_the_reply(s: Script, server: str) -> Caption:
-    return Caption(
+def _repeats_the_reply(s: ClauseScript, server: str) -> PanelCaption:
+    return PanelCaption(
         f"{server} repeats the stored reply.",
         "It has already executed number 1, so the retry sells nothing.",
         fact=s.only_buyer_is("Dan") and his_seats(s, server) == 1,
     )
 
 
-def _execute_the_retry(s: Script) -> None:
+def _execute_the_retry(s: ClauseScript) -> None:
     _retry(s)
     s.judge(is_harmed=his_seats(s, "S2") == 2)
     s.moment(
         _repeats_the_reply(s, "S2"),
-        Caption(
+        PanelCaption(
             "The retry buys another seat.",
             "Dan gets a ticket for seat 15, and has paid for seat 14, too.",
             fact=s.is_harmed,
@@ -64,17 +64,17 @@ class OnlyLeadersRemember(Server):
         return super().remember(machine, replace(command, seq=0), None)
 
 
-def _retry_at_another_leader(s: Script) -> None:
+def _retry_at_another_leader(s: ClauseScript) -> None:
     lose_his_reply(s)
     s.restart("S2").elect("S3", "S2").heartbeat("S3").heartbeat("S3")
     number = s.cluster["S3"].machine.sessions["Dan"].seq
     s.moment(
-        Caption(
+        PanelCaption(
             "S2 restarts, and S3 takes over.",
             "S3 has built Dan’s row by itself, as it applied the log.",
             fact=number == 1,
         ),
-        Caption(
+        PanelCaption(
             "S2 restarts, and S3 takes over.",
             "Dan’s number was only in the memory of the leader S2.",
             fact=number == 0,
@@ -84,7 +84,7 @@ def _retry_at_another_leader(s: Script) -> None:
     dan_orders(s, "S3").judge(is_harmed=his_seats(s, "S3") == 2)
     s.moment(
         _repeats_the_reply(s, "S3"),
-        Caption("The retry buys another seat.", "To S3, number 1 looks new.", fact=s.is_harmed),
+        PanelCaption("The retry buys another seat.", "To S3, number 1 looks new.", fact=s.is_harmed),
     )
 
 
@@ -95,12 +95,12 @@ class StoresNoReply(Server):
         return super().remember(machine, command, ANSWERED if command.seq else reply)
 
 
-def _say_only_done(s: Script) -> None:
+def _say_only_done(s: ClauseScript) -> None:
     _retry(s)
     s.judge(is_harmed=his_seats(s, "S2") == 1 and not s.has_ticket("Dan"))
     s.moment(
         _repeats_the_reply(s, "S2"),
-        Caption(
+        PanelCaption(
             "S2 has no ticket to send.",
             "It knows that number 1 is done, but not what the reply was.",
             fact=s.answer_to("Dan") == ANSWERED,
@@ -115,10 +115,10 @@ class ExecutesOlderNumbers(Server):
         return command.seq == session.seq
 
 
-def _deliver_a_slow_copy(s: Script) -> None:
+def _deliver_a_slow_copy(s: ClauseScript) -> None:
     dan_orders(open_his_session(s), "S1")
     s.moment(
-        Caption(
+        PanelCaption(
             "Dan buys a seat, with number 1.",
             "His app has sent that order twice, and one copy is still on its way.",
             fact=his_seats(s, "S1") == 1,
@@ -126,16 +126,16 @@ def _deliver_a_slow_copy(s: Script) -> None:
     )
     dan_orders(s, "S1", number=2)
     s.moment(
-        Caption(
+        PanelCaption(
             "He buys a second one, with number 2.", "His row now has only that number.", fact=his_seats(s, "S1") == 2
         )
     )
     dan_orders(s, "S1").judge(is_harmed=his_seats(s, "S1") == 3)
     s.moment(
-        Caption(
+        PanelCaption(
             "The slow copy sells nothing.", "Its number is older than the one in his row.", fact=his_seats(s, "S1") == 2
         ),
-        Caption(
+        PanelCaption(
             "The slow copy buys a third seat.",
             "Its number differs from the one in his row, so it looks new.",
             fact=s.is_harmed,
@@ -152,17 +152,17 @@ class LeavesOutTheSessions(Server):
         self.log = self.log.compact(replace(snapshot, machine=replace(snapshot.machine, sessions=FrozenMap())))
 
 
-def _restart_without_sessions(s: Script) -> None:
+def _restart_without_sessions(s: ClauseScript) -> None:
     open_his_session(s).attempt("compact", "S3").restart("S3")
     knows_him = "Dan" in s.cluster["S3"].machine.sessions
     s.moment(
-        Caption(
+        PanelCaption(
             "S3 restarts from a snapshot.",
             "Dan has opened a session, and the snapshot has his row.",
             fact=knows_him,
             notes={"S3": "from snapshot"},
         ),
-        Caption(
+        PanelCaption(
             "S3 restarts from a snapshot.",
             "Dan has opened a session, but the snapshot lacks his row.",
             fact=not knows_him,
@@ -171,8 +171,8 @@ def _restart_without_sessions(s: Script) -> None:
     )
     dan_orders(s, "S1")
     s.moment(
-        Caption("Dan buys seat 14.", "All three servers execute his order.", fact=his_seats(s, "S3") == 1),
-        Caption(
+        PanelCaption("Dan buys seat 14.", "All three servers execute his order.", fact=his_seats(s, "S3") == 1),
+        PanelCaption(
             "Dan buys seat 14.",
             "An order needs an open session, so S3 skips what the others execute.",
             fact=s.has_ticket("Dan") and not his_seats(s, "S3"),

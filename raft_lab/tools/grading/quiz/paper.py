@@ -24,7 +24,7 @@ _VARIANTS = 5  # of each trap in one quiz. Finding a situation can take a second
 _PLACE = 0  # no puzzle has it, so the paper's seeds tell nothing about the puzzles
 
 
-class Question(NamedTuple):
+class PrintedDecision(NamedTuple):
     """A decision, as it is printed. `right` has the letters of all right options."""
 
     title: str
@@ -39,7 +39,7 @@ class Question(NamedTuple):
 class Paper(NamedTuple):
     """One student's questions."""
 
-    questions: list[Question]
+    questions: list[PrintedDecision]
     changes: list[RaftChange]
 
     @property
@@ -88,12 +88,12 @@ def write_papers(class_list: ClassList, out: Path, last_lesson: int) -> Printed:
 
 
 @cache
-def _question(quiz_seed: str, role_name: str, trap: int, variant: int) -> Question:
+def _question(quiz_seed: str, role_name: str, trap: int, variant: int) -> PrintedDecision:
     role = role_named(role_name)
     decision = random_decision(role, role.traps[trap], Dice(quiz_seed, role_name, trap, variant))
     sight = decision.sight
     options = dict(zip(ascii_uppercase, decision.options, strict=False))
-    return Question(
+    return PrintedDecision(
         title=role.title,
         given=" ".join([*role.arrival, sight.heading] if sight.groups else role.arrival),
         picture=sight_svg(sight),

@@ -1,9 +1,9 @@
 """The badge in a lab's band, which says how the servers differ from Raft."""
 
 from raft_lab.base.authorship import is_all_ours
+from raft_lab.raft.rules import catalogue
 from raft_lab.raft.switching import HANDLERS_OF, WITHOUT
 from raft_lab.sim import Step
-from raft_lab.sim.clauses.catalogue import find
 from raft_lab.sim.tape import UNTIL_STEP
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.relatives import name_of_relative
@@ -37,8 +37,8 @@ def badge_of(step: Step) -> str:
 def _with_name_of_clause(part: str) -> str:
     """Call a switch that strikes out a clause by that clause's name, even if it has an older one."""
     change, until, last_step = part.partition(UNTIL_STEP)
-    named = find(change.removeprefix(WITHOUT)) if change.startswith(WITHOUT) else None
-    return f"{WITHOUT}“{named.rule.name_of(named.clause)}”{until}{last_step}" if named and named.clause else part
+    clause = catalogue().clause_name(change.removeprefix(WITHOUT)) if change.startswith(WITHOUT) else ""
+    return f"{WITHOUT}“{clause}”{until}{last_step}" if clause else part
 
 
 def _without_name_of_relative(step: Step) -> str:

@@ -17,9 +17,9 @@ from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
 from raft_lab.raft import Command, State
+from raft_lab.raft.rules import catalogue
 from raft_lab.sim import World, actions
-from raft_lab.sim.clauses.catalogue import switches
-from raft_lab.sim.cluster.cluster import Cluster
+from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.sim.cluster.history import step_code
 from raft_lab.sim.saved import links, share
 from raft_lab.sim.shop.backup import has_backup
@@ -59,7 +59,7 @@ class Recording:
     """
 
     def __init__(
-        self, cluster: Cluster, *, can_add_later: bool = False, outcome_at: Callable[[Step], str] | None = None
+        self, cluster: BaseCluster, *, can_add_later: bool = False, outcome_at: Callable[[Step], str] | None = None
     ) -> None:
         self._cluster = cluster
         self._outcome_at = outcome_at
@@ -227,7 +227,7 @@ def rule_book(world: World | None = None) -> list[Json]:
             "protects": rule.protects,
             "optional": rule.optional,
         }
-        for rule, title, lesson in switches()
+        for rule, title, lesson in catalogue().switches()
         if world is None or rule.applies_to(world.behaviour)
     ]
 
@@ -360,7 +360,7 @@ def _cluster_fields(step: Step) -> Json:
             "learners": sorted(configuration.learners),
         },
         "next": _next_event_text(step),
-        "rules": {rule.name: rule.holds(world.behaviour) for rule, _, _ in switches()},
+        "rules": {rule.name: rule.holds(world.behaviour) for rule, _, _ in catalogue().switches()},
         "cuts": {f"{src}>{dst}": True for src, dst in sorted(world.cuts)},
         "latencies": _latencies_ms(step),
         **encode_relative(world),

@@ -1,13 +1,14 @@
 """The content of a cluster's key-value store for the lab: keys, leases, the latest request, and watches.
 
-Most clusters have no such store, so `raft_lab.kv` is imported only when it is needed.
+Most clusters have no such store, so this module does not import `raft_lab.kv`, except for its types.
 """
 
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 
 from raft_lab.raft import Command, State
-from raft_lab.sim import Cluster, World
+from raft_lab.sim import World
+from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.view.payload import Json
 
 if TYPE_CHECKING:
@@ -26,13 +27,11 @@ def holds_store(world: World) -> bool:
     return hasattr(any_server.machine.data, "revision")
 
 
-def encode_store(cluster: Cluster, world: World) -> Json:
+def encode_store(cluster: BaseCluster, world: World) -> Json:
     """Return the store in this world, together with the watches of the cluster's clients."""
-    from raft_lab.kv.clients.clients import clients_of
-
     member = _most_advanced_member(world)
     store: Store = member.machine.data
-    watches = enumerate(clients_of(cluster).watches, start=1)
+    watches = enumerate(cluster.clients.watches if cluster.clients else (), start=1)
     return {
         "member": member.id,
         "revision": store.revision,

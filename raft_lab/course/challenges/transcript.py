@@ -9,7 +9,7 @@ _MAX_OPEN_STEPS = 9
 _CELL = f"padding:2px 14px 2px 0;text-align:left;vertical-align:top;border-top:1px solid {LINE};max-width:none"
 
 
-class Harm(Exception):
+class HarmDone(Exception):
     """Ends a run. Its text says what went wrong.
 
     Attributes:
@@ -21,14 +21,14 @@ class Harm(Exception):
         self.rule = rule
 
 
-class Step(NamedTuple):
-    """A sentence of a story, and what its table shows beside it."""
+class TranscriptLine(NamedTuple):
+    """A sentence of a transcript, and what its table shows beside it."""
 
     sentence: str
     state: str
 
 
-class Story:
+class Transcript:
     """The steps of one run.
 
     Attributes:
@@ -38,18 +38,18 @@ class Story:
 
     def __init__(self, heading: str) -> None:
         self.heading = heading
-        self.steps: list[Step] = []
+        self.steps: list[TranscriptLine] = []
 
     def tell(self, sentence: str, state: str = "") -> None:
         """Add a step."""
-        self.steps.append(Step(sentence, state))
+        self.steps.append(TranscriptLine(sentence, state))
 
     def add_state(self, state: str) -> None:
         """Give the latest step its state. A step is told first, since the student's code may fail during it."""
         self.steps[-1] = self.steps[-1]._replace(state=state)
 
     def drop_repetitions(self) -> None:
-        """Shorten a story that ends in a loop, so that it has only the loop's first rounds."""
+        """Shorten a transcript that ends in a loop, so that it has only the loop's first rounds."""
         while self.steps and self.steps.count(self.steps[-1]) > 2:
             self.steps.pop()
 
@@ -61,7 +61,7 @@ class Story:
         return "\n".join(lines)
 
     def html(self) -> str:
-        """Return a table of the steps. The beginning of a long story is folded."""
+        """Return a table of the steps. The beginning of a long transcript is folded."""
         rows = [_row("td", str(number), *step) for number, step in enumerate(self.steps, start=1)]
         if not rows:
             return ""
