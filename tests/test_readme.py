@@ -74,10 +74,28 @@ def test_the_sizes_are_true() -> None:
     assert len(six_files) == 6
     assert lines_in(*(f"raft/{name}" for name in six_files)) < 1000
     assert f"the whole folder has about {round(lines_in('raft/*.py'), -3):,}" in ENGINES_PAGE
+    assert f"about {with_two_digits(lines_of_code('.'))} lines" in README
+
+
+def lines_of_code(*folders: str) -> int:
+    return lines_in(*(f"{folder}/**/*.{kind}" for folder in folders for kind in ("py", "js", "css")))
+
+
+def with_two_digits(number: int) -> str:
+    return f"{float(f'{number:.2g}'):,.0f}"
+
+
+@pytest.mark.slow
+def test_the_groups_on_the_map_have_each_folder_once_and_their_sizes_are_true() -> None:
     the_map = (ROOT / "raft_lab" / "README.md").read_text(encoding="utf-8")
-    for folder, lines in re.findall(r"`(\w+)/` with (?:about )?(\d+,\d+)", the_map):
-        assert lines == f"{round(lines_in(*(f'{folder}/**/*.{kind}' for kind in ('py', 'js', 'css'))), -4):,}"
-    assert f"about {round(lines_in('**/*.py', '**/*.js', '**/*.css'), -5):,} lines" in README
+    rows = re.findall(r"(?m)^\| [\w ]+ \| (`.*`) \| ([\d,]+) \|$", the_map)
+    groups = {tuple(re.findall(r"`(\w+)/`", folders)): lines for folders, lines in rows}
+    with_code = [path.name for path in (ROOT / "raft_lab").iterdir() if path.is_dir() and lines_of_code(path.name)]
+    assert sorted(folder for group in groups for folder in group) == sorted(with_code)
+    for group, lines in groups.items():
+        stated = int(lines.replace(",", ""))
+        assert lines == with_two_digits(stated)
+        assert stated == pytest.approx(lines_of_code(*group), rel=0.05), group  # what two digits can promise
 
 
 def test_each_method_on_the_engines_page_is_in_its_file() -> None:
