@@ -54,6 +54,32 @@ def test_a_wrong_answer_gets_the_same_verdict_under_old_and_new_paths():
     assert (old.summary, old.situation, old.found) == (new.summary, new.situation, new.found)
 
 
+def test_an_answer_may_import_a_module_below_an_old_path():
+    answer = """
+from raft_lab.relatives.paxos import OwnTerms, Paxos
+
+def choose(entries):
+    import raft_lab.clauses.catalogue, raft_lab.compare.differences
+    from raft_lab.search.moves import Bounds
+    assert issubclass(Paxos, OwnTerms)
+    return max(entries, key=lambda entry: entry.term)
+"""
+    mark = graded("choose", answer)
+    assert mark.passed, mark.summary
+
+
+def test_borrowing_our_answer_through_an_old_path_earns_nothing():
+    answer = """
+from raft_lab.relatives.paxos import Paxos
+
+def choose(entries):
+    return Paxos.choose(None, entries)
+"""
+    mark = graded("choose", answer)
+    assert not mark.passed
+    assert "raft_lab's own choose" in mark.summary
+
+
 @pytest.mark.sample(5)
 @pytest.mark.parametrize("path", FOR_ANSWERS)
 def test_each_old_path_can_be_imported_while_the_answer_runs(path):

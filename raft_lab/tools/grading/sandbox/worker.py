@@ -116,6 +116,10 @@ def _import_old_paths() -> None:
     for old_path, new_path in MOVED.items():
         if new_path in sys.modules:
             importlib.import_module(old_path)
+    # The modules below an old path have moved with it, and a confined process can only take them from `sys.modules`.
+    for old_path, new_path in MOVED.items():
+        for name in [name for name in sys.modules if name.startswith(f"{new_path}.")]:
+            sys.modules.setdefault(old_path + name.removeprefix(new_path), sys.modules[name])
 
 
 def _import_all(name: str) -> None:
