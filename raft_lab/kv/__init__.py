@@ -1,6 +1,7 @@
 """etcd's key-value store as a replicated state machine: pure, persistent, and tested against a real etcd.
 
 `KV` is the client. It works with a simulated cluster of `KVServer`s, and through `KV.connect` with a real etcd.
+`server.py` has the member, whose leader also ends the leases that have expired. Its state machine is in `store/`.
 
 Example:
     >>> from raft_lab import KV

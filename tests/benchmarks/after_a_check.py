@@ -1,6 +1,6 @@
 """What a check costs: how long a ✓ takes, and how quickly the user's other code runs afterwards.
 
-    git worktree add ../before 6ffd0607
+    git worktree add ../before main
     python -m benchmarks.after_a_check ../../before [--rounds 5] [--python PATH]
 
 The machine's speed varies, so the two checkouts run at the same time, each in a new process. Each check counts with its

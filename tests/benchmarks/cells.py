@@ -1,6 +1,6 @@
 """How long a student waits for the cells of the lessons, in this checkout and in another one.
 
-    git worktree add ../before c3f801fa
+    git worktree add ../before main
     python -m benchmarks.cells ../../before [--lessons 01 08]
 
 Each lesson runs in a new kernel, and each exercise once as its draft and once with its solution. The two checkouts

@@ -1,6 +1,6 @@
 """How long a student waits for the ✓ on each solution, in this checkout and in another one.
 
-    git worktree add ../before d5bcf69a
+    git worktree add ../before main
     python -m benchmarks.ticks ../../before [--rounds 3] [--alone] [--site] [--lessons 07 11]
 
 Each lesson gets a new IPython shell, which runs its tasks in order. So a check also records its answer and rehearses

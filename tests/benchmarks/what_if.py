@@ -1,7 +1,7 @@
 """How well and how soon `fuzz` answers "Is it still safe?", here and in another checkout.
 
     python -m benchmarks.what_if                     # the answers to all changes of check/changes.toml
-    git worktree add ../before 7a8997b6
+    git worktree add ../before main
     python -m benchmarks.what_if ../../before        # the processor time of an answer without harm, in both
 
 Each question is asked in a new process, and the two checkouts take turns. The comparison has ten safe

@@ -57,7 +57,9 @@ def random_decision(role: Role[Situation], trap: Trap[Situation], dice: Dice) ->
         for situation in dice.shuffled(role.situations(dice)):
             if role.tests(trap, situation):
                 return Decision(role, trap, situation)
-    raise AssertionError(f"no run tests the trap {trap.name!r}")
+    raise AssertionError(
+        f"no run tests the trap {trap.name!r}; if another belief decides the same, name it in `overlaps`"
+    )
 
 
 class Dealer:

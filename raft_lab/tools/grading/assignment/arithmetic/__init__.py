@@ -4,7 +4,7 @@ The files:
 
     scoring.py           from marks to grades
     lateness.py          how late a hand-in is, and what that costs
-    choosing.py          which answer counts
+    choosing.py          which answer counts, and its points after the penalty for late work
     correcting.py        the instructor's own points
     surprises.py         missing notebooks, empty answers and skipped files, which need a look
     remarks.py           what is checked and said before grading
