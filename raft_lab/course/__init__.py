@@ -7,6 +7,9 @@ exercises/           the kinds of tasks and their checks; feedback/ draws a verd
 capstone/            the check of lesson 14
 progress/            ticks, the map of the course, and the folder `my_raft`
 problems/, shifts/   practice: questions about logs, and the decisions of one server. practising.py opens both
+safety/              the practice "Safe or not?"
+challenges/          the extra tasks that are judged by runs under faults
+copies/              readers' copies of the notebooks
 examining/           `examine`
 card/, proof/        the rule card, and the proofs of lessons 02 and 13
 rules.py             a rule whose clauses the reader can strike out, and their runs

@@ -1,5 +1,6 @@
 """A shift asks what the engine decides, corrects each false belief, and goes on where the reader has left it."""
 
+from dataclasses import replace
 from xml.etree import ElementTree
 
 import pytest
@@ -15,7 +16,9 @@ from raft_lab.course.shifts.dealing import Dealer, random_decision
 from raft_lab.course.shifts.roles import ROLES, role_named
 
 pytestmark = pytest.mark.slow
-TRAPS = [pytest.param(role, trap, id=trap.name) for role in map(role_named, ROLES) for trap in role.traps]
+TRAPS = [
+    pytest.param(role, trap, id=f"{role.name}-{trap.name}") for role in map(role_named, ROLES) for trap in role.traps
+]
 
 
 @pytest.fixture(autouse=True)
@@ -76,6 +79,14 @@ def test_no_fixed_answer_passes_every_trap(name):
         of_the_button = [[option for option in one.options if option.button == button] for one in decisions]
         for end in (0, -1):
             assert not all(one.is_right(options[end]) for one, options in zip(decisions, of_the_button, strict=True))
+
+
+def test_a_trap_that_cannot_be_tested_names_its_rival(monkeypatch):
+    monkeypatch.setattr("raft_lab.course.shifts.dealing._MOST_RUNS", 50)
+    role = role_named("voter")
+    twin = replace(role.traps[0], name="a twin", belief="The same mistake, for another reason.")
+    with pytest.raises(AssertionError, match=f"'a twin': the believers of .*{role.traps[0].name}.* its `overlaps`"):
+        random_decision(role, twin, Dice(1))
 
 
 def test_no_two_traps_have_the_same_name():

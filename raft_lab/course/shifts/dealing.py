@@ -53,13 +53,15 @@ class Decision(Generic[Situation]):
 
 def random_decision(role: Role[Situation], trap: Trap[Situation], dice: Dice) -> Decision[Situation]:
     """Play random runs until one has a situation that tests the trap."""
+    advice = "no run reaches its situation, so change the role's `play`"
     for _ in range(_MOST_RUNS):
         for situation in dice.shuffled(role.situations(dice)):
-            if role.tests(trap, situation):
-                return Decision(role, trap, situation)
-    raise AssertionError(
-        f"no run tests the trap {trap.name!r}; if another belief decides the same, name it in `overlaps`"
-    )
+            if role.misleads(trap, situation):
+                rivals = list(role.rivals(trap, situation))
+                if not rivals:
+                    return Decision(role, trap, situation)
+                advice = f"the believers of {rivals} decide the same, so add those to its `overlaps`"
+    raise AssertionError(f"no run tests the trap {trap.name!r}: {advice}")
 
 
 class Dealer:

@@ -109,13 +109,17 @@ class Role(ABC, Generic[Situation]):
 
     def tests(self, trap: Trap[Situation], situation: Situation) -> bool:
         """Return whether the trap's belief leads to a wrong decision here, and no other trap's belief to the same."""
-        if not trap.fits(situation):
-            return False
+        return self.misleads(trap, situation) and not any(self.rivals(trap, situation))
+
+    def misleads(self, trap: Trap[Situation], situation: Situation) -> bool:
+        """Return whether the trap's belief leads to a wrong decision here."""
+        return trap.fits(situation) and trap.believer(situation) != self.decide(situation)
+
+    def rivals(self, trap: Trap[Situation], situation: Situation) -> Iterator[str]:
+        """Yield the names of the traps whose other beliefs lead to the same decision, apart from its `overlaps`."""
         mistake = trap.believer(situation)
-        if mistake == self.decide(situation):
-            return False
         others = (other for other in self.traps if other.belief != trap.belief and other.name not in trap.overlaps)
-        return all(other.believer(situation) != mistake for other in others)
+        return (other.name for other in others if other.believer(situation) == mistake)
 
 
 @dataclass(frozen=True)
