@@ -1,6 +1,7 @@
 """A stand-in for pandas in Pyodide, for tests without its CDN. It is enough for all cells but the experiments."""
 
 from html import escape
+from types import SimpleNamespace
 
 __version__ = "3.0.2"
 
@@ -91,6 +92,14 @@ class DataFrame:
     def set_index(self, name):
         others = [column for column in self.columns if column != name]
         return self[others]._with(self[others].rows, others, self._column(name), name)
+
+    def select_dtypes(self, exclude):
+        assert exclude == "number"
+        kept = [name for name in self.columns if not all(isinstance(cell, int | float) for cell in self._column(name))]
+        return self._with([[row[self.columns.index(name)] for name in kept] for row in self.rows], kept)
+
+    def to_numpy(self):
+        return SimpleNamespace(flat=[cell for row in self.rows for cell in row])
 
     def set_axis(self, index):
         return self._with(self.rows, index=index)
