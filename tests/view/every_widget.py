@@ -6,7 +6,7 @@ import pkgutil
 from importlib import import_module
 
 from raft_lab import Cluster, examine, explore, play
-from raft_lab.course import FIGURE_8_RUN, ask, practice, quiz_puzzle, rule, rule_card
+from raft_lab.course import FIGURE_8_RUN, ask, practice, quiz_puzzle, rule, rule_card, safe_or_not
 from raft_lab.course.examining.examination import picture_for
 from raft_lab.course.leases import lease_picture
 from raft_lab.course.majorities import two_majorities_picture
@@ -69,6 +69,7 @@ def every_widget() -> list[Widget]:
         quorum_grid(2),
         practice(seed=1),
         practice("follower", seed=1),
+        safe_or_not(seed=1),
         picture_for(examine("5 6 7 / 5 8 / 5 8")),
         rule_card(),
         rule("Joint consensus: each list"),
