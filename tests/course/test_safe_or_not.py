@@ -80,6 +80,7 @@ def test_the_stock_has_300_starts_and_every_change_comes_up():
     assert sum(change.is_safe for change in dealt) / len(dealt) == pytest.approx(1 / 3, abs=0.05)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", UNSAFE, ids=lambda change: change.name)
 def test_each_stored_way_harms_a_customer_but_not_with_the_whole_of_raft(change):
     for question in questions_of(change):
@@ -116,6 +117,7 @@ def test_no_short_line_refutes_a_safe_change(change):
             assert solve(twin._replace(change=change).level, within=min(twin.moves, 3)) is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", UNSAFE, ids=lambda change: change.name)
 def test_before_the_first_move_only_the_change_itself_tells_safe_from_unsafe(change, asking):
     def all_but_the_change(question):
@@ -244,6 +246,7 @@ def test_the_questions_grow_to_five_moves_and_go_on_in_a_new_kernel(tmp_path):
     assert cheats[:4] == [2, 3, 4, 5]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("arguments", [{"seed": 1}, {"up_to_lesson": 2}])
 def test_a_seed_or_a_part_of_the_rules_earns_no_tick(arguments):
     game = safe_or_not(**arguments)
@@ -253,6 +256,7 @@ def test_a_seed_or_a_part_of_the_rules_earns_no_tick(arguments):
     assert not has_tick()
 
 
+@pytest.mark.slow
 def test_calling_every_change_safe_earns_no_tick():
     game = safe_or_not()
     for _ in range(60):
@@ -262,6 +266,7 @@ def test_calling_every_change_safe_earns_no_tick():
     assert not has_tick()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("questions", [12, pytest.param(400, marks=pytest.mark.nightly)])
 def test_random_play_earns_no_tick(questions):
     """The player makes two attempts with all the moves that it may use, and then calls the change safe."""
