@@ -31,6 +31,11 @@ _CLOSE = "() => { for (const panel of [...(window.jupyterapp?.shell.widgets('mai
 _SWITCH = "(path) => window.jupyterapp.commands.execute('docmanager:open', { path }).then(() => null)"
 _OPEN = f"async () => {{ {_PANEL} await idle(); }}"
 _RUN = f"async (code) => {{ {_PANEL} window.running = app.commands.execute(code); }}"
+# The toolbar's button runs a cell as soon as it is pressed. So nothing, such as a saved lab, can come in between.
+_PRESS_RUN = f"""async () => {{ {_PANEL}
+  document.body.dispatchEvent(new PointerEvent("pointerdown", {{ bubbles: true }}));
+  window.running = app.commands.execute("notebook:run-cell-and-select-next");
+}}"""
 _IDLE = f"async () => {{ {_PANEL} await window.running; await idle(); }}"
 _SAVE = f"""async () => {{ {_PANEL}
   const stuck = () => new Error(`still saving, with the dialog: ${{document.querySelector(".jp-Dialog")?.innerText}}`);
@@ -134,8 +139,7 @@ class Notebook:
         """Run each cell as Shift+Enter does. Yield its id, the cell, and its first widget of ours, if it has one."""
         for cell_id in self.page.evaluate(_CODE_CELLS):
             cell = self.cell(cell_id)
-            self.page.dispatch_event("body", "pointerdown")  # as on the toolbar's button
-            self.page.evaluate(_RUN, "notebook:run-cell-and-select-next")
+            self.page.evaluate(_PRESS_RUN)
             self.await_idle()
             widget = None
             if self.page.evaluate(_COUNT_OUR_WIDGETS, cell_id):
