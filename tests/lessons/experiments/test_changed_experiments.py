@@ -97,7 +97,7 @@ CHARTS = {
     "03 a limit of zero": (("03", "[4, 16, 64]", "[0]", SALES, "[10]"), each("sales == 10", "written == 55")),
     "03 no snapshot": (("03", "[4, 16, 64]", "[1000]"), each("sales > 0", "written == 0 and replayed == sales + 1")),
     "03 no sales": (("03", SALES, "[0]"), each("sales == 0", "written == 0 and replayed == 1")),
-    "03 one seat": (("03", "seat=seat", "seat=14", SALES, "[20]"), each("limit == '4'", "written == 5")),
+    "03 one seat": (("03", "seat=sales", "seat=14", SALES, "[20]"), each("limit == '4'", "written == 5")),
     "04 an old majority crashes": (("04", NO_CRASH, 'crashed = ["S2", "S3"]', "range(2)", "range(1)"), never(ALL)),
     "04 the leader crashes": (("04", NO_CRASH, 'crashed = ["S1"]', "range(2)", "range(1)"), never(ALL)),
     "04 a newcomer crashes": (("04", NO_CRASH, 'crashed = ["S3", "S4"]'), never("newcomers == 1")),
