@@ -70,7 +70,11 @@ AnyQuorums = Quorums | OwnQuorums
 
 
 def quorums_in(world: World) -> AnyQuorums:
-    """Return the quorums by which the servers of a world decide. Tables, sentences and pictures all ask these."""
+    """Return the quorums by which the servers of a world decide. Tables, sentences and pictures all ask these.
+
+    A class that accepts fewer servers than it declares is held to its sizes, as the invariants hold it. Otherwise, a
+    sentence would call votes enough in the very step in which an invariant finds too few.
+    """
     traits = ServerTraits(world.behaviour)
     server = traits.server
     method = getattr(server, "has_quorum", Server.has_quorum)
@@ -79,7 +83,9 @@ def quorums_in(world: World) -> AnyQuorums:
     states = world.servers.values()
     latest = _most_in_charge(states)
     survey = _survey(server, _all_voters(latest), latest.current_term, latest.extra)
-    return traits.quorums if survey.is_as_declared else OwnQuorums(server, states, survey.overlap)
+    if survey.is_as_declared or survey.accepts_too_few:
+        return traits.quorums
+    return OwnQuorums(server, states, survey.overlap)
 
 
 def sound_quorums_in(world: World) -> AnyQuorums:
@@ -106,6 +112,7 @@ class _Survey(NamedTuple):
 
     is_as_declared: bool
     overlap: bool
+    accepts_too_few: bool = False  # it declares sizes, but elects or commits with a smaller group
 
 
 @lru_cache(maxsize=256)
@@ -130,7 +137,10 @@ def _survey(server: type[Server], voters: frozenset[str], term: int, fields: Fro
         if _answer(_commits, server, replace(sample, id=min(group)), group):
             committing.add(group)
     overlap = all(voters - group not in electing for group in electing | committing)
-    return _Survey(is_as_declared=False, overlap=overlap)
+    elects_too_soon = any(not declared.can_elect(configuration, group) for group in electing)
+    commits_too_soon = any(not declared.can_commit(configuration, group) for group in committing)
+    accepts_too_few = not declared.are_majorities and (elects_too_soon or commits_too_soon)
+    return _Survey(is_as_declared=False, overlap=overlap, accepts_too_few=accepts_too_few)
 
 
 def _all_voters(state: State) -> frozenset[str]:

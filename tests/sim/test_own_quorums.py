@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from raft_lab import ActionRefused, Cluster, Server
+from raft_lab import ActionRefused, Cluster, Server, with_quorums
 from raft_lab.base.errors import HandlerError
 from raft_lab.sim.narration.stuck import why_stuck
 from raft_lab.sim.own_quorums import quorums_in
@@ -103,6 +103,34 @@ def test_quorums_that_do_not_overlap_excuse_nothing():
 
     for server in (Two, OnlyElectsByWeight):
         assert "Elected by a Majority" in {violation.invariant for _, violation in split(server).violations}
+
+
+def test_a_class_that_leads_with_fewer_votes_than_it_declares_is_not_said_to_have_enough():
+    class LeadsWithThree(with_quorums(Server, elect=4, commit=2)):
+        def has_quorum(self, servers):
+            return len(servers) >= 3
+
+    [(step, violation)] = split(LeadsWithThree, ("S1", "S2", "S3")).violations
+    assert violation.invariant == "Elected by a Quorum"
+    assert {fact.kind: fact.data for fact in step.sentence.facts}["leads_without_quorum"]["needed"] == "4 votes"
+
+
+def test_a_class_that_commits_with_fewer_copies_than_it_declares_is_not_said_to_have_enough():
+    class CommitsWithTwo(NeedsS1, with_quorums(Server, elect=2, commit=4)):
+        pass
+
+    facts = [fact for step in split(CommitsWithTwo).history for fact in step.sentence.facts]
+    assert [fact.data["needed"] for fact in facts if fact.kind == "commits_without_quorum"] == ["4 copies"]
+
+
+def test_a_class_that_needs_more_than_it_declares_is_still_asked():
+    class AlsoNeedsS1(with_quorums(Server, elect=3, commit=3)):
+        def has_quorum(self, servers):
+            return "S1" in servers and super().has_quorum(servers)
+
+    cluster = split(AlsoNeedsS1)
+    assert cluster.leader is None
+    assert not re.search(r"needs \d|of the \d votes", all_words(cluster.history))
 
 
 def test_a_field_with_outdated_voters_excuses_nothing():
