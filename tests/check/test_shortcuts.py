@@ -28,6 +28,19 @@ def test_the_report_describes_the_step(only_directed_runs):
     assert report.is_wrong
 
 
+def test_a_standstill_does_not_hide_a_shortcut(only_directed_runs):
+    sticky = with_rules(Server, "leader stickiness")  # without check-quorum, it can get stuck
+    daring = with_rules(changed("a learner grants votes without recording them"), "leader stickiness")
+    only_directed_runs(troubles.one_loyal_follower, beyond.new_members_take_over, beyond.inherited_change)
+    only_stuck, also_daring = (str(fuzz(server, 1, 0, progress=False)) for server in (sticky, daring))
+
+    assert only_stuck.startswith("Gets stuck")
+    assert "shortcut" not in only_stuck
+    assert also_daring.startswith("Gets stuck")
+    assert "may be unsafe, too" in also_daring
+    assert "does not remember its vote" in also_daring
+
+
 def test_a_class_that_only_waits_longer_is_cleared(only_directed_runs):
     class Patient(Server):
         def waits_for_disk(self, message):

@@ -348,13 +348,17 @@ def test_a_page_without_as_server_is_refused_with_that_advice():
 
 
 def expected_answers(name):
+    if CHANGES[name].get("also_gets_stuck"):
+        return "Gets stuck"
     return "Undecided" if CHANGES[name].get("is_undecided") else RIGHT_ANSWERS[CHANGES[name]["label"]]
 
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", [name for name, change in CHANGES.items() if change["label"] == "unsafe"])
 def test_an_unsafe_change_is_not_safe(name):
-    assert first_line(fuzz(changed(name), progress=False)).startswith(expected_answers(name))
+    report = fuzz(changed(name), progress=False)
+    assert first_line(report).startswith(expected_answers(name))
+    assert ("may be unsafe, too" in str(report)) == CHANGES[name].get("also_gets_stuck", False)
 
 
 @pytest.mark.nightly

@@ -77,6 +77,8 @@ def answer_in_words(report: "FuzzReport") -> str:
     lines += _run_in_lines(worst.counterexample) if worst.counterexample else [str(worst)]
     if verdict == GETS_STUCK and _NEEDS_CHECK_QUORUM in report._struck_clauses:
         lines.append("The class has “leader stickiness” without “check-quorum”. That alone can make it get stuck.")
+    if verdict == GETS_STUCK and report.lead:  # otherwise, "Gets stuck" would read as "safe, but stuck"
+        lines += ["", "The class also takes a shortcut, so it may be unsafe, too.", report.lead]
     return "\n".join([*lines, "", _tried(report, verdict)])
 
 
