@@ -75,6 +75,18 @@ def test_a_voter_that_frees_its_vote_for_a_known_leader_fails_the_first_stage():
     assert YOUR_RAFT.check(page).failed_stage == 1
 
 
+REPEATS_ITS_VOTE = ("may_vote and is_up_to_date", "may_vote and (is_up_to_date or self.voted_for == candidate)")
+
+
+def test_a_voter_that_repeats_its_vote_without_comparing_the_logs_again_keeps_its_points():
+    assert YOUR_RAFT.check(our_page_with([REPEATS_ITS_VOTE])).passed
+
+
+def test_a_voter_that_repeats_a_vote_which_it_had_refused_fails_the_first_stage():
+    notes_any_request = ("if granted:", "self.voted_for = self.voted_for or candidate\n        if granted:")
+    assert YOUR_RAFT.check(our_page_with([REPEATS_ITS_VOTE, notes_any_request])).failed_stage == 1
+
+
 @pytest.mark.parametrize(
     "name",
     [

@@ -24,11 +24,11 @@ def _grant(step: ServerStep, m: RequestVote, is_up_to_date: bool) -> Mistakes:
         return  # this candidate has already won, so one more vote changes nothing
     if (first := step.ledger.ballots[step.key]) != m.src:
         yield Mistake("second_vote", first=first)
-    if not is_up_to_date:
+    is_repeated = (step.old.current_term, step.old.voted_for) == (m.term, m.src)
+    if not is_up_to_date and not is_repeated:  # the voter's log may have grown since, but a repeat adds no vote
         yield Mistake("vote_for_old_log", theirs=_end(m.last_log_index, m.last_log_term), own=_own_end(step))
     if step.new.voted_for != m.src:
         yield Mistake("vote_not_noted")
-    is_repeated = (step.old.current_term, step.old.voted_for) == (m.term, m.src)
     if not step.outcome.timer_reset and not is_repeated:
         yield Mistake("no_timer_at_vote")
 
