@@ -60,7 +60,7 @@ def until_led_again(cluster: Cluster) -> float | None:
     cluster.run(200)
     while cluster.leader is None:  # with short timeouts, the first leader may have been deposed already
         cluster.run_until(leader=True)
-    cluster.crash(cluster.leader)
+    cluster.crash(cluster._leader_to_ask)
     return _ms_until_led(cluster, limit_us=10_000_000)
 
 

@@ -98,7 +98,7 @@ class ClusterConnection:
     def watch(self, request: WatchCreate, member: str | None) -> BaseWatch:
         """Start a watch at `member`. By default, it begins at the server that gets this client's requests."""
         only_there = self._member is not None and edition_of(self.cluster.world.behaviour) >= Edition.V1_8
-        return self.clients._watch(request, member or self._member or self.cluster.leader, only_there)
+        return self.clients._watch(request, member or self._member or self.cluster._leader_to_ask, only_there)
 
     def follow(self, watch: Any, listener: Callable[[], object]) -> Callable[[], None]:
         """Call `listener` whenever a watch may have new events. Return a function to end this."""

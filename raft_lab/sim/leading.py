@@ -9,9 +9,9 @@ from raft_lab.sim.world import World
 
 
 def newest_leader(world: World) -> State | None:
-    """Return the running leader with the highest term, or None."""
-    leaders = [state for state in world.servers.values() if state.is_leader and not world.standstill(state.id)]
-    return max(leaders, key=lambda state: state.current_term, default=None)
+    """Return the running leader with the highest term, or None. Of several, return the first, so only route by it."""
+    leaders = world._newest_leaders()
+    return world.servers[leaders[0]] if leaders else None
 
 
 def leads(server: str, term: int, world: World) -> bool:

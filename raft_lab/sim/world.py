@@ -13,6 +13,7 @@ from raft_lab.base.errors import with_python
 from raft_lab.base.shared_map import StoredMap, shares_maps
 from raft_lab.base.showing import Parts, Unquoted, shown_fields
 from raft_lab.base.values import FrozenMap, ShownValue
+from raft_lab.base.words import names
 from raft_lab.raft import Message, Server
 from raft_lab.raft.messages import ReadIndex
 from raft_lab.raft.state import Accepted, Answer, Event, Leader, Outcome, Rejected, State
@@ -81,9 +82,17 @@ class World(ShownValue):
         except (KeyError, TypeError):
             if name is None and not any(state.is_leader for state in self.servers.values()):
                 raise NoLeader(f"there is no leader now; {self._leader_advice()}") from None
+            if len(tied := self._newest_leaders()) > 1 and name == names(tied):
+                raise UnknownName(f"{name} lead the same term, so name one of them, such as {tied[0]!r}") from None
             if isinstance(name, State):
                 raise UnknownName(f"give the server's name, {name.id!r}, instead of its state") from None
             raise UnknownName(f"there is no server {name!r}; the servers are {', '.join(self.servers)}") from None
+
+    def _newest_leaders(self) -> list[str]:
+        """Return the running leaders of the highest term that has one. Only a broken Raft has several."""
+        leaders = [state for state in self.servers.values() if state.is_leader and not self.standstill(state.id)]
+        term = max((state.current_term for state in leaders), default=None)
+        return [state.id for state in leaders if state.current_term == term]
 
     def role(self, name: str) -> str:
         """Return what the server `name` is now: a follower, candidate, leader and so on, or crashed."""

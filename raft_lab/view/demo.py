@@ -194,7 +194,12 @@ def _encode_pod(pod: PodView) -> Json:
 
 def _encode_server(cluster: Cluster, name: str) -> Json:
     term = cluster.world.servers[name].current_term
-    return {"name": name, "leads": name == cluster.leader, "down": name in cluster.world.crashed, "term": term}
+    return {
+        "name": name,
+        "leads": name in cluster.world._newest_leaders(),
+        "down": name in cluster.world.crashed,
+        "term": term,
+    }
 
 
 def _encode_load(load: PageLoad) -> Json:

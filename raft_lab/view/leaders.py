@@ -3,6 +3,7 @@
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from raft_lab.base.words import names
 from raft_lab.sim import Step, World
 from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.sim.leading import can_work, highest_term
@@ -56,6 +57,7 @@ def _with_periods(found: tuple[_OpenPeriod, ...], steps: Iterable[Step]) -> tupl
 
 
 def _term_and_leader(world: World) -> tuple[int, str] | None:
-    """Return the newest leader that can do its job, after its term, or None if there is none."""
-    leaders = [state for state in world.servers.values() if state.is_leader and can_work(state, world)]
-    return max(((state.current_term, state.id) for state in leaders), default=None)
+    """Return the highest term in which a leader can do its job, and all running leaders of that term, or None."""
+    leaders = [state for state in world.servers.values() if state.is_leader and not world.standstill(state.id)]
+    term = max((state.current_term for state in leaders if can_work(state, world)), default=None)
+    return None if term is None else (term, names([state.id for state in leaders if state.current_term == term]))

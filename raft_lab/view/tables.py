@@ -235,8 +235,8 @@ class Tables:
         A leader counts from the moment it wins, while it runs and is connected both ways to a majority that runs and
         has no later term. So a leader that is cut off does not count, although `cluster.leader` may still name it.
         Slow or lost messages do not end a period. With flexible quorums or your own `has_quorum`, the quorum for
-        commits takes the place of the majority, and a primary needs none. If several leaders count, the table names one
-        with the highest term.
+        commits takes the place of the majority, and a primary needs none. If several leaders count, the table names the
+        one with the highest term. If a broken Raft has several leaders of that term, it names all, as in "S1 and S2".
 
         `term` is the leader's term; for "nobody", it is the highest term that a server reached in that period. `step`
         is the period's first step. The last period is not over yet: its `until_ms` is the present time.

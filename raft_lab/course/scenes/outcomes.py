@@ -6,6 +6,7 @@ reader came there, or "" if the task is not done. So it says what has happened, 
 
 from itertools import product
 
+from raft_lab.base.words import names
 from raft_lab.raft import State
 from raft_lab.sim import World
 from raft_lab.sim.shop.customers import Status
@@ -56,6 +57,8 @@ def mia_hears_the_truth(world: World) -> str:
 def a_server_has_won(world: World) -> str:
     """Notice that a server leads the newest term."""
     leader = _newest_leader(world)
+    if leader and len(tied := world._newest_leaders()) > 1:
+        return f"*{names(tied)} lead the same term*, which Raft must never allow."
     return f"*{leader.id} has won a majority*, so it leads term {leader.current_term}." if leader else ""
 
 

@@ -91,7 +91,7 @@ def _until_cleo_is_answered(shop: type[Shop]) -> Cluster:
     if cluster.leader is None:
         Director(cluster).elect("S2", "S3")
     assert cluster.leader is not None
-    cleo_orders(cluster, cluster.leader)
+    cleo_orders(cluster, cluster._leader_to_ask)
     return cluster
 
 

@@ -84,6 +84,6 @@ class ColourDemo(Site):
 
 def _encode_member(cluster: Cluster, name: str) -> Json:
     """Return an `EtcdServer`; see static/types.d.ts."""
-    role = "leads" if name == cluster.leader else "follower"
+    role = "leads" if name in cluster.world._newest_leaders() else "follower"
     is_down = name in cluster.world.crashed
     return {"id": name, "what": "crashed" if is_down else role, "term": cluster.world.servers[name].current_term}

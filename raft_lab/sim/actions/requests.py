@@ -17,8 +17,10 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.unsupported import advice_on_several_classes
 from raft_lab.sim.world import Transition, World
 
-MAX_SERVERS = 25
+MAX_SERVERS = 25  # members at one time
+MAX_SERVERS_EVER = 250  # a world keeps every server that it has started, also after its removal
 MAX_NAME_CHARS = 40
+_FULL = f"a cluster can have at most {MAX_SERVERS} servers as members"
 
 
 class Propose(OnServer):
@@ -112,6 +114,8 @@ class Reconfigure(OnServer):
     def refusal(self, world: World) -> str | None:
         for name in sorted(self.voters | self.learners):
             world.server(name)  # raises if there is no such server
+        if len(self.voters | self.learners) > MAX_SERVERS:
+            return _FULL
         return ServerTraits(world.behaviour).why_without(CHANGES_OF_MEMBERS) or super().refusal(world)
 
 
@@ -171,8 +175,10 @@ class Boot(Action):
             return with_python(
                 "a primary has exactly one backup; for more servers, use Raft", ": Cluster(3, server=Shop)"
             )
-        if len(world.servers) >= MAX_SERVERS:
-            return f"a cluster can have at most {MAX_SERVERS} servers"
+        if len(world.ghosts.committed.configuration.members) >= MAX_SERVERS:
+            return _FULL
+        if len(world.servers) >= MAX_SERVERS_EVER:
+            return f"a cluster can start at most {MAX_SERVERS_EVER} servers, including those that it has removed"
         return f"there is already a server {self.server}" if self.server in world.servers else None
 
     def perform(self, world: World, now: int = 0) -> Transition:

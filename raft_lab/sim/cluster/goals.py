@@ -72,8 +72,9 @@ class _Led(Awaited):
 
     def is_reached(self) -> bool:
         world = self.cluster.world
-        leader = newest_leader(world)
-        if leader is None or self.name not in (None, leader.id) or not is_known(leader, world):
+        wanted = (world.servers[name] for name in world._newest_leaders() if self.name in (None, name))
+        leader = next((state for state in wanted if is_known(state, world)), None)
+        if leader is None:
             return False
         if self.name is not None or can_work(leader, world):
             return True
@@ -114,10 +115,11 @@ class _Led(Awaited):
             return ""  # they may still hear of this leader, or elect another
         why = self._why_stuck()
         quorum = "majority" if quorums_in(self.cluster.world).are_majorities else "quorum"
-        return f"{NEEDS_A_CHANGE} {leader} leads, but no {quorum} knows it. {why}" if why else ""
+        verb = "leads" if leader in self.cluster.servers else "lead"
+        return f"{NEEDS_A_CHANGE} {leader} {verb}, but no {quorum} knows it. {why}" if why else ""
 
     def why_late(self) -> str:
-        if self.name is None or self.cluster.leader is None:
+        if self.name is None or self.cluster.leader not in self.cluster.servers:
             return ""
         return f"{self.cluster.leader} leads, and can hand over: cluster.transfer_leadership({self.name!r})"
 

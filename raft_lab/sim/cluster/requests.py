@@ -408,4 +408,4 @@ class Requests(Simulation):
             running = [name for name in self.world.servers if not self.world.standstill(name)]
             other_way = f", or name a server: cluster.{method}(…, server={running[0]!r})" if running else ""
             raise ActionRefused(f"there is no leader to ask now: {self.world._leader_advice()}{other_way}")
-        return self.leader
+        return self._leader_to_ask

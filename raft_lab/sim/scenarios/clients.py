@@ -141,7 +141,7 @@ def stale_lease_read(server: type[Server] = Server, speed: float = 0.4) -> Clust
     cluster.run(100)
     cluster.partition({"S1"})
     cluster.run_until(lambda c: any(c[name].is_leader for name in ("S2", "S3")))
-    cluster.propose(_later_order(cluster), cluster.leader)
+    cluster.propose(_later_order(cluster), cluster._leader_to_ask)
     cluster.run_until(committed=_later_order(cluster))
     if cluster.world.is_shop:
         director.attempt("ask", "Mia", 14, "S1", how="lease")

@@ -212,7 +212,7 @@ def quorum_loss(server: type[Server] = Server) -> Cluster:
     """
     cluster = Cluster(5, seed=3, server=server)
     cluster.run_until(leader=True)
-    followers = [name for name in cluster.servers if name != cluster.leader]
+    followers = [name for name in cluster.servers if name != cluster._leader_to_ask]
     for name in followers[:3]:
         cluster.crash(name)
     order = order_for(cluster, "Ben", 14, otherwise="set x 1")

@@ -133,7 +133,7 @@ def one_cut_link(server: type[Server] = Shop, *, orders: int = 20, seed: int = 1
     cluster.name("The link is cut")
     for seat in range(1, orders + 1):
         if cluster.leader is not None:
-            director.order("Ben" if seat % 2 else "Cleo", seat, cluster.leader)
+            director.order("Ben" if seat % 2 else "Cleo", seat, cluster._leader_to_ask)
         cluster.run(_MS_BETWEEN_ORDERS)
     return _named(director, "The customers have stopped ordering")
 
@@ -165,7 +165,7 @@ def _election_after_a_commit(director: Director, elect: int, commit: int) -> Clu
     director.elect(rival, *cluster.servers[-elect:-1], tries=1).lose_all()
     if not cluster[rival].is_leader:  # a voter had Ben's order, and refused
         _announce(director, "S1").elect("S1", *cluster.servers[1:])
-    leader = cluster.leader or rival
+    leader = cluster._leader_to_ask or rival
     _announce(director, leader).order("Cleo", 14, leader)
     return _announce(director, leader).cluster
 

@@ -90,7 +90,7 @@ def _act(electors: Electors, request: object) -> None:
 
 
 def _crash_leading_server(electors: Electors) -> None:
-    leader = electors.cluster.leader
+    leader = electors.cluster._leader_to_ask
     if leader is None:
         raise ActionRefused("there is no leader to crash, because none of the servers leads at the moment")
     electors.cluster.crash(leader)

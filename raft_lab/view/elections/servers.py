@@ -92,7 +92,7 @@ def _state_of(server: State, world: World, newest_leader: State | None) -> str:
     if server.id in world.crashed:
         return CRASHED
     if server.is_leader:
-        return LEADS if server is newest_leader else STALE
+        return LEADS if newest_leader and server.current_term == newest_leader.current_term else STALE
     return CANDIDATE if isinstance(server.role, Candidate) else FOLLOWS
 
 

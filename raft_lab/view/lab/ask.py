@@ -98,10 +98,10 @@ def _newest_entry(cluster: Cluster) -> Json:
     """Ask about the last entry in the leader's log, which must not be committed yet."""
     if cluster.leader is None:
         raise ActionRefused(f"this question is about a leader, and there is none: {cluster.world._leader_advice()}")
-    log = cluster[cluster.leader].log
+    log = cluster[cluster._leader_to_ask].log
     index, term = log.last_index, log.last_term
     if index == 0:
-        raise ActionRefused(f"{cluster.leader} has no log entries, so there is no newest entry to ask about")
+        raise ActionRefused(f"{cluster._leader_to_ask} has no log entries, so there is no newest entry to ask about")
     if is_committed_in(cluster.world, log, index):
         raise ActionRefused(f"entry {index} is already committed; propose a command first")
     return {"index": index, "term": term, "text": f"Will entry {index}, {log.entry(index)}, be committed?"}

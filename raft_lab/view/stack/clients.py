@@ -19,7 +19,7 @@ class _DirectClients:
         self._told: set[News] = set()
 
     def _send(self, person: str, request: Request) -> None:
-        self._clients.start(one_request(request), person, member=self._clients.cluster.leader)
+        self._clients.start(one_request(request), person, member=self._clients.cluster._leader_to_ask)
 
     def _latest_call(self, person: str) -> Call | None:
         """Return a person's latest call. Each has a client of its own: "Ben", "Ben2" and so on."""
@@ -39,7 +39,7 @@ class WatchingPage(_DirectClients):
 
     def __init__(self, cluster: Cluster) -> None:
         super().__init__(cluster)
-        self._watch = self._clients.watch(WatchCreate(self.key), cluster.leader)
+        self._watch = self._clients.watch(WatchCreate(self.key), cluster._leader_to_ask)
 
     @property
     def colour(self) -> str:

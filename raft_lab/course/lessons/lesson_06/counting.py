@@ -214,7 +214,7 @@ def _with_a_crash(seed: int, increment: Increment) -> str:
     processes = [clients.start(_counting(increment)) for _ in range(3)]
     try:
         clients.run_until(lambda: any(process.done for process in processes), _MAX_STEPS)
-        cluster.crash(cluster.leader or "S1")  # if an election is going on, any server will do
+        cluster.crash(cluster._leader_to_ask or "S1")  # if an election is going on, any server will do
         clients.run_until(lambda: all(process.done for process in processes), _MAX_STEPS)
         mistake = next((_failure(process.error) for process in processes if process.error is not None), "")
     except ActionRefused:

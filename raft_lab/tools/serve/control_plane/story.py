@@ -43,7 +43,7 @@ class Story:
         cluster = self._plane.cluster
         with cluster.lock:
             self.world = cluster.world
-            self.leader: State | None = self.world.servers.get(cluster.leader)
+            self.leader: State | None = self.world.servers.get(cluster._leader_to_ask)
         freed_index = self.seat.freed_index
         self.seat.follow(self.world, self.leader)
         if self.seat.freed_index != freed_index:
