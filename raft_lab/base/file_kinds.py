@@ -1,6 +1,7 @@
-"""Recognize what a file contains, so that a refusal can say what the user has opened by mistake."""
+"""Recognize what a file contains: to say what the user has opened by mistake, and to replace only our own files."""
 
 import re
+from collections.abc import Callable
 from typing import NamedTuple
 
 from raft_lab.base.terminal import own_name
@@ -40,11 +41,35 @@ class FileKind(NamedTuple):
     advice: str
 
 
+class OwnKind(NamedTuple):
+    """A kind of file that we write, and may therefore replace.
+
+    Attributes:
+        description: what it is, such as "a run saved by raft_lab".
+        matches: whether a file that begins with this text is of this kind, from any version of raft_lab.
+    """
+
+    description: str
+    matches: Callable[[str], object]
+
+
+_RUN_BEGINS = r'\{\s*"format":\s*"raft_lab trace"'
+_HISTORY_BEGINS = r'\{\s*"format":\s*"raft_lab history"'
+_PAGE_BEGINS = (
+    r'<!doctype html>(\s*<[^<>]*>){3}\s*<meta name="generator" content="raft_lab">'
+    r'|<!doctype html><html lang="en"><head><meta charset="utf-8"><title>History</title><style>:root \{ color-scheme'
+)
+# Our pictures have no mark, but all begin with our font and one of our two inks. An editor rewrites that beginning.
+_PICTURE_BEGINS = r"<svg xmlns=[^>]* font-family=.Inter, system-ui, sans-serif. font-size=.12. fill=.#(22252b|565b64)"
+
+OWN_RUN = OwnKind(RUN, re.compile(_RUN_BEGINS).match)
+OWN_HISTORY = OwnKind("a history saved by raft_lab", re.compile(_HISTORY_BEGINS).match)
+OWN_PAGE = OwnKind("a web page saved by raft_lab", re.compile(_PAGE_BEGINS).match)
+OWN_PICTURE = OwnKind("a picture saved by raft_lab", re.compile(_PICTURE_BEGINS).match)
+
 _TEXTS = {  # by how they begin
-    r'\{\s*"format":\s*"raft_lab trace"': FileKind(
-        RUN, "Open it with Cluster.load(path); check_linearizable(cluster) then checks its history"
-    ),
-    r'\{\s*"format":\s*"raft_lab history"': FileKind(
+    _RUN_BEGINS: FileKind(RUN, "Open it with Cluster.load(path); check_linearizable(cluster) then checks its history"),
+    _HISTORY_BEGINS: FileKind(
         "a history of clients' operations",
         f"Check it with {own_name()} check-history, or open it with History.load(path)",
     ),

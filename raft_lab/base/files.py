@@ -1,4 +1,4 @@
-"""Reading files with clear errors, and writing them atomically."""
+"""Reading files with clear errors, and writing them atomically, but never over another kind of file."""
 
 import contextlib
 import glob
@@ -7,15 +7,18 @@ import os
 import stat
 import sys
 import time
+from collections.abc import Iterator
+from functools import partial
 from os import PathLike
 from pathlib import Path
 
 from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import TraceError
-from raft_lab.base.file_kinds import SHARE_LINE, kind_of, why_not_text
+from raft_lab.base.file_kinds import OWN_RUN, SHARE_LINE, OwnKind, kind_of, why_not_text
 
 MAX_FILE_BYTES = 512 * 2**20  # larger files are neither read nor written (in bytes)
 
+_BEGINNING_BYTES = 4096  # how much of a file is read to tell its kind
 _OLDEST_DRAFT_S = 24 * 3600  # an older draft was abandoned
 _DRAFT_SUFFIX_LENGTH = 8  # how many random characters the name of a draft has
 
@@ -111,10 +114,64 @@ def _refuse_large(size: int) -> None:
         raise Unreadable(f"it is larger than {MAX_FILE_BYTES // 2**20} MiB")
 
 
-def write_whole(path: str | PathLike[str], text: str | bytes) -> Path:
+def write_own(path: str | PathLike[str], text: str, kind: OwnKind, *, is_private: bool = False) -> Path:
+    """Write a file that a user has named, as `write_whole` does, unless `refuse_to_replace` raises its error."""
+    refuse_to_replace(path, kind)
+    return write_whole(path, text, is_private=is_private)
+
+
+def refuse_to_replace(path: str | PathLike[str], kind: OwnKind) -> None:
+    """Check that a file is new, empty, a stream, or of the kind that will be written. Call this before long work.
+
+    Raises:
+        TraceError: it is another kind of file, or cannot be written. Or a run would get the name of a page or picture.
+    """
+    file = file_named(path)
+    if kind is OWN_RUN and file.suffix.lower() in (".html", ".htm", ".svg", ".png"):
+        raise TraceError(
+            f"a run is saved as JSON, so name its file 'run.json', not {str(file)!r}. "
+            "For a web page, use cluster.lab().save_html('run.html'), and for a picture, save_svg('run.svg')"
+        )
+    with _explaining_failure(file):
+        if is_stream(file):
+            return
+        if why := why_not_written(file, size=0):
+            raise TraceError(f"{file} cannot be written: {why}")
+        refuse_unwritable(file)
+        if not file.exists():
+            return
+        with file.open("rb") as existing:
+            beginning = existing.read(_BEGINNING_BYTES)
+    is_blank = len(beginning) < _BEGINNING_BYTES and not beginning.strip()
+    if not is_blank and not kind.matches(beginning.decode("utf-8-sig", errors="replace")):
+        raise TraceError(
+            f"{file} already exists, and is not {kind.description}. It was left as it is. "
+            "Name another file, or delete this one first"
+        )
+
+
+def is_stream(file: Path) -> bool:
+    """Return whether this is a name such as /dev/stdout or /dev/null, which is written to, and never replaced."""
+    return _descriptor_of(file) is not None or os.path.realpath(file) == os.path.realpath(os.devnull)
+
+
+def _descriptor_of(file: Path) -> int | None:
+    """Return the descriptor under which the shell has already opened a file for our output, or None."""
+    if file.parent == Path("/dev/fd") and file.name.isdecimal():  # as in `-o >(gzip)`
+        return int(file.name)
+    for descriptor in (1, 2):
+        with contextlib.suppress(OSError):
+            status = file.stat()
+            if status.st_ino and os.path.samestat(status, os.fstat(descriptor)):  # 0 means that it has no number
+                return descriptor
+    return None
+
+
+def write_whole(path: str | PathLike[str], text: str | bytes, *, is_private: bool = False) -> Path:
     """Write `text` to `path` and return the path. If that fails, an earlier file stays as it was.
 
-    A symbolic link stays, and the file that it points to is written. An earlier file keeps its permissions.
+    This replaces any file, so use `write_own` if a user has named it. A symbolic link stays, and the file that it
+    points to is written. An earlier file keeps its permissions, unless `is_private` keeps other users out.
 
     Raises:
         TraceError: the text is too large, or the file cannot be written.
@@ -123,14 +180,31 @@ def write_whole(path: str | PathLike[str], text: str | bytes) -> Path:
     target = Path(os.path.realpath(path))
     # Names of files in another encoding can contain half a character.
     data = text if isinstance(text, bytes) else text.encode(errors="backslashreplace")
-    try:
-        if why := why_not_written(target, len(data)):
+    with _explaining_failure(path):
+        if is_stream(path):
+            _write_to_stream(path, data)
+        elif why := why_not_written(target, len(data)):
             raise TraceError(f"{path} cannot be written: {why}")
-        _write_through_draft(target, data)
+        else:
+            _write_through_draft(target, data, is_private)
+    return path
+
+
+@contextlib.contextmanager
+def _explaining_failure(file: Path) -> Iterator[None]:
+    try:
+        yield
     except (OSError, UnicodeEncodeError) as error:
         cause = getattr(error, "strerror", None) or error
-        raise TraceError(f"{path} cannot be written: {cause} ({target.parent})"[:600]) from None
-    return path
+        raise TraceError(f"{file} cannot be written: {cause} ({file.absolute().parent})"[:600]) from None
+
+
+def _write_to_stream(file: Path, data: bytes) -> None:
+    """Write after what was printed so far. Opening /dev/stdout again would empty a file that `>>` appends to."""
+    if (descriptor := _descriptor_of(file)) is not None:
+        sys.stdout.flush()
+        with os.fdopen(descriptor, "wb", closefd=False) as stream:
+            stream.write(data)
 
 
 def relative_path(path: Path, start: Path) -> str:
@@ -149,14 +223,14 @@ def why_not_written(target: Path, size: int) -> str:
     return ""
 
 
-def _write_through_draft(target: Path, data: bytes) -> None:
+def _write_through_draft(target: Path, data: bytes, is_private: bool) -> None:
     """Write a hidden file beside `target`, and rename it once it is on disk. So the target is never half written."""
     prefix = f".{target.name[:40]}."
     _remove_old_drafts(target.parent, prefix)
     draft = target.with_name(prefix + os.urandom(_DRAFT_SUFFIX_LENGTH // 2).hex())
     try:
-        with draft.open("xb") as file:
-            if target.exists():
+        with open(draft, "xb", opener=partial(os.open, mode=0o600 if is_private else 0o666)) as file:
+            if target.exists() and not is_private:
                 draft.chmod(target.stat().st_mode & 0o777)
             file.write(data)
             file.flush()
