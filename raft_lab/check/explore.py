@@ -20,6 +20,7 @@ from raft_lab.check.search.moves import Bounds, refused_bounds
 from raft_lab.check.search.raft_system import RaftSystem
 from raft_lab.check.search.renaming import symmetries
 from raft_lab.check.search.search import NOWHERE, Search, Stop
+from raft_lab.check.witnesses import REWRITES
 from raft_lab.raft import Command, Server, base
 from raft_lab.raft.state import REBUILDS_UP_TO
 from raft_lab.sim import Action, Cluster, Violation
@@ -127,6 +128,9 @@ class Report(Value):
 
     def _result(self) -> str:
         finding = self.counterexample or self.failure or self.found  # a search ends with at most one of these
+        if self.counterexample and self.counterexample._may_blame_a_witness():
+            doubt = f"Undecided: {REWRITES}. To search for harm to clients, use fuzz."
+            return f"{doubt}\n{finding}\n({self._effort()}.)"
         if finding:
             return f"{finding}\n({self._effort()}.)"
         lines = [self._nothing_is_broken(), *self._unreached]

@@ -3,7 +3,8 @@
 Most invariants say how Raft keeps its promises, and a changed Raft may keep them in another way. Harm is what no design
 may do: elect two leaders in a term, lose or replace a committed command, or give a client a wrong answer. So commands
 are compared here, and not their terms, the no-ops between them, or what the servers note about each other. And
-a read is stale only if the clients can tell; see `stale_reads.py`.
+a read is stale only if the clients can tell; see `stale_reads.py`. For entries that a class rewrites on purpose, see
+`witnesses.py`.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -11,6 +12,7 @@ from dataclasses import replace
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.check.stale_reads import Performed, what_clients_notice
+from raft_lab.check.witnesses import ABOUT_COPIES, rewrites_entries
 from raft_lab.raft import Applied, Command, Log, Noop, Server, State
 from raft_lab.raft.clients import ANSWERED, EXPIRED
 from raft_lab.raft.state import Answer, ReadDone, ReadRequest
@@ -91,11 +93,15 @@ class HarmCheck:
     ) -> Violation | None:
         """Return the harm that a step of the server `actor` has done to logs, data or answers, or None.
 
-        `whole_run` returns the run up to and with this step. It is only called if a read looks stale.
+        `whole_run` returns the run up to and with this step. It is only called if something looks like harm.
         """
         if actor not in after.servers or (after.servers is before.servers and not answers):
             return None
-        for harm in self._harms(before, after, after.servers[actor], answers):
+        state = after.servers[actor]
+        harms = [harm for harm in self._harms(before, after, state, answers) if harm.invariant in self._judged]
+        if any(harm.invariant in ABOUT_COPIES for harm in harms) and rewrites_entries(whole_run()):
+            harms = list(self._harms(before, after, state, answers, has_witnesses=True))
+        for harm in harms:
             if harm.invariant not in self._judged:
                 continue
             if harm.invariant != FRESH_READS:
@@ -104,45 +110,51 @@ class HarmCheck:
                 return replace(harm, reason=f"{harm.reason} The clients can tell: {noticed}")
         return None
 
-    def _harms(self, before: World, after: World, state: State, answers: Sequence[Answer]) -> Iterator[Violation]:
+    def _harms(
+        self, before: World, after: World, state: State, answers: Sequence[Answer], has_witnesses: bool = False
+    ) -> Iterator[Violation]:
         ghosts = after.ghosts
         for reason in election_safety(state, ghosts):
             yield Violation("Election Safety", str(reason), (ghosts.leader_of[state.current_term], state.id))
         has_new_commit = ghosts.committed is not before.ghosts.committed  # it can contradict any server
         for affected in after.servers.values() if has_new_commit else [state]:
-            yield from _lost_entries(affected, ghosts)
-        for violation in (*_wrong_data(state, after), *_wrong_answers(state, answers, after)):
+            yield from _lost_entries(affected, ghosts, has_witnesses)
+        for violation in (*_wrong_data(state, after, has_witnesses), *_wrong_answers(state, answers, after)):
             if not (self._has_own_sessions and _disputes_a_session(after)):
                 yield violation
 
 
-def _lost_entries(state: State, ghosts: Ghosts) -> Iterator[Violation]:
+def _lost_entries(state: State, ghosts: Ghosts, has_witnesses: bool) -> Iterator[Violation]:
     """Yield how a server commits or leads without a committed entry. A lost no-op alone harms nobody."""
     log, committed = state.log, ghosts.committed
-    for index in _differences(log, committed, min(state.commit_index, log.last_index, committed.last_index)):
+    for index in _differences(
+        log, committed, min(state.commit_index, log.last_index, committed.last_index), has_witnesses
+    ):
         yield Violation("State Machine Safety", committed_instead(state, committed, index), (state.id,))
     if state.is_leader:
-        for index in _differences(log, committed, ghosts.committed_by_term(state.current_term)):
+        for index in _differences(log, committed, ghosts.committed_by_term(state.current_term), has_witnesses):
             entry = committed.entry(index)
             if not isinstance(entry.value, Noop):
                 yield Violation("Leader Completeness", leads_without(state, committed, index), (state.id,), entry=entry)
 
 
-def _differences(log: Log, committed: Log, last: int) -> Iterator[int]:
-    """Yield the indexes up to `last` at which a log lacks the committed value, whatever its term."""
+def _differences(log: Log, committed: Log, last: int, has_witnesses: bool) -> Iterator[int]:
+    """Yield the indexes up to `last` at which a log lacks the committed value. For a witness, the term is enough."""
     if log.same_prefix(committed, last):
         return
     for index in range(max(log.first_index, committed.first_index), last + 1):
+        if has_witnesses and log.matches(index, committed.term(index)):
+            continue
         if index > log.last_index or log.entry(index).value != committed.entry(index).value:
             yield index
 
 
-def _wrong_data(state: State, world: World) -> Iterator[Violation]:
+def _wrong_data(state: State, world: World, has_witnesses: bool) -> Iterator[Violation]:
     ghosts, index = world.ghosts, state.last_applied
     if not ghosts.committed.snapshot.last_included_index <= index <= ghosts.committed.last_index:
         return
     expected = ghosts.machine(index).data
-    if state.machine.data != expected and not _reads_correctly(state, world):
+    if state.machine.data != expected and not _hides_its_data(state, world, has_witnesses):
         found = f"After entry {index}, {state.id} has the data {_data_in_words(state.machine.data)}"
         reason = f"{found}, but each committed command, applied once, gives {_data_in_words(expected)}."
         applied = range(ghosts.committed.first_index, index + 1)
@@ -151,12 +163,14 @@ def _wrong_data(state: State, world: World) -> Iterator[Violation]:
         yield Violation("State Is the Fold", reason, (state.id,))
 
 
-def _reads_correctly(state: State, world: World) -> bool:
-    """Return whether a local read gets the right data. A design may apply early or late, and hide that."""
+def _hides_its_data(state: State, world: World, may_refuse: bool) -> bool:
+    """Return whether a local read gets no wrong data. A design may apply early or late, and a witness may refuse."""
     try:
         answers = world.behaviour.step(state, ReadRequest("probe", "local"), 0).answers
     except HandlerError:
         return False
+    if may_refuse and not any(isinstance(answer, ReadDone) for answer in answers):
+        return True
     ghosts = world.ghosts
     known = range(ghosts.committed.snapshot.last_included_index, ghosts.committed.last_index + 1)
     reads = (answer for answer in answers if isinstance(answer, ReadDone) and answer.index in known)

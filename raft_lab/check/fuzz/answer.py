@@ -9,6 +9,7 @@ from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.severity import Severity
 from raft_lab.check.harm import HARMS
 from raft_lab.check.own_commands import HOW_TO_REACH_A_HANDLER
+from raft_lab.check.witnesses import REWRITES
 from raft_lab.sim.clauses.catalogue import reminder_of
 from raft_lab.sim.tape import ViolationKind
 
@@ -39,7 +40,7 @@ def verdict_of(report: "FuzzReport") -> str:
     severity = None if worst is None else worst._severity
     if severity is Severity.HARM:
         return NOT_SAFE
-    if severity is Severity.STANDSTILL:
+    if severity is Severity.STANDSTILL and not report._rewrites_entries:
         return GETS_STUCK
     if _why_undecided(report):
         return UNDECIDED
@@ -73,6 +74,8 @@ def answer_in_words(report: "FuzzReport") -> str:
     assert worst is not None
     what = _why_undecided(report) if verdict == UNDECIDED else _what_happens(worst)
     caveats = [_NO_OP_TAKEN_AWAY] if worst._lacks_no_op else []
+    if verdict == UNDECIDED and worst._severity is Severity.STANDSTILL:
+        caveats.append(f"The class also gets stuck: {_what_happens(worst)}.")
     lines = [f"{verdict}: {what}{_conditions(worst)}.", *caveats, *report._slips, ""]
     lines += _run_in_lines(worst.counterexample) if worst.counterexample else [str(worst)]
     if verdict == GETS_STUCK and _NEEDS_CHECK_QUORUM in report._struck_clauses:
@@ -95,6 +98,8 @@ def _why_undecided(report: "FuzzReport") -> str:
         return report.failure
     if worst is not None and worst._severity is Severity.FAILURE:
         return "the code fails before anyone can tell"
+    if report._rewrites_entries:
+        return f"no run harmed a client; {REWRITES}"
     if worst is not None and not worst.follows_lead:
         return "a run breaks one of Raft's inner rules, and stops there without searching for harm"
     if worst is not None and worst._severity is Severity.DOUBT:
