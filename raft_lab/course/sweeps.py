@@ -205,9 +205,10 @@ class Sweep(Value):
 
         import plotly.graph_objects as go
 
+        from raft_lab.view.chart_text import as_text
         from raft_lab.view.charts import on_any_page
 
-        figure: Any = go.Figure(layout={"title": title, "height": 380})
+        figure: Any = go.Figure(layout={"title": as_text(title), "height": 380})
         for setting, style in zip(self.settings, cycle(_STYLES)):
             _add_line(figure, setting, self._trials_with(setting), style)
         figure.update_xaxes(title="milliseconds", rangemode="tozero")

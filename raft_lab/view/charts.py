@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from raft_lab.base.browser import on_a_page
 from raft_lab.sim import Cluster, Step
 from raft_lab.view import palette, plain_charts
+from raft_lab.view.chart_text import as_text, keep_data_as_text
 from raft_lab.view.plain_charts import LINE_COLOURS as LINE_COLOURS
 from raft_lab.view.tables import commit_times
 
@@ -23,7 +24,8 @@ def styled(figure: "go.Figure", *, never: str = "") -> "go.Figure":
 
     The copy is readable in light and dark notebooks, and 380 pixels high unless you chose a height. Groups that have
     plotly's default colours get colours that colour-blind readers can tell apart, and each gets its own marker, dash or
-    pattern. Other figures and plotly's defaults do not change.
+    pattern. Names and other data stay text, even if they look like HTML or a formula; titles keep their markup. Other
+    figures and plotly's defaults do not change.
 
     Args:
         figure: any plotly figure, such as one of `plotly.express`.
@@ -47,7 +49,7 @@ def styled(figure: "go.Figure", *, never: str = "") -> "go.Figure":
     import plotly.graph_objects as go
     from plotly.basedatatypes import BaseFigure
 
-    from raft_lab.view.figure import restyle_groups, reword_facets
+    from raft_lab.view.figure import Figure, restyle_groups, reword_facets
     from raft_lab.view.unfinished import add_lanes
 
     if figure is None:
@@ -55,13 +57,15 @@ def styled(figure: "go.Figure", *, never: str = "") -> "go.Figure":
     if not isinstance(figure, BaseFigure):
         raise TypeError(f"styled takes a plotly figure, such as px.strip(table, x=…), not a {type(figure).__name__}")
     copy: Any = go.Figure(figure)
+    if not isinstance(figure, Figure):  # the data of our own figures is already escaped
+        keep_data_as_text(copy)
     for frame in (copy, *copy.frames):  # an animation has frames
         restyle_groups(frame)
     reword_facets(copy)
     if never:
-        add_lanes(copy, never)
+        add_lanes(copy, as_text(never))
     copy.layout.height = copy.layout.height or _LOOK["styled"]["height"]
-    result = on_any_page(copy)
+    result = _in_our_look(copy)
     result.update_layout(template_data=_LOOK["styled"]["traces"])
     return result
 
@@ -73,8 +77,13 @@ def on_any_page(figure: Any) -> "go.Figure":
     readable on both light and dark pages.
 
     Args:
-        figure: any plotly figure. Its layout is changed, too.
+        figure: any plotly figure. It is changed, too: its data is escaped, so that names stay text.
     """
+    keep_data_as_text(figure)
+    return _in_our_look(figure)
+
+
+def _in_our_look(figure: Any) -> "go.Figure":
     from raft_lab.view.figure import Figure
 
     figure.layout.template = _template()
@@ -309,7 +318,8 @@ def bars(rows: Iterable[Mapping[str, Any]], *, x: str, y: str, group: str) -> "g
 
     import plotly.graph_objects as go
 
-    figure: Any = go.Figure(layout={"barmode": "group", "height": 360, "xaxis_title": x, "yaxis_title": y})
+    figure: Any = go.Figure(layout={"barmode": "group", "height": 360})
+    figure.update_layout(xaxis_title=as_text(x), yaxis_title=as_text(y))
     for name, heights in groups.items():
         figure.add_bar(name=name, x=list(heights), y=list(heights.values()))
     return on_any_page(figure)

@@ -99,6 +99,7 @@ ADVANCED = (
     "sim/saved/own_reading.py",
     "sim/saved/values_of_1_7.py",
     "sim/scenarios/relatives.py",
+    "view/chart_text.py",
     "view/charts.py",
     "view/charts.toml",
     "view/data_frames.py",
