@@ -156,6 +156,11 @@ def test_a_text_is_shown_as_it_was_written(text):
     assert as_shown(markdown.table(["Text"], [[markdown.inline(text)]])) == f"Text {text}"
 
 
+def test_no_page_shows_the_source_of_a_number():
+    source = re.compile(r"\{[a-z_]+(\.\w+)*\._?[A-Z][\w.]*\}|\{[\w/]+\.(py|js): ")
+    assert [name for name, text in generated_pages().items() if source.search(text)] == []
+
+
 def test_no_two_anchors_of_a_page_are_alike():
     for name, text in generated_pages().items():
         anchors = Counter(re.findall(r'<a id="([^"]+)">', text))

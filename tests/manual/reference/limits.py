@@ -20,15 +20,24 @@ does not do."""
 def page() -> list[str]:
     blocks = [OPENING]
     for section in tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))["section"]:
-        rows = [(what, with_numbers(limit), beyond) for what, limit, beyond in section["rows"]]
-        blocks += [f"## {section['title']}", section.get("text", ""), md.table(["What", "Limit", "Beyond it"], rows)]
+        rows = [(filled_in(what), with_numbers(limit), filled_in(beyond)) for what, limit, beyond in section["rows"]]
+        blocks += [
+            f"## {section['title']}",
+            filled_in(section.get("text", "")),
+            md.table(["What", "Limit", "Beyond it"], rows),
+        ]
     return blocks
 
 
 def with_numbers(limit: str) -> str:
-    """Return the text with the code's number in place of each source."""
+    """Return a limit with its numbers, all of which must come from the code."""
     assert not re.search(r"\d", SOURCE_AND_UNIT.sub("", limit)), f"name the source of each number in {limit!r}"
-    return SOURCE_AND_UNIT.sub(lambda found: f"{number_at(found[1], found[2]):,.12g}{found[2]}", limit)
+    return filled_in(limit)
+
+
+def filled_in(text: str) -> str:
+    """Return the text with the code's number in place of each source."""
+    return SOURCE_AND_UNIT.sub(lambda found: f"{number_at(found[1], found[2]):,.12g}{found[2]}", text)
 
 
 def number_at(source: str, unit: str) -> float:
