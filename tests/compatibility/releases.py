@@ -24,6 +24,7 @@ RELEASES = (
     "1a327280",
     "e51caf33",
     "0a8dc8af",
+    "69739038",
 )
 """The oldest comes first."""
 
