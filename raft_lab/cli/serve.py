@@ -11,9 +11,10 @@ import threading
 import warnings
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.files import refuse_to_replace
 from raft_lab.base.terminal import shell_command
 from raft_lab.cli.argument_types import Commands, whole_number
 from raft_lab.cli.output import complain, say
@@ -56,8 +57,14 @@ def add_command(commands: Commands) -> None:
         "--etcd-port",
         type=_PORT,
         metavar="N",
-        help="open etcd to all users of this machine, from this port on (default: private sockets only; 0: any)",
+        help="also serve etcd over TCP, from this port on (default: private sockets only; 0: any)",
     )
+    for parser in (etcd, kubernetes, real):
+        parser.add_argument(
+            "--all-users",
+            action="store_true",
+            help="admit all users of this machine to the ports (default on Linux: only you and root)",
+        )
 
 
 def _add_common_arguments(parser: argparse.ArgumentParser, default_port: int, port_help: str) -> None:
@@ -97,7 +104,7 @@ def _serve_etcd(options: argparse.Namespace) -> None:
             if len(cluster.servers) != options.servers:
                 say(f"This continues the cluster of {len(cluster.servers)} servers in {options.data_dir}.")
         stop = stack.enter_context(_orderly_stop())
-        endpoints = stack.enter_context(etcd(cluster, port=options.port, host=options.host, journal=journal))
+        endpoints = stack.enter_context(etcd(cluster, journal=journal, **_access(options)))
         _wait_for_leader(stop, endpoints.live)
 
         place = options.data_dir or "memory"
@@ -109,10 +116,10 @@ def _serve_etcd(options: argparse.Namespace) -> None:
 
 
 def _serve_kubernetes(options: argparse.Namespace) -> None:
-    from raft_lab.tools.serve.kubernetes_api.kubeconfig import check_replaceable
+    from raft_lab.tools.serve.kubernetes_api.kubeconfig import OWN_KUBECONFIG
 
     if options.kubeconfig is not None:
-        check_replaceable(options.kubeconfig)  # before a cluster starts, or an etcd is contacted
+        refuse_to_replace(options.kubeconfig, OWN_KUBECONFIG)  # before a cluster starts, or an etcd is contacted
     if options.etcd:
         _serve_kubernetes_on_etcd(options)
     else:
@@ -126,7 +133,7 @@ def _serve_kubernetes_on_new_cluster(options: argparse.Namespace) -> None:
     with (
         _orderly_stop() as stop,
         living(_new_cluster(options.servers)) as live,
-        Kubernetes(live, port=options.port, host=options.host, kubeconfig=options.kubeconfig) as api,
+        Kubernetes(live, kubeconfig=options.kubeconfig, **_access(options)) as api,
     ):
         _wait_for_leader(stop, live)
         _announce_kubernetes(api.url, api.kubeconfig, store=f"a Raft cluster of {options.servers} servers")
@@ -137,10 +144,7 @@ def _serve_kubernetes_on_etcd(options: argparse.Namespace) -> None:
     from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
 
     client = _connect(options.etcd)
-    with (
-        _orderly_stop() as stop,
-        Kubernetes(client, port=options.port, host=options.host, kubeconfig=options.kubeconfig) as api,
-    ):
+    with _orderly_stop() as stop, Kubernetes(client, kubeconfig=options.kubeconfig, **_access(options)) as api:
         _announce_kubernetes(api.url, api.kubeconfig, store=f"the etcd at {options.etcd}")
         wait(stop, live=None)
 
@@ -150,7 +154,7 @@ def _run_real_kubernetes(options: argparse.Namespace) -> None:
     from raft_lab.tools.serve.control_plane.programs import how_to_get_them
     from raft_lab.tools.serve.control_plane.running import ControlPlane
 
-    control_plane = ControlPlane(KVServer, options.etcd_port)
+    control_plane = ControlPlane(KVServer, options.etcd_port, options.all_users)
     if not control_plane.has_controllers:
         say(f"kube-controller-manager is missing, so a deployment will get no pods.\n{how_to_get_them()}\n")
     say_once = functools.cache(lambda step: say(f"Waiting while {step}…"))
@@ -162,6 +166,10 @@ def _run_real_kubernetes(options: argparse.Namespace) -> None:
         _suggest(f"{kubectl}\n\nTo see their keys in etcd:\n\n{etcdctl}", "KUBECONFIG", str(control_plane.kubeconfig))
         while not stop.wait(_POLL_INTERVAL_S):
             control_plane.check()
+
+
+def _access(options: argparse.Namespace) -> dict[str, Any]:
+    return {"port": options.port, "host": options.host, "all_users": options.all_users}
 
 
 def _new_cluster(servers: int) -> "Cluster":

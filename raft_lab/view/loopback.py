@@ -11,6 +11,7 @@ from typing import Any
 import traitlets
 
 from raft_lab.base.browser import refuse_in_browser
+from raft_lab.base.peers import can_tell_users, is_from_owner
 from raft_lab.view.assets import bundle
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Widget
@@ -35,7 +36,7 @@ class PageWidget(Widget):
     _server: ThreadingHTTPServer | None = None
 
     def serve(self, port: int = 0) -> str:
-        """Also serve the page to browsers on this machine, until `close()` is called.
+        """Also serve the page to browsers on this machine, until `close()` is called. Linux refuses other users.
 
         Args:
             port: the port to listen on; 0 picks a free one. It is ignored if the page is already being served.
@@ -54,6 +55,7 @@ class PageWidget(Widget):
                 widget = self
 
             self._server = ThreadingHTTPServer((LOOPBACK, port), Handler)
+            Handler.is_private = can_tell_users(self._server.socket)
             threading.Thread(target=self._server.serve_forever, daemon=True).start()
         return f"http://{LOOPBACK}:{self._server.server_port}/"
 
@@ -81,12 +83,15 @@ class PageWidget(Widget):
 
 class _Handler(BaseHTTPRequestHandler):
     widget: PageWidget
+    is_private: bool
 
     def do_GET(self) -> None:
         """Send the page or its changes. Refuse other host names, which a foreign website can make a browser send."""
         host_name, _, _ = self.headers.get("Host", "").rpartition(":")
         if host_name not in (LOOPBACK, "localhost"):
             self.send_error(403, "This page is available only on the machine that serves it")
+        elif self.is_private and not is_from_owner(self.connection):
+            self.send_error(403, "This page belongs to another user of this machine")
         elif self.path == "/":
             self._respond("text/html; charset=utf-8", self._page())
         elif self.path == "/events":

@@ -1,6 +1,9 @@
 """`raft-lab serve etcd --data-dir`: what a client was told is done is there, whenever the process was killed."""
 
 import contextlib
+import os
+import shutil
+import signal
 import sqlite3
 import subprocess
 import sys
@@ -189,3 +192,69 @@ def test_what_is_no_journal_is_refused_in_a_sentence(tmp_path):
     assert done.returncode == 1
     assert done.stderr.startswith("raft-lab: ")
     assert "Traceback" not in done.stderr
+
+
+needs_posix = pytest.mark.skipif(os.name == "nt", reason="Windows has neither these modes nor these signals")
+
+
+def modes_in(folder):
+    return {path.name: path.stat().st_mode & 0o777 for path in (folder, *folder.iterdir())}
+
+
+@needs_posix
+def test_a_data_folder_is_private_even_if_an_earlier_version_made_it(tmp_path):
+    folder = tmp_path / "data"
+    for _ in range(2):
+        with Journal(folder) as journal:
+            journal.open(Cluster(1, server=KVServer))
+            assert modes_in(folder) == {"data": 0o700, FILE: 0o600, f"{FILE}-wal": 0o600}
+        folder.chmod(0o755)
+        (folder / FILE).chmod(0o644)
+
+
+@needs_posix
+@pytest.mark.parametrize("use", ["current", "has other files"])
+def test_a_folder_with_another_use_keeps_its_mode(tmp_path, monkeypatch, use):
+    tmp_path.chmod(0o755)
+    if use == "current":
+        monkeypatch.chdir(tmp_path)
+    else:
+        (tmp_path / "notes.md").touch()
+    with Journal(tmp_path):
+        modes = modes_in(tmp_path)
+    assert (modes[tmp_path.name], modes[FILE]) == (0o755, 0o600)
+
+
+@needs_posix
+@pytest.mark.parametrize("stop", [signal.SIGINT, signal.SIGTERM])
+def test_a_clean_stop_leaves_one_complete_file(tmp_path, stop):
+    with Served(tmp_path) as served:
+        served.ask("KV/Put", key=b"x", value=b"1")
+        served.process.send_signal(stop)
+        assert served.process.wait(LONG) == 0
+    assert [path.name for path in tmp_path.iterdir()] == [FILE]
+    with Served(tmp_path) as served:
+        assert served.ask("KV/Range", key=b"x").kvs[0].value == b"1"
+
+
+def test_a_copy_without_the_latest_changes_is_refused(tmp_path):
+    original, copy = tmp_path / "original", tmp_path / "copy"
+    with Served(original, "--servers", "1") as served:
+        for _ in range(250):  # past a checkpoint
+            served.ask("KV/Put", key=b"x", value=b"1")
+        served.process.kill()
+    copy.mkdir()
+    shutil.copy(original / FILE, copy)
+    for _ in range(2):
+        with pytest.raises(JournalError, match="-wal is missing"):
+            Journal(copy)
+
+    (copy / f"{FILE}-wal").touch()  # as the message advises
+    with Journal(copy) as journal:
+        assert journal.open(Cluster(3, server=KVServer)).servers == ("S1",)
+
+    with contextlib.closing(sqlite3.connect(original / FILE)) as other_program:
+        other_program.execute("SELECT * FROM about")
+    assert [path.name for path in original.iterdir()] == [FILE]  # it has moved the changes into the file
+    with Served(original) as served:
+        assert served.ask("KV/Range", key=b"x").kvs[0].version == 250

@@ -1,6 +1,7 @@
 """The file for kubectl replaces only an empty file, or one that raft_lab has written."""
 
 import json
+import os
 from pathlib import Path
 
 import pytest
@@ -80,7 +81,7 @@ def test_an_empty_file_or_one_of_ours_is_replaced(name: str, tmp_path: Path) -> 
 def test_any_other_file_stays_as_it_is(name: str, tmp_path: Path) -> None:
     file = tmp_path / "config"
     file.write_bytes(PRECIOUS[name])
-    with pytest.raises(RaftLabError, match="already exists, and raft_lab did not write it"):
+    with pytest.raises(RaftLabError, match="already exists, and is not a kubeconfig"):
         write_kubeconfig(file, URL)
     assert file.read_bytes() == PRECIOUS[name]
 
@@ -114,3 +115,11 @@ def test_the_command_refuses_before_anything_starts(
     assert main(["serve", "kubernetes", "--kubeconfig", str(precious), *more]) != 0
     assert f"{precious} already exists" in capsys.readouterr().err
     assert precious.read_bytes() == PRECIOUS["another cluster"]
+
+
+@pytest.mark.skipif(os.name == "nt", reason="Windows has no such modes")
+def test_only_its_owner_may_read_it(tmp_path: Path) -> None:
+    file = tmp_path / "config"
+    for _ in range(2):  # the second time, it replaces one that all could read
+        assert write_kubeconfig(file, URL).stat().st_mode & 0o777 == 0o600
+        file.chmod(0o644)

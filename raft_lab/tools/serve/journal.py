@@ -3,12 +3,17 @@
 All servers run in one process and crash together, so one transaction can save them all. It is written before any client
 hears about the changes. Entries with the same index and term are identical (Log Matching, section 5.3), so each is
 stored once for all logs that contain it. A removed server keeps only its term, vote and name, which is not reused.
+
+SQLite appends changes to a second file, the WAL. It moves them to the main file at a checkpoint, and when it closes.
+While we run, the main file alone is marked as incomplete, and the WAL takes that mark back. So a copy that lacks its
+WAL is noticed, and any program that closes the database properly leaves one unmarked file.
 """
 
 import contextlib
 import functools
 import json
 import sqlite3
+import stat
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import NamedTuple
@@ -23,6 +28,7 @@ from raft_lab.sim.world import World
 FILE = "raft-lab.sqlite3"
 VERSION = 1
 SNAPSHOT_EVERY = 10_000  # log entries between snapshots. A snapshot contains the whole store, so it should be rare.
+_WRITES_PER_CHECKPOINT = 200  # about as often as SQLite would make one
 
 # about      the version of this format, and the cluster's time
 # servers    `place` is the server's place in the order of all servers. `snapshot` is the last index in its snapshot, or
@@ -57,22 +63,26 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
     """The file in which a cluster is saved. Use it in a `with`; no other process can open it meanwhile.
 
     Args:
-        folder: the folder for the file. It is created if necessary.
+        folder: the folder for the file. It is created if necessary. Only you may read the file. The folder becomes
+            private, too, unless it is the current one or has other files.
 
     Attributes:
         path: the file.
         peers: the members' peer URLs that clients have set.
 
     Raises:
-        JournalError: the file cannot be opened, or another process is using it.
+        JournalError: the file cannot be opened, was copied without its `-wal` file, or another process is using it.
     """
 
     def __init__(self, folder: Path) -> None:
         self.path = Path(folder) / FILE
         self.peers: dict[str, tuple[str, ...]] = {}
         self._saved: dict[str, Disk | None] = {}  # what the file has for each server; None if the server was removed
+        self._writes = 0
+        wal = Path(f"{self.path}-wal")
         try:
-            self.path.parent.mkdir(parents=True, exist_ok=True)
+            _create_privately(self.path)
+            has_wal = wal.exists()
             self._db = sqlite3.connect(self.path, isolation_level=None, check_same_thread=False, timeout=0.2)
         except (OSError, sqlite3.Error) as error:
             raise JournalError(f"{self.path} cannot be opened: {error}") from None
@@ -81,10 +91,20 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
             self._db.execute("PRAGMA journal_mode = WAL")
             self._db.execute("PRAGMA synchronous = FULL")
             self._db.execute("PRAGMA fullfsync = ON")  # otherwise macOS may leave data in the disk's cache
+            self._db.execute("PRAGMA wal_autocheckpoint = 0")
             self._db.executescript(f"BEGIN IMMEDIATE;{_TABLES}COMMIT;")
-        self._identities = {path: _identity(path) for path in (self.path, Path(f"{self.path}-wal"))}
+            (is_incomplete,) = self._db.execute("PRAGMA user_version").fetchone()
+        if is_incomplete and not has_wal:
+            self._db.close()
+            raise JournalError(
+                f"{wal} is missing, and has the latest changes. Copy it, too. "
+                "To start without these changes, create an empty file of that name"
+            )
+        self._identities = {path: _identity(path) for path in (self.path, wal)}
 
     def __exit__(self, *_: object) -> None:
+        with contextlib.suppress(sqlite3.Error):
+            self._db.execute("PRAGMA user_version = 0")  # a checkpoint may have failed halfway
         self._db.close()
 
     def open(self, fresh: Cluster) -> Cluster:
@@ -136,6 +156,9 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
             return
 
         with self._as_journal_errors(), self._db:  # the connection commits at the end, or rolls back after an error
+            if self._writes % _WRITES_PER_CHECKPOINT == 0:
+                self._db.executescript("PRAGMA user_version = 1; PRAGMA wal_checkpoint; PRAGMA user_version = 0;")
+            self._writes += 1
             self._db.execute("BEGIN IMMEDIATE")
             self._write_servers(new_disks, world)
             peer_rows = [(name, json.dumps(urls)) for name, urls in new_peers.items()]
@@ -256,6 +279,21 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
         except sqlite3.Error as error:
             reason = "another process is using it" if "locked" in str(error) else str(error)
             raise JournalError(f"{self.path}: {reason}") from None
+
+
+def _create_privately(file: Path) -> None:
+    """Create the file and its folder if necessary, and keep other users out. SQLite gives new files the same mode."""
+    folder = file.parent
+    folder.mkdir(0o700, parents=True, exist_ok=True)
+    if not file.exists():
+        file.touch(0o600)
+    ours = {path for path in folder.iterdir() if path.name in (FILE, f"{FILE}-wal", f"{FILE}-shm")}
+    with contextlib.suppress(PermissionError):  # some disks have no modes, and only its owner may change a file's
+        for path in ours:
+            path.chmod(0o600)
+        is_shared = folder.stat().st_mode & stat.S_ISVTX  # as /tmp is
+        if ours == set(folder.iterdir()) and not is_shared and not folder.samefile("."):
+            folder.chmod(0o700)
 
 
 def _not_members(states: Mapping[str, State]) -> frozenset[str]:

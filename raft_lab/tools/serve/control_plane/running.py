@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Literal, NamedTuple
 
 from raft_lab import Cluster, RaftLabError, Server
+from raft_lab.base.files import write_whole
 from raft_lab.base.terminal import shell_command
 from raft_lab.base.words import names
 from raft_lab.kv import EtcdError, KVServer, Range
@@ -62,6 +63,7 @@ class ControlPlane:
     Args:
         server: the class of etcd's servers.
         etcd_port: the first of three TCP ports for etcd, or 0 for any. Without it, etcd has only private sockets.
+        all_users: whether these ports also admit the other users of this machine.
 
     Attributes:
         cluster: etcd's three servers.
@@ -75,7 +77,7 @@ class ControlPlane:
         MissingLibrary: a package is not installed.
     """
 
-    def __init__(self, server: type[Server], etcd_port: int | None = None) -> None:
+    def __init__(self, server: type[Server], etcd_port: int | None = None, all_users: bool = False) -> None:
         _check_is_etcd(server)
         from raft_lab.tools.serve.etcd_api.endpoints import HIGHEST_PORT, check_port  # it needs the extra `serve`
 
@@ -84,6 +86,7 @@ class ControlPlane:
             if etcd_port > HIGHEST_PORT - 2:
                 raise CannotStart(f"etcd needs three ports in a row, so the first must be at most {HIGHEST_PORT - 2}.")
         self._etcd_port = etcd_port
+        self._all_users = all_users
         self._paths = find_programs()
         self.has_controllers = CONTROLLER_MANAGER in self._paths
         self.cluster = Cluster(3, server=server, timing=AS_ETCD)
@@ -132,7 +135,8 @@ class ControlPlane:
         self.live = sockets.live
         self._owners_endpoints = sockets
         if self._etcd_port is not None:
-            self._owners_endpoints = self._closing.enter_context(etcd(self.live, port=self._etcd_port))
+            ports = etcd(self.live, port=self._etcd_port, all_users=self._all_users)
+            self._owners_endpoints = self._closing.enter_context(ports)
         return list(sockets)
 
     def _wait_for_raft(self, report: Callable[[str], None]) -> None:
@@ -205,9 +209,9 @@ class ControlPlane:
         token = secrets.token_hex()
         certificates = self._folder / "certificates"  # the API server makes them, with a key that can also sign tokens
         tokens = self._folder / "tokens.csv"
-        tokens.write_text(f"{token},student,1,system:masters\n", encoding="utf-8")
+        write_whole(tokens, f"{token},student,1,system:masters\n", is_private=True)
         config = _kubeconfig(f"https://{HERE}:{port}", certificates / "apiserver.crt", token)
-        self.kubeconfig.write_text(config, encoding="utf-8")
+        write_whole(self.kubeconfig, config, is_private=True)
         flags = {
             "etcd-servers": ",".join(etcd_urls),
             "bind-address": HERE,

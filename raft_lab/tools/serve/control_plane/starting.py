@@ -16,7 +16,9 @@ _FAILED_ITS_CHECK = "Your Raft has failed its last check."
 _panels: list[KubernetesPanel] = []  # the one that runs, if any
 
 
-def real_kubernetes(server: type[Server] = KVServer, *, etcd_port: int | None = None) -> KubernetesPanel | None:
+def real_kubernetes(
+    server: type[Server] = KVServer, *, etcd_port: int | None = None, all_users: bool = False
+) -> KubernetesPanel | None:
     """Start the unmodified kube-apiserver and two kube-schedulers, with three of the lab's servers as their etcd.
 
     Make this the last line of a cell. Its panel tries to sell seat 14 twice. It also runs kubectl and etcdctl, crashes
@@ -26,8 +28,9 @@ def real_kubernetes(server: type[Server] = KVServer, *, etcd_port: int | None = 
 
     Args:
         server: the class of etcd's servers. For a Raft of your own, give `as_server(Raft, KVServer)`.
-        etcd_port: also serve etcd on 127.0.0.1, at this port and the next two; 0 means any free ports. Every user of
-            this machine can then read and change the data. By default, etcd has only sockets in a private folder.
+        etcd_port: also serve etcd on 127.0.0.1, at this port and the next two; 0 means any free ports. By default,
+            etcd has only sockets in a private folder.
+        all_users: let the other users of this machine use those ports, too. By default, Linux admits only you and root.
 
     Returns:
         The panel. Its `cluster` has etcd's servers, its `kubeconfig` is a file for other clients, and `close()` stops
@@ -42,7 +45,7 @@ def real_kubernetes(server: type[Server] = KVServer, *, etcd_port: int | None = 
     """
     refuse_in_browser("start other programs", "Install raft_lab on your machine for this, or open it on Binder.")
     try:
-        control_plane = ControlPlane(server, etcd_port)
+        control_plane = ControlPlane(server, etcd_port, all_users)
     except (CannotStart, MissingLibrary) as refusal:
         print(refusal)  # noqa: T201  an error would stop Run All
         return None

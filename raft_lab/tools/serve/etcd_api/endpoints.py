@@ -47,9 +47,10 @@ class Endpoints(Sequence[str]):
         directory: the ids and addresses of the members.
     """
 
-    def __init__(self, live: Live, host: str, first_port: int, name: str) -> None:
+    def __init__(self, live: Live, host: str, first_port: int, name: str, all_users: bool = False) -> None:
         self.live = live
         self.host = host
+        self._all_users = all_users
         self.directory = Directory(live, name)
         self._takes_any_port = first_port == 0
         self._unused_numbers = _port_numbers(first_port)
@@ -146,7 +147,7 @@ class Endpoints(Sequence[str]):
 
     async def _open_new_port(self, name: str) -> ClientPort:
         """Open a port at the next number. If that is taken, try further ones, unless the user has chosen the ports."""
-        port = ClientPort(Member(self.directory, name), self.host)
+        port = ClientPort(Member(self.directory, name), self.host, self._all_users)
         for number in self._unused_numbers:
             try:
                 await port.open(number)
@@ -214,6 +215,7 @@ def etcd(
     *,
     port: int = 0,
     host: str = "127.0.0.1",
+    all_users: bool = False,
     name: str = "raft-lab",
     journal: Journal | None = None,
     **options: Unpack[LiveOptions],
@@ -226,7 +228,8 @@ def etcd(
     Args:
         cluster: a cluster of `KVServer`s, or a `Live` that others use, too.
         port: the first server's port; the others get the next numbers. 0 means any free ports.
-        host: an address of this machine. Everyone who can reach it has full access, so the default is loopback.
+        host: an address of this machine. Unless it is a loopback address, everyone who can reach it has full access.
+        all_users: also admit the other users of this machine. By default, Linux admits only you and root.
         name: the cluster's name, from which its id and the members' ids are derived.
         journal: saves the cluster on a disk. Clients hear only about changes that are saved.
         **options: `speed`, `keep` and `compact_above`, as for `Live`. With a journal, `compact_above` is 10,000 by
@@ -260,7 +263,7 @@ def etcd(
         _refuse_a_page(cluster.cluster if isinstance(cluster, Live) else cluster)
         options.setdefault("compact_above", SNAPSHOT_EVERY)
     with tuned_for_serving(), living(cluster, **options) as live:
-        endpoints = Endpoints(live, host, port, name)
+        endpoints = Endpoints(live, host, port, name, all_users)
         if journal is not None:
             peer_urls = endpoints.directory.peer_urls
             peer_urls.update(journal.peers)

@@ -2,7 +2,7 @@
 
 The first bytes of a connection tell which of the two it is. gRPC's library cannot take over a connection, so it
 listens at a Unix socket in a private folder, and we relay the bytes in both directions. Where there can be no such
-socket, as on Windows, it listens at a second port on loopback.
+socket, as on Windows, it listens at a second port on loopback, unless other users must be kept out.
 """
 
 import asyncio
@@ -18,6 +18,7 @@ from aiohttp import web
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.store.watch_stream import MAX_MESSAGE_BYTES
 from raft_lab.tools.serve.addresses import HERE, listen, local_names, private_folder, written
+from raft_lab.tools.serve.admission import accept, is_private
 from raft_lab.tools.serve.etcd_api.auth import AuthService
 from raft_lab.tools.serve.etcd_api.grpc_api import Methods
 from raft_lab.tools.serve.etcd_api.json_api import JsonApi
@@ -65,9 +66,11 @@ class ClientPort:
         http: the HTTP server, while this port is open.
     """
 
-    def __init__(self, member: Member, host: str) -> None:
+    def __init__(self, member: Member, host: str, all_users: bool = False) -> None:
         self.member = member
         self.host = host
+        self._all_users = all_users
+        self._is_private = False
         self.port = 0
         self.is_open = False
         self.connections: weakref.WeakSet[asyncio.BaseTransport] = weakref.WeakSet()
@@ -88,8 +91,13 @@ class ClientPort:
                 f"{written(self.host, port)} is in use by another program, perhaps a real etcd. "
                 "Stop it, or choose another port"
             ) from None
-        await self._start_services()
-        server = await asyncio.get_running_loop().create_server(lambda: NewConnection(self), sock=listening)
+        self._is_private = is_private(listening, self._all_users)
+        try:
+            await self._start_services()
+        except BaseException:
+            listening.close()
+            raise
+        server = await accept(listening, lambda: NewConnection(self), self._is_private)
         self._closing.callback(server.close)
         self.port = port
         self.is_open = True
@@ -107,6 +115,10 @@ class ClientPort:
 
     def _bind_grpc(self) -> Path | int:
         folder = self._folder_for_grpc()
+        if folder is None and self._is_private:  # gRPC's own port would admit everyone
+            raise RaftLabError(
+                "a private server needs a temporary folder: set TMPDIR, or admit others with --all-users"
+            )
         if folder is None:
             return int(self._grpc.add_insecure_port(f"{HERE}:0"))
         path = folder / f"{self.member.directory.id_of(self.member.name):x}"  # a server's name could be too long

@@ -1,4 +1,4 @@
-"""Serve etcd's API at Unix sockets in a folder. Unlike a port on loopback, a folder can keep other users out.
+"""Serve etcd's API at Unix sockets in a folder. A folder keeps other users out, on macOS as well as on Linux.
 
 The socket of a crashed server stays open, but serves no request. If it refused connections, Go's gRPC would wait longer
 after each attempt, up to two minutes. Kubernetes could then stay down for that long after Raft has recovered.

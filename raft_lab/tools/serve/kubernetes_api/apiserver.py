@@ -16,13 +16,15 @@ from pathlib import Path
 from typing import TypeAlias, TypedDict, Unpack
 
 from raft_lab import Cluster, RaftLabError
+from raft_lab.base.files import refuse_to_replace
 from raft_lab.base.terminal import shell_command
 from raft_lab.kube.api.compaction import SECONDS, compact
 from raft_lab.kube.api.dispatch import bootstrap
 from raft_lab.kv.client import KV
 from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.tools.serve.addresses import HERE, is_loopback, listen, local_names, reached_at, written
-from raft_lab.tools.serve.kubernetes_api.kubeconfig import check_replaceable, write_kubeconfig
+from raft_lab.tools.serve.admission import accept, is_private
+from raft_lab.tools.serve.kubernetes_api.kubeconfig import OWN_KUBECONFIG, write_kubeconfig
 from raft_lab.tools.serve.kubernetes_api.storage import EtcdStorage, Storage
 from raft_lab.tools.serve.live import Live, living
 
@@ -45,6 +47,7 @@ class KubernetesOptions(TypedDict, total=False):
 
     port: int
     host: str
+    all_users: bool
     kubeconfig: str | Path | None
     compaction_seconds: float | None
 
@@ -55,7 +58,7 @@ def kubernetes(store: Store, **options: Unpack[KubernetesOptions]) -> "Kubernete
     Args:
         store: a cluster of `KVServer`s, which then runs in real time, a client of a real etcd (`KV.connect`), or the
             address of one.
-        **options: `port`, `host`, `kubeconfig` and `compaction_seconds`; see `Kubernetes`.
+        **options: `port`, `host`, `all_users`, `kubeconfig` and `compaction_seconds`; see `Kubernetes`.
 
     Raises:
         ValueError: `port` is not a port number.
@@ -79,6 +82,7 @@ class Kubernetes:
             (`KV.connect`), or the address of one. If no etcd answers there, starting raises `ConnectionError`.
         port: the port; 0 for any free port. A port that is in use raises `OSError`.
         host: an address of this machine. Unless it is a loopback address, everyone who can reach it has access.
+        all_users: also admit the other users of this machine. By default, Linux admits only you and root.
         kubeconfig: where to write the file for kubectl; by default into a temporary directory. If the file exists, it
             must be empty or from raft_lab. Otherwise, starting raises `RaftLabError`.
         compaction_seconds: how often to compact revisions older than this; 0 for never. The default is five minutes for
@@ -100,6 +104,7 @@ class Kubernetes:
         *,
         port: int = 0,
         host: str = HERE,
+        all_users: bool = False,
         kubeconfig: str | Path | None = None,
         compaction_seconds: float | None = None,
     ) -> None:
@@ -109,6 +114,7 @@ class Kubernetes:
         if compaction_seconds is None:
             compaction_seconds = SECONDS if isinstance(store, Cluster | Live) else 0
         self._address = (host, port)
+        self._all_users = all_users
         self._compaction_seconds = compaction_seconds
         self._stack = contextlib.ExitStack()
         self._kubeconfig_path = Path(kubeconfig) if kubeconfig is not None else None
@@ -128,7 +134,7 @@ class Kubernetes:
         if self.url:
             raise RaftLabError(f"this API is already running at {self.url}")
         if self._kubeconfig_path is not None:
-            check_replaceable(self._kubeconfig_path)
+            refuse_to_replace(self._kubeconfig_path, OWN_KUBECONFIG)
         host, port = self._address
         with contextlib.ExitStack() as stack:
             listening = stack.enter_context(contextlib.closing(listen(host, port)))
@@ -137,8 +143,8 @@ class Kubernetes:
                 warnings.warn(text, stacklevel=2)
             storage = self._open_storage(stack)
             self.rest = Rest(storage, local_names(host))
-            runner = storage.call(_serve(self.rest, listening))
-            stack.callback(lambda: storage.call(_stop_serving(runner)))
+            server, runner = storage.call(_serve(self.rest, listening, is_private(listening, self._all_users)))
+            stack.callback(lambda: storage.call(_stop_serving(server, runner)))
             if self._compaction_seconds:
                 compacting = _compact_regularly(storage, self._compaction_seconds)
                 stack.callback(asyncio.run_coroutine_threadsafe(compacting, storage.loop).cancel)
@@ -194,15 +200,16 @@ async def _compact_regularly(storage: Storage, seconds: float) -> None:
             key_version, revision = await storage.ask(compact(key_version, revision))
 
 
-async def _serve(rest: Rest, listening: socket.socket) -> web.AppRunner:
+async def _serve(rest: Rest, listening: socket.socket, private: bool) -> tuple[asyncio.Server, web.AppRunner]:
     app = web.Application(client_max_size=MAX_BODY_BYTES)
     app.router.add_route("*", "/{path:.*}", rest.handle)
     runner = web.AppRunner(app, handler_cancellation=True, access_log=None, logger=LOG, shutdown_timeout=0.5)
     await runner.setup()
-    await web.SockSite(runner, listening).start()
-    return runner
+    assert runner.server is not None
+    return await accept(listening, runner.server, private), runner
 
 
-async def _stop_serving(runner: web.AppRunner) -> None:
+async def _stop_serving(server: asyncio.Server, runner: web.AppRunner) -> None:
+    server.close()
     await runner.cleanup()
     await asyncio.sleep(0)  # connections close their sockets only in the loop's next turn
