@@ -3,8 +3,10 @@
 import argparse
 from pathlib import Path
 
+from raft_lab.base.file_kinds import OWN_PAGE
+from raft_lab.base.files import is_stream, refuse_to_replace
 from raft_lab.cli.argument_types import Commands
-from raft_lab.cli.output import refuse_to_overwrite, say
+from raft_lab.cli.output import say
 
 
 def add_command(commands: Commands) -> None:
@@ -31,7 +33,8 @@ def run(options: argparse.Namespace) -> int:
     from raft_lab.view.lab import page
 
     output = options.output or options.file.with_suffix(".html")
-    refuse_to_overwrite(options.file, output)
+    refuse_to_replace(output, OWN_PAGE)
     written = page.save(output, Cluster.load(options.file), title=options.title)
-    say(f"The web page is {written}.")
+    if not is_stream(written):  # the sentence would become a part of the page
+        say(f"The web page is {written}.")
     return 0

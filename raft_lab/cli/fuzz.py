@@ -16,12 +16,14 @@ from typing import TYPE_CHECKING
 
 from raft_lab.base.defaults import Default
 from raft_lab.base.errors import HandlerError, RaftLabError
+from raft_lab.base.file_kinds import OWN_PAGE, OWN_RUN
+from raft_lab.base.files import refuse_to_replace
 from raft_lab.base.terminal import own_command
 from raft_lab.check.fuzz.arguments import DEFAULT_FINDINGS, DEFAULT_SEEDS
 from raft_lab.check.fuzz.generation.relatives import RELATIVES_MIXES
 from raft_lab.check.fuzz.mixes import LEAD, MIXES
 from raft_lab.cli.argument_types import Commands, whole_number
-from raft_lab.cli.output import INTERRUPTED, refuse_to_overwrite, say
+from raft_lab.cli.output import INTERRUPTED, say
 from raft_lab.raft import Server, switched
 from raft_lab.raft.relatives.flexible import with_quorums
 
@@ -93,7 +95,7 @@ def _add_common_options(parser: argparse.ArgumentParser) -> None:
         "--save",
         type=Path,
         metavar="RUN.json",
-        help="save the run that the report shows; for a program, also as PAGE.html",
+        help="save the run that the report shows, or a web page that plays it if you name PAGE.html",
     )
 
 
@@ -154,10 +156,10 @@ def run(options: argparse.Namespace) -> int:
     """Test our own Raft, or the class or program that `--server` names."""
     if any(count is not None and count < 1 for count in (options.seeds, options.workers)):
         raise RaftLabError("--seeds and --workers must be at least 1")
-    if options.server:
-        refuse_to_overwrite(_file_of(options.server), options.save)
-        if not _names_a_class(options.server):
-            return _fuzz_program(options)
+    if options.save:
+        refuse_to_replace(options.save, OWN_PAGE if _names_a_page(options.save) else OWN_RUN)
+    if options.server and not _names_a_class(options.server):
+        return _fuzz_program(options)
     if options.level:
         raise RaftLabError("--level is for programs, as in --server ./my-raft --level 1")
     if options.as_graded:
@@ -165,10 +167,17 @@ def run(options: argparse.Namespace) -> int:
     return _fuzz_class(options)
 
 
-def _file_of(server: str) -> Path:
-    """Return the file that `--server` names: mine.py for "mine.py:Mine", and my-raft for "./my-raft"."""
-    before_colon, _, _ = server.rpartition(":")
-    return Path(before_colon or server)
+def _names_a_page(file: Path) -> bool:
+    return file.suffix.lower() == ".html"
+
+
+def _save(failed_run: "Counterexample", file: Path, how_to_load: str) -> str:
+    """Write a run, or the web page that plays it. Return a sentence on how to open the file."""
+    if _names_a_page(file):
+        page = failed_run.lab(title=str(failed_run.violation)).save_html(file)
+        return f"The web page that plays this run is {page}."
+    failed_run.cluster().save(file)
+    return how_to_load
 
 
 def _names_a_class(server: str) -> bool:
@@ -190,8 +199,8 @@ def _fuzz_class(options: argparse.Namespace) -> int:
     report = _random_runs(options)
     text = f"{answer_in_words(report)}\n{_details(options, report)}".rstrip()
     if options.save and report.counterexample is not None:
-        report.counterexample.cluster().save(options.save)
-        text += f"\nThe run is saved in {options.save}. Open it with Cluster.load."
+        advice = f"The run is saved in {options.save}. Open it with Cluster.load."
+        text += f"\n{_save(report.counterexample, options.save, advice)}"
     say(text)
     return _exit_code(report)
 
@@ -381,7 +390,8 @@ def _try_levels(server: "type[Program]", options: argparse.Namespace) -> "Attemp
             say(str(result))
             failed_run = result.whole_run
             if failed_run and options.save:
-                _save_run_of_program(failed_run, server, options.save)
+                advice = f"Open this run with Cluster.load({str(options.save)!r}, {server.__name__})."
+                say(_save(failed_run, options.save, advice))
             elif failed_run:
                 say(f"To watch this run in a browser: {_command_to_watch(options, result.level.number)}")
             if not result.passed:
@@ -411,15 +421,6 @@ def _has_options_for_classes(options: argparse.Namespace) -> bool:
         or options.findings != DEFAULT_FINDINGS
         or options.details
     )
-
-
-def _save_run_of_program(failed_run: "Counterexample", server: type[Server], file: Path) -> None:
-    if file.suffix.lower() == ".html":
-        page = failed_run.lab(title=str(failed_run.violation)).save_html(file)
-        say(f"The web page that plays this run is {page}.")
-    else:
-        failed_run.cluster().save(file)
-        say(f"Open this run with Cluster.load({str(file)!r}, {server.__name__}).")
 
 
 def _command_to_watch(options: argparse.Namespace, level: int) -> str:

@@ -6,6 +6,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.file_kinds import OWN_PAGE
+from raft_lab.base.files import refuse_to_replace
 from raft_lab.cli.argument_types import Commands
 from raft_lab.cli.output import INTERRUPTED, complain, say
 
@@ -89,9 +91,8 @@ def _report(options: argparse.Namespace) -> "Replay":
     from raft_lab.tools.layout.text import as_text
     from raft_lab.tools.replay.replaying import replay
 
-    # With `replay -o *.log`, the first log would be taken for the output.
-    if options.output and options.output.is_file() and not _is_web_page(options.output):
-        raise RaftLabError(f"{options.output} already exists and is not a web page; choose another file for -o")
+    if options.output:  # with `replay -o *.log`, the first log is taken for the output
+        refuse_to_replace(options.output, OWN_PAGE)
     result = replay(*options.files)
     say(str(result))
     if options.coverage:
@@ -114,8 +115,3 @@ def _exit_code(result: "Replay", is_strict: bool) -> int:
     if is_strict and result.verdict is not Verdict.CLEAR:
         return _NOT_CLEAR
     return _NO_RULE_BROKEN
-
-
-def _is_web_page(path: Path) -> bool:
-    with path.open("rb") as file:
-        return b"<html" in file.read(1000)

@@ -5,7 +5,8 @@ from itertools import pairwise
 from os import PathLike
 from pathlib import Path
 
-from raft_lab.base.files import write_whole
+from raft_lab.base.file_kinds import OWN_PAGE
+from raft_lab.base.files import write_own
 from raft_lab.sim import Cluster, Step
 from raft_lab.view.lab import page
 from raft_lab.view.payload import Json
@@ -50,14 +51,14 @@ class SideBySide(Picture):
         """Write both runs as one web page that plays offline, and return its path.
 
         Args:
-            path: the file to write.
+            path: the file to write. It may replace only a web page that raft_lab has saved.
 
         Raises:
             TraceError: if the page cannot be written.
         """
         title = self.data["title"] or " and ".join(self._names)
         body = page.body_of_one_run(self.text)
-        return write_whole(path, page.with_runs(title, body, [self.data], widget=_SCRIPT))
+        return write_own(path, page.with_runs(title, body, [self.data], widget=_SCRIPT), OWN_PAGE)
 
 
 def side_by_side(

@@ -5,7 +5,8 @@ import json
 from os import PathLike
 from typing import Any, TypeVar
 
-from raft_lab.base.files import write_whole
+from raft_lab.base.file_kinds import OWN_HISTORY
+from raft_lab.base.files import write_own
 from raft_lab.base.values import Value
 from raft_lab.histories.errors import WrongFile
 from raft_lab.sim.saved.values import Unsavable, decode, encode, encode_any
@@ -19,7 +20,7 @@ _Saved = TypeVar("_Saved", bound=Value)
 def write(history: Value, path: str | PathLike[str]) -> None:
     """Write a history to a file, completely or not at all. Raise `Unsavable` if it could not be read again."""
     content = {"format": FORMAT, "version": VERSION, "history": encode(history, _encode_value)}
-    write_whole(path, json.dumps(content, indent=1, ensure_ascii=False) + "\n")
+    write_own(path, json.dumps(content, indent=1, ensure_ascii=False) + "\n", OWN_HISTORY)
 
 
 def _encode_value(value: object) -> object:

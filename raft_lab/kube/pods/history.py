@@ -258,7 +258,7 @@ class PodHistory(PodLifecycle):
         """Write the run with all its branches to a file for `load`.
 
         Args:
-            path: the file to write.
+            path: the file to write. It may replace only an earlier run.
 
         Raises:
             TraceError: the file cannot be written, or the run contains something that cannot be saved, such as an

@@ -16,6 +16,7 @@ from typing import NamedTuple
 
 from raft_lab import __version__
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.files import refuse_to_replace
 from raft_lab.base.garbage import seldom_collecting
 from raft_lab.tools.grading.levels.partial_credit import with_partial_credit
 from raft_lab.tools.grading.marks.jobs import Grading
@@ -28,7 +29,7 @@ from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.own.trial import try_before_grading
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.result_keys import hand_in_key, result_key
-from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.results import OWN_RESULT, Mark, Result, Results
 from raft_lab.tools.grading.sandbox.sandbox import SILENCE_S
 from raft_lab.tools.grading.seeds import failed_tasks, warnings_about
 from raft_lab.tools.grading.submissions.names import file_name
@@ -179,6 +180,7 @@ class _Collector:
         folder.mkdir(parents=True, exist_ok=True)
         self._result_files = [folder / f"{file_name(hand_in.student)}.json" for hand_in in self._hand_ins]
         for file, key, marks in zip(self._result_files, self._keys, self._marks, strict=True):
+            refuse_to_replace(file, OWN_RESULT)
             try:
                 result = Result.load(file)
             except RaftLabError:  # it is missing or damaged, so the student is graded again

@@ -15,7 +15,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.files import Unreadable, read_whole, write_whole
+from raft_lab.base.file_kinds import OwnKind
+from raft_lab.base.files import Unreadable, read_whole, write_own
 from raft_lab.base.values import Value
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS
@@ -24,6 +25,8 @@ from raft_lab.tools.grading.register import LEVEL_OF, OURS, Course
 
 FORMAT = "raft_lab grades"
 VERSION = 1
+OWN_RESULT = OwnKind("a result saved by raft_lab", re.compile(rf'\{{\s*"format":\s*"{FORMAT}"').match)
+OWN_GRADESCOPE = OwnKind("a result for Gradescope", re.compile(r'\{\s*"score":[^,]*,\s*"output":').match)
 MAX_CODE_CHARS = 20_000  # the most characters of a student's code that a mark keeps
 
 LEFT_OUT = "Lessons that nobody has handed in are not counted here."
@@ -211,8 +214,8 @@ class Result(Value):
         return json.dumps(content, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
 
     def save(self, path: str | PathLike[str]) -> Path:
-        """Save the result in the file `path`, which appears complete or not at all."""
-        return write_whole(path, self.text())
+        """Save the result in the file `path`, which appears complete or not at all. It replaces only a result."""
+        return write_own(path, self.text(), OWN_RESULT)
 
     @classmethod
     def load(cls, path: str | PathLike[str]) -> "Result":

@@ -7,7 +7,8 @@ from os import PathLike
 from pathlib import Path
 from string import Template
 
-from raft_lab.base.files import write_whole
+from raft_lab.base.file_kinds import OWN_PAGE
+from raft_lab.base.files import write_own
 from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view import picture
@@ -115,4 +116,4 @@ def save(
         options["rules"] = frames.rule_book(cluster.world)
     tapes = [recording(cluster, title=title)]
     usual_title = f"A run of {ServerTraits(cluster.world.behaviour).algorithm}"
-    return write_whole(path, with_runs(title or usual_title, body, tapes, options=options))
+    return write_own(path, with_runs(title or usual_title, body, tapes, options=options), OWN_PAGE)

@@ -7,7 +7,8 @@ its messages travel inside this widget's, under the key "lab". `static/pictures/
 from os import PathLike
 from pathlib import Path
 
-from raft_lab.base.files import write_whole
+from raft_lab.base.file_kinds import OWN_PICTURE
+from raft_lab.base.files import write_own
 from raft_lab.sim.clauses.catalogue import CourseRule
 from raft_lab.sim.clauses.clause import Clause
 from raft_lab.sim.clauses.twins import at_first_moment, play
@@ -47,7 +48,7 @@ class RuleWithStrip(Picture):
         If the card opens as the rule alone, the figure has the strip of the rule's main clause.
 
         Args:
-            path: the file to write.
+            path: the file to write. It may replace only a picture that raft_lab has saved.
             struck: False draws the same moves with the clause put back.
 
         Raises:
@@ -58,7 +59,8 @@ class RuleWithStrip(Picture):
             >>> course.rule("Joint consensus: each list").save_svg("each-list.svg").name
             'each-list.svg'
         """
-        return write_whole(path, figure(self._rule, self._clause or self._rule.clauses[0], is_struck=struck) + "\n")
+        svg = figure(self._rule, self._clause or self._rule.clauses[0], is_struck=struck)
+        return write_own(path, svg + "\n", OWN_PICTURE)
 
     def _draw(self) -> dict[str, str]:
         return {"text/plain": self.text, "image/svg+xml": figure(self._rule, self._clause)}

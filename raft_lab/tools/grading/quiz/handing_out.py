@@ -7,6 +7,7 @@ OUT/secret.txt                               all puzzles follow from it
 """
 
 import os
+import re
 import sys
 from collections import Counter
 from collections.abc import Iterator
@@ -14,7 +15,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.files import refuse_unwritable, write_whole
+from raft_lab.base.file_kinds import OwnKind
+from raft_lab.base.files import refuse_to_replace, refuse_unwritable, write_whole
 from raft_lab.course.quiz.codes import PLACES, PuzzleCode, codes_in, task_name, title_of
 from raft_lab.game.personal.kinds import TOPICS
 from raft_lab.game.personal.making import PuzzleMaker, Solved
@@ -23,7 +25,7 @@ from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.classroom.tables import as_csv
 from raft_lab.tools.grading.quiz.answers import answer_in
 from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS, Owners
-from raft_lab.tools.grading.quiz.secret import FILE_NAME, Secret, create_secret, read_secret, write_private
+from raft_lab.tools.grading.quiz.secret import FILE_NAME, Secret, create_secret, read_secret
 from raft_lab.tools.grading.quiz.sheets import NAME, sheet
 from raft_lab.tools.grading.submissions.names import NOT_IN_NAMES_ON_WINDOWS, allowed_on_windows, plain
 from raft_lab.tools.grading.submissions.notebooks import read_notebook
@@ -34,6 +36,9 @@ MAX_STUDENTS = 5_000
 _FOR_EXCEL = "\ufeff"  # without this byte order mark, Excel misreads accents
 _NOTEBOOKS = "[!.]*.ipynb"  # macOS leaves hidden files beside the real ones
 _MAX_NAME_BYTES = 120
+# These are recognized by their headers, also after a spreadsheet has saved them with other separators.
+_OWN_HANDOUT = OwnKind("the list of a quiz's sheets", re.compile(r'"?student\b.*[,;\t]"?file\b').match)
+_OWN_KEY = OwnKind("the key to a quiz", re.compile(r'"?student\W+task\W+rule that is off').match)
 
 
 class Sheet(NamedTuple):
@@ -73,6 +78,8 @@ def assign_quiz(class_list: ClassList, out: Path, progress: bool = False) -> lis
     names = _file_names(class_list)
     _refuse_narrow_locale(names)
     refuse_unwritable(out / SHEETS, folder=True)
+    refuse_to_replace(out / HANDOUT, _OWN_HANDOUT)
+    refuse_to_replace(out / KEY, _OWN_KEY)
     secret = _secret_in(out)
     owners = Owners(class_list, secret, out)
     present = {owners.student_with(codes[0].owner): (file, codes) for file, codes in _sheets_in(out / SHEETS, secret)}
@@ -94,7 +101,7 @@ def assign_quiz(class_list: ClassList, out: Path, progress: bool = False) -> lis
         sheets.append(Sheet(student, file, puzzles, is_new=True))
 
     write_whole(out / HANDOUT, _FOR_EXCEL + as_csv(_handout_rows(sheets, class_list)))
-    write_private(out / KEY, _FOR_EXCEL + as_csv(_key_rows(sheets)))
+    write_whole(out / KEY, _FOR_EXCEL + as_csv(_key_rows(sheets)), is_private=True)
     return sheets
 
 

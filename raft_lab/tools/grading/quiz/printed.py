@@ -13,7 +13,6 @@ from raft_lab.course.problems.kinds import KINDS, make_problem
 from raft_lab.course.problems.problem import Problem
 from raft_lab.course.problems.still import slide_svg
 from raft_lab.tools.grading.quiz.owners import SHEETS
-from raft_lab.tools.grading.quiz.secret import write_private
 
 TEMPLATES = jinja2.Environment(
     loader=jinja2.FileSystemLoader(Path(__file__).parent),
@@ -75,7 +74,6 @@ def write_pages(pages: dict[Path, str], *, is_private: bool = False) -> None:
         refuse_unwritable(file)
         if file.exists() and file.read_bytes() != page.encode():
             raise RaftLabError(f"{file} already exists with other content: choose another folder")
-    write = write_private if is_private else write_whole
     for file, page in pages.items():
         file.parent.mkdir(parents=True, exist_ok=True)
-        write(file, page)
+        write_whole(file, page, is_private=is_private)

@@ -56,7 +56,7 @@ class Secret:
 def create_secret(file: Path) -> None:
     """Write a new secret into a file."""
     key = secrets.token_hex(16)
-    write_private(file, f"{_EXPLANATION}\n{_PREFIX}-{VERSION}-{key}-{_check_of(key)}\n")
+    write_whole(file, f"{_EXPLANATION}\n{_PREFIX}-{VERSION}-{key}-{_check_of(key)}\n", is_private=True)
 
 
 def read_secret(place: Path) -> Secret:
@@ -82,12 +82,6 @@ def read_secret(place: Path) -> Secret:
     if int(found["version"]) != VERSION:
         raise RaftLabError(f"{file} is from another version of raft_lab. Use the version that has made the quiz")
     return Secret(bytes.fromhex(found["key"]))
-
-
-def write_private(file: Path, text: str) -> None:
-    """Write a file that other users of this computer cannot read. On Windows, its folder decides that."""
-    file.touch(mode=0o600)
-    write_whole(file, text)
 
 
 def _check_of(key: str) -> str:

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import quote
 
+from raft_lab.base.files import refuse_to_replace
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.roster import Roster
@@ -19,7 +20,7 @@ from raft_lab.tools.grading.reporting.misconceptions import table_of_misconcepti
 from raft_lab.tools.grading.reporting.moodle_feedback import pages_for_moodle
 from raft_lab.tools.grading.reporting.outdated import Outdated, find_outdated, sealed
 from raft_lab.tools.grading.reporting.reports import class_page, page_name, student_page
-from raft_lab.tools.grading.results import Results
+from raft_lab.tools.grading.results import OWN_GRADESCOPE, Results
 from raft_lab.tools.grading.scores import assignment_title
 from raft_lab.tools.grading.submissions.names import folder_name
 
@@ -171,6 +172,7 @@ def _stage_gradescope(transaction: Transaction, folder: Path, results: Results, 
         if (folder / name).exists():
             files[name] = result
     for name, result in files.items():
+        refuse_to_replace(folder / name, OWN_GRADESCOPE)
         transaction.write(folder / name, result.gradescope(results.course))
     if student:
         return []
