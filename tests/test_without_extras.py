@@ -62,7 +62,7 @@ WORK = {
     "check-history": [SAVED / "history" / "cluster.json"],
     "export": [SAVED / "runs" / "figure_8.json", "-o", "run.html"],
     "replay": ["s1.log", "-o", "log.html"],
-    "lease": ["15s", "10s", "2s"],
+    "lease": ["15s", "10s", "2s", "--no-release-on-cancel", "--request-timeout", 5, "--time-to-stop", 0],
     "assign": ["course", "--lessons", "01"],
     "grade": [*GRADE, "--workers", 1],
 }
@@ -83,7 +83,7 @@ def test_every_command_is_tried() -> None:
 @pytest.mark.parametrize("command", WORK)
 def test_a_command_that_needs_no_extra_works(python: Python, command: str) -> None:
     done = python("-m", "raft_lab", command, *WORK[command])
-    assert done.returncode == 0, done.stderr
+    assert done.returncode == (4 if command == "replay" else 0), done.stderr  # one log gets no all-clear
 
 
 @pytest.mark.nightly

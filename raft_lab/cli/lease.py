@@ -16,7 +16,13 @@ examples:
   kubectl get lease kube-scheduler -n kube-system -o yaml | raft-lab lease --renew-deadline 10 --retry-period 2
 
 If a verdict needs a setting that you have not passed, the report asks for it.
-The exit code is 2 if the input cannot be used, and otherwise 0."""
+
+exit codes:
+  0    two pods never work at once after an orderly stop or one network cut
+  1    they can
+  2    the input cannot be used
+  4    there is no verdict on that, for example because a setting is missing"""
+_EXIT_CODES = {True: 0, False: 1, None: 4}  # by whether the settings are safe
 _DURATIONS = {
     "lease-duration": "how long the other pods wait after the last renewal that they saw",
     "renew-deadline": "how long a leader tries to renew its lease",
@@ -66,6 +72,7 @@ def run(options: argparse.Namespace) -> int:
     """Print the report. Without a file or a LeaseDuration, read the standard input, unless it is a terminal."""
     from raft_lab.tools.lease.durations import NAMES, listed_in
     from raft_lab.tools.lease.report import lease_report
+    from raft_lab.tools.lease.verdicts import is_safe
 
     settings = {
         name: getattr(options, name) for name in (*NAMES, "release_on_cancel", "request_timeout", "time_to_stop")
@@ -75,10 +82,11 @@ def run(options: argparse.Namespace) -> int:
         words = ["-"]
     given = [word if listed_in(word) or _is_pasted(word) else Path(word) for word in words]
     try:
-        say(str(lease_report(*given, name=options.name, **settings)))
+        report = lease_report(*given, name=options.name, **settings)
     except (RaftLabError, ValueError) as error:
         raise _BadInput(str(error).replace("`name`", "--name")) from None
-    return 0
+    say(str(report))
+    return _EXIT_CODES[is_safe(report.settings, report.origins, report.overlaps)]
 
 
 def _is_pasted(word: str) -> bool:

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from raft_lab.tools.replay.result import Replay
 
 # Exit codes
-_NO_RULE_BROKEN = 0
+_CLEAR = 0
 _RULE_BROKEN = 1
 _UNREADABLE = 2
 _OWN_FAILURE = 3
@@ -34,11 +34,11 @@ signs in the report:
   ! another problem, or an unexplained warning
 
 exit codes:
-  {_NO_RULE_BROKEN}    no line proves a broken rule; there may be other problems
+  {_CLEAR}    the report gives an all-clear
   {_RULE_BROKEN}    a rule of Raft is broken
   {_UNREADABLE}    no line proves a broken rule, but some of the input is unreadable
   {_OWN_FAILURE}    raft-lab failed, for example because it could not write the web page
-  {_NOT_CLEAR}    with --strict: as {_NO_RULE_BROKEN}, but the report gives no all-clear
+  {_NOT_CLEAR}    no line proves a broken rule, but the report gives no all-clear
   {INTERRUPTED}  you pressed Ctrl-C"""
 
 
@@ -65,7 +65,7 @@ def add_command(commands: Commands) -> None:
     parser.add_argument(
         "--coverage", action="store_true", help="also show how many lines of each file were used, and those not quoted"
     )
-    parser.add_argument("--strict", action="store_true", help="exit with 0 only if the report gives an all-clear")
+    parser.add_argument("--strict", action="store_true", help="exit with 0 only for an all-clear (the default)")
 
 
 def run(options: argparse.Namespace) -> int:
@@ -73,7 +73,7 @@ def run(options: argparse.Namespace) -> int:
     from raft_lab.tools.replay.observation import ReplayError
 
     try:
-        return _exit_code(_report(options), options.strict)
+        return _exit_code(_report(options))
     except ReplayError as error:
         complain(str(error))
         return _UNREADABLE
@@ -105,13 +105,11 @@ def _report(options: argparse.Namespace) -> "Replay":
     return result
 
 
-def _exit_code(result: "Replay", is_strict: bool) -> int:
+def _exit_code(result: "Replay") -> int:
     from raft_lab.tools.replay.account.verdict import Verdict
 
     if result.verdict is Verdict.BROKEN:
         return _RULE_BROKEN
     if not result.coverage.is_readable:
         return _UNREADABLE
-    if is_strict and result.verdict is not Verdict.CLEAR:
-        return _NOT_CLEAR
-    return _NO_RULE_BROKEN
+    return _CLEAR if result.verdict is Verdict.CLEAR else _NOT_CLEAR

@@ -28,22 +28,22 @@ UNREADABLE = {"s4.log.zst": b"\x28\xb5\x2f\xfd"}
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("files", "code", "strict_code"),
+    ("files", "code"),
     [
-        (HEALTHY, 0, 0),
-        (HEALTHY | {".DS_Store": b"\0\1", "copy.log": HEALTHY["s1.log"]}, 0, 0),
-        (UNEXPLAINED, 0, 4),
-        (BROKEN, 1, 1),
-        (BROKEN | UNREADABLE, 1, 1),
-        (HEALTHY | UNREADABLE, 2, 2),
-        (UNREADABLE, 2, 2),
+        (HEALTHY, 0),
+        (HEALTHY | {".DS_Store": b"\0\1", "copy.log": HEALTHY["s1.log"]}, 0),
+        (UNEXPLAINED, 4),
+        (BROKEN, 1),
+        (BROKEN | UNREADABLE, 1),
+        (HEALTHY | UNREADABLE, 2),
+        (UNREADABLE, 2),
     ],
     ids=["clear", "with clutter", "unknown", "broken", "broken and unreadable", "partly unreadable", "unreadable"],
 )
-def test_each_outcome_has_its_exit_code(files, code, strict_code, tmp_path):
+def test_each_outcome_has_its_exit_code(files, code, tmp_path):
     saved(tmp_path, files)
     assert cli.main(["replay", str(tmp_path)]) == code
-    assert cli.main(["replay", "--strict", str(tmp_path)]) == strict_code
+    assert cli.main(["replay", "--strict", str(tmp_path)]) == code
 
 
 def test_the_coverage_is_printed_on_request(tmp_path, capsys):

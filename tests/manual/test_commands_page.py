@@ -26,13 +26,13 @@ def test_the_named_tests_use_the_command_and_each_of_its_options(example: Exampl
 
 @pytest.mark.slow
 def test_lease_is_told_that_a_leader_releases_its_lease(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["lease", "137/107/26", "--release-on-cancel"]) == 0
+    assert main(["lease", "137/107/26", "--release-on-cancel"]) == 4
     assert "Given: ReleaseOnCancel is on." in capsys.readouterr().out
 
 
 @pytest.mark.slow
 def test_lease_is_told_the_timeout_of_a_request(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["lease", "137/107/26", "--release-on-cancel", "--request-timeout", "13s"]) == 0
+    assert main(["lease", "137/107/26", "--release-on-cancel", "--request-timeout", "13s"]) == 1
     given = [line for line in capsys.readouterr().out.splitlines() if "Given:" in line]
     assert any("13 s" in line for line in given)
 

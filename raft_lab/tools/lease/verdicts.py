@@ -210,6 +210,21 @@ def _overlap_section(settings: Settings, assumed: list[str], overlaps: Mapping[s
     return Section(heading, rows=tuple(rows), notes=notes)
 
 
+def is_safe(settings: Settings, origins: Mapping[str, Origin], overlaps: Mapping[str, ElectionAnswer]) -> bool | None:
+    """Return whether two pods never work at once after an orderly stop or one cut, or None if that is open."""
+    assumed = [setting for setting in CALLED if origins[setting] is Origin.ASSUMED]
+    if any(setting in assumed for setting in NAMES):
+        return None
+    certain = [
+        answer.possible if _holds_without_assumptions(fault, answer, settings, assumed) else None
+        for fault, answer in overlaps.items()
+        if fault in (STOP, ONE_CUT)
+    ]
+    if True in certain:
+        return False
+    return None if None in certain else True
+
+
 def _holds_without_assumptions(fault: str, answer: ElectionAnswer, settings: Settings, assumed: list[str]) -> bool:
     """Return whether an answer is sure to be the same for all values of the assumed settings.
 
