@@ -4,9 +4,10 @@ import argparse
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.files import write_whole
+from raft_lab.base.file_kinds import OWN_PAGE
+from raft_lab.base.files import refuse_to_replace, write_own
 from raft_lab.cli.argument_types import Commands
-from raft_lab.cli.output import complain, refuse_to_overwrite, say
+from raft_lab.cli.output import complain, say
 from raft_lab.histories.models import MODELS
 
 _DEFAULT_BUDGET = 1_000_000
@@ -27,7 +28,7 @@ def add_command(commands: Commands) -> None:
             "FILE is a Jepsen history (EDN, JSON, history.txt or jepsen.log), a list of Porcupine Operations or "
             "Events in JSON, the operations.json files of all clients of an etcd robustness test in one file, or "
             "a saved History. Exit codes: 0 if it is linearizable, 1 if it is not, 2 if it cannot be read or "
-            "checked, 3 if the budget ran out first."
+            "checked, or is unclear, 3 if the budget ran out first."
         ),
     )
     parser.set_defaults(run=run)
@@ -41,6 +42,14 @@ def add_command(commands: Commands) -> None:
         help=(
             "the initial value of every key, such as 0 (default: none), or as-read for the values that clients "
             "read before the first write"
+        ),
+    )
+    parser.add_argument(
+        "--nil",
+        choices=("empty", "unknown"),
+        help=(
+            "what a read of nil means in a Jepsen history: the key had no value, or the result is unknown (default: "
+            "no verdict if that matters)"
         ),
     )
     parser.add_argument(
@@ -70,14 +79,15 @@ def _check(options: argparse.Namespace) -> int:
 
     if options.budget < 1:
         raise RaftLabError("--budget must be at least 1 step")
-    refuse_to_overwrite(options.file, options.picture)
+    if options.picture:
+        refuse_to_replace(options.picture, OWN_PAGE)
     history = History.load(options.file)
-    verdict = judge(history, options.model or "", options.initial, options.budget)
+    verdict = judge(history, options.model or "", options.initial, options.budget, options.nil)
     say(f"{history}\n{verdict}")
     if options.picture:
         from raft_lab.view.histories.picture import page
 
-        picture = write_whole(options.picture, page(history, verdict))
+        picture = write_own(options.picture, page(history, verdict), OWN_PAGE)
         say(f"The picture is at {picture}.")
     if verdict.linearizable is None:
         return _BUDGET_RAN_OUT

@@ -1,6 +1,7 @@
 """What a history consists of: the operations of clients, and marks for what happened to the servers."""
 
 import contextlib
+from math import isnan
 from typing import Any
 
 from raft_lab.base.values import ShownValue, Value
@@ -23,7 +24,7 @@ class Operation(ShownValue):
         called: the moment at which the client sent the request.
         returned: the moment at which the client got the result. None if it never did; then nobody knows whether the
             operation happened or still will.
-        result: the result that the client got.
+        result: the result that the client got. An operation with a result needs `returned`.
         failed: whether the client was told that the operation did not happen and never will.
 
     Raises:
@@ -52,7 +53,8 @@ class Operation(ShownValue):
     failed: bool = False
 
     def __post_init__(self) -> None:
-        if isinstance(self.called, str | None) or isinstance(self.returned, str):
+        has_nan = any(isinstance(moment, float) and isnan(moment) for moment in (self.called, self.returned))
+        if isinstance(self.called, str | None) or isinstance(self.returned, str) or has_nan:
             moments = f"{self.called!r} and {self.returned!r}"
             raise HistoryError(f"{self.client}'s {self} must be called and return at numbers, not at {moments}")
         if self.returned is not None and self.returned < self.called:

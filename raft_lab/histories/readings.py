@@ -3,15 +3,16 @@
 If the history is only linearizable for an unusual object or first value, an error names the options that decide.
 """
 
+from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 from typing import Any, NamedTuple
 
-from raft_lab.base.words import inflected
 from raft_lab.histories.errors import HistoryError
 from raft_lab.histories.first_values import values_observed, with_unknown_first_values
 from raft_lab.histories.formats.edn import atom
 from raft_lab.histories.history import History
-from raft_lab.histories.linearizability import BUDGET, Linearizability, check_linearizable
+from raft_lab.histories.linearizability import BUDGET, Linearizability, NilMeaning, check_linearizable
 from raft_lab.histories.models.catalog import MODELS
 from raft_lab.histories.models.choosing import model_for
 from raft_lab.histories.models.model import Model
@@ -31,7 +32,9 @@ class _Alternative(NamedTuple):
     lenient_option: str
 
 
-def judge(history: History, name: str = "", initial: str | None = None, budget: int = BUDGET) -> Linearizability:
+def judge(
+    history: History, name: str = "", initial: str | None = None, budget: int = BUDGET, nil: NilMeaning | None = None
+) -> Linearizability:
     """Check a history from a file.
 
     Args:
@@ -40,44 +43,49 @@ def judge(history: History, name: str = "", initial: str | None = None, budget: 
         initial: the first value of every key, as it is typed on the command line. With "nil", keys start without a
             value, and reads of nil count. With "as-read", the first reads show the first values.
         budget: how many steps each search may make.
+        nil: what a read of nil means; see `check_linearizable`.
 
     Raises:
-        HistoryError: if the history is empty, if `initial` does not suit the model, or if the verdict depends on an
-            option that was not given.
+        HistoryError: if the history has no results or no beginning, if `initial` does not suit the model, or if the
+            verdict depends on an option that was not given.
     """
     if not history.operations:
         raise HistoryError("the history contains no operations, so it proves nothing")
-    if initial == "nil":
+    if initial == "nil" and nil is None:
+        nil = "empty"
+    if nil == "empty":
         history = replace(history, nil_is_unknown=False)
     model = MODELS[name]() if name else model_for(history)
-    if initial is not None:
-        return _judge_with_initial(history, model, initial, budget)
+    check = partial(check_linearizable, history, budget=budget, nil=nil)
+    verdict = check(model) if initial is None else _judge_with_initial(history, model, initial, check)
 
-    verdict = check_linearizable(history, model, budget=budget)
-    if verdict.linearizable:
-        return _with_remark_on_nil(verdict, model)
-    if verdict.linearizable is False:
+    is_unclear = verdict.linearizable is None and verdict.reason
+    if is_unclear or verdict._why_it_shows_nothing:
+        raise HistoryError(str(verdict))
+    if verdict.linearizable is False and initial is None:
         alternative = _alternative_to(model, history, model_was_chosen=bool(name))
         if alternative is not None:
             _refuse_if_it_matters(alternative, verdict)
     return verdict
 
 
-def _judge_with_initial(history: History, model: Model, initial: str, budget: int) -> Linearizability:
+def _judge_with_initial(
+    history: History, model: Model, initial: str, check: Callable[[Model], Linearizability]
+) -> Linearizability:
     if model.name not in _MODELS_WITH_FIRST_VALUES:
         raise HistoryError(f"a {model.name} always starts empty: leave out --initial")
     if initial == "as-read":
         # Try the usual first value first. If it explains the history, no other one is needed.
-        verdict = check_linearizable(history, model, budget=budget)
+        verdict = check(model)
         if verdict.linearizable is not False:
             return verdict
-        return check_linearizable(history, with_unknown_first_values(history, model.name), budget=budget)
+        return check(with_unknown_first_values(history, model.name))
     if model.name == _VERSIONED:
         if initial != "nil":
             raise HistoryError("a versioned register starts with a version and a value: use --initial as-read")
-        return check_linearizable(history, model, budget=budget)  # it starts without a value anyway
+        return check(model)  # it starts without a value anyway
     make_model = MODELS[model.name]
-    return check_linearizable(history, make_model(_first_value(history, initial)), budget=budget)
+    return check(make_model(_first_value(history, initial)))
 
 
 def _first_value(history: History, typed: str) -> Any:
@@ -86,23 +94,6 @@ def _first_value(history: History, typed: str) -> Any:
         if value_text(operation.result) == typed:
             return operation.result
     return atom(typed) if typed else ""
-
-
-def _with_remark_on_nil(verdict: Linearizability, model: Model) -> Linearizability:
-    """Add a remark to the verdict if the history is only linearizable because reads of nil prove nothing."""
-    history = verdict.history
-    ignored = sum(history.proves_nothing(operation) for operation in history.operations)
-    if not ignored:
-        return verdict
-    strict_verdict = check_linearizable(replace(history, nil_is_unknown=False), model, budget=verdict.budget)
-    if strict_verdict.linearizable is not False:
-        return verdict
-    reads = f"{ignored} {inflected(ignored, 'read')}"
-    return replace(
-        verdict,
-        reason=f"This leaves out {reads} of nil: in Jepsen's histories, nil means that the result is unknown. If it "
-        "means that there was no value here, add --initial nil: then the history is not linearizable.",
-    )
 
 
 def _alternative_to(model: Model, history: History, model_was_chosen: bool) -> _Alternative | None:

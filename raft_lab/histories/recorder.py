@@ -64,9 +64,10 @@ def history_of(cluster: BaseCluster) -> History:
         recorder.record(step.parent.world, step.action, step.transition)
     return replace(
         recorder.history(),
-        source=f"{len(cluster.servers)} servers, steps 0 to {steps[-1].id}",
+        source=f"{len(cluster.servers)} servers, steps {steps[0].id} to {steps[-1].id}",
         times_us=tuple(step.schedule.now_us for step in steps),
         steps=tuple(step.id for step in steps),
+        lacks_beginning=steps[0].deleted_before is not None,
     )
 
 

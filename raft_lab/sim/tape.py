@@ -1,6 +1,7 @@
 """The tape: every step of a run. An action in the past adds a branch and deletes nothing.
 
-Only a cluster that runs for hours deletes its oldest steps (`let_go`). The others keep their numbers.
+Only a cluster that runs for hours deletes its oldest steps (`let_go`). The others keep their numbers, and the
+first of them keeps what the deleted ones had broken.
 """
 
 import itertools
@@ -68,6 +69,16 @@ class Violation(Value):
         return f"{self.invariant} is broken: {self.reason}"
 
 
+class DeletedSteps(Value):
+    """What remains of the beginning of a run after `let_go`.
+
+    Attributes:
+        violations: the first violation of each invariant in the deleted steps, with its step.
+    """
+
+    violations: tuple[tuple["Step", Violation], ...] = ()
+
+
 class _WeaklyReferable:
     """Lets views keep what they have worked out about a step for as long as the step exists."""
 
@@ -86,6 +97,7 @@ class Step(Value, _WeaklyReferable):
         transition: the effect of the action, such as the messages that were sent (`transition.sent`).
         schedule: the clock, messages and timers after the step.
         violations: the invariants that this step broke.
+        deleted_before: if `let_go` has deleted the steps before this one, what remains of them. Otherwise None.
     """
 
     id: int
@@ -95,6 +107,7 @@ class Step(Value, _WeaklyReferable):
     transition: Transition
     schedule: Schedule
     violations: tuple[Violation, ...] = ()
+    deleted_before: DeletedSteps | None = None
 
     @property
     def time_ms(self) -> float:
@@ -110,7 +123,10 @@ class Step(Value, _WeaklyReferable):
     def sentence(self) -> "Sentence":
         """What happened, in plain English."""
         from raft_lab.sim.narration.narrator import narrate, opening  # only runs that are shown need words
+        from raft_lab.sim.narration.wording import Sentence
 
+        if self.id < 0:  # see `restore_deleted_steps`
+            return Sentence("This step was deleted before the run was saved.")
         if self.parent is None or self.action is None:
             return opening(self.world, self.schedule.timing.regions)
         return narrate(self.parent.world, self.action, self.transition, self)
@@ -133,6 +149,11 @@ class Step(Value, _WeaklyReferable):
                 earlier.setdefault(step_id, []).append(modification)
         periods = [f"{', '.join(ended)}{UNTIL_STEP}{step_id}" for step_id, ended in earlier.items()]
         return "; ".join(words for words in (at_present, *periods) if words)
+
+    def _known_violations(self) -> list[tuple["Step", Violation]]:
+        """Return what remains of the violations in deleted steps before this one, and then its own."""
+        earlier = self.deleted_before.violations if self.deleted_before else ()
+        return [*earlier, *((self, violation) for violation in self.violations)]
 
     def path(self) -> list["Step"]:
         """Return all steps from the beginning to this one."""
@@ -232,7 +253,23 @@ Step.violations = _FoundWhenRead(_stored_violations)  # type: ignore[assignment]
 
 def _contents_of(step: Step) -> tuple[Any, ...]:
     """Return the fields of a step after its parent. Violations that nobody has asked for are not looked for."""
-    return step.action, step.timed, step.transition, step.schedule, _stored_violations.__get__(step)
+    return (
+        step.action,
+        step.timed,
+        step.transition,
+        step.schedule,
+        _stored_violations.__get__(step),
+        step.deleted_before,
+    )
+
+
+def _first_violations(steps: Iterable[Step]) -> tuple[tuple[Step, Violation], ...]:
+    """Return the first violation of each invariant, with its step."""
+    first: dict[str, tuple[Step, Violation]] = {}
+    for later in steps:
+        for step, violation in later._known_violations():
+            first.setdefault(violation.invariant, (step, violation))
+    return tuple(first.values())
 
 
 class Tape:
@@ -315,23 +352,31 @@ class Tape:
             return False
         for step in kept:
             _ = step.violations  # find them now, because the check may need what is deleted below
+        deleted = DeletedSteps(_first_violations(start.path()[:-1]))
         try:
-            self._keep_only(kept)
+            self._keep_only(kept, deleted)
         except BaseException:  # an interrupt must not leave half a change
-            self._keep_only(kept)
+            self._keep_only(kept, deleted)
             raise
         object.__setattr__(now, "transition", replace(now.transition, world=now.world.without_old_ghosts()))
         return True
 
-    def _keep_only(self, kept: list[Step]) -> None:
+    def _keep_only(self, kept: list[Step], deleted: DeletedSteps) -> None:
         """Delete the steps before these. It does no harm to repeat this."""
         start = kept[0]
+        if start.id == self.first and start.parent is None:
+            return
+        object.__setattr__(start, "deleted_before", deleted)
         for by_step in (self._children, self._latest, self.names):
             for number in range(self.first, start.id):
                 by_step.pop(number, None)
         self.steps = kept
         self.first = start.id
-        object.__setattr__(start, "parent", None)  # otherwise the deleted steps would stay in memory
+        # Otherwise, all deleted steps would stay in memory. A step needs only the one before it for its sentence.
+        for step, _ in deleted.violations:
+            if step.parent is not None:
+                object.__setattr__(step, "parent", Step(step.parent.id, None, *_contents_of(step.parent)))
+        object.__setattr__(start, "parent", None)
 
     def enter(self, step: Step) -> None:
         """Remember for `onward` that the branch of `step` was visited last."""

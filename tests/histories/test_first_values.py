@@ -58,12 +58,12 @@ def test_many_registers_that_start_with_the_same_value_are_judged_one_by_one():
     assert judge(history(*operations), initial="as-read", budget=2_000).linearizable is True
 
 
-def test_a_read_of_nil_proves_nothing_in_jepsens_histories():
+def test_a_read_of_nil_has_two_meanings_in_jepsens_histories():
     operations = ("write x 1", 0, 1, None), ("read x", 2, 3, None)
     assert judge(history(*operations)).linearizable is False
-    verdict = judge(history(*operations, nil_is_unknown=True))
-    assert verdict.linearizable is True
-    assert "This leaves out 1 read of nil" in str(verdict)
+    with pytest.raises(HistoryError, match="what a read of nil means"):
+        judge(history(*operations, nil_is_unknown=True))
+    assert judge(history(*operations, nil_is_unknown=True), nil="unknown").linearizable is True
     assert judge(history(*operations, nil_is_unknown=True), initial="nil").linearizable is False
 
 

@@ -390,7 +390,7 @@ def test_slips_in_a_history_that_was_written_by_hand_are_explained():
     with pytest.raises(HistoryError, match="must be called and return at numbers"):
         Operation("alice", "write", "x", 1, called="10", returned="20")
     never_returned = History((Operation("alice", "write", "x", 1), Operation("bob", "read", "x", result=2)))
-    with pytest.warns(UserWarning, match="No operation in this history has returned"):
+    with pytest.raises(HistoryError, match="no moment at which it returned"):
         check_linearizable(never_returned)
 
 

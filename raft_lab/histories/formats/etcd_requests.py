@@ -17,8 +17,8 @@ def read_request(call: ClientCall, request: Fields, response: Fields) -> Operati
     txn = _as_transaction(request)
     if txn is None:
         return None
-    if response.get("Error") or response.get("Persisted") or response.get("PartialResponse"):
-        # Each of these fields means that the client got no complete answer.
+    is_incomplete = response.get("Error") or response.get("Persisted") or response.get("PartialResponse")
+    if is_incomplete or (call.returned is None and not response):
         return call.unanswered().operation(ETCD_TXN, argument=tuple(txn))
 
     txn_response = response.get("Txn") or {}
@@ -51,7 +51,9 @@ def _as_transaction(request: Fields) -> Txn | None:
         case "leaseRevoke":
             revoke = ("revoke", request["leaserevoke"]["LeaseID"])
             return Txn(compare=(), then=(revoke,), otherwise=())
-    return None
+        case "leaseGrant" | "compact" | "defragment":
+            return None
+    raise HistoryError(f'etcd has no requests of the type {request["type"]!r:.50}. In your own format, use "op"')
 
 
 def _comparison(condition: Fields) -> Comparison:

@@ -31,14 +31,19 @@ _PRINTED_EVENT = re.compile(
     """,
     re.VERBOSE,
 )
+_LOOKS_LIKE_EVENT = re.compile(
+    r"\b\d+[\s,]+:?(invoke|ok|fail)[\s,]+:[a-z]|^\s*\d+\s+:?(invoke|ok|fail)\b", re.IGNORECASE
+)
 _EVENT_IN_EDN = "{{:process {process}, :type :{type}, :f {f}, :value {value}}}"
 
 
 def printed_events_as_edn(text: str) -> str:
     """Return the events of `history.txt` or Jepsen's log in EDN. Other lines become empty, to keep the line numbers."""
     lines = []
-    for line in text.split("\n"):
-        event = _PRINTED_EVENT.fullmatch(line.rstrip())
+    for number, line in enumerate(text.split("\n"), start=1):
+        event = _PRINTED_EVENT.fullmatch(line.strip())
+        if event is None and _LOOKS_LIKE_EVENT.search(line):  # without it, a wrong answer could go unnoticed
+            raise WrongFile("this looks like an event, but does not have the form `0 :ok :read 1`", number)
         lines.append(_EVENT_IN_EDN.format(**event.groupdict(default="nil")) if event else "")
     return "\n".join(lines).rstrip()
 

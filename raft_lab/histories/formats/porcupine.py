@@ -32,6 +32,7 @@ from raft_lab.histories.transactions import ETCD_TXN
 
 EXAMPLE = '{"clientId": 0, "input": {"op": "put", "key": "x", "value": "1"}, "call": 10, "output": null, "return": 25}'
 
+_OUTPUT_WITHOUT_TIME = 'it has an "output", but no "return". Add that time, or leave out "output" if it got no reply'
 _FIELDS = {"clientid", "input", "call", "output", "return", "metadata"}
 _KINDS_BY_CODE = {"false": "write", "true": "read", "0": "get", "1": "put", "2": "append"}
 _READS = ("get", "read")
@@ -95,12 +96,16 @@ def _read_operations(records: list[FileRecord], requests: list[Fields]) -> list[
         call = ClientCall(client_name(client), called, returned)
         output = fields.get("output")
         if "type" in request:  # only etcd's requests have a type
-            if operation := read_request(call, request, output or {}):
-                operations.append(operation)
+            operation = read_request(call, request, output or {})
         elif "version" in request:
-            operations.append(_read_versioned(call, request, fields_of(output or {}, line), line))
+            operation = _read_versioned(call, request, fields_of(output or {}, line), line)
         else:
-            operations.append(_read_plain(call, request, output, values_are_objects, line))
+            operation = _read_plain(call, request, output, values_are_objects, line)
+        if operation is None:
+            continue
+        if operation.unknown and operation.result is not None:
+            raise WrongFile(_OUTPUT_WITHOUT_TIME, line)
+        operations.append(operation)
     return operations
 
 
@@ -146,6 +151,9 @@ def _read_plain(call: ClientCall, request: Fields, output: Any, values_are_objec
     if not isinstance(op, str):
         raise WrongFile(f'"op" must be a name, as in {EXAMPLE}', line)
 
+    if call.returned is None and output not in _ZERO_VALUES:  # such as "ok": the write has certainly happened
+        raise WrongFile(_OUTPUT_WITHOUT_TIME, line)
+
     kind = kind_named(op)
     argument = None if kind in _READS else freeze(value)
     return call.operation(kind, freeze(request.get("key")), argument, _result(kind, output))
@@ -178,8 +186,8 @@ def _read_versioned(call: ClientCall, request: Fields, output: Fields, line: int
         case 0 | "get" | "Get":
             version = output.get("version", 0)
             value = output.get("value") if version else None  # version 0 means that the key does not exist
-            if error not in (None, "", "OK", "ErrNoKey"):
-                call = call.unanswered()
+            if error not in (None, "", "OK", "ErrNoKey") or (call.returned is None and not any(output.values())):
+                return call.unanswered().operation("read (versioned)", key)
             return call.operation("read (versioned)", key, result=(version, value))
         case 1 | "put" | "Put":
             matched = _VERSION_MATCHED.get(str(error))

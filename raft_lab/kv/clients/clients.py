@@ -355,7 +355,7 @@ class Clients(Replaying):
         with self.cluster.lock:
             self.catch_up()
             path = self.heard.path()
-            if not is_true_beginning(path[0]):
+            if path[0].deleted_before or self.cluster.tape.start.deleted_before:
                 raise ActionRefused(
                     "the beginning of this run was deleted, and later answers cannot be checked without it: start the "
                     "live cluster with a larger `keep`"

@@ -29,12 +29,7 @@ def violations_now_or_later(before: Step, action: Action, done: Transition) -> t
     behaviour = done.world.behaviour
     if isinstance(behaviour, type) and _check_can_wait(behaviour) and tuple(INVARIANTS) == RAFT_INVARIANTS:
         return _found_late
-    return broken_after(before, action, done)
-
-
-def broken_after(before: Step, action: Action, done: Transition) -> tuple[Violation, ...]:
-    """Return the invariants that `action` broke."""
-    return _violations(promised_by_scope(done.world.behaviour), before, action, done)
+    return _violations(promised_by_scope(behaviour), before, action, done)
 
 
 def is_lease_read(action: Action) -> bool:

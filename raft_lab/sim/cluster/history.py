@@ -139,7 +139,7 @@ class TimeTravel(Simulation):
 
     @property
     def history(self) -> list[Step]:
-        """The steps from the beginning to the present one."""
+        """The steps from the beginning to the present one. After `let_go`, only those that are left."""
         return self._path.copy_into(ShownList())
 
     def code(self) -> str:
@@ -174,6 +174,8 @@ class TimeTravel(Simulation):
 
         Steps keep their numbers. They are deleted in blocks of 256, and only if no branch that stays began there.
         The present step always stays, and the handles of earlier requests keep their statuses and results.
+        `violations` keeps the first violation of each invariant. The run can still be saved, but no longer shared,
+        and `check_linearizable` gives no verdict on it.
         """
         with self.lock:
             oldest_needed = min(len(self.tape) - keep, self.now.id)

@@ -6,9 +6,9 @@ from os import PathLike
 from typing import Any, Self
 
 from raft_lab.base.errors import HandlerError, RaftLabError, TraceError
-from raft_lab.base.file_kinds import SHARE_LINE, kind_of
-from raft_lab.base.files import Unreadable, file_named, read_whole
-from raft_lab.base.usage_warnings import warn, warns_on_instances
+from raft_lab.base.file_kinds import OWN_RUN, SHARE_LINE, kind_of
+from raft_lab.base.files import Unreadable, file_named, read_whole, refuse_to_replace
+from raft_lab.base.usage_warnings import only_on_the_class
 from raft_lab.raft import Server, base
 from raft_lab.sim.behaviour import behaviour_name
 from raft_lab.sim.cluster.clock import Clock
@@ -24,7 +24,7 @@ from raft_lab.sim.saved.recorded import Reader, perform
 from raft_lab.sim.saved.server_classes import name_without_quorums, saved_name, server_classes_in, servers_by_name
 from raft_lab.sim.saved.share import Part
 from raft_lab.sim.saved.values import decode
-from raft_lab.sim.saved.violations import with_servers
+from raft_lab.sim.saved.violations import restore_deleted_steps, with_servers
 from raft_lab.sim.tape import Step
 
 _NEEDS_1_7 = "\n# This run is from raft_lab 1.7 or earlier. With today's rules, these steps end differently."
@@ -37,11 +37,12 @@ class Saving(Clock, TimeTravel):
         """Write the whole run with all its branches to a JSON file, for `Cluster.load`.
 
         Args:
-            path: the file to write. If writing fails, an earlier file stays as it was.
+            path: the file to write. It may replace only an earlier run, which stays as it was if writing fails.
             with_clients: also write what users asked of clients and pods, so that these continue after `load`.
 
         Raises:
-            TraceError: the file cannot be written, or the run contains something that cannot be saved.
+            TraceError: another kind of file is there, the name is that of a web page or a picture, the file cannot be
+                written, or the run contains something that cannot be saved.
 
         Example:
             >>> from raft_lab import Cluster
@@ -53,12 +54,11 @@ class Saving(Clock, TimeTravel):
         """
         if with_clients and self.tape.first:
             raise TraceError("the beginning of this run was deleted, so clients cannot repeat it: save it without them")
+        refuse_to_replace(path, OWN_RUN)  # encoding a long run takes a while
         with self.lock:
             trace.save(path, self.tape, self.now, self.origin, with_clients)
-        if file_named(path).suffix.lower() in (".html", ".htm", ".svg", ".png"):
-            warn(f"{path} now contains JSON for Cluster.load. For a web page, use cluster.lab().save_html('run.html').")
 
-    @warns_on_instances
+    @only_on_the_class
     @classmethod
     def load(cls, path: str | PathLike[str], *servers: type) -> Self:
         """Return a new cluster with the run in a file.
@@ -133,6 +133,7 @@ class Saving(Clock, TimeTravel):
 
         If a step cannot be repeated, the run ends before it, and `differs` says why.
         """
+        restore_deleted_steps(self.tape.start, content)
         failure = self._repeat_steps(content, known)
         names = decode(content.get("names", []), tuple[tuple[int, str], ...])
         if failure:
@@ -191,8 +192,8 @@ class Saving(Clock, TimeTravel):
 
         Raises:
             TraceError: clients would not repeat the run, or a line would begin in a state that was set up by hand.
-                Or a link would need your own class, more than 10,000 steps or more than 16,000 characters. Use `save`
-                for those.
+                Or a link would need your own class, more than 10,000 steps or more than 16,000 characters. Or old
+                steps were deleted. Use `save` for those.
             ValueError: `site` is not an address.
 
         Example:
@@ -225,7 +226,7 @@ class Saving(Clock, TimeTravel):
         except TraceError:
             return False
 
-    @warns_on_instances
+    @only_on_the_class
     @classmethod
     def from_share(cls, text: str, *servers: type, limits: Limits = OF_LINES) -> Self:
         """Return the cluster whose `share()` returned a line or a link, after repeating all its actions.

@@ -226,7 +226,8 @@ class Simulation:
         """The invariants that were broken on the way to the present step, each with its step.
 
         A violation can last for many steps, and one mistake can cause many violations. The list has all of them. It
-        prints only the first few, each once, and counts the others.
+        prints only the first few, each once, and counts the others. If `let_go` or a served cluster has deleted old
+        steps, it begins with the first violation of each invariant in those.
         """
         return _Violations(self._findings(_with_violations))
 
@@ -462,7 +463,7 @@ class _Violations(list[tuple[Step, Violation]]):
 def _with_violations(
     found: tuple[tuple[Step, Violation], ...], steps: Iterable[Step]
 ) -> tuple[tuple[Step, Violation], ...]:
-    return found + tuple((step, violation) for step in steps for violation in step.violations)
+    return found + tuple(broken for step in steps for broken in step._known_violations())
 
 
 def _with_swaps(found: tuple[Step, ...], steps: Iterable[Step]) -> tuple[Step, ...]:

@@ -115,7 +115,7 @@ def _check_size(step: Step) -> None:
     if excess := OF_LINKS.excess(step):
         raise Unreadable(excess)
     if step.parent is None:
-        if step.id > 0:
+        if step.deleted_before:
             raise Unreadable("its beginning was deleted")
         OF_LINKS.check_timing(step.schedule.timing)
         prepared_start.check_size(step.world, step.schedule, OF_LINKS)

@@ -84,7 +84,7 @@ def write(now: Step, with_clients: bool = False) -> str:
     if now.action is not None and now.action.verb == "record":
         raise TraceError("this run was read from logs; share those logs instead")
     start = now.path()[0]
-    if not is_new_cluster(start):
+    if not start.deleted_before and not is_new_cluster(start):
         raise TraceError(
             with_python(
                 "this run does not begin with a new cluster, and its first state is too much for a short string: "
@@ -128,6 +128,8 @@ def part(step: Step) -> str | None:
 
 def beginning(start: Step) -> str:
     """Return the version and the settings of a line that begins at this step, or raise a `TraceError`."""
+    if start.deleted_before:
+        raise TraceError("the beginning of this run was deleted, and a line would hide that: save it as a file")
     version = VERSIONS[edition_needed(start)]
     return ";".join([f"{_RUN}:{version}", *write_start(start)])
 

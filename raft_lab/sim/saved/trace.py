@@ -19,8 +19,8 @@ from typing import Any
 
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.errors import RaftLabError, TraceError
-from raft_lab.base.file_kinds import RUN, kind_of
-from raft_lab.base.files import Unreadable, write_whole
+from raft_lab.base.file_kinds import OWN_RUN, RUN, kind_of
+from raft_lab.base.files import Unreadable, write_own
 from raft_lab.base.terminal import own_name
 from raft_lab.base.values import Value
 from raft_lab.raft import Server, switched
@@ -35,6 +35,7 @@ from raft_lab.sim.saved.recorded import Writer, pack
 from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_classes_in, server_named
 from raft_lab.sim.saved.values import decode, encode
 from raft_lab.sim.saved.versions import edition_in, edition_needed
+from raft_lab.sim.saved.violations import encode_violations
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.tape import Step, Tape, Violation
 from raft_lab.sim.timing import Timing
@@ -107,11 +108,13 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
         # After steps were deleted, only some of the remaining ones have lost their old ghosts. So leave those out.
         "outcome": run_fingerprint(to_hash(cursor.world.without_old_ghosts() if tape.first else cursor.world)),
     }
+    if tape.start.deleted_before:
+        content["deleted"] = encode_violations(tape.start)
     if has_own_handlers:
         write.own.check_fields(replace(tape.start.world, behaviour=Server), World)
     write.own.check_names(servers)
     text = json.dumps({**content, "checksum": _checksum(content)}, separators=(",", ":"), ensure_ascii=False)
-    write_whole(path, text + "\n")
+    write_own(path, text + "\n", OWN_RUN)
 
 
 def _version_fields(start: Step, with_clients: bool) -> dict[str, Any]:

@@ -31,7 +31,6 @@ from raft_lab.sim.actions import Swap
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.tools.serve.clock import RealTimeClock
 from raft_lab.tools.serve.event_loop import LoopThread
-from raft_lab.tools.serve.inspector import Inspector
 from raft_lab.tools.serve.running_programs import Callback, RunningPrograms
 from raft_lab.tools.serve.upkeep import compact_long_logs, delete_old_steps
 
@@ -73,7 +72,8 @@ class Live:
     Args:
         cluster: a cluster of `KVServer`s that is not live yet. While it is live, it cannot go back in its history.
         speed: seconds of the cluster's time per second of real time, above 0 and at most 1000.
-        keep: about how many steps stay in the cluster's history. Older steps are deleted.
+        keep: about how many steps stay in the cluster's history. Older steps are deleted, but `cluster.violations`
+            keeps the first violation of each invariant.
         compact_above: a server with more entries than this in its log replaces the applied ones with a snapshot.
 
     Attributes:
@@ -124,7 +124,6 @@ class Live:
         self.loop = self._thread.loop
         self._is_running = False
         self._next_tick: asyncio.Handle | None = None
-        self._inspector: Inspector | None = None
         self._programs = RunningPrograms(cluster, self.clients)
         self._programs_so_far = 0
         self._observers: dict[Observer, None] = {}  # an ordered set
@@ -152,9 +151,6 @@ class Live:
             cluster.driver = self
             cluster.was_live = True
             self.world = cluster.world
-            if cluster.checks_invariants:
-                cluster.checks_invariants = False  # the inspector checks them later, when clients have their answers
-                self._inspector = Inspector(cluster, self.keep)
         self._is_running = True
         self._stop_listening = cluster.on_change(self._wake)
         self._tick_soon()
@@ -170,9 +166,6 @@ class Live:
         self.call(self._stop_programs())
         self._thread.stop()
         with self.cluster.lock:
-            if self._inspector is not None:
-                self._inspector.check_all()
-                self.cluster.checks_invariants = True
             self.cluster.driver = None
             self.cluster.tell()  # so that the labs show that the cluster is no longer live
 
@@ -431,9 +424,6 @@ class Live:
         self.world = world
         self._programs.report(ended)
         self._call_observers()
-        if self._inspector is not None:
-            with cluster.lock:
-                self._inspector.check_some()
         return sleep_s
 
     def _save(self, world: World, now_us: int) -> None:

@@ -221,6 +221,8 @@ def _draw_ticks(layout: Layout) -> Iterator[str]:
 def _headline(verdict: Linearizability | None) -> str:
     if verdict is None:
         return ""
+    if verdict.linearizable is None and verdict.reason:
+        return _verdict_paragraph("?", "No verdict", verdict.reason)
     if verdict.linearizable is None:
         explanation = (
             f"After {verdict.steps:,} steps, {len(verdict.order):,} operations had a place, but the search was "

@@ -120,7 +120,7 @@ def _beginning(step: Step) -> ClientRecord:
         seat=shortened(seats[-1]) if seats else _seat_after("", world, None, in_diary),
         work={name: work_at_start(state, world) for name, state in world.servers.items()},
         unknown=unknown_at_start(step),
-        has_crashed=bool(world.crashed) or step.id > 0,  # the deleted steps may have had a crash
+        has_crashed=bool(world.crashed) or bool(step.deleted_before),  # the deleted steps may have had a crash
         has_set_seat=any(map(sets_seat, in_diary)),
         broken=_broken_after({}, step),
         disaster=disaster,
@@ -227,9 +227,9 @@ def _staying(sales: Sequence[Sale], disaster: Disaster | None) -> set[str]:
 
 
 def _broken_after(broken: Mapping[str, str], step: Step) -> Mapping[str, str]:
-    if not step.violations:
+    if not (violations := step._known_violations()):
         return broken
-    return {violation.invariant: violation.reason for violation in reversed(step.violations)} | {**broken}
+    return {violation.invariant: violation.reason for _, violation in reversed(violations)} | {**broken}
 
 
 def _ranks_after(

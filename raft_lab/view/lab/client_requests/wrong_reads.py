@@ -41,7 +41,7 @@ def wrong_read(step: Step, answered_at: AnsweredAt) -> ReadDone | None:
 def is_linearizable(step: Step) -> bool:
     """Return whether the checker accepts the history up to this step. If it cannot decide, return False."""
     try:
-        return bool(check_linearizable(*_history_and_model(step), budget=_SEARCH_STEPS))
+        return check_linearizable(*_history_and_model(step), budget=_SEARCH_STEPS).linearizable is True
     except RaftLabError:  # a user's `apply` may fail in an order that the run did not have
         return False
 
@@ -65,7 +65,8 @@ def _history_and_model(step: Step) -> tuple[History, Model]:
         assert one.parent is not None
         assert one.action is not None
         recorder.record(one.parent.world, one.action, one.transition)
-    history = replace(recorder.history(), steps=tuple(one.id for one in (first, *later)))
+    steps = tuple(one.id for one in (first, *later))
+    history = replace(recorder.history(), steps=steps, lacks_beginning=first.deleted_before is not None)
     return history, machine(ServerTraits(step.world.behaviour).server, history.start)
 
 
