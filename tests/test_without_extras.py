@@ -83,7 +83,7 @@ def test_every_command_is_tried() -> None:
 @pytest.mark.parametrize("command", WORK)
 def test_a_command_that_needs_no_extra_works(python: Python, command: str) -> None:
     done = python("-m", "raft_lab", command, *WORK[command])
-    assert done.returncode == (4 if command == "replay" else 0), done.stderr  # one log gets no all-clear
+    assert done.returncode == 0, done.stderr
 
 
 @pytest.mark.nightly

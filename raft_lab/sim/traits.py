@@ -134,6 +134,11 @@ class ServerTraits:
         return not is_ours(getattr(self.server, "may_campaign", Server.may_campaign))
 
     @property
+    def may_rewrite_entries(self) -> bool:
+        """Whether a user has written the method `send`, which can blank the entries for a witness."""
+        return not is_ours(getattr(self.server, "send", Server.send))
+
+    @property
     def has_standard_commit_rule(self) -> bool:
         """Whether `Server.may_commit` decides what a leader commits."""
         if self.is_page or self.copies_for_a_ticket:

@@ -75,7 +75,7 @@ def answer_in_words(report: "FuzzReport") -> str:
     what = _why_undecided(report) if verdict == UNDECIDED else _what_happens(worst)
     caveats = [_NO_OP_TAKEN_AWAY] if worst._lacks_no_op else []
     if verdict == UNDECIDED and worst._severity is Severity.STANDSTILL:
-        caveats.append(f"The class also gets stuck: {_what_happens(worst)}.")
+        what += f".\nThe class also gets stuck: {_what_happens(worst)}"
     lines = [f"{verdict}: {what}{_conditions(worst)}.", *caveats, *report._slips, ""]
     lines += _run_in_lines(worst.counterexample) if worst.counterexample else [str(worst)]
     if verdict == GETS_STUCK and _NEEDS_CHECK_QUORUM in report._struck_clauses:

@@ -79,6 +79,7 @@ def holders_of(world: World, name: str, index: int) -> frozenset[str]:
     """Return the servers that have the log of the server `name` up to `index` on their disks.
 
     In Paxos, only the commands must be the same, because each new leader may have given them another term.
+    A witness has only the terms.
     """
     log = world.servers[name].log
     if index > log.last_index:
@@ -86,7 +87,11 @@ def holders_of(world: World, name: str, index: int) -> frozenset[str]:
     states = world.servers.values()
     if ServerTraits(world.behaviour).rewrites_terms:
         return frozenset(state.id for state in states if _has_same_commands(log_on_disk(state), log, index))
-    return frozenset(state.id for state in states if state.durable_index >= index and state.log.same_prefix(log, index))
+    on_disk = [state for state in states if state.durable_index >= index]
+    holders = {state.id for state in on_disk if state.log.same_prefix(log, index)}
+    if ServerTraits(world.behaviour).may_rewrite_entries and index >= log.first_index:
+        holders |= {state.id for state in on_disk if state.log.matches(index, log.term(index))}
+    return frozenset(holders)
 
 
 def log_on_disk(state: State) -> Log:
