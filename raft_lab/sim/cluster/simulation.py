@@ -23,7 +23,6 @@ from raft_lab.sim.cluster.checking import is_lease_read, violations_now_or_later
 from raft_lab.sim.cluster.paths import Collect, PathCache, StepPath
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.ignored_timing import warn_about_ignored_timing
-from raft_lab.sim.leading import newest_leader
 from raft_lab.sim.recording import Arrive, Record
 from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.schedule import Schedule
@@ -207,9 +206,16 @@ class Simulation:
         """The name of the running leader with the highest term, or None.
 
         After a partition, an older leader may still believe that it leads: `cluster["S1"].is_leader`.
+
+        If a broken Raft has several leaders of that term, this names them all, as in "S1 and S2". A call that needs one
+        server refuses that. A request that names no server goes to the first of them.
         """
-        leader = newest_leader(self.world)
-        return None if leader is None else leader.id
+        return names(self.world._newest_leaders()) or None
+
+    @property
+    def _leader_to_ask(self) -> str | Any:
+        """The same as `leader`, but the first of several."""
+        return next(iter(self.world._newest_leaders()), None)
 
     @property
     def messages(self) -> list[Message]:
