@@ -79,3 +79,13 @@ def failure_kind_of(error: BaseException) -> FailureKind | None:
     if isinstance(error, RecursionError):
         return FailureKind.ENDLESS
     return error.kind if isinstance(error, HandlerError) else None
+
+
+def unclear_truth(result: str, advice: str) -> TypeError:
+    """Return the error for `if result:`, where a result has more than one meaning, or no answer yet.
+
+    Args:
+        result: what was tested, such as "a report of fuzz".
+        advice: a sentence that names the attribute to test instead, without a full stop.
+    """
+    return TypeError(f"{result} is neither true nor false. {advice}")

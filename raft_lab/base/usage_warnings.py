@@ -1,6 +1,7 @@
 """Warnings about code that runs, but probably does not do what its author meant.
 
-If a call can only be a mistake, raft_lab raises an error. If a correct program might make the same call, it warns.
+If a call can only be a mistake, or would give a wrong result or lose something, raft_lab raises an error. It warns only
+if the call does just what it says, and a correct program might make it, too.
 """
 
 import dis
@@ -9,7 +10,7 @@ import sys
 import warnings
 from collections.abc import Callable, Collection
 from types import FrameType
-from typing import Any, TypeVar, cast
+from typing import Any, NoReturn, TypeVar, cast
 
 T = TypeVar("T")
 
@@ -65,18 +66,6 @@ def _outside_wrappers(caller: FrameType) -> FrameType:
     return caller
 
 
-def true_with_warning(result: str, advice: str) -> bool:
-    """Return True for a `__bool__`, as for any object, but warn a user who may take that for a success.
-
-    Args:
-        result: what was tested, such as "A report of fuzz".
-        advice: a sentence that names the attribute to test instead.
-    """
-    if _is_the_users(sys._getframe(2)):
-        warn(f"{result} counts as true, whatever it says. {advice}")
-    return True
-
-
 def warn_if_compared(kind: type, advice: Callable[[Any], str]) -> None:
     """Make a dataclass warn if a user compares it with something that it can never equal.
 
@@ -97,10 +86,10 @@ def warn_if_compared(kind: type, advice: Callable[[Any], str]) -> None:
     kind.__eq__ = compare  # type: ignore[assignment,method-assign]
 
 
-def warns_on_instances(constructor: T) -> T:
-    """Make a class method that returns a new object, such as `Cluster.load`, warn if it is called on an existing one.
+def only_on_the_class(constructor: T) -> T:
+    """Make a class method that returns a new object, such as `Cluster.load`, refuse to be called on an existing one.
 
-    `cluster.load(path)` looks as if it changed `cluster`, but it does not.
+    `cluster.load(path)` looks as if it changed `cluster`, but it would not.
     """
     return cast("T", _Constructor(cast("Any", constructor).__func__))
 
@@ -114,14 +103,11 @@ class _Constructor(classmethod):  # type: ignore[type-arg]
             return method
 
         @functools.wraps(method)
-        def create_and_warn(*by_place: Any, **by_name: Any) -> Any:
-            created = method(*by_place, **by_name)
-            kind = type(instance).__name__
-            name = method.__name__
-            warn(
-                f"{name}() returns a new {kind}, and does not change the one that you called it on. "
+        def refuse(*_by_place: Any, **_by_name: Any) -> NoReturn:
+            kind, name = type(instance).__name__, method.__name__
+            raise TypeError(
+                f"{name}() returns a new {kind}, and cannot change the one that you called it on. "
                 f"Call it on the class, and keep the result: new = {kind}.{name}(…)"
             )
-            return created
 
-        return create_and_warn
+        return refuse

@@ -8,9 +8,8 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import field, replace
 from typing import Literal
 
-from raft_lab.base.errors import FailureKind, HandlerError, ImpureHandler, RaftLabError
+from raft_lab.base.errors import FailureKind, HandlerError, ImpureHandler, RaftLabError, unclear_truth
 from raft_lab.base.guesses import guides_arguments
-from raft_lab.base.usage_warnings import true_with_warning
 from raft_lab.base.values import Value
 from raft_lab.check.compare.differences import Difference, single_step_difference
 from raft_lab.check.compare.purity import impurity, names_servers
@@ -117,8 +116,8 @@ class Report(Value):
         return round(self.states / self.seconds) if self.seconds else 0
 
     def __bool__(self) -> bool:
-        return true_with_warning(
-            "A report of explore", "Test report.counterexample and report.failure, or report.found if you gave until."
+        raise unclear_truth(
+            "a report of explore", "Test report.counterexample and report.failure, or report.found if you gave until"
         )
 
     def __str__(self) -> str:

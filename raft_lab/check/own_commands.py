@@ -3,7 +3,6 @@
 from collections.abc import Iterable
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.usage_warnings import warn
 from raft_lab.guard.checks import mistake
 from raft_lab.guard.overrides import own_message_handlers
 from raft_lab.raft.own_messages import handler_of
@@ -19,12 +18,12 @@ _USUAL_COMMANDS = ("set x 1", "add x 1")
 
 
 def check_commands(behaviour: object) -> None:
-    """Refuse a program that names no `example_commands`, and on which the usual ones fail. Warn if they do nothing.
+    """Refuse a program that names no `example_commands`, and on which the usual ones fail or do nothing.
 
     Otherwise, a report would blame the program for commands that it was never meant for, or test nothing.
 
     Raises:
-        RaftLabError: the usual commands make `apply` fail.
+        RaftLabError: the usual commands make `apply` fail, or change no data.
     """
     traits = ServerTraits(behaviour)
     if traits.example_commands or traits.sells_tickets or not traits.changes_only_the_program:
@@ -39,7 +38,7 @@ def check_commands(behaviour: object) -> None:
     except RaftLabError as error:
         raise RaftLabError(advice) from error
     if cluster["S1"].machine.data == traits.first_data:
-        warn(f"{advice}.")
+        raise RaftLabError(advice)
 
 
 def untested_handlers(behaviour: object, events: Iterable[object]) -> list[str]:

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from itertools import chain
 from numbers import Integral
 
-from raft_lab.base.usage_warnings import true_with_warning
+from raft_lab.base.errors import unclear_truth
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample, as_wrapping_html
 from raft_lab.check.rounds import Path, election, interleavings, order
@@ -58,7 +58,7 @@ class PairResult(Value):
         )
 
     def __bool__(self) -> bool:
-        return true_with_warning("A pair's result", "Test result.counterexample instead.")
+        raise unclear_truth("a pair's result", "Test result.counterexample")
 
     def __str__(self) -> str:
         if self.counterexample is None:

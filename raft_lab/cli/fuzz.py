@@ -51,7 +51,7 @@ def add_command(commands: Commands) -> None:
         epilog=(
             "Exit codes: 0 if nothing went wrong; 1 if a run went wrong, a program failed a level, or the test could "
             "not be made; 130 after Ctrl-C. For a class, 3 means that it differs from Raft, in a single step or in an "
-            "inner rule, but no run shows harm."
+            "inner rule, or that the answer is undecided, but no run shows harm."
         ),
     )
     parser.set_defaults(run=run)
@@ -310,7 +310,7 @@ def _exit_code(report: "FuzzReport") -> int:
         return INTERRUPTED
     if (report.findings or report.failure) and not is_all_clear(report):
         return _RUN_WENT_WRONG
-    return _ONLY_A_STEP_DIFFERS if report.is_wrong else _NOTHING_FOUND
+    return _NOTHING_FOUND if is_all_clear(report) and not report.is_wrong else _ONLY_A_STEP_DIFFERS
 
 
 def load_server(place: str) -> type[Server]:

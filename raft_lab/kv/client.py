@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from raft_lab.base.defaults import Default
 from raft_lab.base.guesses import guides_guesses
-from raft_lab.base.usage_warnings import warn, warns_on_instances
+from raft_lab.base.usage_warnings import only_on_the_class
 from raft_lab.base.values import Value
 from raft_lab.guard.numpy_values import without_numpy
 from raft_lab.kv.clients.process import Program, one_request
@@ -122,7 +122,7 @@ class KV(KeyCalls):
         """The earlier name of `connection`."""
         return self.connection
 
-    @warns_on_instances
+    @only_on_the_class
     @classmethod
     def connect(
         cls,
@@ -156,7 +156,7 @@ class KV(KeyCalls):
         from raft_lab.kv.remote.connection import Credentials, RemoteConnection  # it needs grpcio, which is optional
 
         if password and not user:
-            warn("The password has no effect without a user. Give both, as in user='root'.")
+            raise ValueError("a password needs a user. Give both, as in user='root'")
         store = cls.__new__(cls)  # `__init__` is only for simulated clusters
         store.connection = RemoteConnection((address, *more), timeout, Credentials(user, password, cacert, cert, key))
         return store
@@ -238,8 +238,7 @@ class KV(KeyCalls):
         """Return a lock for a `with` statement, which waits until this client holds it.
 
         The holder can lose the lock without noticing, if its lease expires. To be safe, the protected resource must
-        check `turn.revision`, which grows from holder to holder, and refuse earlier holders. If the lock was lost, the
-        end of the `with` block gives a warning.
+        check `turn.revision`, which grows from holder to holder, and refuse earlier holders.
 
         Args:
             name: the name of the lock.
@@ -248,8 +247,9 @@ class KV(KeyCalls):
             ttl: the duration of that new lease, in seconds.
 
         Raises:
-            TypeError: if `lease` is not what `KV.lease` returns.
-            SessionExpired: from the `with` statement, if the lease ends before this client gets the lock.
+            TypeError: if `lease` is not what `KV.lease` returns, or comes with a `ttl`.
+            SessionExpired: from the `with` statement, if the lease ends before this client gets the lock. Also at the
+                end of the block, if the lock was lost inside it.
             ActionRefused: from the `with` statement in a simulated cluster, if nothing could ever end the wait.
 
         Example:
@@ -370,4 +370,4 @@ def _check_lease(lease: object, ttl: int) -> None:
     if lease and not isinstance(lease, LeaseHandle):
         raise TypeError(f"the lease is what store.lease(10) returns, not {lease!r:.100}. For a duration, write ttl=10")
     if lease and not isinstance(ttl, Default):
-        warn(f"ttl={ttl} has no effect, because the lease that you gave has its own. Leave out one of the two.")
+        raise TypeError(f"the lease that you gave has its own duration. Leave out either that lease or ttl={ttl}")

@@ -10,7 +10,7 @@ from types import TracebackType
 from typing import TYPE_CHECKING, Any, NoReturn, TypeVar, cast
 
 from raft_lab.base.usage_warnings import warn
-from raft_lab.kv.clients.concurrency import Turn, release
+from raft_lab.kv.clients.concurrency import SessionExpired, Turn, release
 from raft_lab.kv.election import wait_for_turn
 from raft_lab.kv.lease_handle import LeaseHandle
 from raft_lab.kv.protocol.errors import LEASE_NOT_FOUND, EtcdError
@@ -66,9 +66,9 @@ class Lock:
         hold, holding = self._holdings.pop()
         hold.__exit__(kind, error, traceback)
         if error is None and not holding.was_released:
-            warn(
-                f"The lease of the lock {self.name!r} ended inside the `with` block, or its key was deleted. "
-                "So another client may have taken the lock."
+            raise SessionExpired(
+                f"the lease of the lock {self.name!r} ended inside the `with` block, or its key was deleted. "
+                "So another client may have taken the lock"
             )
 
     def __call__(self, function: F) -> F:

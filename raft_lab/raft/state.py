@@ -3,6 +3,7 @@
 from dataclasses import field, replace
 from typing import Any, Self, TypeAlias
 
+from raft_lab.base.errors import unclear_truth
 from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.shared_map import shares_maps
 from raft_lab.base.usage_warnings import warn_if_compared
@@ -390,6 +391,9 @@ class Rejected(Value):
 
     leader_id: str | None
     reason: str = ""
+
+    def __bool__(self) -> bool:
+        raise unclear_truth("a refusal", "Test isinstance(reply, Rejected), or the request's status")
 
 
 class Applied(Value):

@@ -265,9 +265,9 @@ def test_a_refusal_quotes_what_is_unclear(form):
 
 
 @pytest.mark.parametrize("form", DOUBTED)
-def test_a_row_that_may_be_no_log_gets_a_warning(form):
+def test_a_row_that_may_be_no_log_is_refused(form):
     written, line = DOUBTED[form]
-    with pytest.warns(UserWarning, match=re.escape(line)):
+    with pytest.raises(ValueError, match=re.escape(line)):
         examine(written)
 
 
@@ -275,11 +275,11 @@ def test_a_leader_without_a_term_does_not_hide_that_logs_cannot_occur():
     assert examine("S1 (leader): 1 2 / 1 3 / 4").can_occur is False
 
 
-def test_a_cluster_reads_the_same_forms_but_warns_about_remarks_that_it_cannot_honour():
+def test_a_cluster_reads_the_same_forms_but_refuses_what_it_would_misread():
     assert Cluster(logs="| S1 | 1 | 1 |\n| S2 (follower) | 1 | |").world == Cluster(logs="1 1 / 1").world
-    with pytest.warns(UserWarning, match=re.escape("call cluster.crash('S3')")):
+    with pytest.raises(ValueError, match=re.escape("call cluster.crash('S3')")):
         Cluster(logs=with_s3("S3 (down): 1 1"))
-    with pytest.warns(UserWarning, match="'backup: 1'"):
+    with pytest.raises(ValueError, match="'backup: 1'"):
         Cluster(logs="S1: 1 / S2: 1 / backup: 1")
 
 
@@ -336,5 +336,5 @@ def test_the_form_changes_but_the_facts_do_not():
         down = [name for name in names if dice.random() < 0.2]
         text = printed(dice, logs, down)
         given = read_logs(text)
-        assert (given.logs, given.doubts) == (logs, []), text
+        assert given.logs == logs, text
         assert [name for name, row in given.rows.items() if row.remarks.is_down] == down, text

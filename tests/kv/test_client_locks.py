@@ -202,7 +202,7 @@ def test_a_holder_that_has_lost_the_lock_does_not_release_a_later_turn(store):
         store.delete("door/7")
         store.put("door/7")
 
-    with pytest.warns(UserWarning, match="'door'"):
+    with pytest.raises(SessionExpired, match="'door'"):
         lose_the_turn_and_join_again()
 
     assert queue_of(store) == [b"door/7"]
@@ -252,7 +252,7 @@ def test_a_number_in_place_of_a_lease_is_refused(store, method):
         getattr(store, method)("door", 10)
 
 
-def test_a_lock_that_was_lost_gives_one_warning_at_the_users_line(store):
+def test_a_lock_that_was_lost_is_an_error_at_the_end_of_its_block(store):
     def outlast_the_lease():
         with store.lock("door", store.lease(2)):
             store.wait(4)
@@ -262,9 +262,8 @@ def test_a_lock_that_was_lost_gives_one_warning_at_the_users_line(store):
         store.delete("door/", prefix=True)
 
     for lose_the_lock in (outlast_the_lease, delete_the_key):
-        with pytest.warns(UserWarning, match="another client may have taken") as warnings:
+        with pytest.raises(SessionExpired, match="another client may have taken"):
             lose_the_lock()
-        assert [warning.filename for warning in warnings] == [__file__]
 
 
 # Elections

@@ -4,6 +4,7 @@ import pytest
 
 from kv.quiet import quiet_cluster, settle
 from raft_lab.kv import KV
+from raft_lab.kv.clients.concurrency import SessionExpired
 from raft_lab.kv.protocol.requests import LeaseRevoke
 
 any_client = pytest.mark.parametrize("member", [None, "S2"], ids=["finds the leader", "asks only S2"])
@@ -104,7 +105,7 @@ def test_a_lock_that_was_lost_inside_its_block_says_so(cluster):
         outage(store, 3)
         store.wait(4)
 
-    with pytest.warns(UserWarning, match="'door' ended inside"):
+    with pytest.raises(SessionExpired, match="'door' ended inside"):
         work_through_an_outage()
 
 

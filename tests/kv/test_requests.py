@@ -133,9 +133,9 @@ def test_comparing_a_range_response_warns_only_for_text():
 
 
 @pytest.mark.parametrize("op", [Put("a"), Range("a"), DeleteRange("a"), Txn()], ids=str)
-def test_an_operation_counts_as_true_with_a_warning(op):
-    with pytest.warns(UserWarning, match=f"A {type(op).__name__} always counts as true"):
-        assert op
+def test_an_operation_is_neither_true_nor_false(op):
+    with pytest.raises(TypeError, match=type(op).__name__):
+        bool(op)
 
 
 def test_only_ranges_and_questions_about_leases_need_no_log_entry():

@@ -25,14 +25,14 @@ def test_it_waits_in_either_unit_but_not_in_both():
 
 
 @pytest.mark.parametrize("ttl", [5, 60])
-def test_a_ttl_beside_a_lease_gets_a_warning_even_if_it_equals_the_default(ttl):
+def test_a_ttl_beside_a_lease_is_refused_even_if_it_equals_the_default(ttl):
     store = KV(1)
     lease = store.lease(10)
     store.election("boss", lease)
 
-    with pytest.warns(UserWarning, match=f"ttl={ttl}"):
+    with pytest.raises(TypeError, match=f"ttl={ttl}"):
         store.election("boss", lease, ttl=ttl)
-    with pytest.warns(UserWarning, match=f"ttl={ttl}"), store.lock("door", lease, ttl=ttl):
+    with pytest.raises(TypeError, match=f"ttl={ttl}"), store.lock("door", lease, ttl=ttl):
         pass
 
 

@@ -30,7 +30,7 @@ def test_python_cannot_combine_conditions(condition):
 
 
 def test_python_cannot_combine_operations(store):
-    with pytest.warns(UserWarning, match="`a and b` means only b"):
+    with pytest.raises(TypeError, match=r"\[a, b\]"):
         store.txn([], Put("a", "2") and Put("b", "2"))
 
 

@@ -25,7 +25,8 @@ def test_a_run_includes_what_is_due_at_its_very_end(ms, actions):
     assert cluster.run(ms) is cluster.now
     assert [step.action for step in cluster.history[1:]] == actions
     cluster.goto(0)
-    assert cluster.run_until(lambda: False, at_most_ms=ms).id == len(actions)
+    cluster.run_until(lambda: False, at_most_ms=ms)
+    assert cluster.now.id == len(actions)
 
 
 def test_many_steps_are_one_change_for_a_listener():

@@ -17,15 +17,7 @@ MAYBE_INDEXES, MAYBE_NO_SERVER, NO_NAME, GAP = (
 
 
 def names_in(written, **options) -> str:
-    """Return the names of the logs, which must leave no doubt."""
-    given = read_logs(written, **options)
-    assert given.doubts == []
-    return ",".join(given.logs)
-
-
-def doubt_about(written) -> str:
-    [doubt] = read_logs(written).doubts
-    return doubt
+    return ",".join(read_logs(written, **options).logs)
 
 
 def refusal_of(written) -> str:
@@ -58,9 +50,9 @@ def test_a_corner_such_as_entry_marks_indexes_only_at_the_edge_of_a_table_or_of_
     assert names_in("| Entry | 1 | 2 |\n| Ann | 1 |\n| Bob | 1 |") == "Ann,Bob"
     assert names_in("Entry: 1 2") == "Entry"
     assert names_in({"Entry": [1, 2], "S1": [1]}) == "Entry,S1"
-    assert MAYBE_NO_SERVER in doubt_about("Entry: 1 2\nAnn: 1\nBob: 1")
+    assert MAYBE_NO_SERVER in refusal_of("Entry: 1 2\nAnn: 1\nBob: 1")
     for written in ("S1: 1\nEntry: 1 2\nS2: 1", "Entry: 1 1\nS1: 1\nS2: 1", "Entry: 1\nS1: 1\nS2: 1"):
-        assert MAYBE_NO_SERVER in doubt_about(written)
+        assert MAYBE_NO_SERVER in refusal_of(written)
     assert NO_NAME in refusal_of("Entry: 1 2\nS1: 1\n1")
 
 
@@ -90,9 +82,9 @@ def test_a_last_row_that_counts_is_the_indexes_only_if_it_is_below_all_entries()
         assert NO_NAME in refusal_of(written)
 
 
-def test_among_rows_without_names_a_first_line_that_counts_is_doubted_if_it_could_be_the_indexes():
+def test_among_rows_without_names_a_first_line_that_counts_is_refused_if_it_could_be_the_indexes():
     for written in ("1 2\n1 1", "1 2\n?", "1 2\n1 1 1\n2 2", "1 2\t\n1 1 1\n2 2"):
-        assert MAYBE_INDEXES in doubt_about(written)
+        assert MAYBE_INDEXES in refusal_of(written)
     for written in (
         "1 2\n1 1 1",
         "2 3\n2",
@@ -156,19 +148,19 @@ def test_only_a_role_or_a_remark_explains_why_just_some_logs_have_names():
     assert names_in("leader: 1 / S2 (down): 1 / 1") == "leader,S2,S3"
     assert names_in("a: 1 / 1") == names_in(["a: 1", "1"]) == "a,S2"
     for written in ("Ann: 1 / 1", "a 1 / 1", "a = 1 / 1", "(a) 1 / 1", "a: 1 / b: 1 / 1", "leader: 1 / b: 1 / 1"):
-        assert doubt_about(written).startswith(f"'{written.partition(' /')[0]}' has a name, but '1' has none")
+        assert refusal_of(written).startswith(f"'{written.partition(' /')[0]}' has a name, but '1' has none")
     for written in ("a: 1\n1", "leader: 1\nS2 (down): 1\n1", "leader:\n1", "a: / 1", "a: 1 / b: / 1"):
         assert NO_NAME in refusal_of(written)
 
 
-def test_a_name_is_doubted_if_it_is_not_in_the_series_of_the_others():
+def test_a_name_is_refused_if_it_is_not_in_the_series_of_the_others():
     for names in ("S1,S2,backup", "S1,N2,backup", "S1,S2,N3", "Ann,Bob,N3", "S1,S2,primary,N3", "N3,S1,S2"):
-        doubt = doubt_about("\n".join(f"{name}: 1" for name in names.split(",")))
+        doubt = refusal_of("\n".join(f"{name}: 1" for name in names.split(",")))
         assert doubt.startswith(("'backup: 1'", "'N3: 1'"))
     for names in ("Ann", "S1,backup", "S1,N2,M3", "S1,s2,S3", "S1,S2,N1,N2", "S1,S2,primary", "Ann,Bob,Eve"):
         assert names_in("\n".join(f"{name}: 1" for name in names.split(","))) == names
     assert names_in("S1: 1\nS2: 1\n(spare) 1") == "S1,S2,spare"
-    assert MAYBE_NO_SERVER in doubt_about("Ann: 1\nBob: 1\nEve 1 1")
+    assert MAYBE_NO_SERVER in refusal_of("Ann: 1\nBob: 1\nEve 1 1")
 
 
 def test_an_unusual_row_with_its_own_punctuation_and_at_most_one_number_is_a_note():
@@ -177,14 +169,14 @@ def test_an_unusual_row_with_its_own_punctuation_and_at_most_one_number_is_a_not
     assert MAYBE_NO_SERVER in refusal_of("S1 = 1 1\nS2 = 1 1\nspare: 1")
     assert MAYBE_NO_SERVER in refusal_of("S1 1 1\nS2 1 1\nS3 = 1")
     for rows in ("S2: 1\nspare = 1 1", "S2 1\nspare: 1", "S2: 1\nspare:", "S2: 1\nspare: 1 2"):
-        assert MAYBE_NO_SERVER in doubt_about(f"S1: 1\n{rows}")
+        assert MAYBE_NO_SERVER in refusal_of(f"S1: 1\n{rows}")
     for rows in ("S2: 1\nS3 = 1 1", "S2: 1\nS3 =", "S2 = 1\nS3 = 1", "S2: 1\nS3 1", "S2: 1\n(S3) 1"):
         assert names_in(f"S1: 1\n{rows}") == "S1,S2,S3"
     assert names_in("S1: 1\nS2 = 1") == "S1,S2"
 
 
-def test_a_leader_with_one_number_is_doubted_if_that_is_a_servers_number():
-    assert MAYBE_NO_SERVER in doubt_about("S1: 1\nS2: 1\nLeader: 2")
+def test_a_leader_with_one_number_is_refused_if_that_is_a_servers_number():
+    assert MAYBE_NO_SERVER in refusal_of("S1: 1\nS2: 1\nLeader: 2")
     for row in ("leader: 3", "leader: 2 2", "leader: -", "leader: ?", "primary: 2", "candidate: 2"):
         assert names_in(f"S1: 1\nS2: 1\n{row}") == f"S1,S2,{row.partition(':')[0]}"
     assert names_in("F1: 1\nF2: 1\nleader: 2") == "F1,F2,leader"
@@ -194,7 +186,7 @@ def test_a_first_word_with_nothing_or_with_counting_numbers_after_it_may_be_a_he
     for written in ("Nr:\nS1: 1", "Nr: 1 2\nS1: 1", "Nr: 1 2\nS1: 1\nAnn: 1", "N3:\nS1: 1\nS2: 1"):
         assert MAYBE_NO_SERVER in refusal_of(written)
     for written in ("Nr: 1 2\nAnn: 1 1", "Nr 1 2\nAnn 1", "N3: 1 2\nS1: 1\nS2: 1", "i: 1 2\nk: 1", "i: 1 2\nh: 1"):
-        assert MAYBE_NO_SERVER in doubt_about(written)
+        assert MAYBE_NO_SERVER in refusal_of(written)
     for first in ("Nr: 1 1 1", "Nr: 1 2", "(Nr) 1 2 3", "leader: 1 2 3", "leader:", "h: 1 2 3", "k: 1 2 3", "S1:"):
         assert names_in(f"{first}\nAnn: 1 1 1").endswith(",Ann")
     assert names_in("i: 1 2\nj: 1\nk: 1") == "i,j,k"
@@ -213,14 +205,14 @@ def test_two_logs_must_not_have_the_same_name():
 
 
 def test_wide_gaps_in_a_single_row_may_separate_logs():
-    assert "the wide gaps in" in doubt_about("5 6 7   5 8   5 8")
+    assert "the wide gaps in" in refusal_of("5 6 7   5 8   5 8")
     for aligned in ("5  6  7", "8  9 10\n8 10 10"):
         assert names_in(aligned).startswith("S1")
 
 
-def test_a_cell_of_a_spreadsheet_is_doubted_if_it_may_not_be_one_term():
-    assert all("the tabs in" in doubt_about(written) for written in ("1\t1 1", "1\t1 1  1"))
-    assert doubt_about("1\t1\n2\t1").startswith(r"the first number in '2\t1'")
+def test_a_cell_of_a_spreadsheet_is_refused_if_it_may_not_be_one_term():
+    assert all("the tabs in" in refusal_of(written) for written in ("1\t1 1", "1\t1 1  1"))
+    assert refusal_of("1\t1\n2\t1").startswith(r"the first number in '2\t1'")
     for written in ("1\t1", "1\t1\n1\t1", "1 1\n2 2", "1\t1\n2       2", "2\t2\n3\t3", "S1\t1\t1\nS2\t2\t2"):
         assert names_in(written).startswith("S1")
 

@@ -74,18 +74,9 @@ def test_a_lost_write_is_an_error(limit):
     assert write.status == "lost"
 
 
-def test_a_truth_test_warns_unless_the_request_has_succeeded():
-    cluster = led()
-    write = cluster.propose("set x 1")
-    with pytest.warns(UserWarning, match="status"):
-        assert write
-    cluster.run_until(write)
-    assert write
-
-
 def test_likely_slips_lead_to_the_right_call():
     cluster = led()
-    with pytest.warns(UserWarning, match="seq=1"):
+    with pytest.raises(ValueError, match="seq=1"):
         cluster.propose("set x 1", client="alice")
     with pytest.raises(UnknownName, match=r"read\.data"):
         cluster.read("x")

@@ -135,10 +135,8 @@ WARNED = {
     "a clock of no server": (lambda c: Cluster(3, timing=Timing(speeds={"s1": 2})), "names 's1', but the servers"),
     "ms for µs": (lambda c: Cluster(3, timing=Timing(heartbeat_us=50)), "write heartbeat_ms=50"),
     "a command without effect": (lambda c: c.propose("set x=1"), "does nothing to their data"),
-    "an assignment": (lambda c: setattr(c, "timing", Timing(loss=0.5)), "does not change how the cluster runs"),
     "a role's name": (lambda c: c["S1"].role == "leader", r"isinstance\(…\.role, Leader\)"),
     "a role's class": (lambda c: c["S1"].role != Leader, r"isinstance\(…\.role, Leader\)"),
-    "a line on a cluster": (lambda c: c.from_share(c.share()), r"new = Cluster\.from_share"),
 }
 
 
@@ -149,15 +147,18 @@ def test_a_likely_mistake_gets_a_warning_at_the_users_line(cluster, slip, why):
     assert [warning.filename for warning in caught] == [__file__]
 
 
-def test_load_on_a_cluster_warns_and_still_returns_the_run(cluster, tmp_path):
+def test_a_call_that_would_leave_the_cluster_unchanged_is_refused(cluster, tmp_path):
     cluster.save(tmp_path / "run.json")
-    with pytest.warns(UserWarning, match=r"load\(\) returns a new Cluster, and does not change"):
-        loaded = Cluster(5).load(tmp_path / "run.json")
-    assert loaded.world == cluster.world
+    with pytest.raises(TypeError, match=r"new = Cluster\.load"):
+        Cluster(5).load(tmp_path / "run.json")
+    with pytest.raises(TypeError, match=r"new = Cluster\.from_share"):
+        Cluster(5).from_share(cluster.share())
+    with pytest.raises(AttributeError, match="timing=Timing"):
+        cluster.timing = Timing(loss=0.5)
 
 
 def test_save_does_not_write_a_web_page(cluster, tmp_path):
-    with pytest.warns(UserWarning, match="save_html"):
+    with pytest.raises(TraceError, match="save_html"):
         cluster.save(tmp_path / "run.html")
 
 

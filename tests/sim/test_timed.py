@@ -369,9 +369,10 @@ def test_a_wait_with_a_time_limit_ends_at_the_same_step_as_one_without():
 def test_a_hopeless_wait_ends_exactly_at_its_time_limit_without_an_error(servers, limit_ms):
     cluster = Cluster(servers)
     cluster.crash("S1")
-    with pytest.warns(UserWarning, match="max_steps"):
+    with pytest.raises(ValueError, match="max_steps"):
         cluster.run_until(leader=True, at_most_ms=limit_ms, max_steps=1)
 
+    assert cluster.run_until(leader=True, at_most_ms=limit_ms) is None
     assert (cluster.time_ms, cluster.leader) == (limit_ms, None)
 
 

@@ -4,8 +4,7 @@ import copy
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from raft_lab.base.errors import RaftLabError
-from raft_lab.base.usage_warnings import true_with_warning, warn
+from raft_lab.base.errors import RaftLabError, unclear_truth
 from raft_lab.course.examining.answers import LIMITS, as_text
 from raft_lab.course.examining.findings import Findings
 from raft_lab.course.examining.picture import picture_of
@@ -21,6 +20,8 @@ from raft_lab.view.widget import Picture
 
 class Examination:
     """What follows from some logs. Print it, or show it in a notebook. An answer that is not known is None.
+
+    In an `if`, it means `can_occur`. If that is not known, the `if` raises `TypeError`.
 
     Attributes:
         can_occur: whether a run of Raft ends with these logs. True comes with such a run, and False with a proof.
@@ -108,7 +109,9 @@ class Examination:
             raise UnknownName(f"there is no server {server!r}; the servers are {', '.join(self._findings.names)}")
 
     def __bool__(self) -> bool:
-        return self.can_occur or true_with_warning("An answer of examine", "Test answer.can_occur instead.")
+        if self.can_occur is None:
+            raise unclear_truth("an undecided answer of examine", "Test answer.can_occur, which is True, False or None")
+        return self.can_occur
 
     def __repr__(self) -> str:
         return as_text(self._findings)
@@ -138,7 +141,7 @@ def examine(logs: WrittenLogs, *, down: Iterable[str] = (), leaders: Mapping[int
 
     You can paste a table with one row for each server: its name, and then its terms. Spaces, tabs, commas, `|` or `&`
     separate the cells. Borders, dashes after the last entry, and a row of indexes from 1 on are fine. Headings, gaps
-    and other indexes are refused. A row whose name is unlike the others is refused or gets a warning.
+    and other indexes are refused. So is a row whose name is unlike the others.
 
     A log may have remarks in brackets. `(down)` or `(crashed)` is the same as `down`, and `(leader of term 3)` is the
     same as `leaders`. `(leader)` means that the server has won the highest term in the logs, or else the next one.
@@ -178,6 +181,4 @@ def examine(logs: WrittenLogs, *, down: Iterable[str] = (), leaders: Mapping[int
         raise ValueError(f'leaders maps terms up to {MAX_TERM} to servers, as in {{3: "S2"}}, not {leaders!r:.100}')
     if unknown := [name for name in (*sorted(absent), *leaders.values()) if name not in list(given.rows)]:
         raise UnknownName(f"there is no server {unknown[0]!r}; the servers are {', '.join(given.rows)}")
-    for doubt in given.doubts:
-        warn(doubt)
     return Examination(findings_with_remarks(given, absent, leaders))

@@ -252,8 +252,9 @@ class Exercise:
         if larger and not larger.is_habit:
             return self._explained(answer, seed, larger)
         if not is_brief() and self._known_to_pass(answer, seed) is None:
-            failure = self._failure_in_short_runs(answer) or self._failure_in_random_runs(answer, seed)
-            if failure is not None:
+            if (failure := self._failure_in_short_runs(answer)) is not None:
+                return failure
+            if (failure := self._failure_in_random_runs(answer, seed)) is not None:
                 return failure
         return self._passed(situations, f"many short runs and {self.walks} random ones", habit=small or larger)
 

@@ -50,7 +50,9 @@ class LessonExercise(Exercise):
             return self._explained(answer, seed, difference)
         if is_exact or is_brief():
             return self._passed(situations, habit=difference)
-        return self._failure_in_short_runs(answer) or self._passed(situations, "many short runs", difference)
+        if (failure := self._failure_in_short_runs(answer)) is not None:
+            return failure
+        return self._passed(situations, "many short runs", difference)
 
     def _easiest_to_read(self, answer: type[Server], found: Difference) -> Difference:
         """Return a difference in the small situations, unless it is larger. Finding these takes a second."""

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, NamedTuple, TypeAlias, TypedDict, Unpack
 from raft_lab import Cluster, RaftLabError
 from raft_lab.base.browser import on_a_page
 from raft_lab.base.showing import NO_FORMULAS
-from raft_lab.base.usage_warnings import true_with_warning
 from raft_lab.base.values import Value
 from raft_lab.course.exercises.check_modes import is_recording
 from raft_lab.course.exercises.checking import checks_an_answer
@@ -84,7 +83,7 @@ class Standing(Value):
     way: str = ""
 
     def __bool__(self) -> bool:
-        return self.solved or true_with_warning("A puzzle's standing", "Test standing.solved instead.")
+        return self.solved
 
     def __str__(self) -> str:
         sign = "✓" if self.solved else "…"

@@ -4,7 +4,6 @@ from dataclasses import field, replace
 from typing import TYPE_CHECKING
 
 from raft_lab.base.errors import FailureKind
-from raft_lab.base.usage_warnings import true_with_warning
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.course.exercises.feedback.card import card_for_lab, card_of, content_of
@@ -92,7 +91,7 @@ class Verdict(Value):
         return f"{sign} {self.summary}"
 
     def __bool__(self) -> bool:
-        return self.passed or true_with_warning("A verdict", "Test verdict.passed instead.")
+        return self.passed
 
     def __str__(self) -> str:
         with silence():  # a run is told by playing it

@@ -6,7 +6,7 @@ from typing import Self
 
 from raft_lab.base.defaults import Default
 from raft_lab.base.errors import TraceError
-from raft_lab.base.usage_warnings import warns_on_instances
+from raft_lab.base.usage_warnings import only_on_the_class
 from raft_lab.base.values import Value
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.election.settings import duration_us, to_us
@@ -240,7 +240,7 @@ class PodHistory(PodLifecycle):
         """
         return self.cluster.share(with_clients=True, site=site)
 
-    @warns_on_instances
+    @only_on_the_class
     @classmethod
     def from_share(cls, text: str, *servers: type[Server]) -> Self:
         """Repeat a shared run, and return its pods.
@@ -266,7 +266,7 @@ class PodHistory(PodLifecycle):
         """
         self.cluster.save(path, with_clients=True)
 
-    @warns_on_instances
+    @only_on_the_class
     @classmethod
     def load(cls, path: str | PathLike[str], *servers: type[Server]) -> Self:
         """Repeat a saved run, and return its pods.

@@ -20,7 +20,7 @@ _RETRY_US = 500_000  # as in the Go client
 
 
 class SessionExpired(RaftLabError):
-    """The lease expired before the client's turn came."""
+    """The lease expired before the client's turn came, or the client has lost its lock inside a `with` block."""
 
 
 class Turn(Value):

@@ -22,6 +22,7 @@ from dataclasses import dataclass
 from numbers import Real
 from typing import Any, TypeAlias
 
+from raft_lab.base.errors import unclear_truth
 from raft_lab.base.usage_warnings import warn
 from raft_lab.base.values import Value
 from raft_lab.kv.clients.call import Call, Caller
@@ -163,9 +164,12 @@ class Process(FoundInCopies):
         if self.wakes_us is not None:
             self.wakes_us = min(self.wakes_us, now_us + self._pause_us)
 
+    def __bool__(self) -> bool:
+        raise unclear_truth("a client's process", "Test process.done, process.error or process.result")
+
     def __repr__(self) -> str:
         if self.done:
-            return f"<{self.name}: done>"
+            return f"<{self.name}: done>" if self.error is None else f"<{self.name}: failed with {self.error!r}>"
         if self.asked is not None:
             return f"<{self.name}: {self.asked.call.request}>"
         return f"<{self.name}: waits>"

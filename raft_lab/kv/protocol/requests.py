@@ -14,7 +14,7 @@ from enum import IntEnum
 from types import UnionType
 from typing import TYPE_CHECKING, NoReturn, TypeAlias
 
-from raft_lab.base.usage_warnings import is_called_by_user, warn
+from raft_lab.base.errors import unclear_truth
 from raft_lab.kv.protocol.arguments import Checked, Message
 from raft_lab.kv.protocol.keys import (
     FIRST_KEY as FIRST_KEY,
@@ -107,14 +107,11 @@ def field_of(target: SortTarget | CompareTarget) -> str:
     return {"CREATE": "create_revision", "MOD": "mod_revision"}.get(target.name, target.name.lower())
 
 
-def _true_with_warning(request: object) -> bool:
-    """Count an operation as true, like any object, but warn: `Put(…) and Put(…)` silently drops the first one."""
-    if is_called_by_user():
-        warn(
-            f"A {type(request).__name__} always counts as true, so `a and b` means only b, and `a or b` only a. "
-            "To do several operations in a transaction, put them in a list: store.txn(condition, [a, b])"
-        )
-    return True
+def _refuse_truth_test(request: object) -> NoReturn:
+    """Refuse to be true or false. Otherwise, `Put(…) and Put(…)` would silently drop the first one."""
+    raise unclear_truth(
+        f"a {type(request).__name__}", "For several operations in a transaction, write: store.txn(condition, [a, b])"
+    )
 
 
 class Range(Checked):
@@ -177,7 +174,7 @@ class Range(Checked):
             max_create_revision: int = 0,
         ) -> None: ...
 
-    __bool__ = _true_with_warning
+    __bool__ = _refuse_truth_test
 
     def __str__(self) -> str:
         words = ["get", *_range_words(self.key, self.range_end)]
@@ -231,7 +228,7 @@ class Put(Checked):
             ignore_lease: bool = False,
         ) -> None: ...
 
-    __bool__ = _true_with_warning
+    __bool__ = _refuse_truth_test
 
     def __str__(self) -> str:
         words = ["put", shown(self.key)]
@@ -265,7 +262,7 @@ class DeleteRange(Checked):
 
         def __init__(self, key: str | bytes, range_end: str | bytes = b"", prev_kv: bool = False) -> None: ...
 
-    __bool__ = _true_with_warning
+    __bool__ = _refuse_truth_test
 
     def __str__(self) -> str:
         return " ".join(["del", *_range_words(self.key, self.range_end), *_options(self, "prev_kv")])
@@ -335,7 +332,7 @@ class Txn(Message, repr=True):
             self, compare: Sequence[Compare] = (), success: Sequence[Operation] = (), failure: Sequence[Operation] = ()
         ) -> None: ...
 
-    __bool__ = _true_with_warning
+    __bool__ = _refuse_truth_test
 
     def __post_init__(self) -> None:
         self._check_list("compare", Compare, 'conditions such as value("x") == "1"')

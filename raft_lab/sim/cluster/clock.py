@@ -7,7 +7,6 @@ from typing import Self
 
 from raft_lab.base.defaults import Default
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.usage_warnings import warn
 from raft_lab.base.words import names
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import microseconds, plain_number, shown, step_count
@@ -349,7 +348,7 @@ class Clock(Simulation):
         committed: str | None = None,
         max_steps: int = _USUAL_MAX_STEPS,
         at_most_ms: float | None = None,
-    ) -> Step:
+    ) -> Step | None:
         """Let everything happen that is due until a request has ended, or a condition is true. Give exactly one.
 
         After a write or a read, its `result` or `data` is there. A change of members ends when the new list alone is
@@ -368,14 +367,14 @@ class Clock(Simulation):
                 error, so an experiment can count the trials in which something never happens.
 
         Returns:
-            The step at which the condition is true, or at which `at_most_ms` have passed.
+            The step at which the condition is true, or None if `at_most_ms` have passed before that.
 
         Raises:
             ActionRefused: the request was refused, is lost, or has failed in another way; or the servers flood each
                 other with messages. Without `at_most_ms`, also if it cannot happen, or has not happened after
                 `max_steps`. The steps taken stay on the tape.
             ValueError: there is not exactly one condition, or it is of the wrong kind; or the request went to another
-                cluster, or was undone by going back.
+                cluster, or was undone by going back; or both limits are given.
             UnknownName: `leader` names no server.
 
         Example:
@@ -392,12 +391,13 @@ class Clock(Simulation):
 
             >>> cluster = Cluster(2)
             >>> _ = cluster.crash("S1")
-            >>> _ = cluster.run_until(leader=True, at_most_ms=2000)
+            >>> print(cluster.run_until(leader=True, at_most_ms=2000))
+            None
             >>> cluster.time_ms, cluster.leader
             (2000.0, None)
         """
         if at_most_ms is not None and max_steps is not _USUAL_MAX_STEPS:
-            warn("With at_most_ms, run_until ignores max_steps. Give only one of these limits.")
+            raise ValueError("run_until takes only one limit: at_most_ms or max_steps")
         max_steps = step_count(max_steps)
         with self.as_one_change():
             goal = goal_of(self, condition, leader, committed)
@@ -419,7 +419,7 @@ class Clock(Simulation):
             f"it has not happened after {max_steps} steps (the clock shows {self.time_ms:.1f} ms). {why}"
         )
 
-    def _run_at_most(self, span_us: int, goal: Awaited) -> Step:
+    def _run_at_most(self, span_us: int, goal: Awaited) -> Step | None:
         """Let everything happen that is due until the goal is reached or the time is up."""
         end_us = self.schedule.now_us + span_us
         for _ in with_progress(itertools.count()):
@@ -429,7 +429,8 @@ class Clock(Simulation):
                 raise ActionRefused(why)
             if not self._go_on(end_us):
                 break
-        return self._wait_until(end_us)
+        self._wait_until(end_us)
+        return self.now if goal.is_reached() else None
 
 
 def _client_goes_first(for_clients: Due | None, for_servers: Due) -> bool:

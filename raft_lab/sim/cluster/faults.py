@@ -4,7 +4,6 @@ from collections.abc import Iterable
 from numbers import Integral
 from typing import Any
 
-from raft_lab.base.usage_warnings import warn
 from raft_lab.raft.messages import Envelope, Message, is_of_kind
 from raft_lab.raft.own_messages import USUAL_KINDS, handler_of, is_own, own_kinds
 from raft_lab.sim import actions
@@ -419,7 +418,7 @@ class Faults(Simulation):
             if dst not in (None, message.dst):
                 raise ActionRefused(f"this message goes to {message.dst}, and cannot be sent to {shown(dst)} instead")
             if kind is not None and not is_of_kind(message, getattr(kind, "__name__", kind)):
-                warn(f"kind={shown(kind)} has no effect, because you have chosen one {type(message).__name__} already.")
+                raise ActionRefused(f"the kind of this message is {type(message).__name__}, and not {shown(kind)}")
             return message
         if dst is None:
             example = "as two arguments such as 'S1', 'S2'"

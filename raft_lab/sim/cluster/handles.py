@@ -3,15 +3,17 @@
 from dataclasses import dataclass
 from typing import Any
 
+from raft_lab.base.errors import unclear_truth
 from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.showing import Shown
-from raft_lab.base.usage_warnings import true_with_warning
+from raft_lab.raft.clients import EXPIRED
 from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
 from raft_lab.sim.cluster.fates import Fate, fate_after, joint_configuration
 from raft_lab.sim.cluster.paths import StepPath
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.invariants.promised import may_change_terms
 from raft_lab.sim.leading import leads
+from raft_lab.sim.shop.orders import SOLD_OUT, UNKNOWN_TICKET
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 
@@ -45,10 +47,17 @@ class Handle(Shown):
         """Whether the server has taken the request, and as which entry. A client hears only of a refusal at once."""
         return self.step.transition.reply
 
+    @property
+    def status(self) -> str:
+        """What has become of the request, in a word or two."""
+        raise NotImplementedError
+
     def __bool__(self) -> bool:
-        """Return True, as any object does, but warn unless the request has succeeded."""
-        advice = "Wait with cluster.run_until(request), or test request.status."
-        return self._has_succeeded() or true_with_warning("A request", advice)
+        """Return whether the request has succeeded. While that is open, raise `TypeError`."""
+        if self.status in ("pending", "unknown"):
+            advice = "Wait with cluster.run_until(request), or test request.status"
+            raise unclear_truth(f"a request whose status is {self.status!r}", advice)
+        return self._has_succeeded()
 
     def _has_succeeded(self) -> bool:
         fate = self._fate(self.cluster._path)
@@ -100,6 +109,9 @@ class Proposal(Handle):
     - "lost": it can never be committed, because an entry of a later term was committed in its place or before it.
     - "unknown": the server crashed or no longer leads. The entry may still be committed or lost.
     - "done": a server without Raft has carried it out at once. Other servers may never learn of it.
+
+    In an `if`, a request is true if it has succeeded, and false if it has failed or was answered with "sold out".
+    While it is "pending" or "unknown", that raises `TypeError`.
 
     Attributes:
         cluster: the cluster that was asked.
@@ -176,6 +188,10 @@ class Proposal(Handle):
         """
         fate = self._fate(self.cluster._path)
         return isinstance(self.reply, Rejected) or (fate is not None and fate.is_answered)
+
+    def __bool__(self) -> bool:
+        """Return whether the command has succeeded. One that a shop or a session has turned down has not."""
+        return super().__bool__() and self.result not in (SOLD_OUT, UNKNOWN_TICKET, EXPIRED)
 
     def _applied(self) -> Applied | None:
         """Return the first result that a server had for the command, or None."""

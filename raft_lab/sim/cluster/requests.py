@@ -45,6 +45,7 @@ class Requests(Simulation):
         Raises:
             ActionRefused: there is no leader and no server was named, or the server is not running.
             UnknownName: there is no such server.
+            ValueError: a command of several words has a `client`, but no `seq`.
 
         Example:
             >>> from raft_lab import Cluster
@@ -63,9 +64,9 @@ class Requests(Simulation):
             seq = 0  # the tape and its files take only plain numbers
             looks_like_a_command = isinstance(op, str) and " " in op  # unlike "" or "open"
             if client and looks_like_a_command and is_called_by_user():
-                warn(
-                    "Without seq, this only opens the client's session, and the command is not applied. "
-                    "Open the session with seq=0, and number its commands from seq=1."
+                raise ValueError(
+                    "without seq, this would only open the client's session, and not apply the command. "
+                    "Open the session with seq=0, and number its commands from seq=1"
                 )
         with self.lock:
             target = server or self._the_leader("propose")

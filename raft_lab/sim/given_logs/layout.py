@@ -1,12 +1,11 @@
 """Decide which typed-in rows are logs. A heading that counted as a server would change what a majority is.
 
-A row of indexes is checked and left out. Any other row that is clearly no log is refused. A row that a correct program
-might also pass as a log is read, but comes with a doubt.
+A row of indexes is checked and left out. Any other row that may be no log is refused.
 """
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from itertools import pairwise, permutations
 
 from raft_lab.sim.given_logs.remarks import DOWN
@@ -25,8 +24,8 @@ _NUMBER_IN_NAME = re.compile(r"\s*(server|node|replica|peer|follower) \d+  +\S",
 _IF_A_SERVER = 'If it is a log, name it like the others, or put its name in brackets, as in "(a) 1 1 2"'
 
 
-def logs_among(rows: Sequence[Row], *, has_lines: bool, has_rules: bool) -> tuple[list[Row], list[str]]:
-    """Return the rows that are logs, and a sentence for each doubt about them.
+def logs_among(rows: Sequence[Row], *, has_lines: bool, has_rules: bool) -> list[Row]:
+    """Return the rows that are logs.
 
     Args:
         rows: all rows.
@@ -34,7 +33,7 @@ def logs_among(rows: Sequence[Row], *, has_lines: bool, has_rules: bool) -> tupl
         has_rules: whether that text also has the horizontal lines of a table.
 
     Raises:
-        ValueError: a row is neither a log nor the indexes from 1 on, or a log has a gap.
+        ValueError: a row may be neither a log nor the indexes from 1 on, or a log may have a gap.
     """
     are_indexes = [_is_row_of_indexes(rows, place) for place in range(len(rows))]
     logs = [row for row, is_indexes in zip(rows, are_indexes, strict=True) if not is_indexes]
@@ -44,11 +43,13 @@ def logs_among(rows: Sequence[Row], *, has_lines: bool, has_rules: bool) -> tupl
     typed = [row for row in logs if row.mark != "key"]
     for row in typed:
         _check_name(row, needs_one=has_rules or row.is_in_table)
-    doubts = [*_missing_names(typed, has_lines=has_lines), *_unusual_names(typed), *_unclear_gaps(typed)]
+    _refuse_missing_names(typed, has_lines=has_lines)
+    _refuse_unusual_names(typed)
+    _refuse_unclear_gaps(typed)
     if len(typed) == len(rows) > 1:
-        doubts += _unnamed_indexes(rows[0], rows[1:], has_lines=has_lines)
+        _refuse_unnamed_indexes(rows[0], rows[1:], has_lines=has_lines)
     _check_columns([row for row in rows if row.mark != "key"])
-    return logs, doubts
+    return logs
 
 
 # Indexes
@@ -82,8 +83,8 @@ def _has_later_indexes(row: Row, others: Sequence[Row]) -> bool:
     return _counts(row) or (len(row.numbers) == 1 and is_above_all_terms)
 
 
-def _unnamed_indexes(first: Row, others: Sequence[Row], *, has_lines: bool) -> Iterator[str]:
-    """Refuse or doubt a first row that counts, but that neither its own name nor the other names mark as indexes."""
+def _refuse_unnamed_indexes(first: Row, others: Sequence[Row], *, has_lines: bool) -> None:
+    """Refuse a first row that counts, but that neither its own name nor the other names mark as indexes."""
     if first.name or first.has_remarks or not _counts(first):
         return
     has_empty_corner = bool(re.match(r" *[\t,]", first.text)) and not re.match(r"[\s,]", others[0].text)
@@ -94,7 +95,7 @@ def _unnamed_indexes(first: Row, others: Sequence[Row], *, has_lines: bool) -> I
             'and give each log a name, as in "S1: 1 1 2"'
         )
     if has_lines and (first.numbers or ())[0] == 1 and (_is_longest(first, others) or has_numbers_as_names):
-        yield (
+        raise ValueError(
             f'{first.quoted} may be a log or a row of indexes. Write "index:" before indexes, '
             'or give each log a name, as in "S1: 1 2 3"'
         )
@@ -155,8 +156,8 @@ def _check_name(row: Row, *, needs_one: bool) -> None:
         )
 
 
-def _missing_names(rows: Sequence[Row], *, has_lines: bool) -> Iterator[str]:
-    """Refuse or doubt a row without a name among rows with names, unless those need theirs for a role or a remark."""
+def _refuse_missing_names(rows: Sequence[Row], *, has_lines: bool) -> None:
+    """Refuse a row without a name among rows with names, unless those need theirs for a role or a remark."""
     named = [row for row in rows if row.name]
     nameless = next((row for row in rows if not row.name), None)
     if nameless is None or not named:
@@ -166,31 +167,22 @@ def _missing_names(rows: Sequence[Row], *, has_lines: bool) -> Iterator[str]:
         return
     if len(named) == 1 and named[0].cells and named[0].mark == ":" and _is_numbered(named[0]) and not has_lines:
         return  # as in "a: 1 1 2 / 1 1 / 1"
-    doubt = (
+    raise ValueError(
         f"{named[0].quoted} has a name, but {nameless.quoted} has none. Give each log a name and one line, "
         'write "index:" before indexes, and delete headings'
     )
-    if has_lines or not all(row.cells for row in named):
-        raise ValueError(doubt)
-    yield doubt
 
 
-def _unusual_names(rows: Sequence[Row]) -> Iterator[str]:
-    """Refuse or doubt a row whose name is unlike the other names."""
+def _refuse_unusual_names(rows: Sequence[Row]) -> None:
+    """Refuse a row whose name is unlike the other names."""
     named = [row for row in rows if row.name]
     for row in named:
         others = [other for other in named if other is not row]
-        if not others or not (_is_unusual(row, others) or (row is rows[0] and _may_be_heading(row, others))):
-            continue
-        doubt = (
-            f'{row.quoted} may be no server\'s log. Delete it if it is a heading or a note, and write "index:" before '
-            f"indexes. {_IF_A_SERVER}"
-        )
-        is_heading = row is rows[0] and (not row.cells or (_counts(row) and not _is_numbered(row)))
-        is_note = len(row.cells) <= 1 and all(row.mark != other.mark for other in others)
-        if is_note or (is_heading and any(map(_is_numbered, others))):
-            raise ValueError(doubt)
-        yield doubt
+        if others and (_is_unusual(row, others) or (row is rows[0] and _may_be_heading(row, others))):
+            raise ValueError(
+                f'{row.quoted} may be no server\'s log. Delete it if it is a heading or a note, and write "index:" '
+                f"before indexes. {_IF_A_SERVER}"
+            )
 
 
 def _may_be_heading(row: Row, others: Sequence[Row]) -> bool:
@@ -227,17 +219,17 @@ def _pattern(row: Row) -> str:
 # Columns
 
 
-def _unclear_gaps(rows: Sequence[Row]) -> Iterator[str]:
-    """Doubt rows in which tabs or wide gaps may separate something other than entries."""
+def _refuse_unclear_gaps(rows: Sequence[Row]) -> None:
+    """Refuse rows in which tabs or wide gaps may separate something other than entries."""
     for row in rows:
         between = {row.text[one.stop : other.start] for one, other in pairwise(row.cells)}
         if {"\t", " "} <= between:
-            yield f"the tabs in {row.quoted} may separate entries or logs. {HOW}"
-        elif len(rows) == 1 and " " in between and any(re.fullmatch(" {2,}", gap) for gap in between):
-            yield f"the wide gaps in {row.quoted} may separate entries or logs. {HOW}"
+            raise ValueError(f"the tabs in {row.quoted} may separate entries or logs. {HOW}")
+        if len(rows) == 1 and " " in between and any(re.fullmatch(" {2,}", gap) for gap in between):
+            raise ValueError(f"the wide gaps in {row.quoted} may separate entries or logs. {HOW}")
     is_sheet = len(rows) > 1 and all(not row.name and re.fullmatch(r"\d+\t[\d\t]*", row.text) for row in rows)
     if is_sheet and _first_column_counts(rows):
-        yield f'the first number in {rows[1].quoted} may be a name or a term. Write names as in "S2: 1 1"'
+        raise ValueError(f'the first number in {rows[1].quoted} may be a name or a term. Write names as in "S2: 1 1"')
 
 
 def _columns(row: Row) -> list[range]:

@@ -33,11 +33,9 @@ class GivenLogs(NamedTuple):
 
     Attributes:
         rows: the row of each server by its name, which is S1, S2, … if none is given.
-        doubts: a sentence for each row that was read as a log, but may mean something else. Show these to the user.
     """
 
     rows: dict[str, Row]
-    doubts: list[str]
 
     @property
     def logs(self) -> dict[str, Terms | None]:
@@ -56,9 +54,9 @@ def read_logs(written: WrittenLogs, *, is_strict: bool = True) -> GivenLogs:
         ValueError: the logs cannot be read, or can be read in two ways, or there are too many servers or entries.
     """
     if isinstance(written, str):
-        logs, doubts = _logs_in_text(written, is_strict=is_strict)
+        logs = _logs_in_text(written, is_strict=is_strict)
     else:
-        logs, doubts = _logs_in_collection(written, is_strict=is_strict)
+        logs = _logs_in_collection(written, is_strict=is_strict)
     rows: dict[str, Row] = {}
     for place, row in enumerate(logs, start=1):
         name = row.label if row.label and row.remarks.unknown else row.name or f"S{place}"
@@ -78,10 +76,10 @@ def read_logs(written: WrittenLogs, *, is_strict: bool = True) -> GivenLogs:
     if sum(len(row.numbers or ()) for row in logs) > MAX_ENTRIES:
         raise ValueError(_TOO_MANY_ENTRIES)
     _check_spaces(logs)
-    return GivenLogs(rows, doubts)
+    return GivenLogs(rows)
 
 
-def _logs_in_text(written: str, *, is_strict: bool) -> tuple[list[Row], list[str]]:
+def _logs_in_text(written: str, *, is_strict: bool) -> list[Row]:
     text = _without_outer_list(re.sub(_LATEX, "", _plain(written)))
     lines = [_split(line) for line in text.splitlines() if line.strip()]
     texts = [row for line in lines for row in line]
@@ -95,7 +93,7 @@ def _logs_in_text(written: str, *, is_strict: bool) -> tuple[list[Row], list[str
     return logs_among(rows, has_lines=len(lines) > 1, has_rules=len(rows) < len(texts))
 
 
-def _logs_in_collection(written: object, *, is_strict: bool) -> tuple[list[Row], list[str]]:
+def _logs_in_collection(written: object, *, is_strict: bool) -> list[Row]:
     if hasattr(written, "columns"):
         raise ValueError("a table can have the logs in its rows or in its columns. Pass a list of logs instead")
     if isinstance(written, Mapping):

@@ -53,11 +53,14 @@ def _has_commands(written: object) -> bool:
 
 
 def _terms_in(written: WrittenLogs, *, warns: bool) -> dict[str, Terms | None]:
-    """Read the logs, and warn about the remarks that a new cluster cannot honour."""
+    """Read the logs. Refuse a server that is down, and warn about other remarks that a new cluster cannot honour."""
     given = read_logs(written, is_strict=False)
+    for name, row in given.rows.items():
+        if row.remarks.is_down:
+            raise ValueError(f"all servers of a new cluster run. Delete the remark, and call cluster.crash({name!r})")
     if warns:
-        for doubt in (*given.doubts, *_ignored_remarks(given.rows)):
-            warn(doubt)
+        for remark in _ignored_remarks(given.rows):
+            warn(remark)
     return given.logs
 
 
@@ -65,8 +68,6 @@ def _ignored_remarks(rows: Mapping[str, Row]) -> Iterator[str]:
     for name, row in rows.items():
         for remark in row.remarks.unknown:
             yield f"A new cluster ignores the remark {shown(remark)}. The server's name is {name!r}."
-        if row.remarks.is_down:
-            yield f"A new cluster ignores that {name!r} is down. To stop that server, call cluster.crash({name!r})."
         if row.remarks.is_leader or row.remarks.terms_led:
             yield (
                 f"A new cluster ignores that {name!r} is called a leader. "

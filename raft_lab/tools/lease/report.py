@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from datetime import timedelta
 from typing import TypeAlias
 
-from raft_lab.base.usage_warnings import true_with_warning
+from raft_lab.base.errors import unclear_truth
 from raft_lab.base.values import Value
 from raft_lab.base.words import names
 from raft_lab.kube.election.settings import Settings
@@ -53,7 +53,7 @@ class LeaseReport(Value):
     assumptions: tuple[str, ...]
 
     def __bool__(self) -> bool:
-        return true_with_warning("A report on a lease", "Test its fields, such as the answers in report.overlaps.")
+        raise unclear_truth("a report on a lease", "Test one of its answers, as in report.overlaps[fault].possible")
 
     def __repr__(self) -> str:
         return as_text(self._sections(is_for_notebook=False))

@@ -39,7 +39,7 @@ class FuzzChart(Picture):
                 if time.monotonic() - shown_s > _UPDATE_EVERY_S:
                     self._update(runs=runs)
                     shown_s = time.monotonic()
-                if report.is_wrong or report.interrupted:
+                if report._has_noticed or report.interrupted:
                     self._show_finding(report, runs)
                     break
         finally:

@@ -245,7 +245,9 @@ def _are_alike(first: Outcome | AnswerFailure | None, second: Outcome | AnswerFa
 def _failures_in(verdict: Verdict) -> set[FailureKind]:
     """Return how the answer's code has failed in the check, in the verdict's situation, and in its run."""
     violation = verdict.counterexample.violation if verdict.counterexample else None
-    return {part.failure_kind for part in (verdict, verdict.difference, violation) if part and part.failure_kind}
+    return {
+        part.failure_kind for part in (verdict, verdict.difference, violation) if part is not None and part.failure_kind
+    }
 
 
 def _without_addresses(mark: Mark) -> Mark:

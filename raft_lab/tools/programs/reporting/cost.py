@@ -106,5 +106,5 @@ class _HealthyRun:
             self._world = done.world
             self._sent += done.sent
             pending += map(actions.Deliver, done.sent)
-            reply = reply or done.reply
+            reply = done.reply if reply is None else reply
         return reply

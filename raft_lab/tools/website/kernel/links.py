@@ -50,15 +50,12 @@ def open_link(text: str) -> Widget:
 def _examined(text: str) -> Widget:
     """Show the answers about some logs, or after `&cluster=`, `&election=S1` or `&loss=S1`, one of their runs."""
     from raft_lab.course.examining.examination import examine, picture_for
-    from raft_lab.sim.given_logs.notation import read_logs
 
     logs, _, wanted = text.partition("&")
     run, _, server = unquote(wanted).partition("=")
     try:
         if len(text) > OF_LINKS.max_chars:
             raise ValueError(f"they have more than {OF_LINKS.max_chars} characters")
-        if doubts := read_logs(unquote_plus(logs)).doubts:  # the page has no place for a warning
-            raise ValueError(doubts[0])
         answer = examine(unquote_plus(logs))
         match run:
             case "cluster":
