@@ -38,7 +38,7 @@ _DEFAULT_ACTIONS = 400
 # Exit codes
 _NOTHING_FOUND = 0
 _RUN_WENT_WRONG = 1
-_ONLY_A_STEP_DIFFERS = 3
+_ONLY_DOUBTS = 3
 
 _DEFAULT_WORKERS = Default(1)  # a program gets all cores instead
 
@@ -310,7 +310,7 @@ def _exit_code(report: "FuzzReport") -> int:
         return INTERRUPTED
     if (report.findings or report.failure) and not is_all_clear(report):
         return _RUN_WENT_WRONG
-    return _NOTHING_FOUND if is_all_clear(report) and not report.is_wrong else _ONLY_A_STEP_DIFFERS
+    return _NOTHING_FOUND if is_all_clear(report) and not report.is_wrong else _ONLY_DOUBTS
 
 
 def load_server(place: str) -> type[Server]:

@@ -123,3 +123,10 @@ def test_after_ctrl_c_there_is_no_verdict_and_the_exit_code_is_130(step, tmp_pat
 
     assert cli.main(["fuzz", *server]) == 130
     assert capsys.readouterr().out.startswith("Undecided: the search was interrupted.\n")
+
+
+def test_runs_that_test_too_little_do_not_pass(tmp_path, capsys):
+    file = tmp_path / "silent.py"
+    file.write_text("from raft_lab import Server\nclass Silent(Server):\n    promises = set()\n", encoding="utf-8")
+    assert cli.main(["fuzz", "--seed", "0", "--server", f"{file}:Silent"]) == 3
+    assert capsys.readouterr().out.startswith("Undecided")
