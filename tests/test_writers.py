@@ -6,6 +6,7 @@ import contextlib
 import io
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -17,6 +18,7 @@ from raft_lab import Cluster, Electors, History, KVServer, Operation, RaftLabErr
 from raft_lab.cli import main
 from raft_lab.cli.dispatch import build_parser
 from raft_lab.tools import serve
+from raft_lab.tools.grading import grade
 from raft_lab.tools.grading.results import Result
 from raft_lab.view.pair import side_by_side
 
@@ -51,7 +53,7 @@ def command(*words):
     def run(file):
         Cluster(3).save("input.json")
         HISTORY.save("history.json")
-        Path("input.log").write_text('{"server": "S1", "term": 1, "role": "leader", "time": 1}\n')
+        Path("input.log").write_text('{"server": "S1", "term": 1, "role": "leader", "time": 1}\n', "utf-8")
         with contextlib.redirect_stderr(io.StringIO()) as errors:
             exit_code = main([*words, str(file)])
         if errors.getvalue():  # an exit code alone may be a verdict
@@ -82,11 +84,11 @@ WRITERS = {  # the kind of file that each writes, and how to call it
 ONLY_READ = {
     *("check-history file", "export file", "replay files", "site --from", "site --pyodide"),
     *("assign --roster", "assign --tasks", "grade downloads", "grade --roster", "grade --tasks"),
-    *("grade --corrections", "grade --quiz"),
+    *("grade --corrections", "grade --quiz", "replay", "known_names", "Program.__init__"),
 }
 FOLDERS = {  # we choose the names of the files in them
     *("lessons dest", "site folder", "assign out", "grade folder", "correct folder", "grade --gradescope"),
-    "serve etcd --data-dir",
+    *("serve etcd --data-dir", "Journal.__init__", "grade", "publish", "build_lite"),
 }
 EARLIER_OPTIONS = {f"grade --{name}" for name in ("out", "reports", "failures", "gradebook", "feedback", "keep")}
 
@@ -115,20 +117,29 @@ def arguments_with_paths(parser, words=()):
             yield " ".join([*words, (action.option_strings or [action.dest])[-1]])
 
 
-def methods_that_write():
-    """Yield the public methods that take a file and are named like writers, or that call one of our writers."""
+def calls_that_write():
+    """Yield the calls that take a file, and whose code or docstring speaks of writing."""
+    exported = {
+        name for stub in PACKAGE.rglob("__init__.pyi") for name in re.findall(r" as (\w+)", stub.read_text("utf-8"))
+    }
     for file in PACKAGE.rglob("*.py"):
-        for owner in ast.parse(file.read_bytes()).body:
-            for method in owner.body if isinstance(owner, ast.ClassDef) else ():
-                if isinstance(method, ast.FunctionDef) and not method.name.startswith("_"):
-                    takes_a_file = any("PathLike" in ast.unparse(argument) for argument in method.args.args)
-                    writes = any(word in ast.unparse(method) for word in ("save", "write", "export", "to_csv"))
-                    if takes_a_file and writes and not method.name.startswith("load"):
-                        yield f"{owner.name}.{method.name}"
+        for node in ast.parse(file.read_bytes()).body:
+            if isinstance(node, ast.FunctionDef) and node.name in exported and writes(node, "Path"):
+                yield node.name
+            for method in node.body if isinstance(node, ast.ClassDef) else ():
+                annotation = "Path" if node.name in exported else "PathLike"  # the latter is only for users' arguments
+                if isinstance(method, ast.FunctionDef) and writes(method, annotation):
+                    yield f"{node.name}.{method.name}"
+
+
+def writes(function, annotation):
+    if re.match(r"_[a-z]|load", function.name) or annotation not in ast.unparse(function.args):
+        return False
+    return re.search(r"save|write|export|dump|to_csv|mkdir|_create_|'[wax]b?'", ast.unparse(function)) is not None
 
 
 def test_no_writer_is_missing_here():
-    found = {*arguments_with_paths(build_parser()), *methods_that_write()}
+    found = {*arguments_with_paths(build_parser()), *calls_that_write()}
     assert found - ONLY_READ - FOLDERS - EARLIER_OPTIONS == set(WRITERS)
 
 
@@ -184,11 +195,20 @@ def test_fuzz_refuses_before_it_searches(monkeypatch, capsys):
 
 @pytest.mark.parametrize("name", ["key.csv", "handout.csv"])
 def test_a_quiz_keeps_a_users_table(name):
-    Path("class.csv").write_text("name,email\nAda Byron,ada@example.edu\n")
+    Path("class.csv").write_text("name,email\nAda Byron,ada@example.edu\n", "utf-8")
     Path("quiz").mkdir()
     Path("quiz", name).write_bytes(USERS_FILES["table"])
     assert main(["assign", "quiz", "--quiz", "--roster", "class.csv"]) != 0
     assert Path("quiz", name).read_bytes() == USERS_FILES["table"]
+
+
+def test_kept_results_replace_no_users_file():
+    Path("in/ada").mkdir(parents=True)
+    Path("in/ada/01-leader-election.ipynb").write_bytes(USERS_FILES["notebook"])
+    Path("ada.json").write_bytes(USERS_FILES["JSON"])
+    with pytest.raises(TraceError, match="already exists"):
+        grade("in", keep=".", progress=False)
+    assert Path("ada.json").read_bytes() == USERS_FILES["JSON"]
 
 
 def test_results_for_gradescope_keep_a_users_file(capsys):

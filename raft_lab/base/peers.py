@@ -4,6 +4,7 @@ We ask the kernel about that one socket, as `ss` does (see `man 7 sock_diag`). R
 with each socket on the machine, and can miss lines while other sockets open and close.
 """
 
+import errno
 import os
 import socket
 import struct
@@ -13,6 +14,7 @@ from raft_lab.base.usage_warnings import warn
 
 _NETLINK_SOCK_DIAG = 4
 _SOCK_DIAG_BY_FAMILY = 20  # the type of the request, and of an answer that is not an error
+_IS_REQUEST = 1
 _LOOPBACK_INTERFACE = 1
 _ALL_BITS = 0xFFFF_FFFF  # any state, and any cookie
 _HEADER = struct.Struct("=IHH8x")  # nlmsghdr: length, type, flags
@@ -25,17 +27,20 @@ def can_tell_users(listening: socket.socket) -> bool:
     if sys.platform != "linux":
         return False
     host, port = listening.getsockname()[:2]
-    if _user_of(listening.family, (host, port), (host, 0)) is None:
+    try:
+        can_tell = _user_of(listening.family, (host, port), (host, 0)) is not None
+    except OSError as error:  # a lack of descriptors will pass, and must not open the port to all
+        can_tell = error.errno in (errno.EMFILE, errno.ENFILE)
+    if not can_tell:
         warn("this system cannot tell who connects to a port, so all users of this machine are admitted")
-        return False
-    return True
+    return can_tell
 
 
 def is_from_owner(connection: socket.socket) -> bool:
     """Return whether a program of this user, or of root, has opened a connection that we have accepted."""
     try:
         user = _user_of(connection.family, connection.getpeername()[:2], connection.getsockname()[:2])
-    except OSError:  # the connection has already ended
+    except OSError:  # such as when the connection has already ended
         return False
     return sys.platform == "linux" and user in (0, os.geteuid())
 
@@ -49,12 +54,9 @@ def _user_of(family: int, local: tuple[str, int], remote: tuple[str, int]) -> in
     request = _REQUEST.pack(
         family, socket.IPPROTO_TCP, _ALL_BITS, *ports, *hosts, _LOOPBACK_INTERFACE, _ALL_BITS, _ALL_BITS
     )
-    try:
-        with socket.socket(socket.AF_NETLINK, socket.SOCK_DGRAM, _NETLINK_SOCK_DIAG) as kernel:
-            kernel.send(_HEADER.pack(_HEADER.size + len(request), _SOCK_DIAG_BY_FAMILY, 1) + request)
-            answer = kernel.recv(8192, socket.MSG_DONTWAIT)  # the kernel has answered during `send`
-    except OSError:
-        return None
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_DGRAM, _NETLINK_SOCK_DIAG) as kernel:
+        kernel.send(_HEADER.pack(_HEADER.size + len(request), _SOCK_DIAG_BY_FAMILY, _IS_REQUEST) + request)
+        answer = kernel.recv(8192, socket.MSG_DONTWAIT)  # the kernel has answered during `send`
     _, answer_type, _ = _HEADER.unpack_from(answer)
     if answer_type != _SOCK_DIAG_BY_FAMILY:
         return None

@@ -307,7 +307,7 @@ def test_no_result_replaces_the_file_that_it_was_made_from(tmp_path: Path, capsy
     assert cli.main(["check-history", str(run), "--picture", str(run)]) == 2
     assert cli.main(["fuzz", "--server", f"{run}:Mine", "--save", str(run)]) == 1
     assert run.read_bytes() == saved
-    assert capsys.readouterr().err.count("choose another file") == 3
+    assert capsys.readouterr().err.count("It was left as it is") == 3
 
 
 def test_a_damaged_run_is_no_page(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -278,7 +278,7 @@ def test_what_is_done_is_not_done_again_but_what_was_handed_in_anew_is(tmp_path)
     before = written(kept)
     assert sorted(before) == ["alice.json", "bob.json", "carol.json"]
     hand_in(folder, "bob", {"increment": RIGHT["increment"]})
-    (kept / "carol.json").write_text("damaged")
+    (kept / "carol.json").write_bytes((kept / "carol.json").read_bytes()[:60])
     again = grade(folder, exercises=["increment"], keep=kept, progress=False)
     after = written(kept)
     assert [result.points for result in again.results] == [0, 5, 0]

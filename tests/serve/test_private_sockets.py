@@ -76,5 +76,5 @@ def test_a_port_also_works_where_there_can_be_no_socket(cluster, monkeypatch):
         raise PermissionError
 
     monkeypatch.setattr(port, "private_folder", read_only)
-    with serve.etcd(cluster) as endpoints, grpc.insecure_channel(endpoints[0]) as channel:
+    with serve.etcd(cluster, all_users=True) as endpoints, grpc.insecure_channel(endpoints[0]) as channel:
         assert ask_for_status(channel).result().version
