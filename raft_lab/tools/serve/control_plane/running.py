@@ -96,7 +96,6 @@ class ControlPlane:
         self._closed = threading.Event()
         self._killed: set[str] = set()
         self._numbers = itertools.count(1)
-        self._violation = ""
         self.is_open = False
 
     # Starting and closing
@@ -180,11 +179,9 @@ class ControlPlane:
                 raise RaftLabError(f"{before}{program.name} has ended. It said: {program.last_words()}")
 
     def violation(self) -> str:
-        """Return the first broken promise of Raft that was noticed, or ''. The cluster itself forgets old steps."""
+        """Return the first broken promise of Raft that was noticed, or ''."""
         with self.cluster.lock:
-            if not self._violation and (violations := self.cluster.violations):
-                self._violation = violations[0][1].reason
-        return self._violation
+            return next((violation.reason for _, violation in self.cluster.violations), "")
 
     def close(self) -> None:
         """End all programs, and delete their files. A second call does nothing."""
