@@ -43,7 +43,9 @@ def test_an_old_lesson_runs_and_its_answers_earn_their_points(path: Path, tmp_pa
     run_and_count_points(book, tmp_path)
 
 
-@pytest.mark.parametrize("version", ["d5bcf69a", "c3f801fa", "6ffd0607", "1a327280", "e51caf33", "0a8dc8af", "69739038"])
+@pytest.mark.parametrize(
+    "version", ["d5bcf69a", "c3f801fa", "6ffd0607", "1a327280", "e51caf33", "0a8dc8af", "69739038"]
+)
 def test_no_cell_of_an_old_lesson_counts_as_the_students_own(version: str) -> None:
     """Otherwise, an untouched draft would be listed as a mistake. Add such a cell to earlier/cells.toml."""
     for name, task in GRADED.items():

@@ -396,7 +396,7 @@ def test_a_process_whose_pause_has_just_run_out_has_had_that_turn(clients):
         lambda clients, process: clients.next() is None,
         lambda clients, process: clients.next_process() is None,
         lambda clients, process: clients.advance(process) or not instructions_in(clients.cluster)[1:],
-        lambda clients, process: clients.start(doing()) and process.done,
+        lambda clients, process: clients.start(doing()) is not process and process.done,
         lambda clients, process: not clients.history().operations[0].unknown,
     ],
     ids=["next", "next_process", "advance", "start", "history"],

@@ -104,11 +104,15 @@ def test_only_a_shop_warns_of_an_unknown_order_but_not_if_it_opens_a_session():
     assert not propose(Server, "sell")
 
 
-def test_every_setting_that_cannot_be_assigned_gets_a_warning_except_in_a_subclass():
-    settings = ["timing", "loss", "logs", "server", "rules", "without"]
+@pytest.mark.parametrize("setting", ["timing", "loss", "logs", "server", "rules", "without"])
+def test_a_setting_cannot_be_assigned_except_in_a_subclass(setting):
     cluster, own = Cluster(1), type("Mine", (Cluster,), {})(1)
-    assert [name for name in [*settings, "note"] if warns(setattr, cluster, name, 1)] == settings
-    assert not warns(setattr, own, "timing", 1)
+    with pytest.raises(AttributeError, match=f"cluster.{setting}"):
+        setattr(cluster, setting, 1)
+
+    setattr(own, setting, 1)
+    cluster.note = 2
+    assert (getattr(own, setting), cluster.note) == (1, 2)
 
 
 # --- Conditions -----------------------------------------------------------------------------------------

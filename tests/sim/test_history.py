@@ -348,7 +348,7 @@ def test_a_run_staged_with_declared_fields_in_it_survives_a_file(tmp_path):
 
 def test_saving_again_replaces_the_file_whole(tmp_path):
     path = tmp_path / "run.json"
-    path.write_text("something else")
+    Cluster(7).save(path)
     Cluster(3).save(path)
     assert Cluster.load(path).servers == ("S1", "S2", "S3")
     assert [p.name for p in tmp_path.iterdir()] == ["run.json"]

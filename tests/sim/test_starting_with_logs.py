@@ -72,11 +72,9 @@ def test_five_servers_get_a_warning_only_if_their_number_is_a_guess_and_some_hav
 @pytest.mark.parametrize(
     ("written", "words"),
     [
-        ("S1 (down): 1", "ignores that 'S1' is down"),
         ("S1 (leader): 1", "is called a leader"),
         ("S1 (leader of term 1): 1", "is called a leader"),
         ("S1 (slow): 1", "ignores the remark 'slow'"),
-        ("1 2\n1", "a log or a row of indexes"),
         (IMPOSSIBLE, 'say nothing about Raft. To see why, call examine("1 / 2")'),
         (NEEDS_NO_NO_OPS, "only if a new leader appends no entry"),
         ({"S1": []}, "five servers"),

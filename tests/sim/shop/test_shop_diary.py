@@ -39,7 +39,7 @@ def diary_of(*visits, **earlier_orders) -> Customers:
 
 
 def sends(diary, op, client="", seq=0, *, at="S2", reply=None) -> Customers:
-    return diary.observe(at, ClientRequest(op, client, seq), (reply or Accepted(index=5, term=3),))
+    return diary.observe(at, ClientRequest(op, client, seq), (Accepted(index=5, term=3) if reply is None else reply,))
 
 
 def statuses(diary):
