@@ -163,17 +163,23 @@ def _wrong_data(state: State, world: World, has_witnesses: bool) -> Iterator[Vio
         yield Violation("State Is the Fold", reason, (state.id,))
 
 
-def _hides_its_data(state: State, world: World, may_refuse: bool) -> bool:
-    """Return whether a local read gets no wrong data. A design may apply early or late, and a witness may refuse."""
+def _local_read(state: State, world: World) -> list[ReadDone]:
+    """Return what a server would answer to a local read."""
+    answers = world.behaviour.step(state, ReadRequest("probe", "local"), 0).answers
+    return [answer for answer in answers if isinstance(answer, ReadDone)]
+
+
+def _hides_its_data(state: State, world: World, has_witnesses: bool) -> bool:
+    """Return whether a local read gets no wrong data. A design may apply early or late, and a witness refuses it."""
     try:
-        answers = world.behaviour.step(state, ReadRequest("probe", "local"), 0).answers
+        answers = _local_read(state, world)
+        if not answers:
+            return has_witnesses or any(_local_read(other, world) for other in world.servers.values())
     except HandlerError:
         return False
-    if may_refuse and not any(isinstance(answer, ReadDone) for answer in answers):
-        return True
     ghosts = world.ghosts
     known = range(ghosts.committed.snapshot.last_included_index, ghosts.committed.last_index + 1)
-    reads = (answer for answer in answers if isinstance(answer, ReadDone) and answer.index in known)
+    reads = (answer for answer in answers if answer.index in known)
     return any(read.data == ghosts.machine(read.index).data for read in reads)
 
 

@@ -4,9 +4,9 @@ Raft's invariants expect the same entries on every server. If a class rewrites a
 break although nothing may be wrong. Such a class is judged by the terms of its entries, and by what clients can see.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
-from raft_lab.raft import AppendEntries, Log, Snapshot
+from raft_lab.raft import AppendEntries, Command, Entry, Log, Snapshot
 from raft_lab.raft.messages import InstallSnapshot
 from raft_lab.sim import Action, Transition, World
 from raft_lab.sim.actions import Deliver
@@ -48,4 +48,11 @@ def _rewritten(m: AppendEntries, log: Log) -> Iterator[int]:
     """Yield the indexes at which a message and a log have the same term, but different values."""
     for index, entry in enumerate(m.entries, start=m.prev_log_index + 1):
         if index >= log.first_index and log.matches(index, entry.term) and log.entry(index) != entry:
-            yield index
+            in_the_log = [known for _, known in log]
+            if not (_is_among(entry, in_the_log) or _is_among(log.entry(index), m.entries)):
+                yield index
+
+
+def _is_among(entry: Entry, others: Sequence[Entry]) -> bool:
+    """Return whether a command is merely at another index. That is a mistake in counting, and no witness."""
+    return isinstance(entry.value, Command) and entry in others

@@ -201,6 +201,11 @@ def test_every_result_in_the_reference_is_in_one_of_these_tables():
     assert kinds - known == set()
 
 
+@pytest.mark.parametrize("text", ["sold out", "session expired"])
+def test_a_write_succeeds_whatever_its_value_says(text):
+    assert after_a_while(led().propose(f"set banner {text}"))
+
+
 def test_a_wait_that_runs_out_of_time_is_false():
     cluster = Cluster(2)
     cluster.crash("S1")

@@ -7,6 +7,7 @@ import pytest
 
 from manual.examples import examples_of
 from raft_lab import AppendEntries, Cluster, Command, Entry, Server, explore, fuzz, without
+from raft_lab.raft import Rejected
 
 pytestmark = pytest.mark.slow
 
@@ -75,7 +76,7 @@ class Garbled(Server):
 @pytest.mark.nightly
 def test_a_witness_without_promises_is_undecided(undeclared):
     answer = str(fuzz(undeclared, seeds=4, progress=False))
-    assert answer.startswith("Undecided: no run harmed a client; the class rewrites the entries")
+    assert answer.startswith("Undecided: no run has shown harm to a client; the class rewrites the entries")
 
 
 def test_nor_do_chosen_invariants_accuse_it(undeclared):
@@ -117,6 +118,38 @@ def test_without_promises_a_witness_that_leads_or_answers_reads_is_caught(undecl
 @pytest.mark.parametrize("rule", ["one vote per term", "election restriction"])
 def test_without_promises_two_leaders_and_a_lost_entry_are_caught(undeclared, rule):
     assert verdict(without(undeclared, rule)) == "Not safe"
+
+
+class WithoutData(Server):
+    """S3 stores the entries as they are, but applies none, and shows its data to nobody."""
+
+    def may_campaign(self):
+        return self.id != "S3" and super().may_campaign()
+
+    def on_read_request(self, read):
+        if self.id == "S3":
+            self.answer(Rejected(self.leader_id, "a witness has no data"))
+        else:
+            super().on_read_request(read)
+
+    def apply(self, data, op):
+        return (data, None) if self.id == "S3" else super().apply(data, op)
+
+
+@pytest.mark.nightly
+def test_a_witness_that_lacks_the_data_only_gets_stuck():
+    assert fuzz(WithoutData, seeds=1, progress=False).answer == "Gets stuck"
+
+
+class SkipsAnEntry(Server):
+    def send(self, m):
+        if isinstance(m, AppendEntries) and len(m.entries) > 1:
+            m = replace(m, entries=m.entries[1:])
+        super().send(m)
+
+
+def test_entries_at_the_wrong_index_are_not_excused_as_those_of_a_witness():
+    assert fuzz(SkipsAnEntry, seeds=10, invariants=["State Machine Safety"], progress=False).answer == "Not safe"
 
 
 def test_a_caption_counts_the_copy_of_the_witness(witnessed):

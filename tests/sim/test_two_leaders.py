@@ -3,7 +3,8 @@
 import pytest
 
 from raft_lab import Cluster, KVServer, Server, without
-from raft_lab.sim import UnknownName
+from raft_lab.sim import ActionRefused, UnknownName
+from raft_lab.view.lab import requests
 
 
 def with_two_leaders(server=Server):
@@ -49,3 +50,10 @@ def test_waiting_for_the_second_of_them_is_over_at_once():
     step = cluster.now
     cluster.run_until(leader="S2")
     assert cluster.now is step
+
+
+def test_the_lab_says_why_nothing_is_committed():
+    cluster = with_two_leaders()
+    cluster.partition({"S1"}, {"S2"}, {"S3"})
+    with pytest.raises(ActionRefused, match="Entry 1 waits"):
+        requests.run_until(cluster, "commit")

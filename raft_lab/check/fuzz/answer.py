@@ -99,7 +99,7 @@ def _why_undecided(report: "FuzzReport") -> str:
     if worst is not None and worst._severity is Severity.FAILURE:
         return "the code fails before anyone can tell"
     if report._rewrites_entries:
-        return f"no run harmed a client; {REWRITES}"
+        return f"no run has shown harm to a client; {REWRITES}"
     if worst is not None and not worst.follows_lead:
         return "a run breaks one of Raft's inner rules, and stops there without searching for harm"
     if worst is not None and worst._severity is Severity.DOUBT:

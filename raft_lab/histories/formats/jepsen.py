@@ -43,7 +43,9 @@ def printed_events_as_edn(text: str) -> str:
     for number, line in enumerate(text.split("\n"), start=1):
         event = _PRINTED_EVENT.fullmatch(line.strip())
         if event is None and _LOOKS_LIKE_EVENT.search(line):  # without it, a wrong answer could go unnoticed
-            raise WrongFile("this looks like an event, but does not have the form `0 :ok :read 1`", number)
+            raise WrongFile(
+                "this looks like an event, but does not have the form `0 :ok :read 1`. Correct or delete it", number
+            )
         lines.append(_EVENT_IN_EDN.format(**event.groupdict(default="nil")) if event else "")
     return "\n".join(lines).rstrip()
 

@@ -8,6 +8,7 @@ from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.showing import Shown
 from raft_lab.raft.clients import EXPIRED
 from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
+from raft_lab.sim.actions import Propose
 from raft_lab.sim.cluster.fates import Fate, fate_after, joint_configuration
 from raft_lab.sim.cluster.paths import StepPath
 from raft_lab.sim.cluster.simulation import Simulation
@@ -191,7 +192,12 @@ class Proposal(Handle):
 
     def __bool__(self) -> bool:
         """Return whether the command has succeeded. One that a shop or a session has turned down has not."""
-        return super().__bool__() and self.result not in (SOLD_OUT, UNKNOWN_TICKET, EXPIRED)
+        if not super().__bool__():
+            return False
+        if ServerTraits(self.step.world.behaviour).sells_tickets and self.result in (SOLD_OUT, UNKNOWN_TICKET):
+            return False
+        has_session = isinstance(self.step.action, Propose) and bool(self.step.action.client)
+        return not (has_session and self.result == EXPIRED)
 
     def _applied(self) -> Applied | None:
         """Return the first result that a server had for the command, or None."""

@@ -261,5 +261,5 @@ def _why_not_reached(what: str, cluster: Cluster, ahead: Cluster, passed_us: int
         return text
     why = why_stuck(ahead.now)
     if not why and ahead.leader:
-        why = why_waiting(ahead.now, ahead[ahead.leader])
+        why = why_waiting(ahead.now, ahead[ahead._leader_to_ask])
     return f"{text} {why}".strip()
