@@ -115,10 +115,15 @@ class Report(Value):
         """The speed of the search."""
         return round(self.states / self.seconds) if self.seconds else 0
 
+    @property
+    def is_clear(self) -> bool:
+        """Whether the search ran to its bounds, saw a leader or a commit, and found no mistake, even in one step."""
+        has_found_a_mistake = bool(self.counterexample or self.failure or self.difference)
+        has_tested_too_little = self.is_empty or self.interrupted or bool(self.found or self._untested)
+        return not (has_found_a_mistake or has_tested_too_little)
+
     def __bool__(self) -> bool:
-        raise unclear_truth(
-            "a report of explore", "Test report.counterexample and report.failure, or report.found if you gave until"
-        )
+        raise unclear_truth("a report of explore", "Write assert report.is_clear, or test report.found after until=")
 
     def __str__(self) -> str:
         if self.difference:

@@ -9,6 +9,7 @@ from functools import wraps
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, NoReturn, TypeVar, cast
 
+from raft_lab.base.errors import unclear_truth
 from raft_lab.base.usage_warnings import warn
 from raft_lab.kv.clients.concurrency import SessionExpired, Turn, release
 from raft_lab.kv.election import wait_for_turn
@@ -87,6 +88,10 @@ class Lock:
         if not name.startswith("_"):
             self._needs_reminder = False  # this error is the reminder
         raise AttributeError(f"a lock has no {name!r}. To take and release it, write: with store.lock(name): …")
+
+    def __bool__(self) -> bool:
+        self._needs_reminder = False  # this error is the reminder
+        raise unclear_truth("a lock", f"To take it, write: with store.lock({self.name!r}): …")
 
     def __repr__(self) -> str:
         if self._holdings:

@@ -152,11 +152,13 @@ ONE_MEANING = {
 # Results with several meanings, or without an answer so far, and the attribute that their error names.
 UNCLEAR = [
     ("FuzzReport", "answer", lambda: fuzz(Generous, seeds=2, progress=False)),
-    ("Report", "counterexample", lambda: explore(Cluster(3, server=Generous))),
+    ("Report", "is_clear", lambda: explore(Cluster(3, server=Generous))),
     ("PairResult", "counterexample", lambda: PairResult(size=3, elect=2, commit=2, situations=9)),
     ("Replay", "verdict", replayed_log),
     ("LeaseReport", "overlaps", lease_report),
     ("Electors", "overlaps", lambda: lease_trial(3, 2, 1, pause=1)),
+    ("Linearizability", "linearizable", lambda: check_linearizable(write_at_a_crashed_leader().cluster)),
+    ("Lock", "with", lambda: KV(1).lock("door")),
     ("Process", "error", failed_process),
     ("Rejected", "status", lambda: led().propose("set x 1", "S2").reply),
     ("Proposal", "status", lambda: led().propose("set x 1")),
@@ -168,7 +170,7 @@ UNCLEAR = [
 
 FOUND = "Counterexample Finding Harm Problem Violation"  # A search returns None or an empty list in their place.
 WITHOUT_AN_OUTCOME = """
-    Action Coverage Customers Detour Decision Election Endpoints Event Ghosts Invariant KeyValue Lab LeaseHandle Lock
+    Action Coverage Customers Detour Decision Election Endpoints Event Ghosts Invariant KeyValue Lab LeaseHandle
     PodTables PutResponse Result Results Rule RuleWithStrip State Step Sweep Tables Ticket Transition Turn Watch World
 """
 
@@ -204,6 +206,17 @@ def test_every_result_in_the_reference_is_in_one_of_these_tables():
 @pytest.mark.parametrize("text", ["sold out", "session expired"])
 def test_a_write_succeeds_whatever_its_value_says(text):
     assert after_a_while(led().propose(f"set banner {text}"))
+
+
+def test_only_a_search_that_has_tested_something_and_found_nothing_is_clear():
+    class IgnoresLogs(Server):
+        def log_is_up_to_date(self, last_log_index, last_log_term):
+            return True
+
+    assert explore(Cluster(3), term=1).is_clear
+    assert not explore(Cluster(3), term=0).is_clear
+    assert not explore(Cluster(3, server=IgnoresLogs), term=1).is_clear
+    assert not explore(Cluster(3, server=Generous)).is_clear
 
 
 def test_a_wait_that_runs_out_of_time_is_false():

@@ -192,12 +192,13 @@ class Proposal(Handle):
 
     def __bool__(self) -> bool:
         """Return whether the command has succeeded. One that a shop or a session has turned down has not."""
-        if not super().__bool__():
-            return False
+        return super().__bool__() and not self._is_turned_down()
+
+    def _is_turned_down(self) -> bool:
         if ServerTraits(self.step.world.behaviour).sells_tickets and self.result in (SOLD_OUT, UNKNOWN_TICKET):
-            return False
+            return True
         has_session = isinstance(self.step.action, Propose) and bool(self.step.action.client)
-        return not (has_session and self.result == EXPIRED)
+        return has_session and self.result == EXPIRED
 
     def _applied(self) -> Applied | None:
         """Return the first result that a server had for the command, or None."""
@@ -215,7 +216,8 @@ class Proposal(Handle):
             facts.append("still joint")
         if isinstance(self.reply, Accepted):
             facts.append(f"entry {self.reply.index} of term {self.reply.term}")
-        if ServerTraits(self.step.world.behaviour).has_own_program and self.result is not None:
+        has_own_program = ServerTraits(self.step.world.behaviour).has_own_program
+        if self._is_turned_down() or (has_own_program and self.result is not None):
             facts.append(f"result {self.result!r}")
         if self.status in ("committed", "lost") and not self.is_answered:
             facts.append("but its client has no answer")

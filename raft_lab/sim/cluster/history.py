@@ -172,7 +172,8 @@ class TimeTravel(Simulation):
     def let_go(self, keep: int) -> bool:
         """Delete the oldest steps of a long run, but keep at least `keep`. Return whether any were deleted.
 
-        Steps keep their numbers. They are deleted in blocks of 256, and only if no branch that stays began there.
+        Steps keep their numbers until the run is saved and loaded.
+        They are deleted in blocks of 256, and only if no branch that stays began there.
         The present step always stays, and the handles of earlier requests keep their statuses and results.
         `violations` keeps the first violation of each invariant. The run can still be saved, but no longer shared,
         and `check_linearizable` gives no verdict on it.

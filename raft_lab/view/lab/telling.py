@@ -55,6 +55,8 @@ def background(cluster: BaseCluster, *, has_task: bool) -> Json:
         return {"story": story}
     if ending := step_notes.endings.get(cluster.tape.start):
         return {"past": _past(cluster.tape[ending])}
+    if (deleted := cluster.tape.start.deleted_before) and deleted.violations:
+        return {}  # the remaining steps are not the cause
     if cluster.violations and cluster.now.parent:
         return {"past": _past(cluster.now, climax=_step_of_disaster(cluster.now))}
     if not has_task:
