@@ -245,3 +245,10 @@ def test_an_exported_page_is_all_that_the_standard_output_gets(capfdbinary):
     capfdbinary.readouterr()
     assert main(["export", "run.json", "-o", "/dev/stdout"]) == 0
     assert capfdbinary.readouterr().out == page.read_bytes()
+
+
+def test_a_path_through_a_missing_folder_replaces_nothing(tmp_path):
+    (tmp_path / "notes.txt").write_text("mine", encoding="utf-8")
+    with pytest.raises(TraceError, match="already exists"):
+        Cluster(1).save(tmp_path / "typo" / ".." / "notes.txt")
+    assert (tmp_path / "notes.txt").read_text(encoding="utf-8") == "mine"

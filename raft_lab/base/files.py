@@ -135,15 +135,17 @@ def refuse_to_replace(path: str | PathLike[str], kind: OwnKind) -> None:
     with _explaining_failure(file):
         if is_stream(file):
             return
-        if why := why_not_written(file, size=0):
+        target = Path(os.path.realpath(file))
+        if why := why_not_written(target, size=0):
             raise TraceError(f"{file} cannot be written: {why}")
         refuse_unwritable(file)
-        if not file.exists():
+        if not target.exists():
             return
-        with file.open("rb") as existing:
+        with target.open("rb") as existing:
             beginning = existing.read(_BEGINNING_BYTES)
-    is_blank = len(beginning) < _BEGINNING_BYTES and not beginning.strip()
-    if not is_blank and not kind.matches(beginning.decode("utf-8-sig", errors="replace")):
+    text = beginning.decode("utf-8-sig", errors="replace").lstrip()
+    is_blank = len(beginning) < _BEGINNING_BYTES and not text
+    if not is_blank and not kind.matches(text):
         raise TraceError(
             f"{file} already exists, and is not {kind.description}. It was left as it is. "
             "Name another file, or delete this one first"

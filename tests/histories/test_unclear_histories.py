@@ -130,3 +130,25 @@ def test_a_printed_answer_is_never_skipped(file_with, answer, code):
 def test_the_command_does_not_pass_a_history_without_any_answer(file_with, capsys):
     assert main(["check-history", file_with(LOST_WRITE.splitlines()[0])]) == 2
     assert "shows nothing" in capsys.readouterr().err
+
+
+TWO_WRITES = "0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n0\t:invoke\t:write\t2\n0\t:ok\t:write\t2\n"
+HALF_READABLE = {
+    "two formats": TWO_WRITES + "{:process 1, :type :invoke, :f :read}\n{:process 1, :type :ok, :f :read, :value 1}",
+    "a quoted process": TWO_WRITES + '"c"\t:invoke\t:read\tnil\n"c"\t:ok\t:read\t1',
+    "a line that is cut off": TWO_WRITES + "1\t:invoke\t:read\tnil\n1\t:",
+    "two events in one map": LOST_WRITE.replace("1}\n{:process 1", "1 :process 1"),
+    "two operations in one object": '[{"input": {"op": "put", "key": "x", "value": "1"}, "call": 1, "call": 3}]',
+    "logs that are joined, and not merged": """
+        {:process 1, :type :invoke, :f :read,  :value nil, :time 50000}
+        {:process 1, :type :ok,     :f :read,  :value nil, :time 60000}
+        {:process 0, :type :invoke, :f :write, :value 2,   :time 10000}
+        {:process 0, :type :ok,     :f :write, :value 2,   :time 20000}
+    """,
+}
+
+
+@pytest.mark.parametrize("text", HALF_READABLE.values(), ids=HALF_READABLE)
+def test_a_file_is_refused_if_reading_it_would_lose_an_event_or_its_time(file_with, text):
+    with pytest.raises(HistoryError, match=r"looks like an event|same key twice|contradicts"):
+        History.load(file_with(text))

@@ -110,7 +110,10 @@ def _value_of(collection: _Collection) -> list[Any] | dict[Any, Any]:
     values = collection.items[1::2]
     if len(keys) != len(values):
         raise WrongFile("a map needs a value for each key", collection.line)
-    return dict(zip(map(freeze, keys), values, strict=True))
+    fields = dict(zip(map(freeze, keys), values, strict=True))
+    if len(fields) < len(keys):  # if two events have lost the brackets between them, one would vanish
+        raise WrongFile("a map has the same key twice", collection.line)
+    return fields
 
 
 def _parse_float(text: str) -> int | float:

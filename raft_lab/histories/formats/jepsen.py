@@ -9,6 +9,7 @@ The events can be EDN or JSON, one after another or in one list. `history.txt` a
 `0  :invoke  :read  nil`: process, type, function and value.
 """
 
+import math
 import re
 from dataclasses import dataclass, replace
 from typing import Any
@@ -32,7 +33,11 @@ _PRINTED_EVENT = re.compile(
     re.VERBOSE,
 )
 _LOOKS_LIKE_EVENT = re.compile(
-    r"\b\d+[\s,]+:?(invoke|ok|fail)[\s,]+:[a-z]|^\s*\d+\s+:?(invoke|ok|fail)\b", re.IGNORECASE
+    r"""
+    :(invoke|ok|fail) [\s,]+ :[a-z]     # any process, or a map in EDN
+    | ^\s*\d+\s+ (:|(invoke|ok|fail)\b)  # a line that is cut off, or lacks its colons
+    """,
+    re.VERBOSE | re.IGNORECASE,
 )
 _EVENT_IN_EDN = "{{:process {process}, :type :{type}, :f {f}, :value {value}}}"
 
@@ -57,6 +62,7 @@ def read(records: list[FileRecord]) -> FileContents:
     for moment, event in enumerate(events):
         joiner.add(event, moment)
     joiner.check_that_drains_have_ended()
+    _check_order_against_times(events)
     return FileContents(tuple(joiner.operations), tuple(joiner.marks), _times_us(events), nil_is_unknown=True)
 
 
@@ -139,6 +145,20 @@ def _mark(event: JepsenEvent, moment: int) -> Mark:
     if event.value is not None:
         text += f" {value_text(event.value)}"
     return Mark(moment, "", text)
+
+
+def _check_order_against_times(events: list[JepsenEvent]) -> None:
+    """Refuse an operation that is listed after the end of another, but ended first. One recorder never does that."""
+    latest_end_us: float = -math.inf
+    ended_before_its_call: dict[str, float] = {}  # by process
+    for event in events:
+        if event.type is EventType.INVOKE:
+            ended_before_its_call[event.process] = latest_end_us
+        elif event.type is EventType.OK and event.time_us is not None:
+            if event.time_us < ended_before_its_call.get(event.process, -math.inf):
+                problem = "its :time contradicts the order of the lines. Sort the events by :time, or delete all times"
+                raise WrongFile(problem, event.line)
+            latest_end_us = max(latest_end_us, event.time_us)
 
 
 def _times_us(events: list[JepsenEvent]) -> tuple[int, ...]:
