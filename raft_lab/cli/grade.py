@@ -3,18 +3,16 @@
 import argparse
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import replace
-from datetime import datetime
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable
 from raft_lab.base.terminal import own_command, own_name
-from raft_lab.cli.argument_types import NO_SEED, comma_separated, refuse_encoding_alone
+from raft_lab.cli.argument_types import refuse_encoding_alone
 from raft_lab.cli.grade_news import about_class, about_student, about_upload
 from raft_lab.cli.output import say
 from raft_lab.tools.grading.assignment.commands.autograder import facts_of_upload, grade_upload
-from raft_lab.tools.grading.assignment.commands.file_names import FEEDBACK, GRADEBOOK, GRADES, MISTAKES, REPORTS
+from raft_lab.tools.grading.assignment.commands.file_names import GRADES
 from raft_lab.tools.grading.assignment.commands.folder import Assignment
 from raft_lab.tools.grading.assignment.commands.updating import SAVED, Machines
 from raft_lab.tools.grading.assignment.commands.wrong_folder import (
@@ -23,46 +21,22 @@ from raft_lab.tools.grading.assignment.commands.wrong_folder import (
     refuse_students_code,
 )
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
-from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Settings, level_numbers
+from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, read_settings
-from raft_lab.tools.grading.classroom.dates import read_deadline, zoned
+from raft_lab.tools.grading.classroom.dates import read_deadline
 from raft_lab.tools.grading.classroom.finding import find_student
-from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.submissions.one_student import ME
 
 _NOTHING_CHANGED = "Nothing was changed."
-_OPTIONS_FOR_OUTPUTS = ("out", "reports", "failures", "gradescope", "gradebook", "feedback")
-_PLACES_IN_THE_FOLDER = {
-    "out": GRADES,
-    "reports": REPORTS,
-    "failures": MISTAKES,
-    "gradebook": GRADEBOOK,
-    "feedback": FEEDBACK,
-    "corrections": SETTINGS_FILE,
-    "keep": SAVED,
-}
 
 
 def run(options: argparse.Namespace) -> int:
     """Grade the submissions, write the results, and say what has changed."""
     if options.workers is not None and options.workers < 1:
         raise RaftLabError("--workers must be at least 1")
-    if options.seed < 0:
-        raise RaftLabError("--seed must not be negative")
     refuse_encoding_alone(options)
-    if any(getattr(options, output) for output in _OPTIONS_FOR_OUTPUTS) and not options.downloads:
-        # This path has students' files. Its assignment.toml could name code to run, so we never read that.
-        if is_handed_out(options.folder) and not _is_autograder(options):
-            _refuse_other_places(options)
-            command = own_command("grade", options.folder, "submissions.zip", "--gradescope", options.gradescope)
-            raise RaftLabError(f"--gradescope needs a download, which may be an earlier one: {command}")
-        from raft_lab.earlier.grade_options import command as grade_with_options
-
-        grade_with_options.run(options)
-        return 0
 
     _refuse_wrong_paths(options)
-    _refuse_other_places(options)
     if _is_autograder(options):
         _grade_for_gradescope(options)
     else:
@@ -91,7 +65,6 @@ def opened(folder: Path) -> Iterator[tuple[Assignment, list[str]]]:
 
 def _grade_assignment(options: argparse.Namespace) -> None:
     with opened(options.folder) as (assignment, lines):
-        _refuse_other_settings(options, assignment.settings, assignment.course)
         if options.gradescope:
             refuse_unwritable(options.gradescope, folder=True)
         if options.roster:
@@ -116,7 +89,6 @@ def _grade_for_gradescope(options: argparse.Namespace) -> None:
     if len(options.downloads) > 1 or options.roster or options.handed_in:
         raise RaftLabError("--student me grades one submission, without --roster and --handed-in")
     course = settings.course(options.folder)
-    _refuse_other_settings(options, settings, course)
     facts = facts_of_upload(options.downloads[0], settings, course, options.folder)
     results, remarks = grade_upload(facts, options.gradescope, options.dask)
     say("\n".join([*about_upload(results), *remarks, f"Gradescope's results are in {options.gradescope}."]))
@@ -132,10 +104,6 @@ def _handed_in(options: argparse.Namespace) -> str:
         return read_deadline(options.handed_in).isoformat()
     except RaftLabError:
         raise RaftLabError(f"The time {options.handed_in!r} is not clear. Write it like 2026-10-06T09:30.") from None
-
-
-def _time_in(text: str, settings: Settings) -> datetime:
-    return zoned(read_deadline(text), settings.zone)
 
 
 # --- Slips ---
@@ -195,37 +163,3 @@ def _assignments_nearby(path: Path) -> list[Path]:
     patterns = (SETTINGS_FILE, f"*/{SETTINGS_FILE}")
     files = [file for place in (path.parent, Path()) for pattern in patterns for file in place.glob(pattern)]
     return sorted({file.resolve(): file.parent for file in files if is_handed_out(file.parent)}.values())
-
-
-def _refuse_other_places(options: argparse.Namespace) -> None:
-    for option, name in _PLACES_IN_THE_FOLDER.items():
-        if getattr(options, option):
-            raise RaftLabError(
-                f"{options.folder} is an assignment, so leave out --{option}: "
-                f"its place is {options.folder / name}. {_NOTHING_CHANGED}"
-            )
-
-
-def _refuse_other_settings(options: argparse.Namespace, settings: Settings, course: Course) -> None:
-    """Check that each option for a setting only repeats what the folder says."""
-    folder = options.folder
-    asked = replace(settings, levels=level_numbers(options.levels) or settings.levels)
-    if options.lessons or options.exercises:
-        asked = Settings(
-            lessons=tuple(options.lessons or ()), exercises=tuple(comma_separated(options.exercises or ""))
-        )
-    own_tasks = (folder / settings.own_tasks).read_bytes() if settings.own_tasks else None
-    contradictions = {
-        "has another seed": options.seed is not NO_SEED and options.seed != settings.seed,
-        "does not have this deadline": options.deadline and _time_in(options.deadline, settings) != settings.deadline,
-        "does not have this file of tasks": options.tasks and options.tasks.read_bytes() != own_tasks,
-        "does not have this program": options.program and tuple(options.program) != settings.program,
-        "has another choice of tasks": asked.assigned(course) != settings.assigned(course),
-        "counts the best answer, not the latest": options.latest and settings.counts != "latest",
-        "has no group work": options.group_work and not settings.group_work,
-        "gives no partial credit": options.partial_credit and not settings.partial_credit,
-        "is not for this quiz": options.quiz and not (settings.quiz and options.quiz.samefile(folder)),
-    }
-    for difference, is_so in contradictions.items():
-        if is_so:
-            raise RaftLabError(f"{folder / SETTINGS_FILE} {difference}. To change it, edit that file.")

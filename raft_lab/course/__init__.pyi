@@ -16,7 +16,6 @@ from .lessons.lesson_02 import (
     APPEND_ENTRIES as APPEND_ENTRIES,
     BACK_UP as BACK_UP,
     BEN_LOSES_HIS_SEAT as BEN_LOSES_HIS_SEAT,
-    COMMIT_WITH_TWO_DOWN as COMMIT_WITH_TWO_DOWN,
     FIGURE_8 as FIGURE_8,
     FIGURE_8_RUN as FIGURE_8_RUN,
 )
@@ -43,7 +42,6 @@ from .lessons.lesson_05 import (
     SOLD_SEAT_CALLED_FREE as SOLD_SEAT_CALLED_FREE,
     STALE_READ as STALE_READ,
     STALE_READ_RUN as STALE_READ_RUN,
-    reads_compared as reads_compared,
 )
 from .lessons.lesson_06 import CHANGE as CHANGE, INCREMENT as INCREMENT, WEB_PAGE as WEB_PAGE
 from .lessons.lesson_07 import (
@@ -51,9 +49,8 @@ from .lessons.lesson_07 import (
     MAY_TAKE_OVER as MAY_TAKE_OVER,
     MAY_WRITE as MAY_WRITE,
     elector_with as elector_with,
-    overlap_by_clock as overlap_by_clock,
 )
-from .lessons.lesson_08 import AGREE as AGREE, FIND_THE_STEP as FIND_THE_STEP, HIDE_A_BUG as HIDE_A_BUG
+from .lessons.lesson_08 import AGREE as AGREE, HIDE_A_BUG as HIDE_A_BUG
 from .lessons.lesson_11 import CHOOSE as CHOOSE
 from .lessons.lesson_14 import YOUR_RAFT as YOUR_RAFT
 from .majorities import two_majorities_picture as two_majorities_picture
@@ -68,7 +65,6 @@ from .rules import rule as rule, run_of as run_of
 from .safety.widget import safe_or_not as safe_or_not
 from .sweeps import (
     Sweep as Sweep,
-    elections_by_spread as elections_by_spread,
     sweep as sweep,
     until_committed as until_committed,
     until_led as until_led,

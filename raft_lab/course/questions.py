@@ -1,7 +1,5 @@
 """The prediction questions of the lessons. Their texts are in `predictions/`, one file for each lesson.
 
-Those that only earlier editions of the lessons ask are in `earlier/predictions/`.
-
 Answers are shuffled, because authors tend to write the right one in the same place. A question whose answers have a
 natural order, such as numbers or "True" and "False", keeps it with `ordered = true`. A lesson has few questions, so the
 shuffle can favour one place by chance. In that case, `right_place = 2` makes a shuffled question's right answer second.
@@ -38,8 +36,6 @@ if TYPE_CHECKING:
 def _files() -> Iterator[Path]:
     """Yield the file of each lesson, and then those of earlier editions."""
     yield from sorted((PACKAGE / "course" / "predictions").glob("*.toml"))
-    import_module("raft_lab.earlier.runs")  # on the site, this also fetches the files below
-    yield from sorted((PACKAGE / "earlier" / "predictions").glob("*.toml"))
 
 
 @cache
@@ -97,8 +93,6 @@ def _read_option(
 def _run_of(name: str, function: str) -> Callable[[Cluster], object]:
     """Return a function from the runs of the lesson that asks the question `name`."""
     runs = import_module(f"raft_lab.course.runs.lesson_{name[:2]}")
-    if not hasattr(runs, function):
-        runs = import_module(f"raft_lab.earlier.runs.lesson_{name[:2]}")
     run: Callable[[Cluster], object] = getattr(runs, function)
     return run
 

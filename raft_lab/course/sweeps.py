@@ -328,22 +328,3 @@ def sweep(settings: Mapping[str, Timing], measure: Measure = until_led, *, serve
             highest_term = max(state.current_term for state in cluster.world.servers.values())
             results.append(Trial(setting, seed, value, highest_term))
     return Sweep(dict(settings), measure, servers, tuple(results))
-
-
-def elections_by_spread(extra_ms: Sequence[int], trials: int = 20) -> Sweep:
-    """Measure how the first election of five servers depends on how much their timeouts differ.
-
-    Args:
-        extra_ms: the spreads to try. With a spread of 50, election timeouts are between 150 ms and 200 ms.
-        trials: how many seeds to try for each spread.
-
-    Raises:
-        ValueError: if there is no spread, or `trials` is less than 1.
-
-    Example:
-        >>> from raft_lab.course import elections_by_spread
-        >>> elections_by_spread([0, 150], trials=3).summary["came about"].to_dict()
-        {'150 to 150 ms': '0 of 3', '150 to 300 ms': '3 of 3'}
-    """
-    settings = {f"150 to {150 + ms} ms": Timing(election_timeout_us=(150_000, 150_000 + ms * 1000)) for ms in extra_ms}
-    return sweep(settings, until_led, trials=trials)

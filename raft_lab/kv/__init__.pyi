@@ -5,7 +5,7 @@ from .clients.model import etcd as etcd
 from .clients.process import Pause as Pause
 from .clients.watch import Watch as Watch
 from .election import Election as Election
-from .lease_handle import Lease as Lease, LeaseHandle as LeaseHandle
+from .lease_handle import LeaseHandle as LeaseHandle
 from .protocol.conditions import (
     create_revision as create_revision,
     lease as lease,

@@ -22,7 +22,7 @@ from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.connection import ClusterConnection
 from raft_lab.kv.election import Election
 from raft_lab.kv.key_calls import KeyCalls
-from raft_lab.kv.lease_handle import Lease, LeaseHandle
+from raft_lab.kv.lease_handle import LeaseHandle
 from raft_lab.kv.lock import Lock, hold_lock, hold_lock_with_new_lease, warn_of_forgotten
 from raft_lab.kv.protocol import requests as etcd
 from raft_lab.kv.seconds import MAX_SECONDS, counts_seconds, in_seconds
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
     from raft_lab.histories.history import History
 
-__all__ = ["KV", "Election", "Lease", "LeaseHandle"]
+__all__ = ["KV", "Election", "LeaseHandle"]
 
 _LOCK_TTL_S: int = Default(10)
 _ELECTION_TTL_S: int = Default(60)
@@ -116,11 +116,6 @@ class KV(KeyCalls):
         if not isinstance(self.connection, ClusterConnection):
             raise AttributeError("a client of a real etcd has no simulated cluster; store.status() lists its members")
         return self.connection.cluster
-
-    @property
-    def line(self) -> Any:
-        """The earlier name of `connection`."""
-        return self.connection
 
     @only_on_the_class
     @classmethod

@@ -145,7 +145,3 @@ def _latest_grant(store: KV, lease_id: int) -> int | None:
     """Return the latest step in which a simulated store has chosen this id, or None."""
     connection = store.connection
     return connection.clients._grants.get(lease_id) if isinstance(connection, ClusterConnection) else None
-
-
-Lease = LeaseHandle
-"""The earlier name of `LeaseHandle`."""

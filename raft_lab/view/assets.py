@@ -14,7 +14,6 @@ from pathlib import Path
 from raft_lab.view.script_cache import cached_script
 
 STATIC = Path(__file__).parent / "static"
-RETIRED_STATIC = Path(__file__).parents[1] / "earlier" / "static"
 
 _PLACE_OF_STYLES = '{ scope: "rl-unstyled", rules: "" }'  # in frame/styles.js
 _HEADING = "// raft_lab: "
@@ -45,8 +44,7 @@ empty in all but one widget of a kind, and the others wait for that one (`notebo
 
 def file_of(entry: str | Path) -> Path:
     """Return where a script is. A retired picture keeps its entry, because saved widgets name it."""
-    is_retired = not (STATIC / entry).exists() and (RETIRED_STATIC / entry).exists()
-    return (RETIRED_STATIC if is_retired else STATIC) / entry
+    return STATIC / entry
 
 
 def bundle(entry: str | Path) -> str:

@@ -11,7 +11,6 @@ from raft_lab.sim import Cluster, Step
 from raft_lab.view import palette, plain_charts
 from raft_lab.view.chart_text import as_text, keep_data_as_text
 from raft_lab.view.plain_charts import LINE_COLOURS as LINE_COLOURS
-from raft_lab.view.tables import commit_times
 
 if TYPE_CHECKING:
     import plotly.graph_objects as go
@@ -234,60 +233,6 @@ def _outline_of(role: str, hue: palette.Hue) -> str:
 
 
 # --- From request to commit ---
-class _Wait(NamedTuple):
-    """How long a command waited to be committed, or has waited so far."""
-
-    log_index: int
-    command: str
-    requested_us: int
-    until_us: int
-
-
-def commit_latency(cluster: Cluster) -> "go.Figure":
-    """Draw how long each command took from request to commit, or how long it has been waiting.
-
-    Args:
-        cluster: the cluster whose current branch to draw.
-
-    Example:
-        >>> from raft_lab import Cluster
-        >>> from raft_lab.view.charts import commit_latency
-        >>> cluster = Cluster(3)
-        >>> _ = cluster.run_until(leader=True)
-        >>> _ = cluster.propose("set x 1")
-        >>> figure = commit_latency(cluster)  # a notebook draws it at the end of a cell
-        >>> [(bars.name, len(bars.x)) for bars in figure.data]
-        [('committed', 0), ('not committed yet', 1)]
-    """
-    import plotly.graph_objects as go
-
-    now_us = cluster.schedule.now_us
-    committed, waiting = [], []
-    for times in commit_times(cluster):
-        if times.committed_us is None:
-            waiting.append(_Wait(times.index, str(times.command), times.proposed_us, until_us=now_us))
-        else:
-            committed.append(_Wait(times.index, str(times.command), times.proposed_us, until_us=times.committed_us))
-
-    figure: Any = go.Figure()
-    _add_waits(figure, committed, name="committed", colour=LINE_COLOURS[0], pattern="")
-    _add_waits(figure, waiting, name="not committed yet", colour=palette.WIRE, pattern="/")
-    axis_end = max(now_us / 1000, 50)
-    bar_width = axis_end / 80
-    figure.update_traces(width=bar_width)
-    figure.update_layout(_LOOK["commit latency"], xaxis_range=[-bar_width, axis_end + bar_width])
-    return on_any_page(figure)
-
-
-def _add_waits(figure: Any, waits: Sequence[_Wait], *, name: str, colour: str, pattern: str) -> None:
-    figure.add_bar(
-        name=name,
-        x=[wait.requested_us / 1000 for wait in waits],
-        y=[(wait.until_us - wait.requested_us) / 1000 for wait in waits],
-        marker={"color": colour, "pattern": {"shape": pattern}, "line": {"color": colour, "width": 1.5}},
-        customdata=[[wait.log_index, wait.command] for wait in waits],
-        hovertemplate="%{customdata[1]}, entry %{customdata[0]}<br>%{y:.1f} ms after %{x:.1f} ms<extra></extra>",
-    )
 
 
 # --- Your own measurements ---

@@ -56,9 +56,6 @@ class PageLoad(Value):
         return f"{self.pod}, not the leader (that is {self.name})"
 
 
-Answer = PageLoad  # its earlier name, which notebooks may use
-
-
 class Demo(PageWidget):
     """A page that says whether the leader answered, with the pods and their sidecars below it.
 

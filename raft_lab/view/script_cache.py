@@ -15,7 +15,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import write_whole
 
 _VIEW = Path(__file__).parent
-_SOURCES = ("assets.py", "bundler/*.py", "static/**/*.js", "static/**/*.css", "../earlier/static/**/*.*")
+_SOURCES = ("assets.py", "bundler/*.py", "static/**/*.js", "static/**/*.css")
 
 
 def cached_script(entry: str, pack: Callable[[], str]) -> str:

@@ -20,7 +20,6 @@ from raft_lab.course.claims import CLAIMS
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.questions import questions
-from raft_lab.earlier import scenes as earlier_scenes
 from raft_lab.view.lab import Lab
 from raft_lab.view.lab.ask import asked
 
@@ -38,7 +37,7 @@ def asked_in_labs() -> dict[str, Callable[[], Lab]]:
 
 
 def all_scenes() -> Iterator[Callable[[], Lab]]:
-    for package in (scenes, earlier_scenes):
+    for package in (scenes,):
         for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
             functions = filter(inspect.isfunction, vars(import_module(module.name)).values())
             yield from (function for function in functions if function is not question)  # its docstring asks one

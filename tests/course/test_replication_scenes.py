@@ -11,7 +11,6 @@ from raft_lab.course.lessons.lesson_02 import BEN_LOSES_HIS_SEAT
 from raft_lab.course.scenes import replication
 from raft_lab.course.scenes.replication.labs import after_bens_order, serving_ben
 from raft_lab.course.scenes.replication.mos_shop import after_bens_ticket, before_bens_order
-from raft_lab.earlier.scenes.replication import attack_on_ben, cheating_ben
 from raft_lab.sim.scenarios import Director
 
 EARLIER_SOLUTION = (

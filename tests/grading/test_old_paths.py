@@ -6,9 +6,9 @@ import pytest
 
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.lessons.graded import GRADED
-from raft_lab.earlier.names import MOVED
 from raft_lab.tools.grading.marks.marking import FROM_THE_RECORD, grade_answer
 from raft_lab.tools.grading.results import Mark
+from raft_lab.tools.grading.sandbox.old_imports import MOVED
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission

@@ -26,9 +26,8 @@ from raft_lab.course.scenes import (
 from raft_lab.course.scenes.breaking import pictures
 from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
 from raft_lab.course.scenes.breaking.search_chart import chart
-from raft_lab.earlier.timeouts import timeout_slider
 from raft_lab.game.personal.puzzle import PersonalPuzzle
-from raft_lab.view.assets import RETIRED_STATIC, STATIC
+from raft_lab.view.assets import STATIC
 from raft_lab.view.pair import side_by_side
 from raft_lab.view.widget import Picture, Widget
 
@@ -36,7 +35,7 @@ from raft_lab.view.widget import Picture, Widget
 def widget_classes() -> set[type[Widget]]:
     """Return all classes of widgets that have a script."""
     found = set()
-    for folder in ("raft_lab.view", "raft_lab.course", "raft_lab.earlier.scenes"):
+    for folder in ("raft_lab.view", "raft_lab.course"):
         for module in pkgutil.walk_packages(import_module(folder).__path__, f"{folder}."):
             found |= {value for value in vars(import_module(module.name)).values() if isinstance(value, type)}
     return {kind for kind in found if issubclass(kind, Widget) and hasattr(kind, "_esm")}
@@ -46,7 +45,7 @@ def picture_scripts() -> set[str]:
     """Return the scripts that a `Picture` can have."""
     scripts = {
         path.relative_to(folder).as_posix()
-        for folder in (STATIC, RETIRED_STATIC)
+        for folder in (STATIC,)
         for path in folder.glob("pictures/**/*.js")
         if b"\nexport default" in path.read_bytes()
     }
@@ -75,7 +74,6 @@ def every_widget() -> list[Widget]:
         rule("Joint consensus: each list"),
         chart(explore(Cluster(1), term=1)),
         design.search_for_attacks(),
-        timeout_slider(),
         two_majorities_picture(),
         compaction.ada_cuts_the_log(),
         membership.ada_adds_a_step(),

@@ -10,7 +10,6 @@ from raft_lab.course import practice
 from raft_lab.course.examining.examination import picture_for
 from raft_lab.course.quorum_grid import quorum_grid
 from raft_lab.course.scenes import clients, etcd, incident, kubernetes, replication, tour
-from raft_lab.earlier.timeouts import timeout_slider
 from raft_lab.view.pair import side_by_side
 from raft_lab.view.widget import Widget
 from view.gallery import Shown
@@ -100,7 +99,6 @@ def test_each_press_tells_something_new_and_can_be_taken_back(projector: Page, s
         lambda: side_by_side({"one": Cluster(3), "other": Cluster(3)}),
         lambda: practice(seed=1),
         lambda: picture_for(examine("5 6 7 / 5 8 / 5 8")),
-        timeout_slider,
         clients.a_reply_reaches_s1,
         etcd.follow_one_put,
         incident.checkout_hangs,

@@ -12,8 +12,7 @@ edited Raft's own classes. If someone has, the check for harm still covers those
 """
 
 import inspect
-from collections.abc import Collection, Iterator
-from contextlib import contextmanager
+from collections.abc import Collection
 from dataclasses import replace
 from typing import Any
 
@@ -37,17 +36,6 @@ _USED_OUTSIDE_HANDLERS = frozenset({"step", "initial", "crashed", "timers", "app
 """The simulator and the checks use these themselves, where nothing notes it."""
 
 _is_allowed = True
-
-
-@contextmanager
-def without_baselines() -> Iterator[None]:
-    """Let every class take all its steps itself, under every check. Tests compare the results with the usual ones."""
-    global _is_allowed
-    before, _is_allowed = _is_allowed, False
-    try:
-        yield
-    finally:
-        _is_allowed = before
 
 
 class Baseline:

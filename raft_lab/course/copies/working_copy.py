@@ -13,7 +13,7 @@ from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable, write_whole
-from raft_lab.base.lessons_folder import CONTENTS, COPY_IN_A_CHECKOUT, LEDGER, PACKAGE
+from raft_lab.base.lessons_folder import CONTENTS, COPY_IN_A_CHECKOUT, LEDGER
 from raft_lab.base.page_links import without_dead_entries, without_dead_links
 from raft_lab.course.copies.committed import committed_content, stashed_files
 from raft_lab.course.copies.earlier_work import files_in, is_lesson, work_in
@@ -32,7 +32,6 @@ from raft_lab.course.copies.unused import HAND_OUT, least_used_first, unused
 from raft_lab.course.progress.folder import NAME as PROGRESS
 
 FORMAT = 1
-_LEDGER_OF_VERSION_1_2 = PACKAGE / "earlier" / "copy.json"  # that version kept none in its copies
 
 
 @dataclass
@@ -74,7 +73,6 @@ class WorkingCopy:
         self._files = [name for name in files_in(originals) if PROGRESS not in name.split("/")]
         self._handed_out, self._brought = _read_ledger(folder / LEDGER)
         self._used: set[str] = set()  # the originals that have this reader's work
-        self._of_version_1_2, _ = _read_ledger(_LEDGER_OF_VERSION_1_2)
 
     def bring_work_from(self, used_originals: Path) -> list[str]:
         """Copy the work in a checkout's `lessons/`, and return the paths that it has here.
@@ -149,7 +147,7 @@ class WorkingCopy:
         return self.has_work_in(name) and bool(_texts_in(present) - _texts_in(json.loads(fresh)))
 
     def _is_untouched(self, name: str, present: str | None) -> bool:
-        return present in (self._handed_out.get(name), self._of_version_1_2.get(name))
+        return present == self._handed_out.get(name)
 
     def _update_file(self, name: str, content: bytes, news: News) -> None:
         present, fresh = fingerprint_of_file(self.folder / name), fingerprint(content)

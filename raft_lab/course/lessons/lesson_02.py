@@ -25,28 +25,7 @@ _TAUGHT = frozenset[Topic]()  # nothing yet besides elections and replication
 
 
 # --- Commit with two servers down ---
-def _two_are_down(world: World) -> bool:
-    return len(world.crashed) >= 2
 
-
-def _committed_while_down(run: Run) -> bool:
-    went_down = next((step for step in run if _two_are_down(step.world)), None)
-    if went_down is None:
-        return False
-    return run[-1].world.ghosts.committed.last_index > went_down.world.ghosts.committed.last_index
-
-
-COMMIT_WITH_TWO_DOWN = Puzzle(
-    task="Crash two of the five servers. Then get a new command committed.",
-    begin=scenarios.led,
-    milestones={
-        "Two servers are down.": ever(_two_are_down),
-        "A new entry has been committed since they went down.": _committed_while_down,
-    },
-    budget=8,
-    hint="The leader and two followers are a majority of five.",
-    is_practice=True,
-)
 
 # --- Go back by whole terms ---
 

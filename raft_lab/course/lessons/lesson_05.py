@@ -3,8 +3,7 @@
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
-from statistics import median, median_low
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
 from raft_lab import (
     AppendEntries,
@@ -26,16 +25,16 @@ from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.declaration import Lesson
-from raft_lab.raft import Applied, ReadDone
+from raft_lab.raft import ReadDone
 from raft_lab.raft.state import Receive
-from raft_lab.sim import Step, World, scenarios
+from raft_lab.sim import World, scenarios
 from raft_lab.sim.scenarios.elections import led
 from raft_lab.sim.shop.harms import told_free
 from raft_lab.sim.shop.server import as_shop
 from raft_lab.sim.traits import ServerTraits
 
 if TYPE_CHECKING:
-    import pandas as pd
+    pass
 
 LESSON = Lesson("05-client-access")
 
@@ -200,75 +199,3 @@ LESSON.exercise("answer-reads", "When a read may be answered", ANSWER_READS, cel
 
 
 # --- What a read costs ---
-_THROUGH_THE_LOG = "through the log"
-_IS_STRONG = {_THROUGH_THE_LOG: "yes", "read-index": "yes", "lease": "if clocks are good", "local": "no"}
-"""The ways of reading, and whether they always return the latest value."""
-
-
-class _Cost(NamedTuple):
-    latency_ms: float
-    messages: int
-
-
-def reads_compared(trials: int = 20) -> "pd.DataFrame":
-    """Measure each way of reading on five servers whose disks take a few milliseconds for a write.
-
-    Args:
-        trials: how many reads to measure for each way, with the seeds 0, 1, 2 and so on.
-
-    Returns:
-        One row for each way. It has the median latency in milliseconds, the median number of messages, the entries
-        written to the log, and whether the read is strong: whether it always returns the latest value.
-
-    Example:
-        >>> from raft_lab.course import reads_compared
-        >>> reads_compared(trials=1)["entries written"].to_dict()
-        {'through the log': 1, 'read-index': 0, 'lease': 0, 'local': 0}
-    """
-    import pandas as pd
-
-    rows = {}
-    for how, is_strong in _IS_STRONG.items():
-        costs = [_cost_of_a_read(how, seed) for seed in range(trials)]
-        rows[how] = {
-            "ms until the answer (median)": round(median(cost.latency_ms for cost in costs), 1),
-            "messages": median_low(cost.messages for cost in costs),
-            "entries written": 1 if how == _THROUGH_THE_LOG else 0,
-            "strong": is_strong,
-        }
-    return pd.DataFrame.from_dict(rows, orient="index")
-
-
-def _quiet_cluster(seed: int) -> Cluster:
-    """Return a cluster in which all servers know that x is 1, and no message is in flight."""
-    cluster = Cluster(5, seed=seed, rules=["leader stickiness", "slow disk"])
-
-    def all_have_committed(_: Cluster) -> bool:
-        states = cluster.world.servers.values()
-        return cluster.leader is not None and all(state.commit_index == 2 for state in states)  # the no-op, and x
-
-    cluster.run_until(leader=True)
-    cluster.propose("set x 1")
-    cluster.run_until(all_have_committed)
-    cluster.run_until(lambda _: not cluster.messages)
-    return cluster
-
-
-def _cost_of_a_read(how: str, seed: int) -> _Cost:
-    cluster = _quiet_cluster(seed)
-    earlier_steps = len(cluster.history)
-    begun_us = cluster.schedule.now_us
-    if how == _THROUGH_THE_LOG:
-        cluster.propose("get x")
-    else:
-        cluster.read(how=how)
-    cluster.run_until(lambda _: any(map(_answers_the_read, cluster.history[earlier_steps:])))
-    messages = sum(len(step.transition.sent) for step in cluster.history[earlier_steps:])
-    return _Cost((cluster.schedule.now_us - begun_us) / 1000, messages)
-
-
-def _answers_the_read(step: Step) -> bool:
-    return any(
-        isinstance(answer, ReadDone) or (isinstance(answer, Applied) and answer.command.op == "get x")
-        for answer in step.transition.answers
-    )

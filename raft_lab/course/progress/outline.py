@@ -99,11 +99,6 @@ class Stop(Value):
         """Its number and its title."""
         return f"{self.number} {self.title}"
 
-    @property
-    def is_in_short_course(self) -> bool:
-        """Whether it is among the fewest lessons that lead to the capstone, as earlier versions of the map said."""
-        return not "04" <= self.number <= "12"
-
 
 @functools.cache
 def _tables() -> dict[str, dict[str, Any]]:

@@ -16,7 +16,6 @@ from raft_lab.course.progress import outline
 from raft_lab.course.progress.answers import achieved, memory, my_answer, passed_answer
 from raft_lab.course.progress.directing import Stuck
 from raft_lab.course.progress.saving import Achievement
-from raft_lab.earlier.names import earlier_scenes
 from raft_lab.one_page.host import as_server, hosted
 from raft_lab.one_page.mistakes import CannotRun
 from raft_lab.raft import Server
@@ -25,8 +24,6 @@ from raft_lab.sim.shop.server import Shop
 from raft_lab.view.lab import Lab
 from raft_lab.view.questions import Progress
 from raft_lab.view.tours import Tour
-
-__getattr__ = earlier_scenes(__name__)
 
 
 def your_shop() -> Lab:

@@ -7,7 +7,6 @@ from raft_lab.course import read_stories
 from raft_lab.course.leases import lease_picture
 from raft_lab.course.questions import question
 from raft_lab.course.scenes import outcomes
-from raft_lab.earlier.names import earlier_scenes
 from raft_lab.raft import Server
 from raft_lab.sim.scenarios.director import Director, from_now_on
 from raft_lab.sim.scenarios.elections import led
@@ -16,8 +15,6 @@ from raft_lab.view.histories.timeline import timeline_picture
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Detour, Move, Tour
 from raft_lab.view.widget import Picture
-
-__getattr__ = earlier_scenes(__name__)
 
 _ANSWERS_FROM_MEMORY = without(Shop, "read-index round")
 _IGNORES_NUMBERS = without(Shop, "session de-duplication")

@@ -3,12 +3,9 @@
 from raft_lab import Shop
 from raft_lab.course.scenes.splits import stages
 from raft_lab.course.scenes.splits.picture import splits_picture
-from raft_lab.earlier.names import earlier_scenes
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Move, Tour
 from raft_lab.view.widget import Picture
-
-__getattr__ = earlier_scenes(__name__)
 
 
 def rent_servers() -> Picture:

@@ -6,13 +6,10 @@ from raft_lab import Cluster, Server, Shop, Timing
 from raft_lab.course.majorities import two_majorities_picture
 from raft_lab.course.questions import question
 from raft_lab.course.scenes import outcomes
-from raft_lab.earlier.names import earlier_scenes
 from raft_lab.sim import scenarios
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Move, Tour
 from raft_lab.view.widget import Widget
-
-__getattr__ = earlier_scenes(__name__)
 
 
 def five_servers_start() -> Lab:

@@ -1,31 +1,13 @@
 """The scenes of lesson 06: Ada moves her shop to etcd."""
 
 from raft_lab.course.scenes.stack import keys
-from raft_lab.earlier.names import earlier_scenes
 from raft_lab.kv import KV, KVServer, Put, create_revision
 from raft_lab.raft import Server
-from raft_lab.sim import Cluster
 from raft_lab.view.rehearsals.box_office import box_office_picture
 from raft_lab.view.rehearsals.workers import Hall, Sell
 from raft_lab.view.revisions.picture import revisions_picture
-from raft_lab.view.site import Site
 from raft_lab.view.stack.film import stack_picture
 from raft_lab.view.widget import Picture
-
-__getattr__ = earlier_scenes(__name__)
-
-
-def three_members() -> Cluster:
-    """Return three members of etcd, of which S1 leads.
-
-    Like etcd, they use three additions to Raft. With pre-vote, a member asks whether it could win before it starts an
-    election. With check-quorum, a leader steps down if it no longer hears from a majority. With the commit notice, a
-    leader announces each commit at once, and not only with its next heartbeat.
-    """
-    cluster = Cluster(3, server=KVServer, seed=6, rules=["pre-vote", "check-quorum", "commit notice"])
-    cluster.run_until(leader=True)
-    cluster.run(30)
-    return cluster
 
 
 def a_page_on_raft(*, server: type[Server] = KVServer) -> Picture:
@@ -48,13 +30,6 @@ def a_page_on_raft(*, server: type[Server] = KVServer) -> Picture:
         ending = "With a majority back, the entry was committed after all. *A put that times out may still happen.*"
     film = keys.colours(loses_majority=is_the_engine, server=server)
     return stack_picture(film, "Colour the web page", ending, unfolds=is_the_engine)
-
-
-def shop_page() -> tuple[Cluster, KV, Site]:
-    """Return a new cluster, a client, and the talk's page, which watches its colour on the leader."""
-    cluster = three_members()
-    store = KV(cluster)
-    return cluster, store, Site(store, "app-config/background-color", member=cluster.leader)
 
 
 def box_office(sell: Sell, *, fault: str = "") -> Picture:

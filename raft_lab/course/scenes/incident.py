@@ -18,7 +18,6 @@ from raft_lab.course.runs.lesson_10 import (
 )
 from raft_lab.course.runs.steps import run_until
 from raft_lab.course.scenes import outcomes
-from raft_lab.earlier.names import earlier_scenes
 from raft_lab.raft.state import PreCandidate
 from raft_lab.sim import World
 from raft_lab.sim.scenarios import Director
@@ -28,8 +27,6 @@ from raft_lab.view.payload import Json
 from raft_lab.view.rehearsals.storyboards import log_reading_picture, mailer_picture
 from raft_lab.view.tours import Move, Tour
 from raft_lab.view.widget import Picture
-
-__getattr__ = earlier_scenes(__name__)
 
 PRE_VOTE = ("pre-vote", "leader stickiness")
 """Pre-vote as the dissertation describes it: a member that still hears from a leader says no."""

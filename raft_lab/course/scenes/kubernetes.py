@@ -4,7 +4,6 @@ from raft_lab.course.scenes.stack import leases
 from raft_lab.course.scenes.stack.elector_chart import two_pods_run as two_pods_run
 from raft_lab.course.scenes.stack.handover import handover_picture
 from raft_lab.course.scenes.stack.own_night import MAX_STORY_STEPS, own_night
-from raft_lab.earlier.names import earlier_scenes
 from raft_lab.kube import Electors, scenarios
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kv import KVServer
@@ -15,8 +14,6 @@ from raft_lab.view.elections.focus import Focus
 from raft_lab.view.elections.widget import ElectorsLab
 from raft_lab.view.stack.film import stack_picture
 from raft_lab.view.widget import Picture
-
-__getattr__ = earlier_scenes(__name__)
 
 _PAUSE_S = 30
 

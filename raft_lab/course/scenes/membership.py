@@ -4,12 +4,9 @@ from raft_lab import Shop
 from raft_lab.course.questions import question
 from raft_lab.course.scenes.splits import stages
 from raft_lab.course.scenes.splits.picture import splits_picture
-from raft_lab.earlier.names import earlier_scenes
 from raft_lab.sim import scenarios
 from raft_lab.view.lab import Lab
 from raft_lab.view.widget import Picture
-
-__getattr__ = earlier_scenes(__name__)
 
 
 def jonas_switches_directly() -> Picture:

@@ -40,12 +40,6 @@ def customer_has_a_ticket(customer: str, world: World) -> str:
     return f"*{customer} has a ticket* for seat {tickets[0].seat}." if tickets else ""
 
 
-def a_seat_is_sold(world: World) -> str:
-    """Notice that any customer has a ticket."""
-    tickets = world.customers.tickets()
-    return customer_has_a_ticket(tickets[0].customer, world) if tickets else ""
-
-
 def mia_hears_the_truth(world: World) -> str:
     """Notice that Mia has just been told that her seat is sold."""
     visit = world.customers.latest("Mia")
@@ -72,15 +66,6 @@ def logs_agree(world: World) -> str:
     """Notice that all servers have the same log. In Raft, logs with the same last index and term are the same."""
     ends = {(state.log.last_index, state.log.last_term) for state in world.servers.values()}
     return "*The logs agree:* every server has the same entries." if len(ends) == 1 else ""
-
-
-def all_servers_vote(world: World) -> str:
-    """Notice that a single list is committed, on which every server votes."""
-    for state in world.servers.values():
-        has_all = not state.configuration.is_joint and state.configuration.voters == set(world.servers)
-        if has_all and state.commit_index >= state.log.configuration_index:
-            return "*All servers vote now:* the new list is committed."
-    return ""
 
 
 def _newest_leader(world: World) -> State | None:

@@ -102,17 +102,6 @@ class Guarded:
         if self.is_rejected(response):
             self.rejected.append(_parse_write(request.failure[0].value, response.revision))
 
-    @property
-    def interleaved(self) -> list[Write]:
-        """The writes of an earlier turn that came after writes of a later one. Fencing prevents them."""
-        newest_turn = 0
-        late_writes = []
-        for write in self.writes:
-            if write.turn < newest_turn:
-                late_writes.append(write)
-            newest_turn = max(newest_turn, write.turn)
-        return late_writes
-
 
 def _token_in(value: bytes) -> int:
     token, _, _ = value.partition(b" ")

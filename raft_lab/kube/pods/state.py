@@ -4,7 +4,6 @@ import json
 from typing import Any
 
 from raft_lab.kube.pods.history import PodHistory
-from raft_lab.kube.pods.network import Network
 from raft_lab.kube.pods.observer import LeaseVersion
 from raft_lab.kube.pods.pod import Pod, PodView
 from raft_lab.kube.pods.timeline import CUT, MAY, PAUSED, WORKS, Overlap
@@ -29,11 +28,6 @@ class PodState(PodHistory):
         """Return why no pod can write the record until the user repairs etcd, or ''."""
         obstacle = self.cluster.world._obstacle_to_election()
         return f"in etcd, {obstacle}" if obstacle else ""
-
-    @property
-    def wires(self) -> Network:
-        """The former name of `network`."""
-        return self.network
 
     @property
     def time_ms(self) -> float:

@@ -50,10 +50,6 @@ class Interval(Value):
         """Return its end, or `now_us` if it has not ended."""
         return now_us if self.end_us is None else self.end_us
 
-    def lasts_us(self, now_us: int) -> int:
-        """Return its length, up to `now_us` if it has not ended."""
-        return self.until_us(now_us) - self.begin_us
-
     def __repr__(self) -> str:
         end = "None" if self.end_s is None else f"{self.end_s:.2f}"
         return f"<{self.who} {self.what}: begin_s={self.begin_s:.2f}, end_s={end}>"

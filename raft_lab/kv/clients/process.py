@@ -159,11 +159,6 @@ class Process(FoundInCopies):
         """Set `wakes_us`, the time at which the pause ends. With None, the program does not continue by itself."""
         self.wakes_us = us
 
-    def wakes_by(self, now_us: int) -> None:
-        """Restart the current pause at the time `now_us`, but only if it then ends earlier."""
-        if self.wakes_us is not None:
-            self.wakes_us = min(self.wakes_us, now_us + self._pause_us)
-
     def __bool__(self) -> bool:
         raise unclear_truth("a client's process", "Test process.done, process.error or process.result")
 

@@ -2,7 +2,6 @@ from .store import (
     Change as Change,
     Contents as Contents,
     GrantedLease as GrantedLease,
-    Lease as Lease,
     Store as Store,
     compact as compact,
     store_of as store_of,

@@ -31,10 +31,6 @@ class GrantedLease(Value):
     keys: HashTrieSet[bytes] = field(default_factory=HashTrieSet)
 
 
-Lease = GrantedLease
-"""The earlier name of `GrantedLease`."""
-
-
 class Change(Value):
     """What one revision has changed.
 

@@ -31,14 +31,14 @@ SERVERS = {
     "SuspectShop1": "raft_lab.course.lessons.lesson_08.suspects",
     "SuspectShop2": "raft_lab.course.lessons.lesson_08.suspects",
     "SuspectShop3": "raft_lab.course.lessons.lesson_08.suspects",
-    "ForgetsSessions": "raft_lab.earlier.runs.lesson_03",
+    "ForgetsSessions": "raft_lab.course.saved_servers",
     "MosShop": "raft_lab.course.scenes.compaction",
-    "ShopOnCall": "raft_lab.earlier.scenes.compaction",
+    "ShopOnCall": "raft_lab.course.saved_servers",
     "ShopWithoutADisk": "raft_lab.course.scenes.compaction",
-    "HastyShop": "raft_lab.earlier.scenes.tour_growing",
+    "HastyShop": "raft_lab.course.saved_servers",
     "JonasShop": "raft_lab.course.scenes.splits.stages",
-    "AttackedShop": "raft_lab.earlier.scenes.relatives",
-    "AttackedPaxosShop": "raft_lab.earlier.scenes.relatives",
+    "AttackedShop": "raft_lab.course.saved_servers",
+    "AttackedPaxosShop": "raft_lab.course.saved_servers",
     "MosShop1": "raft_lab.course.scenes.replication.mos_shop",
     "MosShop2": "raft_lab.course.scenes.replication.mos_shop",
     "MosShop3": "raft_lab.course.scenes.replication.mos_shop",
@@ -51,7 +51,7 @@ MODULES = {
     **SERVERS,
     "Clients": "raft_lab.kv.clients.clients",  # they repeat what users asked of the store
     "Electors": "raft_lab.kube.pods.electors",  # they repeat what users asked of pods
-    "as_in_1_7": "raft_lab.earlier.engine",  # it gives a class the methods that old share lines may need
+    "as_in_1_7": "raft_lab.sim.saved.engine_of_1_7",  # it gives a class the methods that old share lines may need
     "Program": "raft_lab.tools.programs.server",  # it stands for a server that was a separate program
     "EXTENDED": "raft_lab.one_page.messages",  # the classes of messages to which a page has added fields, by name
     "OwnClasses": "raft_lab.sim.saved.own_classes",  # it finds the classes of a user's values

@@ -24,7 +24,7 @@ from raft_lab.sim.scenarios.clients import (
     x_is_old,
 )
 from raft_lab.sim.scenarios.copies import copies_with_leader, only_copy, three_copies
-from raft_lab.sim.scenarios.director import Director, Stage
+from raft_lab.sim.scenarios.director import Director
 from raft_lab.sim.scenarios.elections import (
     asymmetric_partition,
     committed_without_s3,
@@ -90,7 +90,6 @@ from raft_lab.sim.scenarios.snapshots import (
 
 __all__ = [
     "Director",
-    "Stage",
     "SwitchesAtOnce",
     "accepted_and_gone",
     "answer_lost",

@@ -165,9 +165,6 @@ class Director:
         return self
 
 
-Stage = Director  # its earlier name, which old notebooks import
-
-
 def order_for(cluster: Cluster, customer: str, seat: int | str, *, otherwise: str = "") -> str:
     """Return the command with which a customer orders a seat from this cluster.
 

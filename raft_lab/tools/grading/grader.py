@@ -47,7 +47,6 @@ def grade(
     progress: bool = True,
     student: str | None = None,
     silence_s: float = SILENCE_S,
-    folder: str | PathLike[str] | None = None,
     partial_credit: bool = False,
 ) -> Results:
     """Grade all submissions, and return the results in the order of the students' names.
@@ -68,7 +67,6 @@ def grade(
         progress: whether to show a progress bar.
         student: if all files in the folder belong to one student, the name of that student.
         silence_s: how many seconds to wait for a reply from an answer that may never end.
-        folder: an older name of `handed_in`.
         partial_credit: whether a program that fails a level earns up to half of its points, for the scenarios that it
             passes. Results in `keep` are valid with and without this.
 
@@ -83,7 +81,7 @@ def grade(
     course = course_of(tasks)
     names = known_names(exercises, course)
     try_before_grading(tasks, names, seed)
-    everyone = _submissions(folder if handed_in is None else handed_in, student, course)
+    everyone = _submissions(handed_in, student, course)
     if progress and exercises is None:
         sys.stderr.writelines(f"{remark}\n" for remark in remarks_on_uncounted(everyone, names, course))
     collector = _Collector(everyone, Grading(course, names, seed, silence_s), SavedMarks(None))

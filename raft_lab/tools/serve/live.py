@@ -298,15 +298,6 @@ class Live:
         """
         return self._thread.call(coroutine)
 
-    def forget(self, look: Observer) -> None:
-        """Stop calling a function after changes. You may do this more than once, or after `close`.
-
-        Args:
-            look: a function that was given to `follow`.
-        """
-        with contextlib.suppress(RuntimeError):  # the loop is closed already
-            self.loop.call_soon_threadsafe(self._observers.pop, look, None)
-
     # --- Only for the live loop ---
 
     async def ask(self, program: Program, member: str | None = None, client: str = "") -> Any:
@@ -472,22 +463,6 @@ class Live:
         if self.paused:
             return f"<Live, paused: {self.cluster!r}>"
         return f"<Live, at {self.speed:g} times real time: {self.cluster!r}>"
-
-    # --- Older names ---
-
-    @property
-    def pace(self) -> RealTimeClock:
-        """An older name of `clock`."""
-        return self.clock
-
-    @property
-    def before_answers(self) -> Persist | None:
-        """An older name of `persist`."""
-        return self.persist
-
-    @before_answers.setter
-    def before_answers(self, persist: Persist | None) -> None:
-        self.persist = persist
 
 
 _SHARING = threading.Lock()

@@ -7,7 +7,7 @@ from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
 
-from raft_lab.view.assets import RETIRED_STATIC, STATIC, Script, bundle
+from raft_lab.view.assets import STATIC, Script, bundle
 from raft_lab.view.bundler.scripts import has_default_export
 from raft_lab.view.bundler.styles import joined_styles
 from raft_lab.view.widget import Widget
@@ -49,7 +49,7 @@ def widget_entries() -> list[str]:
     """Return the entry of each widget that a reader's code may show, such as "lab/lab.js"."""
     return sorted(
         path.relative_to(folder).as_posix()
-        for folder in (STATIC, RETIRED_STATIC)
+        for folder in (STATIC,)
         for path in folder.rglob("*.js")
         if has_default_export(path)
     )

@@ -5,7 +5,7 @@ import unicodedata
 from html import escape
 from typing import NamedTuple
 
-from raft_lab.view.palette import INK, PAPER, SOFT, hue_of
+from raft_lab.view.palette import INK, PAPER, SOFT
 
 WIDTH = 860  # of the picture
 MARGIN = 14
@@ -70,11 +70,6 @@ def escaped(words: str) -> str:
 def clip(words: str, length: int) -> str:
     """Return words, or their beginning if they are longer than `length`."""
     return words if len(words) <= length else words[: length - 1] + "…"
-
-
-def term_colour(term: int) -> str:
-    """Return a term's colour, the same in every picture. Always print the term's number beside it."""
-    return hue_of(term).colour
 
 
 def element(tag: str, content: str = "", **attributes: str | float | None) -> str:

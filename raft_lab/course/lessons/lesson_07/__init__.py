@@ -4,7 +4,6 @@ These names are not loaded lazily, because the catalog and the grader look for e
 """
 
 from raft_lab.course.lessons.lesson_07.declarations import HANDOVER, LESSON, MAY_TAKE_OVER, MAY_WRITE
-from raft_lab.course.lessons.lesson_07.slow_clock import overlap_by_clock
 from raft_lab.kube.election.elector import elector_with
 
-__all__ = ["HANDOVER", "LESSON", "MAY_TAKE_OVER", "MAY_WRITE", "elector_with", "overlap_by_clock"]
+__all__ = ["HANDOVER", "LESSON", "MAY_TAKE_OVER", "MAY_WRITE", "elector_with"]

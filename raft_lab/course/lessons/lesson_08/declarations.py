@@ -1,7 +1,7 @@
 """The exercises of lesson 08."""
 
 from raft_lab.course.lessons.declaration import Lesson
-from raft_lab.course.lessons.lesson_08.hidden_bugs import FindTheStep, HideABug
+from raft_lab.course.lessons.lesson_08.hidden_bugs import HideABug
 from raft_lab.course.lessons.lesson_08.invariants import InvariantExercise
 
 LESSON = Lesson("08-break-it")
@@ -11,5 +11,3 @@ LESSON.exercise("invariant", "Write an invariant", AGREE, cell="l8-agree-answer"
 
 HIDE_A_BUG = HideABug()
 LESSON.exercise("hide-a-bug", "Hide a bug", HIDE_A_BUG, cell="l8-hide-answer", defines="Mine")
-
-FIND_THE_STEP = FindTheStep()  # it is not graded

@@ -1,7 +1,5 @@
 """Check whether a bug is well hidden, and whether a step is the one at which a server departs from Raft."""
 
-from dataclasses import replace
-
 from raft_lab import ActionRefused, Bounds, Cluster, Counterexample, HandlerError, Server
 from raft_lab.base.words import counted
 from raft_lab.check.compare.differences import Difference, compare_in, departure, differences, needs_own_runs
@@ -20,7 +18,6 @@ from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.lesson_08.ravis_tests import RAVIS_TESTS
 from raft_lab.guard.student_code import student_code
 from raft_lab.sim import Step, scenarios
-from raft_lab.sim.behaviour import behaviour_name
 
 _STARTING_POINTS: tuple[StartingPoint, ...] = (
     (new_cluster(3), Bounds(term=1, crashes=1, states=3_000)),
@@ -143,34 +140,3 @@ def mistake_in(step: Step) -> Difference | None:
     difference = departure(step)
     is_only_a_sale = difference is not None and difference.about == "state machine" and step.world.is_shop
     return None if is_only_a_sale else difference
-
-
-class FindTheStep:
-    """Play with servers that have a mistake until one does something that Raft would not do, and stop right there.
-
-    Attributes:
-        points: how many points the right step earns.
-    """
-
-    points = 5.0
-
-    def check(self, cluster: Cluster) -> Verdict:
-        """Return whether a server departs from Raft for the first time in the current step of `cluster`."""
-        step = cluster.now
-        if step.parent is None:
-            return Verdict(False, "Nothing has happened yet. Press Step in the lab, and stop after the first mistake.")
-        number = len(step.path()) - 1
-        is_after_a_mistake = any(mistake_in(earlier) for earlier in step.parent.path())
-        difference = mistake_in(step)
-        if difference and not is_after_a_mistake:
-            name = behaviour_name(cluster.world.behaviour)
-            summary = f"Yes, step {number}: here {name} breaks a rule of Raft."
-            difference = replace(difference, found=difference.found.replace("your code", name))
-            return Verdict(True, summary, difference, points=self.points)
-        if difference:
-            summary = f"Step {number} breaks a rule of Raft, but so does an earlier step. Go further back."
-        elif is_after_a_mistake:
-            summary = f"Step {number} follows the rules of Raft, but an earlier step does not. Go further back."
-        else:
-            summary = f"Step {number} and all steps before it follow the rules of Raft. Play on, or try something else."
-        return Verdict(False, summary)

@@ -5,9 +5,6 @@ from raft_lab.course.scenes.breaking.fuzz_chart import watch
 from raft_lab.course.scenes.breaking.labs import after_a_partition, figure_8, quiet_day, ravis_check, suspect
 from raft_lab.course.scenes.breaking.pictures import ravis_bugs, ravis_test
 from raft_lab.course.scenes.breaking.search_chart import chart
-from raft_lab.earlier.names import earlier_scenes
-
-__getattr__ = earlier_scenes(__name__)
 
 __all__ = [
     "after_a_partition",
@@ -21,5 +18,3 @@ __all__ = [
     "suspect",
     "watch",
 ]
-# These are retired, but `import *` has always given them.
-__all__ += ["patch_1", "patch_2"]  # noqa: F822

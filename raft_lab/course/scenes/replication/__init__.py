@@ -10,9 +10,6 @@ from raft_lab.course.scenes.replication.labs import (
     you_deliver_the_messages,
     your_follower,
 )
-from raft_lab.earlier.names import earlier_scenes
-
-__getattr__ = earlier_scenes(__name__)
 
 __all__ = [
     "a_little_later",
@@ -24,5 +21,3 @@ __all__ = [
     "you_deliver_the_messages",
     "your_follower",
 ]
-# These are retired, but `import *` has always given them.
-__all__ += ["bens_order_arrives", "figure_7", "ticket_after", "your_commit_rule"]  # noqa: F822

@@ -7,13 +7,10 @@ from raft_lab.course.scenes import outcomes
 from raft_lab.course.scenes.splits import stages
 from raft_lab.course.scenes.splits.picture import splits_picture
 from raft_lab.course.scenes.tour.preparing import SEAT, behind_the_back_of_s1, settle
-from raft_lab.earlier.names import earlier_scenes
 from raft_lab.sim.scenarios.director import from_now_on
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Move, Tour
 from raft_lab.view.widget import Picture
-
-__getattr__ = earlier_scenes("raft_lab.course.scenes.tour")
 
 
 # --- New servers ---

@@ -1,11 +1,8 @@
 """What is built on Raft: etcd's watches and transactions, and the election of pods in Kubernetes."""
 
 from raft_lab.course.scenes.stack import keys, leases
-from raft_lab.earlier.names import earlier_scenes
 from raft_lab.view.stack.film import stack_picture
 from raft_lab.view.widget import Picture
-
-__getattr__ = earlier_scenes("raft_lab.course.scenes.tour")
 
 
 def a_put() -> Picture:

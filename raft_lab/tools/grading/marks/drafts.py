@@ -177,7 +177,7 @@ def earlier(task: str, kind: str) -> list[str]:
 
 @cache
 def _earlier_cells() -> dict[str, dict[str, list[str]]]:
-    return tomllib.loads((PACKAGE / "earlier" / "cells.toml").read_text(encoding="utf-8"))
+    return tomllib.loads((PACKAGE / "tools/grading/marks/earlier_cells.toml").read_text(encoding="utf-8"))
 
 
 def _bare_code(source: str) -> str:

@@ -14,7 +14,6 @@ from raft_lab.tools.grading.classroom.class_list import CanvasAssignment, ClassL
 from raft_lab.tools.grading.classroom.tables import number, restored_text
 
 TITLE_IN_SETTINGS = "the title in assignment.toml"
-TITLE_IN_FILE_NAME = "the name of the file after --gradebook"
 
 
 class NoGradebook(RaftLabError):

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import NamedTuple
 from unicodedata import normalize
 
-from raft_lab.base.files import Unreadable, read_bytes, write_whole
+from raft_lab.base.files import Unreadable, read_bytes
 from raft_lab.tools.grading.long_lists import listed
 
 _SEAL = "<!-- raft-lab grade may replace or remove this page: {} -->\n"
@@ -51,13 +51,6 @@ class Outdated(NamedTuple):
         if self.kept:
             kept = listed(self.kept, _MAX_FILES_NAMED)
             yield f"These files in {self.folder} are not from this run, so their points may be outdated: {kept}."
-
-
-def write_page(folder: Path, name: str, html: str) -> Path:
-    """Write a page with its seal, and return its path. Its `name` may begin with a subfolder."""
-    file = folder / name
-    file.parent.mkdir(parents=True, exist_ok=True)
-    return write_whole(file, sealed(name, html))
 
 
 def sealed(name: str, html: str) -> bytes:

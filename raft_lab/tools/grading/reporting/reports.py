@@ -7,15 +7,10 @@ import statistics
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from os import PathLike
-from pathlib import Path
-from urllib.parse import quote
 
-from raft_lab.base.files import write_whole
 from raft_lab.base.words import inflected
 from raft_lab.tools.grading.register import LEVEL_OF, OURS, Course
 from raft_lab.tools.grading.reporting.misconceptions import misconceptions
-from raft_lab.tools.grading.reporting.outdated import write_page
 from raft_lab.tools.grading.reporting.similar import BY_CHANCE, equal_to_published, same_answers
 from raft_lab.tools.grading.reporting.templating import rendered, style_of
 from raft_lab.tools.grading.results import (
@@ -35,7 +30,7 @@ from raft_lab.tools.grading.scores import (
     reasons_to_look,
     surprises_in,
 )
-from raft_lab.tools.grading.submissions.names import file_name, folder_name
+from raft_lab.tools.grading.submissions.names import file_name
 from raft_lab.tools.grading.written.questions import our_question
 
 FEW = 5  # the class page hides longer lists of names until they are opened
@@ -194,28 +189,3 @@ def _points_of(result: Result, exercises: Sequence[str]) -> list[str]:
 def page_name(student: str) -> str:
     """Return the name of the file with a student's page."""
     return f"{file_name(student)}.html"
-
-
-def write_reports(results: Results, folder: str | PathLike[str]) -> Path:
-    """Write a page for each student, and index.html for the class, and return the path of the latter.
-
-    Each file appears complete or not at all. Other pages in the folder stay; `raft-lab grade` removes outdated ones.
-    """
-    folder = Path(folder)
-    folder.mkdir(parents=True, exist_ok=True)
-    links = {}
-    for result in results.handed_in().results:
-        name = page_name(result.student)
-        write_page(folder, name, student_page(result, results.course))
-        links[result.student] = quote(name)
-    return write_whole(folder / "index.html", class_page(results, links))
-
-
-def write_gradescope(results: Results, folder: str | PathLike[str], *, alone: bool = False) -> Path:
-    """Write Gradescope's `results.json` into a folder for each student, or, if a student is `alone`, into `folder`."""
-    handed_in = [result for result in results.results if result.has_submission]
-    for result in handed_in if alone and handed_in else results.results:  # a class list adds the other students
-        own_folder = Path(folder) if alone else Path(folder, folder_name(result.student))
-        own_folder.mkdir(parents=True, exist_ok=True)
-        write_whole(own_folder / "results.json", result.gradescope(results.course))
-    return Path(folder)

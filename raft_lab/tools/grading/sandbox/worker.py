@@ -20,29 +20,15 @@ from raft_lab.check.compare.situations.drawn import sample_runs
 from raft_lab.check.compare.situations.small import KINDS, small_situations
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.lessons.graded import GRADED
-from raft_lab.earlier.names import MOVED
 from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.tools.grading.sandbox import confinement
 from raft_lab.tools.grading.sandbox.answer_process import AnswerProcess
 from raft_lab.tools.grading.sandbox.fork_server import BEGIN, HUNG_UP, JUDGES, MAX_MESSAGE_BYTES, READY
+from raft_lab.tools.grading.sandbox.old_imports import MOVED
 
 assert sys.platform != "win32"  # tells mypy that signals and `fork` exist
 
-_FOR_ANSWERS = (
-    "base",
-    "raft",
-    "guard",
-    "sim",
-    "histories",
-    "check",
-    "kv",
-    "kube",
-    "course",
-    "earlier.runs",
-    "earlier.scenes",
-    "one_page",
-    "tools.lease",
-)
+_FOR_ANSWERS = ("base", "raft", "guard", "sim", "histories", "check", "kv", "kube", "course", "one_page", "tools.lease")
 """Our folders from which answers may import."""
 _TOOLS = {"antigravity", "idlelib", "turtledemo", "lib2to3", "distutils", "f2py", "test", "tests", "conftest", "setup"}
 """Programs and tests that come with the libraries. They are slow to import, or do something when they are imported."""
@@ -115,7 +101,7 @@ def _import_old_paths() -> None:
     """Import the earlier names of the loaded modules. Notebooks and records use them."""
     for old_path, new_path in MOVED.items():
         if new_path in sys.modules:
-            importlib.import_module(old_path)
+            sys.modules[old_path] = sys.modules[new_path]
     # The modules below an old path have moved with it, and a confined process can only take them from `sys.modules`.
     for old_path, new_path in MOVED.items():
         for name in [name for name in sys.modules if name.startswith(f"{new_path}.")]:

@@ -162,20 +162,12 @@ LOADED_LATER = (
     "course/quiz/",
     "course/records/",
     "course/sweeps.py",
-    "earlier/cells.toml",
-    "earlier/copy.json",
-    "earlier/predictions/",
-    "earlier/runs/",
-    "earlier/scenes/",
-    "earlier/timeouts.json",
-    "earlier/timeouts.py",
     "histories/first_values.py",
     "histories/readings.py",
 )
 """The folders and files of raft_lab that are in the second pack: etcd, Kubernetes, real logs, grading, the capstone,
 readers' copies, whatever only these need, and what only earlier editions of the lessons use."""
 UNUSED_FOLDERS = (
-    "earlier/grade_options/",
     "tools/programs/",
     "tools/serve/",
     "cli/",

@@ -11,9 +11,6 @@ from raft_lab.base.instructors_pages import NOT_FOR_STUDENTS
 from raft_lab.base.lessons_folder import MANUAL, REFERENCE, original_lessons
 from raft_lab.base.page_links import Link, links_in, with_links
 
-_SIGNPOSTS = ("write-your-own-raft.md", "your-own-raft.md")
-"""Old notebooks link to these pages, which lead into the manual."""
-
 
 def public_pages() -> list[str]:
     """Return the paths of the manual's pages that give no answer away."""
@@ -30,7 +27,7 @@ def copy_manual(target: Path, repository: str) -> None:
         repository: its name on GitHub, such as "ada/raft", or "".
     """
     source = original_lessons()
-    texts = {page: (source / page).read_text(encoding="utf-8") for page in (*public_pages(), *_SIGNPOSTS)}
+    texts = {page: (source / page).read_text(encoding="utf-8") for page in public_pages()}
     linked = {link.file for page, text in texts.items() for link in links_in(text, page)}
     for file in linked:
         if file.startswith(("images/", "skeletons/")) and (source / file).is_file() and not (target / file).exists():

@@ -1,7 +1,7 @@
 /** Bring a widget's style sheet to the page. */
 
 import { make } from "../common/dom.js";
-import { confineOldStyles, SCOPED } from "./old_styles.js";
+const SCOPED = "rl-scoped"; // the scripts in old notebooks look for it
 
 /** `assets.py` writes the widget's rules here. They apply only inside elements with the class `scope`. */
 const STYLES = { scope: "rl-unstyled", rules: "" };
@@ -21,5 +21,4 @@ export function applyStyles(container, mustWin = false) {
   if (sheet && mustWin) home.append(sheet); // of two equal rules, the later one wins
   if (sheet) return;
   home.append(make("style", { id: scope }, rules));
-  if (home === document.head) confineOldStyles();
 }

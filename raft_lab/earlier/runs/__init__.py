@@ -1,1 +1,0 @@
-"""The runs of the questions in `earlier/predictions/`, unless `course/runs/` has them."""

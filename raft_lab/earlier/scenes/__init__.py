@@ -1,1 +1,0 @@
-"""The scenes that only earlier editions show. Each module of `course/scenes/` hands out those of its namesake."""
