@@ -1,26 +1,22 @@
 """Reading files with clear errors, and writing them atomically, but never over another kind of file."""
 
 import contextlib
-import glob
 import io
 import os
 import stat
 import sys
+import tempfile
 import time
 from collections.abc import Iterator
-from functools import partial
 from os import PathLike
 from pathlib import Path
 
-from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import TraceError
 from raft_lab.base.file_kinds import OWN_RUN, SHARE_LINE, OwnKind, kind_of, why_not_text
 
 MAX_FILE_BYTES = 512 * 2**20  # larger files are neither read nor written (in bytes)
 
 _BEGINNING_BYTES = 4096  # how much of a file is read to tell its kind
-_OLDEST_DRAFT_S = 24 * 3600  # an older draft was abandoned
-_DRAFT_SUFFIX_LENGTH = 8  # how many random characters the name of a draft has
 
 
 class Unreadable(Exception):
@@ -47,17 +43,13 @@ def file_named(path: object) -> Path:
     return Path(os.path.expanduser(name))  # noqa: PTH111  unlike Path's, it accepts names such as "~draft.json"
 
 
-def read_whole(path: str | PathLike[str]) -> str:
-    """Return the text in a file.
-
-    Raises:
-        FileNotFoundError: there is no such file.
-        Unreadable: `read_bytes` refuses it, or its encoding could only be guessed.
-    """
-    try:
-        return decode_text(read_bytes(path))
-    except UnicodeDecodeError:
-        raise Unreadable("it is not text in UTF-8") from None
+def read_whole(path: str | PathLike[str], pipes: bool = False) -> str:
+    """Return the text of a file in UTF-8, with Unix line ends. The arguments and errors are those of `read_bytes`."""
+    data = read_bytes(path, pipes)
+    with contextlib.suppress(UnicodeDecodeError):
+        if b"\0" not in data[:2]:  # UTF-16 without a byte order mark can be valid UTF-8
+            return io.TextIOWrapper(io.BytesIO(data), encoding="utf-8-sig").read()
+    raise Unreadable('it is not text in UTF-8. Open it in an editor, and choose "UTF-8" when you save it')
 
 
 def read_bytes(path: str | PathLike[str], pipes: bool = False) -> bytes:
@@ -71,41 +63,19 @@ def read_bytes(path: str | PathLike[str], pipes: bool = False) -> bytes:
     try:
         if pipes and str(path) == "-":
             data = sys.stdin.buffer.read(MAX_FILE_BYTES + 1)
-        elif pipes and stat.S_ISFIFO(file.stat().st_mode):
-            data = _read_pipe(file)
-        else:
-            data = _read_file(file)
+        elif stat.S_ISREG(mode := file.stat().st_mode) or (pipes and stat.S_ISFIFO(mode)):
+            _refuse_large(file.stat().st_size)
+            with file.open("rb") as source:
+                data = source.read(MAX_FILE_BYTES + 1 if stat.S_ISFIFO(mode) else -1)
+        else:  # reading from a pipe or a device may never end
+            raise Unreadable("it is a folder" if file.is_dir() else "it is not an ordinary file")
     except FileNotFoundError:
         raise
-    except OSError as error:
-        raise Unreadable(error.strerror or str(error)) from None
-    except ValueError as error:
-        raise Unreadable(str(error)) from None
+    except (OSError, ValueError) as error:
+        raise Unreadable(getattr(error, "strerror", None) or str(error)) from None
     _refuse_large(len(data))
     if why := why_not_text(data):
         raise Unreadable(why)
-    return data
-
-
-def _read_file(file: Path) -> bytes:
-    size = file.stat().st_size  # first, so that a missing file raises FileNotFoundError
-    if file.is_dir():
-        raise Unreadable("it is a folder")
-    if not file.is_file():
-        raise Unreadable("it is not an ordinary file")  # reading from a pipe or a device may never end
-    _refuse_large(size)
-    return file.read_bytes()
-
-
-def _read_pipe(file: Path) -> bytes:
-    """Read until the program at the other end has finished. Do not wait for a program that has not started."""
-    if sys.platform == "win32":
-        return file.read_bytes()
-    with os.fdopen(os.open(file, os.O_RDONLY | os.O_NONBLOCK), "rb") as pipe:
-        os.set_blocking(pipe.fileno(), True)
-        data = pipe.read(MAX_FILE_BYTES + 1)
-    if not data:
-        raise Unreadable("it is not an ordinary file but a pipe, and no program wrote to it")
     return data
 
 
@@ -227,20 +197,20 @@ def why_not_written(target: Path, size: int) -> str:
 
 def _write_through_draft(target: Path, data: bytes, is_private: bool) -> None:
     """Write a hidden file beside `target`, and rename it once it is on disk. So the target is never half written."""
-    prefix = f".{target.name[:40]}."
-    _remove_old_drafts(target.parent, prefix)
-    draft = target.with_name(prefix + os.urandom(_DRAFT_SUFFIX_LENGTH // 2).hex())
+    descriptor, name = tempfile.mkstemp(prefix=f".{target.name[:40]}.", dir=target.parent)  # only we can read it
+    draft = Path(name)
     try:
-        with open(draft, "xb", opener=partial(os.open, mode=0o600 if is_private else 0o666)) as file:
-            if target.exists() and not is_private:
-                draft.chmod(target.stat().st_mode & 0o777)
+        with os.fdopen(descriptor, "wb") as file:
             file.write(data)
             file.flush()
-            os.fsync(file.fileno())
+            os.fsync(descriptor)
+        if not is_private:
+            os.umask(umask := os.umask(0o077))  # the only way to read it
+            with contextlib.suppress(PermissionError):  # some drives have no permissions
+                draft.chmod(target.stat().st_mode & 0o777 if target.exists() else 0o666 & ~umask)
         replace_patiently(draft, target)
     finally:
-        with contextlib.suppress(OSError):  # after a success, it is already gone
-            draft.unlink()
+        draft.unlink(missing_ok=True)
 
 
 def replace_patiently(draft: Path, target: Path) -> None:
@@ -251,14 +221,6 @@ def replace_patiently(draft: Path, target: Path) -> None:
             return
         time.sleep(0.05)
     draft.replace(target)
-
-
-def _remove_old_drafts(folder: Path, prefix: str) -> None:
-    """Remove drafts that a process left behind when it was killed while writing the same file."""
-    with contextlib.suppress(OSError):
-        for draft in folder.glob(glob.escape(prefix) + "?" * _DRAFT_SUFFIX_LENGTH):
-            if time.time() - draft.stat().st_mtime > _OLDEST_DRAFT_S:
-                draft.unlink()
 
 
 def refuse_unwritable(path: str | PathLike[str], folder: bool = False) -> None:

@@ -23,7 +23,7 @@ from raft_lab.cli import (
     serve,
     site,
 )
-from raft_lab.cli.output import INTERRUPTED, complain, flush, spell_out_missing_symbols
+from raft_lab.cli.output import INTERRUPTED, complain, flush, write_utf_8
 
 _USE_UTF_8 = "Set the environment variable PYTHONUTF8=1, and run the command again"
 
@@ -86,7 +86,7 @@ def main(argv: Sequence[str] | None = None) -> int:
     Raises:
         SystemExit: the words are not a valid command, or they ask for `--help` or `--version`.
     """
-    spell_out_missing_symbols()
+    write_utf_8()
     try:
         return _run(_parse(list(sys.argv[1:] if argv is None else argv)))
     finally:

@@ -55,6 +55,7 @@ def add_command(commands: Commands) -> None:
         help="up to three durations, and files with a Lease, a manifest or a log; - for the standard input",
     )
     parser.add_argument("--name", "--leader-elect-resource-name", default="", help="the Lease, if there are several")
+    parser.add_argument("--encoding", default="utf-8", help="that of the files, such as utf-16 (default: utf-8)")
     for flag, meaning in _DURATIONS.items():
         parser.add_argument(f"--{flag}", f"--leader-elect-{flag}", metavar="DURATION", help=meaning)
         parser.add_argument(f"--leader-election-{flag}", dest=flag.replace("-", "_"), help=argparse.SUPPRESS)
@@ -82,7 +83,7 @@ def run(options: argparse.Namespace) -> int:
         words = ["-"]
     given = [word if listed_in(word) or _is_pasted(word) else Path(word) for word in words]
     try:
-        report = lease_report(*given, name=options.name, **settings)
+        report = lease_report(*given, name=options.name, encoding=options.encoding, **settings)
     except (RaftLabError, ValueError) as error:
         raise _BadInput(str(error).replace("`name`", "--name")) from None
     say(str(report))

@@ -1,6 +1,5 @@
 """How all subcommands write to the terminal, and how they protect the user's files."""
 
-import codecs
 import errno
 import io
 import os
@@ -13,30 +12,12 @@ from raft_lab.base.words import printable
 
 INTERRUPTED = 130  # the exit code after Ctrl-C, as in shells
 
-_SPELL_OUT = "raft_lab.spell_out"
-_IN_ASCII = {  # ✓ and ✗ must not become "?", which has a meaning of its own in reports
-    "✓": "[OK]", "✗": "[FAIL]", "⚠": "[WARNING]", "○": "[ ]", "☐": "[ ]", "\ufffd": "<?>",
-    "…": "...", "·": "-", "–": "-", "—": "--", "−": "-", "→": "->", "←": "<-", "›": ">", "«": "<<", "»": ">>",
-    "×": "x", "±": "+/-", "≤": "<=", "≥": ">=", "≠": "!=", "≈": "~", "µ": "u", "§": "section ",
-    "“": '"', "”": '"', "„": '"', "‘": "'", "’": "'", "\xa0": " ",
-}  # fmt: skip
 
-
-def spell_out_missing_symbols() -> None:
-    """Make both output streams use ASCII for characters that their encoding lacks, as after `> out.txt` on Windows."""
-    codecs.register_error(_SPELL_OUT, _spelled_out)
+def write_utf_8() -> None:
+    """Make both output streams use UTF-8. After `> out.txt` on Windows, their encoding would lack ✓ and ✗."""
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, io.TextIOWrapper):
-            stream.reconfigure(errors=_SPELL_OUT)
-
-
-def _spelled_out(error: UnicodeError) -> tuple[str, int]:
-    """Return what to write in place of a character, and where to go on. Escapes keep different names different."""
-    if not isinstance(error, UnicodeEncodeError):
-        raise error
-    character = error.object[error.start]
-    escaped = character.encode("ascii", errors="backslashreplace").decode()
-    return _IN_ASCII.get(character, escaped), error.start + 1
+            stream.reconfigure(encoding="utf-8", errors="backslashreplace")
 
 
 def say(text: str) -> None:

@@ -65,7 +65,7 @@ def add_command(commands: Commands) -> None:
     parser.add_argument(
         "--coverage", action="store_true", help="also show how many lines of each file were used, and those not quoted"
     )
-    parser.add_argument("--strict", action="store_true", help="exit with 0 only for an all-clear (the default)")
+    parser.add_argument("--encoding", default="utf-8", help="that of the logs, such as utf-16 (default: utf-8)")
 
 
 def run(options: argparse.Namespace) -> int:
@@ -93,7 +93,7 @@ def _report(options: argparse.Namespace) -> "Replay":
 
     if options.output:  # with `replay -o *.log`, the first log is taken for the output
         refuse_to_replace(options.output, OWN_PAGE)
-    result = replay(*options.files)
+    result = replay(*options.files, encoding=options.encoding)
     say(str(result))
     if options.coverage:
         say(f"\n{result.coverage}")

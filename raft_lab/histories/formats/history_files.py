@@ -6,9 +6,8 @@ from contextlib import contextmanager
 from os import PathLike
 from typing import NamedTuple
 
-from raft_lab.base.decoding import decode_text
 from raft_lab.base.file_kinds import kind_of
-from raft_lab.base.files import Unreadable, file_named, read_bytes
+from raft_lab.base.files import Unreadable, file_named, read_whole
 from raft_lab.histories.errors import HistoryError, WrongFile
 from raft_lab.histories.formats import edn, jepsen, own_json, porcupine
 from raft_lab.histories.formats.records import FileContents, FileRecord, fields_of
@@ -30,19 +29,13 @@ def opened(path: str | PathLike[str]) -> Iterator[OpenedFile]:
     """Read a file, a pipe, or "-" for the standard input. Add its name to any `HistoryError` within the block."""
     file = file_named(path)
     is_input = str(file) == "-"
-    remark = ""  # it says if the encoding was only guessed, which may be the cause of an error
     try:
-        text, remark = _decode(read_bytes(file, pipes=True))
-        source = "standard input" if is_input else file.name
-        if remark:
-            source += f" ({remark})"
-        yield OpenedFile(text, source)
+        yield OpenedFile(read_whole(file, pipes=True), "standard input" if is_input else file.name)
     except FileNotFoundError:
         raise HistoryError(f"there is no file {path}") from None
     except (Unreadable, HistoryError) as error:
         name = "the standard input" if is_input else path
-        reason = f"{remark}: {error}" if remark else error
-        raise HistoryError(f"{name} cannot be read: {reason}") from None
+        raise HistoryError(f"{name} cannot be read: {error}") from None
 
 
 def is_our_own(text: str) -> bool:
@@ -67,16 +60,6 @@ def read_other_format(text: str) -> FileContents:
         # If no line is a printed event, the EDN reader explains what is wrong with the original text.
         text = jepsen.printed_events_as_edn(text) or text
     return jepsen.read(_records(text, edn.EDN_TOKENS))
-
-
-def _decode(data: bytes) -> tuple[str, str]:
-    """Return the text of a file, and a remark if its encoding was only guessed."""
-    try:
-        return decode_text(data), ""
-    except UnicodeDecodeError:
-        if b"\0" in data:
-            raise Unreadable("it is not text") from None
-        return decode_text(data, if_invalid="latin-1"), "not text in UTF-8, so read as Latin-1"
 
 
 def _is_json(text: str) -> bool:

@@ -4,7 +4,7 @@ import os
 import re
 from typing import TypeGuard
 
-from raft_lab.base.decoding import decode_text
+from raft_lab.kube.records import BadRecord
 
 _LIKE_A_FILE_NAME = re.compile(r"-|[^\s\"'={]{1,200}\.(json|ya?ml|log|txt|gz|zip)", re.IGNORECASE)
 
@@ -22,8 +22,10 @@ def names_a_file(given: object) -> TypeGuard[str | os.PathLike[str]]:
     return exists or _LIKE_A_FILE_NAME.fullmatch(given) is not None
 
 
-def lines_in(given: object) -> list[str]:
+def lines_in(given: object, encoding: str = "utf-8") -> list[str]:
     """Return the lines of a text, of an open file, or of bytes."""
     content = given.read() if hasattr(given, "read") else given
-    text = decode_text(content, if_invalid="replace") if isinstance(content, bytes) else str(content)
+    text = content.decode(encoding, errors="replace") if isinstance(content, bytes) else str(content)
+    if 4 * text.count("\0") > len(text):
+        raise BadRecord('this is not text in UTF-8. Decode it first, as in data.decode("utf-16"), or save it as UTF-8')
     return text.removeprefix("\ufeff").splitlines()

@@ -77,6 +77,7 @@ def lease_report(
     release_on_cancel: bool | None = None,
     request_timeout: Duration | None = None,
     time_to_stop: Duration | None = None,
+    encoding: str = "utf-8",
 ) -> LeaseReport:
     """Say how long the API server may be away, how long a takeover takes, and when two pods can work at once.
 
@@ -97,6 +98,7 @@ def lease_report(
         release_on_cancel: whether a leader releases the lease when it stops.
         request_timeout: how long a request may take; 0 for no limit, as with a `LeaseLock` made by hand.
         time_to_stop: how long the work goes on after the elector has canceled it.
+        encoding: that of the files, such as "utf-16" after `>` in Windows PowerShell.
 
     Raises:
         BadConfig: client-go refuses these durations, or the lease lasts for more than 10,000 retry periods.
@@ -112,7 +114,7 @@ def lease_report(
         >>> report.overlaps["one network cut"].possible
         False
     """
-    sources = Sources(name)
+    sources = Sources(name, encoding)
     durations = dict(zip(NAMES, (lease_duration, renew_deadline, retry_period), strict=True))
     sources.read(given, has_durations=any(duration is not None for duration in durations.values()))
     for setting, duration in (durations | {"request_timeout": request_timeout, "time_to_stop": time_to_stop}).items():

@@ -135,7 +135,7 @@ class Sources:
     def _read_texts(self, given: object) -> list[RaftLabError]:
         """Read a text, a file or a folder, and remark on what is not used. If nothing is, also return the error."""
         try:
-            texts, unread = texts_in(given)
+            texts, unread = texts_in(given, self._encoding)
         except ReplayError as error:  # such as the empty log of a pod that has just started
             self.remarks.append(f"Not read: {error}")
             return [error]

@@ -13,7 +13,7 @@ from raft_lab.tools.replay.files.logs import Log, RawLine, Unread
 PASTED = "the text"  # what messages call a text that is not from a file
 
 
-def texts_in(given: object) -> tuple[list[Log], list[Unread]]:
+def texts_in(given: object, encoding: str = "utf-8") -> tuple[list[Log], list[Unread]]:
     """Return the texts that a value contains or names, and the files that gave no text.
 
     Raises:
@@ -23,8 +23,8 @@ def texts_in(given: object) -> tuple[list[Log], list[Unread]]:
     if names_a_file(given):
         if str(given) != "-" and not Path(given).exists():
             raise BadRecord(f"there is no file {str(given)!r}")
-        return logs_in([given])
-    return [log_of(PASTED, PASTED, partial(_numbered, lines_in(given)))], []
+        return logs_in([given], encoding)
+    return [log_of(PASTED, PASTED, partial(_numbered, lines_in(given, encoding)))], []
 
 
 def locks_in_files(given: object) -> list[PastedLock]:

@@ -31,7 +31,7 @@ MAX_SERVERS = 100
 _MAX_ITEMS_LISTED = 5
 
 
-def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]]) -> Replay:
+def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]], encoding: str = "utf-8") -> Replay:
     r"""Read the logs of a cluster's servers, and check whether the run broke a rule of Raft.
 
     This reads the logs of etcd (also inside k3s and k0s), Consul, Nomad and Vault, the state traces of etcd-io/raft,
@@ -47,7 +47,8 @@ def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]]) -> Repla
 
     Args:
         *files: the names of files or folders, patterns such as "*.log", or lists of these. "-" is the standard input.
-            Folders are searched at any depth, and tar, zip, gzip, bzip2 and xz are unpacked in memory.
+            Folders are searched at any depth, and tar, zip, gzip, bzip2 and xz are unpacked.
+        encoding: that of all the logs, such as "utf-16" after `>` in Windows PowerShell. Invalid bytes are replaced.
 
     Returns:
         The run. Print it for a report, or call `lab()` to step through it. Its `verdict` sums up the report in one
@@ -71,7 +72,7 @@ def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]]) -> Repla
         Term 1: S1 led (s1.log, line 2).
         ✓ No rule of Raft was broken. These logs are enough to check 3 rules.
     """
-    log_files, unread = logs_in(files)
+    log_files, unread = logs_in(files, encoding)
     ledger = Ledger(harmless_warnings(), Transcript(has_note=note_for))
     logs = read_logs(log_files, ledger)
     lines = list(chain.from_iterable(logs))

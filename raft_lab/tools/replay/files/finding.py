@@ -6,7 +6,6 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from pathlib import Path
 
-from raft_lab.tools.archives.obstacles import Gap
 from raft_lab.tools.replay.files.arguments import paths_in
 from raft_lab.tools.replay.files.copies import originals_of_copies
 from raft_lab.tools.replay.files.cut_off_lines import without_cut_off_numbers
@@ -14,6 +13,7 @@ from raft_lab.tools.replay.files.folders import files_under
 from raft_lab.tools.replay.files.indented_json import with_json_joined
 from raft_lab.tools.replay.files.logs import Log, RawLine, Unread, plain_lines
 from raft_lab.tools.replay.files.names import numbered, short_names
+from raft_lab.tools.replay.files.obstacles import Gap
 from raft_lab.tools.replay.files.rotation import series_in
 from raft_lab.tools.replay.files.texts import Text
 from raft_lab.tools.replay.files.unpacking import STANDARD_INPUT, Unpacker
@@ -22,13 +22,17 @@ from raft_lab.tools.replay.observation import ReplayError
 _MAX_FILES_LISTED = 10  # in an error message
 
 
-def logs_in(arguments: Iterable[object]) -> tuple[list[Log], list[Unread]]:
+def logs_in(arguments: Iterable[object], encoding: str = "utf-8") -> tuple[list[Log], list[Unread]]:
     """Return the logs that the arguments name, and everything that gave no text.
 
     Raises:
-        ReplayError: an argument is not the name of a file, or nothing could be read.
+        ReplayError: an argument is not the name of a file, the encoding is unknown, or nothing could be read.
     """
-    found = _read_all(paths_in(arguments))
+    try:
+        "a".encode(encoding)
+    except (LookupError, ValueError):
+        raise ReplayError(f"there is no encoding {encoding!r}; common ones are utf-8, utf-16 and cp1252") from None
+    found = _read_all(paths_in(arguments), encoding)
     texts = [text for text in found if isinstance(text, Text)]
     gaps = [gap for gap in found if isinstance(gap, Gap)]
     copies = originals_of_copies(texts)
@@ -48,9 +52,9 @@ def logs_in(arguments: Iterable[object]) -> tuple[list[Log], list[Unread]]:
     return logs, unread
 
 
-def _read_all(paths: list[Path]) -> list[Text | Gap]:
+def _read_all(paths: list[Path], encoding: str) -> list[Text | Gap]:
     """Read each file once, even if several names or links lead to it."""
-    unpacker = Unpacker()
+    unpacker = Unpacker(encoding)
     real_paths = set()
     for path in paths:
         is_folder = path != STANDARD_INPUT and os.path.isdir(path)  # noqa: PTH112  unlike Path's, it raises no errors

@@ -5,10 +5,9 @@ import re
 from itertools import islice
 from pathlib import Path
 
-from raft_lab.tools.archives.obstacles import SPECIAL_FILE, Gap, obstacle_for
-from raft_lab.tools.replay.files.archives import too_many_files
 from raft_lab.tools.replay.files.formats import CLUTTER, EMPTY_FOLDER, clutter_in
-from raft_lab.tools.replay.files.limits import MAX_FILES
+from raft_lab.tools.replay.files.limits import MAX_FILES, ONLY_LOGS
+from raft_lab.tools.replay.files.obstacles import SPECIAL_FILE, Gap, obstacle_for
 
 _OF_A_PROJECT = re.compile(r".+\.(?:py|pyc|go|java|class|rs|c|h|cpp|hpp)|go\.mod|go\.sum|Makefile|README(?:\.\w+)?")
 """Files that lie beside the logs of a student's own Raft. They are read only if they are passed by name."""
@@ -35,7 +34,7 @@ def files_under(top: Path) -> list[Path | Gap]:
 
         entry_count += len(entries)
         if entry_count > MAX_FILES:
-            return [too_many_files().at(top.parts)]
+            return [Gap(top.parts, f"it contains more than {MAX_FILES:,} files", ONLY_LOGS)]
         if all(clutter_in((entry.name,)) for entry in entries):
             found.append(Gap(folder.parts, EMPTY_FOLDER))
         files, subfolders = _sort_out([Path(entry) for entry in entries])

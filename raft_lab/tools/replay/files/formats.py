@@ -3,7 +3,7 @@
 import re
 
 from raft_lab.base.file_kinds import ZSTD, kind_of, packing_of, why_not_text
-from raft_lab.tools.archives.obstacles import Obstacle, Place
+from raft_lab.tools.replay.files.obstacles import Obstacle, Place
 
 BEGINNING_BYTES = 4096  # this much of a file shows its format
 
@@ -22,7 +22,6 @@ _BINARY_FORMATS = {  # by how they begin
     rb"ElfFile\0": ("it is an event log of Windows", "Export it first: wevtutil qe FILE /lf /f:text > events.log"),
     rb"\x04\x22\x4d\x18": ("it is compressed with lz4", "Unpack it first: lz4 -d FILE"),
     rb"\x1f\x9d": ("it is compressed with the program compress", "Unpack it first: gzip -d FILE"),
-    rb"\xff\xfe\0\0|\0\0\xfe\xff": ("it is text in UTF-32", "Save it as UTF-8."),
     rb"GIF8[79]a|RIFF....WEBP|....ftyphei": ("it is a picture, not text", _COPY_THE_TEXT),
     rb"\x7fELF|\xcf\xfa\xed\xfe|MZ\x90\0": ("it is a program or a core dump", "If it is a program, leave it out."),
     rb"PK\x03\x04.{26}\[Content_Types]\.xml": ("it is a document of Word or Excel", _COPY_THE_TEXT),

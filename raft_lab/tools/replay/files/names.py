@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from pathlib import PurePath
 
 from raft_lab.base.words import printable
-from raft_lab.tools.archives.obstacles import Place
+from raft_lab.tools.replay.files.obstacles import Place
 
 _MAX_NAME_CHARS = 200
 

@@ -4,7 +4,7 @@ import re
 from collections import defaultdict, deque
 from itertools import islice, pairwise
 
-from raft_lab.tools.archives.obstacles import Place
+from raft_lab.tools.replay.files.obstacles import Place
 from raft_lab.tools.replay.files.texts import Text
 from raft_lab.tools.replay.sorting.times import SECOND_US, is_date, time_of
 

@@ -4,22 +4,29 @@ All files are read before any line is interpreted, because a pipe can be read on
 depend on all files. The text is kept compressed, which takes about a tenth of the memory.
 """
 
+import codecs
 import hashlib
 import re
 import zlib
 from collections.abc import Iterator
-from typing import NamedTuple
+from typing import IO, NamedTuple
 
-from raft_lab.tools.archives.obstacles import Gap, Obstacle, Place
-from raft_lab.tools.replay.files.decoding import HOLE, LONG_LINE
+from raft_lab.tools.replay.files.archives import chunks_of
 from raft_lab.tools.replay.files.limits import MAX_LINE_BYTES, MIB
 from raft_lab.tools.replay.files.logs import RawLine
+from raft_lab.tools.replay.files.obstacles import Gap, Obstacle, Place
 
 _LINE_END = re.compile(r"\r{1,3}\n")  # each copy in text mode on Windows adds a carriage return
-_CONTROL = re.compile(r"[\x01-\x06\x0e-\x1a\x1c-\x1f]")  # without those that programs send to terminals
-_NOT_UTF_8 = re.compile(r"[\udc80-\udcff]")
-_AS_LATIN_1 = {0xDC00 + byte: byte for byte in range(0x80, 0x100)}
-_ODD_BYTES = bytes(byte for byte in range(32) if byte == 0 or _CONTROL.match(chr(byte)))
+_HOLE = "\0" * 8  # so many NUL bytes stand for data that a crash has lost
+_CONTROL = re.compile(r"[\0-\x06\x0e-\x1a\x1c-\x1f]")  # without those that programs send to terminals
+_CONTROL_BYTES = bytes(byte for byte in range(32) if _CONTROL.match(chr(byte)))
+_INVALID = re.compile(r"[\udc80-\udcff]")
+_REPLACEMENTS = {0xDC00 + byte: f"\ufffd{byte:x}" for byte in range(0x80, 0x100)}
+"""An invalid byte becomes U+FFFD and its number. Without the number, two servers could get the same name."""
+_NAME_THE_ENCODING = (
+    'If it is a log, save it as UTF-8, or name its encoding. After ">" in Windows PowerShell, '
+    'that is --encoding utf-16, or encoding="utf-16" in Python.'
+)
 
 
 class _Damage(NamedTuple):
@@ -31,7 +38,7 @@ class _Damage(NamedTuple):
 
 _TOO_LONG = _Damage(f"is longer than {MAX_LINE_BYTES // MIB} MiB", "If it is a list in JSON, split it: jq -c '.[]'")
 _LOST = _Damage("has NUL bytes in place of text, as after a crash", "")
-_BINARY = _Damage("is binary data", "If you have joined files, pass them separately.")
+_BINARY = _Damage("is binary data, or in another encoding", "If you have joined files, pass them separately.")
 
 
 class Text:
@@ -44,8 +51,9 @@ class Text:
         is_blank: whether it has nothing but white space.
     """
 
-    def __init__(self, place: Place) -> None:
+    def __init__(self, place: Place, encoding: str) -> None:
         self.place = place
+        self._encoding = encoding
         self.line_count = 0
         self.size = 0
         self.is_blank = True
@@ -54,11 +62,32 @@ class Text:
         self._first_damaged_line: dict[_Damage, int] = {}
         self._damaged_line_count: dict[_Damage, int] = {}
 
-    def add(self, block: str) -> None:
-        """Append whole lines. Raise an `Obstacle` if the file turns out not to be text."""
-        block = _with_unix_line_ends(block)
+    def read(self, file: IO[bytes]) -> Iterator[None]:
+        """Read a file, and pause after each block for a look at the limits. Raise an `Obstacle` if it is not text."""
+        unfinished = ""  # the last line so far
+        try:
+            for chunk in codecs.iterdecode(chunks_of(file), self._encoding, errors="surrogateescape"):
+                if self.size == 0 and not unfinished:
+                    chunk = chunk.lstrip("\0")  # logrotate's copytruncate leaves these in place of the rotated text
+                lines, line_end, rest = chunk.rpartition("\n")
+                if line_end:
+                    self._add(unfinished + lines + line_end)
+                    unfinished = ""
+                if len(unfinished) <= MAX_LINE_BYTES:
+                    unfinished += rest
+                yield
+        except UnicodeError:
+            raise self._not_text() from None
+        self._add(unfinished)
+        yield
+
+    def _not_text(self) -> Obstacle:
+        return Obstacle(f"it is not text in {self._encoding.upper()}", _NAME_THE_ENCODING)
+
+    def _add(self, block: str) -> None:
+        block = _with_unix_line_ends(block.replace("\ufeff", ""))  # joined files have several byte order marks
         if not _is_plain_text(block):
-            block = self._repaired(block)
+            block = self._readable_part(block)
         data = block.encode()
         self._blocks.append(zlib.compress(data, level=1))
         self._digest.update(data)
@@ -90,28 +119,26 @@ class Text:
                 reason += f" ({count:,} lines in all)"
             yield Gap(self.place, reason, damage.advice)
 
-    def _repaired(self, block: str) -> str:
-        """Return a block without its unreadable parts. Bytes that are not UTF-8 are read as Latin-1."""
+    def _readable_part(self, block: str) -> str:
+        """Return a block without its unreadable parts."""
         lines = block.split("\n")
         if self.is_blank and 2 * sum(len(line) for line in lines if _is_binary(line)) > len(block):
-            raise Obstacle("it is a binary file, or compressed in an unknown way")
+            raise self._not_text()
         first_number = self.line_count + 1
-        return "\n".join(self._repaired_line(line, number) for number, line in enumerate(lines, first_number))
+        return "\n".join(self._readable_line(line, number) for number, line in enumerate(lines, first_number))
 
-    def _repaired_line(self, line: str, number: int) -> str:
-        if number == 1:
-            line = line.lstrip("\0")  # logrotate's copytruncate leaves these, and the text is in the rotated file
-        if HOLE in line:
-            self._note(_LOST, number)
-            line = line.rpartition(HOLE)[2]  # the text before the hole is cut off, perhaps within a number
-        if line.lstrip("\0") == LONG_LINE:
+    def _readable_line(self, line: str, number: int) -> str:
+        if len(line) > MAX_LINE_BYTES:
             self._note(_TOO_LONG, number)
             return ""
+        if _HOLE in line:
+            self._note(_LOST, number)
+            line = line.rpartition(_HOLE)[2]  # the text before the hole is cut off, perhaps within a number
         if _is_binary(line):
             self._note(_BINARY, number)
             return ""
         # Programs in C sometimes write the NUL byte at the end of a string.
-        return line.strip("\0").replace("\0", " ").translate(_AS_LATIN_1)
+        return line.strip("\0").replace("\0", " ").translate(_REPLACEMENTS)
 
     def _note(self, damage: _Damage, number: int) -> None:
         self._first_damaged_line.setdefault(damage, number)
@@ -128,16 +155,16 @@ def _with_unix_line_ends(block: str) -> str:
 
 
 def _is_plain_text(block: str) -> bool:
-    """Return whether a block needs no repair. This is ten times quicker than a regular expression."""
+    """Return whether a block can be kept as it is. This is ten times quicker than a regular expression."""
     try:
         data = block.encode()
     except UnicodeEncodeError:
         return False
-    return LONG_LINE not in block and len(data.translate(None, delete=_ODD_BYTES)) == len(data)
+    return len(block) <= MAX_LINE_BYTES and len(data.translate(None, delete=_CONTROL_BYTES)) == len(data)
 
 
 def _is_binary(line: str) -> bool:
-    """Return whether a line is not text in any encoding. Text in an old encoding has no control characters."""
-    sample = line[:1000]
+    """Return whether a line is full of control characters. Text that only has some invalid bytes has none."""
+    sample = line.replace(_HOLE, "").strip("\0")[:1000]
     controls = len(_CONTROL.findall(sample))
-    return controls > 0 and 4 * (controls + len(_NOT_UTF_8.findall(sample))) > len(sample) - sample.count("\0")
+    return controls > 0 and 4 * (controls + len(_INVALID.findall(sample))) > len(sample)

@@ -1,42 +1,23 @@
-"""Open files, and unpack them layer by layer until text appears. An obstacle affects only the file that has it."""
+"""Open files, and unpack them layer by layer until text appears. A file that meets an obstacle gives no line at all."""
 
-import os
-import stat
+import io
 import sys
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
-from typing import IO
+from typing import IO, TypeVar
 
-from raft_lab.base.file_kinds import TAR, ZIP, packing_of
-from raft_lab.tools.archives.byte_stream import ByteStream, chunks_of
-from raft_lab.tools.archives.compressions import DECOMPRESSORS, decompressed
-from raft_lab.tools.archives.members import Member
-from raft_lab.tools.archives.obstacles import SPECIAL_FILE, Corrupt, Gap, Obstacle, Place, obstacle_for
-from raft_lab.tools.archives.tar_archives import tar_members
-from raft_lab.tools.replay.files import archives, formats
-from raft_lab.tools.replay.files.decoding import blocks_of_text
-from raft_lab.tools.replay.files.limits import (
-    MAX_FILES,
-    MAX_LAYERS,
-    MAX_LINES,
-    MAX_TEXT_BYTES,
-    MAX_UNPACKED_BYTES,
-    MIB,
-    ONLY_LOGS,
-)
+from raft_lab.base.file_kinds import BZIP2, GZIP, TAR, XZ, ZIP, packing_of
+from raft_lab.tools.replay.files import formats, limits
+from raft_lab.tools.replay.files.archives import Member, chunks_of, decompressed, tar_members, zip_members
+from raft_lab.tools.replay.files.limits import MIB, ONLY_LOGS
+from raft_lab.tools.replay.files.obstacles import SPECIAL_FILE, Gap, Obstacle, Place, obstacle_for
 from raft_lab.tools.replay.files.texts import Text
-from raft_lab.tools.replay.files.zip_archives import in_memory, zip_members
 
 STANDARD_INPUT = Path("-")
 
-
-class _TooMuchText(Obstacle):
-    """A log does not fit within the limits. None of it is kept, so that the other logs still fit."""
-
-    def __init__(self, limit: str) -> None:
-        super().__init__(
-            f"with it, the logs have more than {limit}", "Pass only the hours that matter, or only the servers' lines."
-        )
+_FEWER_LINES = "Pass only the hours that matter, or only the servers' lines."
+_Item = TypeVar("_Item")
 
 
 class Unpacker:
@@ -46,8 +27,9 @@ class Unpacker:
         found: the texts, and whatever gave none, in the order of the files.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, encoding: str) -> None:
         self.found: list[Text | Gap] = []
+        self._encoding = encoding
         self._line_count = 0  # of all texts
         self._text_bytes = 0
         self._member_count = 0  # of the file that is being read
@@ -56,120 +38,116 @@ class Unpacker:
     def read(self, path: Path) -> None:
         """Add what a file, a pipe or the standard input contains."""
         self._member_count = self._unpacked_bytes = 0
-        place = path.parts
         whole_path = (str(path),)  # as a name that is not shortened: "/dev/fd/63" says more than "63"
         try:
             if path == STANDARD_INPUT:
-                place = ("standard input",)
-                self._read_file(ByteStream(chunks_of(_standard_input())), place)
-            elif stat.S_ISFIFO(path.stat().st_mode):
-                with path.open("rb") as pipe:
-                    self._read_file(ByteStream(chunks_of(pipe)), whole_path)
-            elif path.is_file():
-                with path.open("rb") as file:
-                    self._read_file(ByteStream(chunks_of(file)), place, on_disk=file)
-            else:
+                self._add(chunks_of(getattr(sys.stdin, "buffer", io.BytesIO())), ("standard input",))
+            elif path.exists() and not (path.is_file() or path.is_fifo()):
                 self.found.append(Gap(whole_path, SPECIAL_FILE))
-        except Obstacle as obstacle:
-            self.found.append(obstacle.at(place))
+            else:
+                with path.open("rb") as file:
+                    if path.is_fifo():
+                        self._add(chunks_of(file), whole_path)
+                    else:
+                        self._add(file, path.parts)
         except OSError as error:
             self.found.append(obstacle_for(error).at(whole_path))
 
-    def _read_file(self, stream: ByteStream, place: Place, layers: int = 0, on_disk: IO[bytes] | None = None) -> None:
-        """Add the texts in a file or a member of an archive, and a gap if an obstacle comes up."""
-        earlier_count = len(self.found)
+    def _add(self, source: io.BufferedReader | Iterator[bytes], place: Place, layers: int = 0) -> None:
+        """Add the texts in a file or in chunks of data, or else one gap."""
+        earlier = len(self.found), self._line_count, self._text_bytes
         try:
-            self._unpack(stream, place, layers, on_disk)
+            if isinstance(source, io.BufferedReader):
+                self._unpack(source, place, layers)
+            else:
+                self._unpack_copy(source, place, layers)
         except Obstacle as obstacle:
-            if isinstance(obstacle, Corrupt):
-                del self.found[earlier_count:]
-            self.found.append(obstacle.at(place))
+            count, self._line_count, self._text_bytes = earlier
+            self.found[count:] = [obstacle.at(place)]
 
-    def _unpack(self, stream: ByteStream, place: Place, layers: int, on_disk: IO[bytes] | None = None) -> None:
-        if layers > MAX_LAYERS:
-            raise Obstacle(f"it is packed more than {MAX_LAYERS} times", "Unpack the outer archives first.")
-        beginning = stream.peek(formats.BEGINNING_BYTES)
+    def _unpack_copy(self, chunks: Iterator[bytes], place: Place, layers: int) -> None:
+        """Read all chunks first. Only the checksum at their end shows whether they can be trusted."""
+        with tempfile.SpooledTemporaryFile(limits.MAX_IN_MEMORY_BYTES) as copy:
+            for chunk in _unless_damaged(chunks):
+                self._unpacked_bytes += len(chunk)
+                if self._unpacked_bytes > limits.MAX_UNPACKED_BYTES:
+                    raise Obstacle(f"the file unpacks to more than {limits.MAX_UNPACKED_BYTES // MIB:,} MiB", ONLY_LOGS)
+                copy.write(chunk)
+            copy.seek(0)
+            self._unpack(copy, place, layers)
+
+    def _unpack(self, file: IO[bytes], place: Place, layers: int) -> None:
+        if layers > limits.MAX_LAYERS:
+            raise Obstacle(f"it is packed more than {limits.MAX_LAYERS} times", "Unpack the outer archives first.")
+        beginning = file.read(formats.BEGINNING_BYTES)
+        file.seek(0)
         formats.refuse_known_binary(beginning)
         packing = packing_of(beginning)
-        if packing in DECOMPRESSORS:
-            self._unpack(self._limited(decompressed(stream)), place, layers + 1)
-        elif packing == TAR:
-            self._read_members(tar_members(stream), place, layers + 1, is_compressed=False)
-        elif packing == ZIP:
-            members = zip_members(on_disk or in_memory(stream))
-            self._read_members(members, place, layers + 1, is_compressed=True)
+        if packing in (GZIP, BZIP2, XZ):
+            self._unpack_copy(decompressed(file, packing), place, layers + 1)
+        elif packing in (TAR, ZIP):
+            self._read_members(tar_members(file) if packing == TAR else zip_members(file), place, layers + 1)
         else:
             formats.refuse_other_than_log(beginning)
-            if on_disk:
-                self._check_room(os.fstat(on_disk.fileno()).st_size, line_count=0)
-            self._read_text(stream, place)
+            self._read_text(file, place)
 
-    def _read_members(self, members: Iterator[Member], place: Place, layers: int, is_compressed: bool) -> None:
+    def _read_members(self, members: Iterator[Member], place: Place, layers: int) -> None:
         listed = []
-        clutter = set()
-        for member in members:
+        for member in _unless_damaged(members):
             self._member_count += 1
-            if self._member_count > MAX_FILES:
-                raise archives.too_many_files()
-            if path := formats.clutter_in(member.path):
-                clutter.add(path)
+            if self._member_count > limits.MAX_FILES:
+                raise Obstacle(f"it contains more than {limits.MAX_FILES:,} files", ONLY_LOGS)
+            if clutter := formats.clutter_in(member.path):
+                self.found.append(Gap(place + clutter, formats.CLUTTER, is_harmless=True))
                 continue
             listed.append(member)
             if member.content is not None:
-                stream = self._limited(member.content) if is_compressed else ByteStream(member.content)
-                self._read_file(stream, place + member.path, layers)
-        self.found += archives.gaps_without_content(listed, place)
-        self.found += [Gap(place + path, formats.CLUTTER, is_harmless=True) for path in sorted(clutter)]
+                self._add(member.content, place + member.path, layers)
+        if not listed:
+            raise Obstacle("it is an empty archive")
+        self.found += _without_content(listed, place)
 
-    def _limited(self, chunks: Iterator[bytes]) -> ByteStream:
-        """Return a stream of unpacked data that ends at the limit. A small archive can unpack to terabytes."""
-
-        def counted() -> Iterator[bytes]:
-            for chunk in chunks:
-                self._unpacked_bytes += len(chunk)
-                if self._unpacked_bytes > MAX_UNPACKED_BYTES:
-                    raise Obstacle(f"the file unpacks to more than {MAX_UNPACKED_BYTES // MIB:,} MiB", ONLY_LOGS)
-                yield chunk
-
-        return ByteStream(counted())
-
-    def _read_text(self, stream: ByteStream, place: Place) -> None:
-        text = Text(place)
-
-        def counted() -> Iterator[bytes]:
-            for chunk in stream.rest():
-                self._check_room(stream.tell(), text.line_count)
-                yield chunk
-
-        try:
-            for block in blocks_of_text(counted()):
-                text.add(block)
-            self._check_room(stream.tell(), text.line_count)
-        except _TooMuchText:
-            raise
-        except Obstacle:
-            self._keep(text)
-            raise
-        self._keep(text)
-        if text.is_blank and not any(text.gaps()):
-            raise Obstacle("it is empty" if text.size or not stream.tell() else "it contains no text")
-
-    def _check_room(self, size_bytes: int, line_count: int) -> None:
-        if self._text_bytes + size_bytes > MAX_TEXT_BYTES:
-            raise _TooMuchText(f"{MAX_TEXT_BYTES // MIB:,} MiB")
-        if self._line_count + line_count > MAX_LINES:
-            raise _TooMuchText(f"{MAX_LINES:,} lines")
-
-    def _keep(self, text: Text) -> None:
+    def _read_text(self, file: IO[bytes], place: Place) -> None:
+        self._check_room(file.seek(0, io.SEEK_END), line_count=0)
+        file.seek(0)
+        text = Text(place, self._encoding)
+        for _ in text.read(file):
+            self._check_room(text.size, text.line_count)
         if not text.is_blank:
             self.found.append(text)
             self._line_count += text.line_count
             self._text_bytes += text.size
+        elif not any(text.gaps()):
+            raise Obstacle("it is empty" if text.size or not file.tell() else "it contains no text")
         self.found += text.gaps()
 
+    def _check_room(self, size_bytes: int, line_count: int) -> None:
+        if self._text_bytes + size_bytes > limits.MAX_TEXT_BYTES:
+            raise Obstacle(f"with it, the logs have more than {limits.MAX_TEXT_BYTES // MIB:,} MiB", _FEWER_LINES)
+        if self._line_count + line_count > limits.MAX_LINES:
+            raise Obstacle(f"with it, the logs have more than {limits.MAX_LINES:,} lines", _FEWER_LINES)
 
-def _standard_input() -> IO[bytes]:
-    file: IO[bytes] | None = getattr(sys.stdin, "buffer", None)
-    if file is None:
-        raise Obstacle("it is closed")
-    return file
+
+def _unless_damaged(items: Iterator[_Item]) -> Iterator[_Item]:
+    """Yield what a library unpacks, and turn its errors into obstacles."""
+    try:
+        yield from items
+    except (Obstacle, MemoryError):
+        raise
+    except ImportError:
+        raise Obstacle("this Python cannot unpack it", "Unpack it first.") from None
+    except Exception as error:  # each library raises many kinds, depending on the damage
+        raise Obstacle("it is cut short or damaged", "Copy it again, or unpack it yourself.") from error
+
+
+def _without_content(members: list[Member], archive: Place) -> Iterator[Gap]:
+    """Yield the empty folders in an archive, and the links that lead out of it."""
+    parents = {member.path[:depth] for member in members for depth in range(len(member.path))}
+    paths = parents | {member.path for member in members}
+    for member in members:
+        if member.target is not None:
+            if member.target not in paths:
+                advice = "Pack the file itself, for example with tar -h."
+                yield Gap(archive + member.path, "it is a link to a file outside of the archive", advice)
+        elif member.content is None and member.path not in parents:
+            yield Gap(archive + member.path, formats.EMPTY_FOLDER)
