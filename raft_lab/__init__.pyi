@@ -35,7 +35,6 @@ from .raft.messages import (
     TimeoutNow as TimeoutNow,
     VoteWithEntries as VoteWithEntries,
 )
-from .raft.relatives.flexible import with_quorums as with_quorums
 from .raft.relatives.paxos import Paxos as Paxos
 from .raft.rules import RULES as RULES
 from .raft.server import Server as Server
@@ -46,7 +45,6 @@ from .raft.state import (
     Progress as Progress,
     State as State,
 )
-from .raft.switching import with_rules as with_rules, without as without
 from .sim.cluster.cluster import Cluster as Cluster
 from .sim.cluster.handles import Proposal as Proposal, ReadHandle as ReadHandle, Transfer as Transfer
 from .sim.errors import ActionRefused as ActionRefused, UnknownName as UnknownName
@@ -55,6 +53,7 @@ from .sim.shop.backup import PrimaryAndBackup as PrimaryAndBackup
 from .sim.shop.orders import Ticket as Ticket
 from .sim.shop.paxos import PaxosShop as PaxosShop
 from .sim.shop.server import Shop as Shop
+from .sim.switches.switching import with_quorums as with_quorums, with_rules as with_rules, without as without
 from .sim.timing import Timing as Timing
 from .sim.violations import broken_by as broken_by
 from .tools.programs.starting import program as program

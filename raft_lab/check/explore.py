@@ -24,7 +24,6 @@ from raft_lab.raft import Command, Server, base
 from raft_lab.raft.state import REBUILDS_UP_TO
 from raft_lab.sim import Action, Cluster, Violation
 from raft_lab.sim.behaviour import behaviour_name
-from raft_lab.sim.clauses.catalogue import reminder_of, struck_in
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.invariants.promised import is_users_own
 from raft_lab.sim.invariants.registry import Invariant
@@ -32,6 +31,7 @@ from raft_lab.sim.invariants.summary import what_was_checked
 from raft_lab.sim.questions import why_no_answer
 from raft_lab.sim.shop.orders import REGULARS
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.switches.names import reminder_of, struck_in
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.violations import broken_by, broken_in, check_promised, known_names, promised_by
 from raft_lab.sim.world import World

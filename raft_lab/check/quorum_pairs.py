@@ -13,12 +13,13 @@ from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample, as_wrapping_html
 from raft_lab.check.rounds import Path, election, interleavings, order
 from raft_lab.raft import Command, Server
-from raft_lab.raft.relatives.flexible import with_quorums
 from raft_lab.sim import Cluster, Violation, World
 from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS
 from raft_lab.sim.scenarios.director import order_for
-from raft_lab.sim.shop.harms import UNKNOWN_AT_THE_DOOR, harms
+from raft_lab.sim.shop.harms import harms
 from raft_lab.sim.shop.orders import WANTED_SEAT, Order
+from raft_lab.sim.shop.promises import UNKNOWN_AT_THE_DOOR
+from raft_lab.sim.switches.switching import with_quorums
 
 MIN_SERVERS = 2  # there are two rivals
 _SAME_COMMANDS = next(invariant for invariant in CONSENSUS_INVARIANTS if invariant.name == "Same Commands")

@@ -22,9 +22,9 @@ from raft_lab.check.fuzz.generation.performances import Performance, performance
 from raft_lab.check.fuzz.variants import added_rules, lacks_no_op_of
 from raft_lab.check.search.moves import Bounds
 from raft_lab.raft import Event, Outcome, Server, State
-from raft_lab.raft.switching import turned
 from raft_lab.sim import actions as act
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.switches.switching import turned
 from raft_lab.sim.traits import ServerTraits
 
 STANDING_CLOCKS = "Clocks stand still in a search, so it cannot test what depends on time. fuzz lets time pass."

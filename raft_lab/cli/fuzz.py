@@ -24,8 +24,8 @@ from raft_lab.check.fuzz.generation.relatives import RELATIVES_MIXES
 from raft_lab.check.fuzz.mixes import LEAD, MIXES
 from raft_lab.cli.argument_types import Commands, whole_number
 from raft_lab.cli.output import INTERRUPTED, say
-from raft_lab.raft import Server, switched
-from raft_lab.raft.relatives.flexible import with_quorums
+from raft_lab.raft import Server
+from raft_lab.sim.switches.switching import switched, with_quorums
 
 if TYPE_CHECKING:
     from raft_lab.check.counterexample import Counterexample

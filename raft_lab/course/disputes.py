@@ -13,8 +13,8 @@ from raft_lab import Cluster, Command, Counterexample, Entry, PaxosShop
 from raft_lab.base.values import Value
 from raft_lab.sim.choices import Choices
 from raft_lab.sim.scenarios import Director
-from raft_lab.sim.shop.harms import UNKNOWN_AT_THE_DOOR
 from raft_lab.sim.shop.orders import WANTED_SEAT, Order
+from raft_lab.sim.shop.promises import UNKNOWN_AT_THE_DOOR
 
 CUSTOMERS = ("Ben", "Cleo", "Dan", "Eva", "Mia")
 MAX_ENTRIES = 9

@@ -6,6 +6,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.sim import Cluster
 from raft_lab.sim.clauses import catalogue
 from raft_lab.sim.clauses.twins import at_first_moment, play
+from raft_lab.sim.switches import names
 from raft_lab.view.strips.card import RuleWithStrip
 from raft_lab.view.strips.recipe import has_pods, has_shop
 
@@ -74,6 +75,7 @@ def _named(name: str) -> catalogue.Named:
         raise RaftLabError(f"give the rule by its name, such as 'Joint consensus', not as {name!r:.100}")
     if named := catalogue.find(name):
         return named
-    if any(name.casefold() == switch.rule.name for switch in catalogue.switches()):
+    if any(name.casefold() == switch.rule.name for switch in names.switches()):
         raise RaftLabError(f"{name!r} is a switch of the lab, but no rule of the course, so it has no card")
-    raise catalogue.unknown(name)
+    before_the_colon = catalogue.find(name.partition(":")[0])
+    raise names.unknown(name, before_the_colon.rule if before_the_colon else None)

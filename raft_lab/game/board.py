@@ -3,11 +3,11 @@
 from dataclasses import replace
 
 from raft_lab.base.values import Value
-from raft_lab.raft.switching import switched, with_rules
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.orders import ANY, Order
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.switches.switching import switched, with_rules
 
 BEN = Order("buy", "14", "Ben")
 CLEO = Order("buy", "14", "Cleo")

@@ -3,7 +3,8 @@
 from raft_lab.base.values import Value
 from raft_lab.game.board import Board
 from raft_lab.game.goals import Cheat, Goal
-from raft_lab.raft.rules import Rule, catalogue, rule
+from raft_lab.raft.rules import Rule
+from raft_lab.sim.switches.names import switch_named, title_of
 
 
 class Words(Value):
@@ -89,11 +90,11 @@ class Level(Value, repr=False):
     @property
     def missing_rule(self) -> Rule | None:
         """The rule of Raft that is off. It is None for the whole of Raft, and for servers that are not Raft at all."""
-        return rule(self.board.without[0]) if self.board.without else None
+        return switch_named(self.board.without[0]) if self.board.without else None
 
     def __repr__(self) -> str:
         name = "Level" if self.number is None else f"Level {self.number}"
-        missing = f', without "{catalogue().title_of(self.missing_rule.name)}"' if self.missing_rule else ""
+        missing = f', without "{title_of(self.missing_rule.name)}"' if self.missing_rule else ""
         par = "" if self.par is None else f" Par {self.par}"
         return f"<{name}{missing}: {self.goal.text}{par}>"
 

@@ -4,8 +4,9 @@ from typing import Any
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.one_page.host import Hosted, as_server
-from raft_lab.raft import Server, base, with_rules
+from raft_lab.raft import Server, base
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.traits import ServerTraits
 
 

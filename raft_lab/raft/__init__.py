@@ -12,7 +12,8 @@ README.md has the order in which to read it, and a table from the paper's rules 
     reconfiguration.py        section 6
     clients.py                section 8
     server.py                 all parts together
-    rules.py, switching.py    turn single rules off or on, to show why each is needed
+    rules.py                  how a server behaves without a rule, to show why each is needed
+    derived_classes.py        subclasses that a function makes, such as those with switched rules
     relatives/                Paxos and flexible quorums
     quorums.py, omissions.py  what these change or leave out
     own_messages.py           how a message finds its handler, and which messages are a user's own
@@ -30,13 +31,13 @@ All data are immutable values (`raft_lab.base.values`).
 
 from raft_lab.base.errors import HandlerError, RaftLabError
 from raft_lab.base.values import FrozenMap, Value
+from raft_lab.raft.derived_classes import base
 from raft_lab.raft.log import Command, Entry, Log, Noop, Snapshot
 from raft_lab.raft.machine import Machine
 from raft_lab.raft.membership import Configuration
 from raft_lab.raft.messages import AppendEntries, Message
 from raft_lab.raft.server import Server
 from raft_lab.raft.state import Accepted, Applied, Candidate, Event, Leader, Outcome, ReadDone, Rejected, State
-from raft_lab.raft.switching import base, switched, with_rules
 
 __all__ = [
     "Accepted",
@@ -63,6 +64,4 @@ __all__ = [
     "State",
     "Value",
     "base",
-    "switched",
-    "with_rules",
 ]

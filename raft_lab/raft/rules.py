@@ -1,15 +1,12 @@
 """The rules of Raft, and how a server behaves when one is turned off, or an optional one is turned on.
 
 Each rule is a small method of `Server`, and its switch replaces that method. To add a rule, add it to `RULES`. The
-lab's menu, `Cluster(rules=…)` and saved runs then know it. The course has further switches, for the clauses of its
-rules, and its own names for many of these. They are outside the engine, in `raft_lab/sim/clauses`.
+lab's menu, `Cluster(rules=…)` and saved runs then know it.
 """
 
-import functools
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import field, replace
-from importlib import import_module
-from typing import Any, Protocol
+from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
@@ -78,42 +75,6 @@ class Rule(Value):
 
     def __hash__(self) -> int:
         return hash(self.name)
-
-
-class ClauseSwitch(Rule):
-    """The switch that strikes out one clause of a rule of the course.
-
-    Attributes:
-        struck: a class that comes before the servers' own. It has the `methods`, so these can call `super()`.
-        only_with: what the servers must not leave out, or the clause means nothing for them.
-    """
-
-    struck: type[Server] = Server
-    only_with: str = ""
-
-    def why_not_for(self, server: object) -> str:
-        return why_left_out(server, self.only_with)
-
-    def __hash__(self) -> int:
-        return hash(self.name)
-
-
-class Catalogue(Protocol):
-    """What knows the course's rules and clauses. `raft_lab/sim/clauses/catalogue.py` explains these functions."""
-
-    switch_named: Callable[[str], Rule]
-    may_be_struck: Callable[[str, object], bool]
-    needed_by: Callable[[str], tuple[str, ...]]
-    struck_in: Callable[[object], list[str]]
-    switches: Callable[[], tuple[tuple[Rule, str, str], ...]]
-    title_of: Callable[[str], str]
-    clause_name: Callable[[str], str]
-
-
-@functools.cache
-def catalogue() -> Catalogue:
-    """Return the catalogue. Its runs need a `Cluster`, so the engine, the simulator and the lab must not import it."""
-    return import_module("raft_lab.sim.clauses.catalogue")
 
 
 # The replacements for methods of `Server`
@@ -456,20 +417,11 @@ _BY_NAME = {rule.name: rule for rule in RULES}
 
 
 def rule(name: str) -> Rule:
-    """Return the rule with this name.
-
-    Args:
-        name: the name of one of `RULES`, such as "pre-vote", or of a rule or a clause of the course, such as "Joint
-            consensus: each list". The letter case does not matter.
+    """Return the one of `RULES` that has this name, such as "pre-vote".
 
     Raises:
         RaftLabError: there is no such rule.
     """
-    if not isinstance(name, str):
-        raise RaftLabError(f"give each rule by its name, such as 'pre-vote', not as {name!r:.100}")
-    return _BY_NAME.get(name) or catalogue().switch_named(name)
-
-
-def needed_by(name: str) -> tuple[str, ...]:
-    """Return the optional rules that are turned on when this rule or clause is turned off."""
-    return () if name in _BY_NAME else catalogue().needed_by(name)
+    if name not in _BY_NAME:
+        raise RaftLabError(f"there is no rule {name!r:.100}; the rules are: {', '.join(_BY_NAME)}")
+    return _BY_NAME[name]

@@ -8,7 +8,8 @@
     invariants/              what must be true after every step; violations.py checks that
     narration/               a step's sentence (wording.toml), and its headline in the lab (captions/)
     scenarios/               prepared runs
-    clauses/                 the course's rules; for each clause, a server without it, and a run that shows the harm
+    switches/                the course's rules, and for each clause a server without it
+    clauses/                 for each clause, a run that shows the harm
     given_logs/              logs that a user types in: whether they can occur, and what can be lost
     saved/                   run files, share lines and links
     shop/                    the ticket shop, and the harms to its customers

@@ -9,7 +9,7 @@ from enum import IntEnum
 from typing import Any
 
 from raft_lab.raft import Server
-from raft_lab.raft.switching import base, derived
+from raft_lab.raft.derived_classes import base, derived
 from raft_lab.sim.traits import ServerTraits
 
 _MARK = "_edition"  # `KVServer` has it, and `Server` lacks it

@@ -16,8 +16,8 @@ from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.showing import print_lines
 from raft_lab.base.usage_warnings import is_called_by_user, warn
 from raft_lab.base.values import Value, is_same
+from raft_lab.raft.derived_classes import modifications, modified
 from raft_lab.raft.log import Entry
-from raft_lab.raft.switching import modifications, modified
 from raft_lab.sim.actions import Action, Instruct, Propose, Read, Swap, Wait
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.world import Transition, World

@@ -6,12 +6,12 @@ from typing import Any, Literal
 
 from raft_lab.base.authorship import is_all_ours, is_ours
 from raft_lab.raft import Configuration, Event, Server, State
+from raft_lab.raft.derived_classes import modified
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS, why_left_out
 from raft_lab.raft.quorums import MAJORITIES, Quorums
-from raft_lab.raft.rules import rule
 from raft_lab.raft.state import OWN_FIELDS
-from raft_lab.raft.switching import modified
 from raft_lab.sim.external import ExternalServer
+from raft_lab.sim.switches.names import switch_named
 
 
 class ServerTraits:
@@ -154,7 +154,7 @@ class ServerTraits:
     def lacks_clause_on_lists(self) -> bool:
         """Whether a struck clause lets servers count by another configuration than the latest in their logs."""
         return not self.uses_latest_configuration and any(
-            "configuration" in rule(name).methods for name in self.rules_off
+            "configuration" in switch_named(name).methods for name in self.rules_off
         )
 
     def configuration_of(self, state: State) -> Configuration:

@@ -24,7 +24,7 @@ from raft_lab.raft.machine import Machine
 from raft_lab.raft.membership import Configuration
 from raft_lab.raft.server import Server
 from raft_lab.raft.state import Applied, ClientRequest, ElectionTimeout, HeartbeatTimeout, Receive
-from raft_lab.raft.switching import with_rules
+from raft_lab.sim.switches.switching import with_rules
 
 # --- Cost of a command -----------------------------------------------------------------------------------------------
 

@@ -13,8 +13,8 @@ from typing import Any
 
 from raft_lab import Cluster
 from raft_lab.raft.server import Server
-from raft_lab.raft.switching import with_rules, without
 from raft_lab.sim import scenarios
+from raft_lab.sim.switches.switching import with_rules, without
 from raft_lab.view.lab.encoding import frames
 
 THEMES = {

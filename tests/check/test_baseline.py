@@ -13,8 +13,8 @@ from raft_lab.check.fuzz import pace, report, what_if
 from raft_lab.one_page import Raft
 from raft_lab.raft.election import Election
 from raft_lab.raft.state import ElectionTimeout, HeartbeatTimeout, Receive
-from raft_lab.raft.switching import switched
-from raft_lab.sim.clauses.catalogue import switches
+from raft_lab.sim.switches.names import switches
+from raft_lab.sim.switches.switching import switched
 
 # --- Single steps ------------------------------------------------------------------------------------------------
 

@@ -20,7 +20,8 @@ from raft_lab.check.fuzz.mixes import Mix
 from raft_lab.check.fuzz.playing import counterexample
 from raft_lab.histories.recorder import Recorder
 from raft_lab.sim import scenarios
-from raft_lab.sim.shop.harms import PAID_TWICE, TOLD_FREE, TWO_TICKETS, UNKNOWN_AT_THE_DOOR, harms
+from raft_lab.sim.shop.harms import harms
+from raft_lab.sim.shop.promises import PAID_TWICE, TOLD_FREE, TWO_TICKETS, UNKNOWN_AT_THE_DOOR
 
 BUSY = Mix("busy", weights={"deliver": 30, "session": 1, "read": 2, "isolate": 0.5, "lose": 10}, sizes=(3,))
 

@@ -8,8 +8,8 @@ import pytest
 
 from raft_lab import RULES, Cluster, Paxos, RaftLabError, Server, Shop, as_server, explore, fuzz, with_rules, without
 from raft_lab.one_page import Raft
-from raft_lab.raft.rules import ClauseSwitch, rule
-from raft_lab.sim.clauses.catalogue import course_rules, switches
+from raft_lab.sim.clauses.catalogue import course_rules
+from raft_lab.sim.switches.names import ClauseSwitch, switch_named, switches
 
 SAVED_NAMES = {
     "A higher term wins: adopting the term",
@@ -113,13 +113,13 @@ def test_a_name_is_understood_as_people_type_it(name, switch):
 
 
 def test_every_older_name_keeps_its_meaning():
-    assert all(rule(each.name) is rule(each.name.upper()) is each for each in RULES)
+    assert all(switch_named(each.name) is switch_named(each.name.upper()) is each for each in RULES)
 
 
 def test_a_rules_name_alone_strikes_its_first_clause():
     for taught in course_rules():
         if taught.switchable:
-            assert rule(taught.name) is rule(taught.name_of(taught.clauses[0]))
+            assert switch_named(taught.name) is switch_named(taught.name_of(taught.clauses[0]))
 
 
 def test_a_clause_is_switched_off_and_on_in_a_running_cluster():
@@ -239,7 +239,7 @@ def test_a_clause_whose_strip_only_closes_the_shop_may_still_be_needed_for_safet
     name = "The latest list counts: going back"
 
     assert str(fuzz(without(Shop, name), progress=False)).startswith("Not safe: a new leader lacks a committed entry.")
-    assert rule(name).protects == "Leader Completeness"
+    assert switch_named(name).protects == "Leader Completeness"
 
 
 @pytest.mark.slow

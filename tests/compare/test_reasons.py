@@ -6,7 +6,7 @@ from raft_lab import Server, with_rules
 from raft_lab.check.compare import reasons
 from raft_lab.check.compare.designs import alike
 from raft_lab.check.compare.differences import differences
-from raft_lab.sim.clauses.catalogue import quote
+from raft_lab.sim.switches.names import quote
 
 pytestmark = pytest.mark.slow
 

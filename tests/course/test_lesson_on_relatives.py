@@ -8,8 +8,8 @@ from raft_lab import Cluster, PaxosShop, Shop
 from raft_lab.course import CHOOSE
 from raft_lab.course.disputes import disputes
 from raft_lab.course.scenes import relatives
-from raft_lab.raft import switched
 from raft_lab.sim.scenarios.relatives import one_cut_link
+from raft_lab.sim.switches.switching import switched
 from raft_lab.view.lab.client_requests.client_record import record_of
 from raft_lab.view.lab.encoding.badge import badge_of
 

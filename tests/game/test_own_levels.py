@@ -11,8 +11,8 @@ from raft_lab.game.board import BEN, CLEO, MAX_SERVERS
 from raft_lab.game.goals import ANY_HARM, TWO_TICKETS
 from raft_lab.game.level import Words
 from raft_lab.game.story import tell
-from raft_lab.sim.clauses.catalogue import switches
 from raft_lab.sim.shop.orders import Order
+from raft_lab.sim.switches.names import switches
 
 pytestmark = pytest.mark.slow
 

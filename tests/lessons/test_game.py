@@ -4,7 +4,7 @@ import pytest
 
 from raft_lab.course.scenes import breaking
 from raft_lab.game import LEVELS, Board, Level, Play, Words, solve
-from raft_lab.sim.clauses.catalogue import title_of
+from raft_lab.sim.switches.names import title_of
 
 pytestmark = pytest.mark.slow
 

@@ -6,11 +6,12 @@ import pickle
 import pytest
 
 from raft_lab import INVARIANTS, RULES, Cluster, Leader, RaftLabError, Server, with_rules, without
+from raft_lab.raft.derived_classes import base, modified
 from raft_lab.raft.rules import rule
 from raft_lab.raft.state import ReadDone
-from raft_lab.raft.switching import base, modified, switched
 from raft_lab.sim import scenarios
 from raft_lab.sim.actions import Read
+from raft_lab.sim.switches.switching import switched
 
 
 def vote_before_the_entry(server):

@@ -23,10 +23,11 @@ from raft_lab import (
     with_rules,
     without,
 )
+from raft_lab.raft.derived_classes import base, modified, without_quorums
 from raft_lab.raft.omissions import why_left_out
 from raft_lab.raft.rules import rule
-from raft_lab.raft.switching import base, modified, switched, turned, without_quorums
 from raft_lab.raft.vocabulary import Vocabulary
+from raft_lab.sim.switches.switching import switched, turned
 
 # --- One step without a rule ---
 

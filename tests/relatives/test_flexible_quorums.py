@@ -6,8 +6,8 @@ import numpy as np
 import pytest
 
 from raft_lab import Cluster, Paxos, PaxosShop, Server, Shop, with_quorums, with_rules, without
+from raft_lab.raft.derived_classes import modified
 from raft_lab.raft.quorums import Quorums
-from raft_lab.raft.switching import modified
 from raft_lab.sim.scenarios import Director
 
 both_algorithms = pytest.mark.parametrize("algorithm", [Server, Paxos])

@@ -9,11 +9,11 @@ from collections import Counter
 from dataclasses import dataclass
 from functools import cached_property
 
+from raft_lab.raft.derived_classes import base
 from raft_lab.raft.log import Command, Noop
 from raft_lab.raft.relatives.paxos import OwnTerms
 from raft_lab.raft.rules import RULES
 from raft_lab.raft.state import Applied, Candidate, Follower, Leader, PreCandidate, ReadDone, Receive, Rejected
-from raft_lab.raft.switching import base
 from raft_lab.sim.actions import Action
 from raft_lab.sim.copies import Copy
 from raft_lab.sim.narration.wording import Fact, shortened

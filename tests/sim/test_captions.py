@@ -13,8 +13,8 @@ from raft_lab import Cluster, PrimaryAndBackup, RaftLabError, Server, Shop, with
 from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.mixes import MIXES, SWARM
 from raft_lab.kv import KV, KVServer
+from raft_lab.raft.derived_classes import modified
 from raft_lab.raft.rules import RULES
-from raft_lab.raft.switching import modified
 from raft_lab.raft.vocabulary import Vocabulary
 from raft_lab.sim import scenarios
 from raft_lab.sim.copies import Copy

@@ -15,9 +15,9 @@ from raft_lab import INVARIANTS, Cluster, PrimaryAndBackup, Server, Shop, Timing
 from raft_lab.base.values import FrozenMap
 from raft_lab.course.scenes.compaction import MosShop
 from raft_lab.kv import KV, KVServer
-from raft_lab.raft import with_rules
 from raft_lab.sim import ActionRefused, UnknownName, scenarios
 from raft_lab.sim.copies import Copy
+from raft_lab.sim.switches.switching import with_rules
 from raft_lab.view.lab import requests
 from raft_lab.view.lab.client_requests.client_record import record_of
 from raft_lab.view.lab.client_requests.leaving import LINGER_STEPS, MAX_ENDED_CLIENTS

@@ -9,8 +9,8 @@ import pytest
 
 import raft_lab
 from raft_lab.game import LEVELS, Board, Level, MoveRefused, Play
-from raft_lab.sim.clauses import catalogue
 from raft_lab.sim.shop.orders import Order
+from raft_lab.sim.switches.names import switches
 from raft_lab.view.game.session import GameSession
 from raft_lab.view.game.widget import linked_game
 from raft_lab.view.lab.encoding import frames
@@ -28,7 +28,7 @@ def move(session: GameSession, text: str) -> dict[str, Any]:
 
 @pytest.mark.parametrize("level", [level for level in LEVELS if level.missing_rule], ids=lambda level: level.number)
 def test_a_level_names_its_rule_as_its_lesson_does(level: Level) -> None:
-    [switch] = [switch for switch in catalogue.switches() if switch.rule == level.missing_rule]
+    [switch] = [switch for switch in switches() if switch.rule == level.missing_rule]
 
     assert GameSession(level).state()["level"]["rule"]["name"] == switch.title
     assert switch.title in repr(level)

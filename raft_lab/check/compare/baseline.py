@@ -17,12 +17,12 @@ from dataclasses import replace
 from typing import Any
 
 from raft_lab.guard.checks import FIELDS, check_results
-from raft_lab.raft import Event, Log, Outcome, Server, State, with_rules
+from raft_lab.raft import Event, Log, Outcome, Server, State
 from raft_lab.raft.messages import MESSAGE_TYPES
 from raft_lab.raft.state import ElectionTimeout, Receive
-from raft_lab.raft.switching import without
 from raft_lab.sim.invariants.of_raft import RAFT_INVARIANTS
 from raft_lab.sim.invariants.promised import promised_by
+from raft_lab.sim.switches.switching import with_rules, without
 from raft_lab.sim.traits import ServerTraits
 
 _NO_BEHAVIOUR = frozenset({

@@ -4,7 +4,8 @@ import functools
 from dataclasses import replace
 
 from raft_lab.check.compare.situations.situation import JOINT, THREE, entries, make_state
-from raft_lab.raft import Configuration, Entry, Log, Server, Snapshot, State, with_rules
+from raft_lab.raft import Configuration, Entry, Log, Server, Snapshot, State
+from raft_lab.sim.switches.switching import with_rules
 
 
 class _CountsWhenCommitted(Server):

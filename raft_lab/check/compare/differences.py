@@ -35,11 +35,12 @@ from raft_lab.check.compare.situations.small import (
 from raft_lab.check.compare.wording import applying_in_words, situation_in_words
 from raft_lab.guard.checks import mistake
 from raft_lab.guard.explaining import explained
-from raft_lab.raft import AppendEntries, Log, Server, Snapshot, base, with_rules
+from raft_lab.raft import AppendEntries, Log, Server, Snapshot, base
 from raft_lab.raft.own_messages import is_own
 from raft_lab.raft.state import ElectionTimeout, Event, Outcome, Receive, State
 from raft_lab.sim import Action, World
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 

@@ -12,7 +12,7 @@ from raft_lab.check.compare.case import Case
 from raft_lab.check.compare.situations.situation import Situation, kind_of
 from raft_lab.raft import Configuration, messages as rpc, state as raft
 from raft_lab.raft.state import Applied, Compact, Follower, Leader, ReadDone, State
-from raft_lab.sim.clauses.catalogue import quote
+from raft_lab.sim.switches.names import quote
 
 _REASONS = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
 _WITH_ONE_RULE = ("campaign", "disk", "heartbeat", "reads", "state machine", "timer")  # claims, and their reasons

@@ -10,7 +10,7 @@ from raft_lab.check.fuzz.severity import Severity
 from raft_lab.check.harm import HARMS
 from raft_lab.check.own_commands import HOW_TO_REACH_A_HANDLER
 from raft_lab.check.witnesses import REWRITES
-from raft_lab.sim.clauses.catalogue import reminder_of
+from raft_lab.sim.switches.names import reminder_of
 from raft_lab.sim.tape import ViolationKind
 
 if TYPE_CHECKING:

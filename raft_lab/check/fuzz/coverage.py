@@ -2,12 +2,13 @@
 
 from collections.abc import Iterator
 
-from raft_lab.raft import Command, Server, messages as rpc, with_rules
+from raft_lab.raft import Command, Server, messages as rpc
 from raft_lab.raft.clients import EXPIRED
 from raft_lab.raft.own_messages import handler_of, is_own
 from raft_lab.raft.state import Applied, Candidate, Leader, PreCandidate, ReadDone, State
 from raft_lab.sim import Action, Transition, World, actions as act
 from raft_lab.sim.state_diff import StateDiff
+from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.traits import ServerTraits
 
 

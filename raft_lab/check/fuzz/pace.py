@@ -13,7 +13,8 @@ from raft_lab.check.fuzz.generation.performances import Performance, performance
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.recovery.liveness import PROGRESS, recover
 from raft_lab.check.fuzz.replaying import after_trouble
-from raft_lab.raft import Server, with_rules
+from raft_lab.raft import Server
+from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.traits import ServerTraits
 
 SLOWER = 1.4  # from this many times Raft's average on, a class counts as slower

@@ -16,12 +16,12 @@ from raft_lab.check.fuzz.recovery.liveness import GOALS, STEPS, recover
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, Stepper
 from raft_lab.check.fuzz.variants import added_rules
 from raft_lab.raft import Server
-from raft_lab.raft.switching import turned
 from raft_lab.sim import Transition, Violation, World, actions as act
 from raft_lab.sim.actions import Action, OnMessage
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.orders import order_of
 from raft_lab.sim.start import first_world
+from raft_lab.sim.switches.switching import turned
 from raft_lab.sim.traits import ServerTraits
 
 REPLAYS = 3000  # how many candidates to replay by default

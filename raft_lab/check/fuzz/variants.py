@@ -4,8 +4,8 @@ import functools
 from typing import Any
 
 from raft_lab.raft import Server, base
-from raft_lab.raft.switching import without
-from raft_lab.sim.clauses.catalogue import struck_in
+from raft_lab.sim.switches.names import struck_in
+from raft_lab.sim.switches.switching import without
 from raft_lab.sim.traits import ServerTraits
 
 

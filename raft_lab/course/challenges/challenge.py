@@ -20,7 +20,7 @@ from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, evidence
 from raft_lab.guard.printing import silence
 from raft_lab.guard.student_code import student_code
 from raft_lab.sim.choices import Choices
-from raft_lab.sim.clauses.catalogue import quote
+from raft_lab.sim.switches.names import quote
 
 
 class FaultScript(NamedTuple):

@@ -13,8 +13,9 @@ from enum import StrEnum, auto
 from typing import Any, Literal, NamedTuple, TypedDict
 
 from raft_lab.base.errors import TOO_MUCH_WORK, FailureKind
-from raft_lab.raft import Event, Server, State, switched
+from raft_lab.raft import Event, Server, State
 from raft_lab.sim.shop.server import as_shop
+from raft_lab.sim.switches.switching import switched
 
 REPLY_LENGTH = struct.Struct(">I")  # the number of bytes in the reply that follows
 NEW_PICKLER = None  # sent in place of a request, without a reply: later requests do not refer to earlier ones

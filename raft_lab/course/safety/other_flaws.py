@@ -10,7 +10,7 @@ from raft_lab.game.board import Board
 from raft_lab.game.play import Play
 from raft_lab.game.referee import Referee
 from raft_lab.game.search import shortest
-from raft_lab.sim.clauses.catalogue import needed_by
+from raft_lab.sim.switches.names import needed_by
 from raft_lab.view.game.tricks import would_harm
 
 _MAX_RULES = 2  # if many rules stop some moves, none of them is the reason

@@ -12,10 +12,10 @@ from raft_lab.game.board import BEN, CLEO, DAN, NOOR, Board
 from raft_lab.game.goals import Cheat
 from raft_lab.game.level import Level, Words
 from raft_lab.game.play import Play
-from raft_lab.raft.switching import switched
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.shop.harms import harms_in
 from raft_lab.sim.shop.orders import ANY, Order
+from raft_lab.sim.switches.switching import switched
 from raft_lab.sim.world import World
 
 _VOTERS = ("S1", "S2", "S3")

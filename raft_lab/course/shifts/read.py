@@ -8,11 +8,11 @@ from raft_lab.course.shifts.sight import Letter, Sight, log_of, peers_of
 from raft_lab.raft import Server, State
 from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.raft.state import Leader, ReadDone, ReadRequest
-from raft_lab.raft.switching import with_rules
 from raft_lab.sim import Cluster
 from raft_lab.sim.clauses.clause import open_shop
 from raft_lab.sim.clauses.script import SEAT, ClauseScript, owner_in
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.switches.switching import with_rules
 
 News = Arrival[AppendEntriesReply | ReadRequest]
 

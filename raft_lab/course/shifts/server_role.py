@@ -9,7 +9,6 @@ from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.role import Meeting, Role, Trap
 from raft_lab.raft import Message, Server, State
 from raft_lab.raft.state import Outcome, ReadRequest, Receive
-from raft_lab.raft.switching import with_rules, without
 from raft_lab.sim import Cluster, Step
 from raft_lab.sim.actions import Deliver, Read
 from raft_lab.sim.behaviour import Behaviour
@@ -18,6 +17,7 @@ from raft_lab.sim.clauses.clause import Clause, open_shop
 from raft_lab.sim.clauses.script import ClauseScript
 from raft_lab.sim.clauses.twins import play
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.switches.switching import with_rules, without
 
 MOST_ENTRIES = 5  # these fit side by side on a phone
 CUSTOMERS = ("Ben", "Cleo", "Dan", "Eva", "Mia")

@@ -4,8 +4,8 @@ from functools import partial
 
 from raft_lab.kube.clauses.pod_script import PodScript, pod_clause
 from raft_lab.kube.clauses.printer import Printer, PrintJob
-from raft_lab.sim.clauses.changes import Line, Part
 from raft_lab.sim.clauses.script import PanelCaption
+from raft_lab.sim.switches.clause_text import Line, Part
 
 
 class FencedPrinter(Printer):

@@ -6,9 +6,9 @@ from raft_lab.kube.clauses.overlap import WithDeadline, outstay_the_gap
 from raft_lab.kube.clauses.pod_script import PodScript, pod_clause, pods_with
 from raft_lab.kube.election.elector import LeaderElector
 from raft_lab.kube.records import LeaderElectionRecord
-from raft_lab.sim.clauses.changes import Line, Part
 from raft_lab.sim.clauses.clause import OwnHarm
 from raft_lab.sim.clauses.script import PanelCaption
+from raft_lab.sim.switches.clause_text import Line, Part
 
 _RELEASES = pods_with(release_on_cancel=True)
 _LONGEST_READ_INTERVAL_S = 4.4

@@ -3,9 +3,9 @@
 from raft_lab.kube.clauses.pod_script import PodScript, pod_clause
 from raft_lab.kube.election.elector import SECOND, elector_with
 from raft_lab.kube.records import LeaderElectionRecord
-from raft_lab.sim.clauses.changes import Line
 from raft_lab.sim.clauses.clause import OwnHarm
 from raft_lab.sim.clauses.script import PanelCaption
+from raft_lab.sim.switches.clause_text import Line
 
 _HOUR_S = 3600
 

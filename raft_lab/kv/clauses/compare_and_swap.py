@@ -2,9 +2,9 @@
 
 from raft_lab.kv import KeyValue, Put, mod_revision
 from raft_lab.kv.clauses.store_script import StoreScript, store_clause
-from raft_lab.sim.clauses.changes import Line
 from raft_lab.sim.clauses.clause import OwnHarm
 from raft_lab.sim.clauses.script import PanelCaption
+from raft_lab.sim.switches.clause_text import Line
 
 _LOST_VISIT = OwnHarm("one visit is lost", "both visits are counted")
 

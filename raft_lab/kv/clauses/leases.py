@@ -9,9 +9,9 @@ from raft_lab.kv.clauses.store_script import StoreScript, in_etcd, store_clause
 from raft_lab.kv.protocol.requests import LeaseGrant, LeaseRevoke
 from raft_lab.kv.store.leases import expire
 from raft_lab.raft import Command, Entry
-from raft_lab.sim.clauses.changes import Line
 from raft_lab.sim.clauses.clause import SOLD_TWICE, OwnHarm
 from raft_lab.sim.clauses.script import PanelCaption
+from raft_lab.sim.switches.clause_text import Line
 
 _TTL_S = 5
 _LOCKED_OUT = OwnHarm("Cleo never gets a ticket", "Cleo gets her ticket", is_a_wait=True)

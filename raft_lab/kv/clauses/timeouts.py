@@ -2,9 +2,9 @@
 
 from raft_lab.kv import Put
 from raft_lab.kv.clauses.store_script import StoreScript, store_clause
-from raft_lab.sim.clauses.changes import Line
 from raft_lab.sim.clauses.clause import OwnHarm
 from raft_lab.sim.clauses.script import PanelCaption
+from raft_lab.sim.switches.clause_text import Line
 
 
 def _repeat_a_put(s: StoreScript) -> None:

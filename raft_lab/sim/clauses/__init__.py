@@ -1,7 +1,6 @@
-"""The rules of the course, the clauses that a reader can strike out, and the runs that show who is harmed then.
+"""The runs that show who is harmed if a reader strikes out a clause of a rule.
 
-    rules.toml      each rule's name and text
-    catalogue.py    finds a rule, a clause or its switch by any of its names
+    catalogue.py    finds a rule or a clause, with its runs; their texts and switches are in `sim/switches/`
     clause.py       what we keep for a clause
     script.py       plays a clause's run, and notes its moments
     lesson_04/      one file for each rule, with its clauses

@@ -1,4 +1,4 @@
-"""A clause is a part of a rule's text that could be left out, and for which the lesson gives a reason."""
+"""The run that shows why a clause of a rule is needed."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -6,12 +6,13 @@ from enum import Enum, auto
 from typing import Any, NamedTuple
 
 from raft_lab.raft import Server
-from raft_lab.raft.switching import with_rules
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.changes import Line, Part
 from raft_lab.sim.clauses.script import SEAT, ClauseScript
 from raft_lab.sim.scenarios.director import Director, committed, led_by_s1
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.switches.clause_text import ClauseText
+from raft_lab.sim.switches.names import find
+from raft_lab.sim.switches.switching import with_rules
 
 
 class UsualHarm(Enum):
@@ -65,45 +66,30 @@ def new_shop(server: type[Server], servers: int = 3) -> Cluster:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Clause:
-    """A clause, the server that lacks it, and a run that shows the harm.
+class Clause(ClauseText):
+    """A clause, and a run that shows the harm without it.
 
     Attributes:
-        name: what follows the rule's name in its switch, as in "Joint consensus: each list". Saved runs contain it, so
-            it must never change. It has no comma, because a badge lists several switches.
-        words: the clause as the rule's text has it.
-        earlier_words: the same in an earlier edition. Users can name a clause by its words, so these must still work.
-        struck: how servers behave without it. This is a class whose methods come before those of the servers' own
-            class, or the name of a switch in `RULES`. An optional one is left out to strike the clause. A
-            clause that is no switch has a `Line` or a `Part`.
         start: returns the cluster on which the script begins, given the class of its servers.
         script: plays the same moves with and without the clause, and notes three to five moments.
         director: the class of the argument that `script` gets.
         harm: what a customer notices without it.
         condition: the beginning of the sentence about the harm, such as "If the leader does not wait".
         reason: why the clause prevents the harm, in one or two sentences.
-        protects: an invariant that other runs can break without it, although its script only closes the shop.
-        caveat: what else a user of its switch should know; see `Rule.caveat`.
-        needs: the optional rules that are turned on when the clause is struck.
         setting: the optional rules of the run with the whole rule.
     """
 
-    name: str
-    words: str
-    earlier_words: tuple[str, ...] = ()
-    struck: type[Server] | str | Line | Part
     start: Callable[[type[Server]], Cluster] = open_shop
     script: Callable[[Any], None]
     director: type[ClauseScript] = ClauseScript
     harm: UsualHarm | OwnHarm
     condition: str
     reason: str
-    protects: str = ""
-    caveat: str = ""
-    needs: tuple[str, ...] = ()
     setting: tuple[str, ...] = ()
 
-    @property
-    def is_switch(self) -> bool:
-        """Whether `without` can strike it out."""
-        return not isinstance(self.struck, Line | Part)
+
+def clause_text(name: str) -> dict[str, Any]:
+    """Return the fields of the `ClauseText` with this whole name, with which its `Clause` begins."""
+    named = find(name)
+    assert named is not None, name
+    return vars(named.clause)

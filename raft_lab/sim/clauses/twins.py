@@ -2,13 +2,13 @@
 
 from typing import NamedTuple
 
-from raft_lab.raft.switching import with_rules, without
 from raft_lab.sim import Cluster, step_notes
 from raft_lab.sim.clauses.catalogue import CourseRule
-from raft_lab.sim.clauses.changes import Line, Part
 from raft_lab.sim.clauses.clause import Clause, OwnHarm, UsualHarm
 from raft_lab.sim.clauses.script import SEAT, ClauseScript
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.switches.clause_text import Line, Part
+from raft_lab.sim.switches.switching import with_rules, without
 
 PATIENCE_S = 2
 """How long a strip lets Ben wait at a closed shop. The tests let him wait for 10 s."""

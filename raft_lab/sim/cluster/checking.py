@@ -11,7 +11,7 @@ from raft_lab.sim.actions import Action
 from raft_lab.sim.invariants.of_raft import RAFT_INVARIANTS
 from raft_lab.sim.invariants.promised import ByScope, promised_by_scope, standard_by_scope
 from raft_lab.sim.invariants.registry import INVARIANTS
-from raft_lab.sim.shop.harms import TOLD_FREE
+from raft_lab.sim.shop.promises import TOLD_FREE
 from raft_lab.sim.tape import FindViolations, Step, Violation
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.violations import broken_among

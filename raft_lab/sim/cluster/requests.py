@@ -9,7 +9,6 @@ from raft_lab.raft import Leader
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS
 from raft_lab.raft.server import Server
 from raft_lab.raft.state import Rejected
-from raft_lab.raft.switching import switched, turned
 from raft_lab.sim import actions
 from raft_lab.sim.actions.action import Braces
 from raft_lab.sim.arguments import check_command, check_order, rule_names, server_set
@@ -20,6 +19,7 @@ from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.leading import supporters_of
 from raft_lab.sim.shop.arguments import check_numbered, checked_order
 from raft_lab.sim.start import check_handlers
+from raft_lab.sim.switches.switching import switched, turned
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 

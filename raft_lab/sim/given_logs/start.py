@@ -6,8 +6,8 @@ from typing import Any
 from raft_lab.base.usage_warnings import warn
 from raft_lab.base.words import names as listed
 from raft_lab.raft import Entry, Noop, Server
+from raft_lab.raft.derived_classes import modified
 from raft_lab.raft.log import Command
-from raft_lab.raft.switching import modified
 from raft_lab.sim.arguments import server_names, shown
 from raft_lab.sim.given_logs.notation import WrittenLogs, read_logs
 from raft_lab.sim.given_logs.past import past_of

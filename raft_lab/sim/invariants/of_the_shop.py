@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 from raft_lab.base.values import FrozenMap
 from raft_lab.sim.invariants.alarms import ALARMS, Alarm
 from raft_lab.sim.invariants.registry import Change, Invariant, Reason, Scope
-from raft_lab.sim.shop import harms
+from raft_lab.sim.shop import harms, promises
 from raft_lab.sim.shop.customers import Customers, Visit, changed_visits, ticket_holders
 from raft_lab.sim.shop.orders import FREE, UNKNOWN_TICKET
 
@@ -47,16 +47,18 @@ def _has_overpaid(diary: Customers, visit: Visit) -> bool:
 
 
 SHOP_INVARIANTS = (
-    _promise(harms.TWO_TICKETS, harms.two_tickets, _shares_its_seat, Alarm("SOLD TWICE", "Two tickets. One seat.")),
+    _promise(promises.TWO_TICKETS, harms.two_tickets, _shares_its_seat, Alarm("SOLD TWICE", "Two tickets. One seat.")),
     _promise(
-        harms.UNKNOWN_AT_THE_DOOR,
+        promises.UNKNOWN_AT_THE_DOOR,
         harms.unknown_tickets,
         lambda _, visit: visit.after_sale and visit.answer == UNKNOWN_TICKET,
         Alarm("TURNED AWAY", "A real ticket, and the door stays shut."),
     ),
-    _promise(harms.PAID_TWICE, harms.double_payments, _has_overpaid, Alarm("PAID TWICE", "One order. Two payments.")),
     _promise(
-        harms.TOLD_FREE,
+        promises.PAID_TWICE, harms.double_payments, _has_overpaid, Alarm("PAID TWICE", "One order. Two payments.")
+    ),
+    _promise(
+        promises.TOLD_FREE,
         harms.told_free,
         lambda _, visit: visit.after_sale and visit.answer == FREE,
         Alarm("STALE ANSWER", "The shop calls a sold seat free."),

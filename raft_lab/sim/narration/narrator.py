@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING
 
 from raft_lab.base.words import counted, names
 from raft_lab.raft import base
-from raft_lab.raft.rules import catalogue, needed_by
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
@@ -30,6 +29,7 @@ from raft_lab.sim.narration.wording import OPENING, Fact, Sentence, entries_text
 from raft_lab.sim.own_quorums import OwnQuorums, quorums_in
 from raft_lab.sim.recording import Arrive, Record
 from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.switches.names import needed_by, switches, title_of
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
 
@@ -165,19 +165,19 @@ def _caption(
 
 def _explain_swap(old: Behaviour, new: Behaviour) -> Sentence:
     """Explain that the servers have other handlers now, or that rules were switched."""
-    switched = [rule for rule, _, _ in catalogue().switches() if rule.holds(old) != rule.holds(new)]
+    switched = [rule for rule, _, _ in switches() if rule.holds(old) != rule.holds(new)]
     if base(old) is not base(new) or not switched:
         return tell([Fact("new_handlers", data={"handlers": behaviour_name(new)})])
     traits = ServerTraits(new)
-    switches = {*traits.rules_on, *traits.rules_off}
+    in_effect = {*traits.rules_on, *traits.rules_off}
     facts = []
-    switched = [rule for rule in switched if switches.issuperset(needed_by(rule.name))]  # a clause goes with its rule
+    switched = [rule for rule in switched if in_effect.issuperset(needed_by(rule.name))]  # a clause needs its rule
     for rule in switched:
-        title = catalogue().title_of(rule.name)
+        title = title_of(rule.name)
         facts.append(Fact("rule_on" if rule.holds(new) else "rule_off", data={"rule": title}))
         if rule.holds(old) and _is_promised(rule.protects, old):
             facts.append(Fact("may_break", data={"protects": rule.protects}))
-        if rule.holds(old) and rule.caveat and not switches.intersection(rule.shows_with):
+        if rule.holds(old) and rule.caveat and not in_effect.intersection(rule.shows_with):
             facts.append(Fact("caveat", data={"caveat": rule.caveat.removesuffix(".")}))
     sentence = tell(facts)
     if len(switched) > 1:

@@ -11,7 +11,7 @@ SERVERS = {
     "Paxos": "raft_lab.raft.relatives.paxos",
     "OwnTerms": "raft_lab.raft.relatives.paxos",
     "Copy": "raft_lab.sim.copies",
-    "SwitchesAtOnce": "raft_lab.sim.scenarios.membership",
+    "SwitchesAtOnce": "raft_lab.sim.switches.lesson_04",
     "PrimaryAndBackup": "raft_lab.sim.shop.backup",
     "PaxosShop": "raft_lab.sim.shop.paxos",
     "Shop": "raft_lab.sim.shop.server",

@@ -8,10 +8,10 @@ from dataclasses import replace
 from typing import Any
 
 from raft_lab.raft import Leader, Server, State
+from raft_lab.raft.derived_classes import base, derived
 from raft_lab.raft.replication import Replication
-from raft_lab.raft.rules import rule
 from raft_lab.raft.state import PendingRead
-from raft_lab.raft.switching import base, derived
+from raft_lab.sim.switches.names import switch_named
 from raft_lab.sim.traits import ServerTraits
 
 
@@ -42,7 +42,7 @@ def _earlier_switches(server: type[Server]) -> dict[str, Any]:
     for name in server.rules_off:
         if name in base(server).rules_off:
             continue
-        methods |= rule(name).methods
+        methods |= switch_named(name).methods
         if name == "durable vote":
             methods["crashed"] = classmethod(_forgets_its_vote)
         if name == "current-term commit" and ServerTraits(server).copies_for_a_ticket:

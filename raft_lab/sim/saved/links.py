@@ -18,7 +18,7 @@ from urllib.parse import unquote, unquote_plus, urlsplit
 from raft_lab.base.errors import TraceError
 from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server, base
-from raft_lab.raft.switching import without_quorums
+from raft_lab.raft.derived_classes import without_quorums
 from raft_lab.sim.actions import Propose, Swap
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.saved import prepared_start, share

@@ -6,11 +6,11 @@ from collections.abc import Iterable, Sequence
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server, base
-from raft_lab.raft.relatives.flexible import with_quorums
-from raft_lab.raft.switching import without_quorums
+from raft_lab.raft.derived_classes import without_quorums
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.saved.class_table import SERVERS, load_class
 from raft_lab.sim.saved.own_values import is_value_class
+from raft_lab.sim.switches.switching import with_quorums
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 

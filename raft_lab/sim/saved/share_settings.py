@@ -14,7 +14,7 @@ from urllib.parse import quote_plus, unquote_plus
 from raft_lab.base.errors import RaftLabError, TraceError
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import FrozenMap
-from raft_lab.raft import Server, base, switched
+from raft_lab.raft import Server, base
 from raft_lab.sim.arguments import server_names
 from raft_lab.sim.earlier_rules import Edition, with_edition
 from raft_lab.sim.given_logs.contradictions import why_impossible
@@ -26,6 +26,7 @@ from raft_lab.sim.saved.prepared_start import PreparedStart
 from raft_lab.sim.saved.server_classes import ServerClasses, name_without_quorums, saved_name, server_named
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.start import first_world, logs_argument, servers_argument
+from raft_lab.sim.switches.switching import switched
 from raft_lab.sim.tape import Step
 from raft_lab.sim.timing import Timing
 

@@ -23,7 +23,7 @@ from raft_lab.base.file_kinds import OWN_RUN, RUN, kind_of
 from raft_lab.base.files import Unreadable, write_own
 from raft_lab.base.terminal import own_name
 from raft_lab.base.values import Value
-from raft_lab.raft import Server, switched
+from raft_lab.raft import Server
 from raft_lab.sim.actions import Instruct, Swap
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.earlier_rules import Edition, with_edition
@@ -37,6 +37,7 @@ from raft_lab.sim.saved.values import decode, encode
 from raft_lab.sim.saved.versions import edition_in, edition_needed
 from raft_lab.sim.saved.violations import encode_violations
 from raft_lab.sim.schedule import Schedule
+from raft_lab.sim.switches.switching import switched
 from raft_lab.sim.tape import Step, Tape, Violation
 from raft_lab.sim.timing import Timing
 from raft_lab.sim.traits import ServerTraits

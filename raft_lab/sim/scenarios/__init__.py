@@ -44,7 +44,6 @@ from raft_lab.sim.scenarios.elections import (
     voting_criteria,
 )
 from raft_lab.sim.scenarios.membership import (
-    SwitchesAtOnce,
     before_the_move,
     disruptive_server,
     half_joint,
@@ -87,6 +86,7 @@ from raft_lab.sim.scenarios.snapshots import (
     stray_tail,
     stray_tail_start,
 )
+from raft_lab.sim.switches.lesson_04 import SwitchesAtOnce
 
 __all__ = [
     "Director",

@@ -4,10 +4,11 @@ In a `Shop`, Ben buys seat 14, Mia asks about it, and Dan repeats an order. The 
 """
 
 from raft_lab.base.values import FrozenMap
-from raft_lab.raft import Server, with_rules
+from raft_lab.raft import Server
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, committed, led_by_s1, order_for, starting_point
 from raft_lab.sim.scenarios.elections import led
+from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.timing import Timing
 from raft_lab.sim.traits import ServerTraits
 

@@ -2,10 +2,11 @@
 
 from dataclasses import replace
 
-from raft_lab.raft import Server, with_rules
+from raft_lab.raft import Server
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, committed, continued_by, led_by_s1, order_for, starting_point
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.traits import ServerTraits
 
 

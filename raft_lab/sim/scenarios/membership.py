@@ -1,9 +1,10 @@
 """Changes of the configuration, by joint consensus and one server at a time."""
 
-from raft_lab.raft import Configuration, Server
+from raft_lab.raft import Server
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, committed, continued_by, led_by_s1, order_for, starting_point
 from raft_lab.sim.scenarios.elections import led
+from raft_lab.sim.switches.lesson_04 import SwitchesAtOnce
 
 
 def two_datacentres(server: type[Server] = Server) -> Cluster:
@@ -117,13 +118,6 @@ def disruptive_server(server: type[Server] = Server) -> Cluster:
         for other in ("S1", "S2", "S3"):
             director.deliver("S4", other)
     return cluster
-
-
-class SwitchesAtOnce(Server):
-    """The obvious but unsafe way: the new configuration simply replaces the old one."""
-
-    def append_configuration(self, configuration: Configuration) -> None:
-        super().append_configuration(Configuration(configuration.voters, learners=configuration.learners))
 
 
 @starting_point

@@ -7,11 +7,12 @@ The key steps have names, which are the same for all classes. With a class that 
 of the standard state machine: "set seat14 Ben".
 """
 
-from raft_lab.raft import Server, with_rules
+from raft_lab.raft import Server
 from raft_lab.sim.actions import Drop
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, led_by_s1, order_for
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.switches.switching import with_rules
 
 _ONE_ENTRY = "one entry a message"
 _MS_BETWEEN_ORDERS = 100

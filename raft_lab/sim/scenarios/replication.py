@@ -5,10 +5,11 @@ Figure 7 keep their labels. In all other scenarios, a class that takes orders ge
 """
 
 from raft_lab.base.values import FrozenMap
-from raft_lab.raft import Server, with_rules
+from raft_lab.raft import Server
 from raft_lab.raft.messages import RequestVote
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, order_for, starting_point
+from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.timing import Timing
 
 _Entries = list[tuple[int, str]]  # the term and the command of each entry

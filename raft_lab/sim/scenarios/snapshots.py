@@ -3,9 +3,10 @@
 "The talk" is a talk on Raft and Kubernetes, whose demos are at github.com/mboye/raft-talk.
 """
 
-from raft_lab.raft import Server, with_rules
+from raft_lab.raft import Server
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, led_by_s1, starting_point
+from raft_lab.sim.switches.switching import with_rules
 
 _SALES = (("Ben", 14), ("Mia", 7), ("Dan", 15))  # orders that are committed
 _LOST_ORDERS = (("Cleo", 14), ("Dan", 15), ("Noor", 16), ("Noor", 17))  # orders that only an old leader has

@@ -6,14 +6,8 @@ from dataclasses import field
 from raft_lab.base.values import Value
 from raft_lab.sim.shop.customers import Customers, Status, Visit
 from raft_lab.sim.shop.orders import FREE, UNKNOWN_TICKET, pronoun
+from raft_lab.sim.shop.promises import PAID_TWICE, TOLD_FREE, TWO_TICKETS, UNKNOWN_AT_THE_DOOR
 from raft_lab.sim.world import World
-
-# The names of the invariants that these harms break
-TWO_TICKETS = "One Ticket per Seat"
-UNKNOWN_AT_THE_DOOR = "Tickets Stay Valid"
-PAID_TWICE = "One Payment per Order"
-TOLD_FREE = "Sold Means Sold"
-PROMISES = (TWO_TICKETS, UNKNOWN_AT_THE_DOOR, PAID_TWICE, TOLD_FREE)
 
 
 class Harm(Value):

@@ -25,9 +25,10 @@ from raft_lab.kv.clients.process import Process, Program
 from raft_lab.kv.clients.watch import WatchThatNeedsLeader
 from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.kv.protocol.responses import WatchResponse
-from raft_lab.raft import base, switched
+from raft_lab.raft import base
 from raft_lab.sim import World
 from raft_lab.sim.actions import Swap
+from raft_lab.sim.switches.switching import switched
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.tools.serve.clock import RealTimeClock
 from raft_lab.tools.serve.event_loop import LoopThread

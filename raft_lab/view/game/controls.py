@@ -6,7 +6,7 @@ from raft_lab.game.moves import Move, MoveRefused, names_in
 from raft_lab.game.notation import Choice, line_of
 from raft_lab.game.play import Play
 from raft_lab.game.story import hop_names
-from raft_lab.sim.clauses.catalogue import title_of
+from raft_lab.sim.switches.names import title_of
 from raft_lab.view.payload import Json
 
 IN_ORDER_OF_PLAY = sorted(LEVELS, key=lambda level: not level.is_for_visitors)

@@ -8,7 +8,6 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.raft import Candidate, Message, Server
 from raft_lab.raft.messages import InstallSnapshot
 from raft_lab.raft.state import Rejected
-from raft_lab.raft.switching import turned
 from raft_lab.sim import ActionRefused, Cluster, Step, UnknownName, World, actions
 from raft_lab.sim.learners import caught_up_learners
 from raft_lab.sim.narration.stuck import why_stuck, why_waiting
@@ -16,6 +15,7 @@ from raft_lab.sim.own_quorums import quorums_in
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.shop.arguments import check_customer, checked_seat
 from raft_lab.sim.shop.orders import order_of
+from raft_lab.sim.switches.switching import turned
 from raft_lab.view.lab.encoding.marks import EVENTS, marks
 from raft_lab.view.lab.encoding.messages import flight_id
 from raft_lab.view.lab.encoding.servers import role_of

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from raft_lab.base.showing import shortened
 from raft_lab.base.words import inflected
 from raft_lab.raft import State
-from raft_lab.raft.switching import HANDLERS_OF
+from raft_lab.raft.derived_classes import HANDLERS_OF
 from raft_lab.sim import Step
 from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.view.lab.encoding.badge import YOUR_CODE, badge_of

@@ -4,9 +4,9 @@ import json
 from typing import NamedTuple
 
 from raft_lab.sim.clauses.catalogue import CourseRule
-from raft_lab.sim.clauses.changes import Line, Part
 from raft_lab.sim.clauses.clause import Clause
 from raft_lab.sim.clauses.script import ClauseScript
+from raft_lab.sim.switches.clause_text import Line, Part
 
 
 class Recipe(NamedTuple):

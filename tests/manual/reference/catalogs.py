@@ -12,12 +12,12 @@ from manual.reference.sources import parse
 from raft_lab import RULES, Cluster, Paxos, Server
 from raft_lab.raft.rules import Rule
 from raft_lab.sim import scenarios
-from raft_lab.sim.clauses.catalogue import Switch, switches
 from raft_lab.sim.invariants import Invariant
 from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS
 from raft_lab.sim.invariants.of_own_programs import PROGRAM_INVARIANTS, RERUN_THE_PROGRAM
 from raft_lab.sim.invariants.of_raft import RAFT_INVARIANTS
 from raft_lab.sim.invariants.of_the_shop import SHOP_INVARIANTS
+from raft_lab.sim.switches.names import Switch, switches
 from raft_lab.tools.programs.level_mixes import LEVELS
 from raft_lab.tools.programs.scenarios.catalog import scenarios_of
 

@@ -18,8 +18,9 @@ from raft_lab.sim.shop.customers import (
     new_diary,
     ticket_holders,
 )
-from raft_lab.sim.shop.harms import PAID_TWICE, TOLD_FREE, TWO_TICKETS, UNKNOWN_AT_THE_DOOR, harms_in
+from raft_lab.sim.shop.harms import harms_in
 from raft_lab.sim.shop.orders import Order
+from raft_lab.sim.shop.promises import PAID_TWICE, TOLD_FREE, TWO_TICKETS, UNKNOWN_AT_THE_DOOR
 from sim.made_up_states import history, log_of, server, step
 
 WAITING, ANSWERED, REFUSED, CUT_OFF, LEFT = Status

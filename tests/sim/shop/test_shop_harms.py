@@ -12,7 +12,8 @@ from raft_lab.sim import scenarios
 from raft_lab.sim.actions import Silence
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.customers import Status
-from raft_lab.sim.shop.harms import PAID_TWICE, TOLD_FREE, TWO_TICKETS, UNKNOWN_AT_THE_DOOR, Harm, harms
+from raft_lab.sim.shop.harms import Harm, harms
+from raft_lab.sim.shop.promises import PAID_TWICE, TOLD_FREE, TWO_TICKETS, UNKNOWN_AT_THE_DOOR
 
 RUNS = int(os.environ.get("RAFT_LAB_RUNS", "12"))
 

@@ -6,7 +6,7 @@ from raft_lab import Cluster, Command, Server, Shop
 from raft_lab.sim import scenarios
 from raft_lab.sim.actions import Deliver, Heal, Wait
 from raft_lab.sim.saved.values import encode
-from raft_lab.sim.shop.harms import TWO_TICKETS
+from raft_lab.sim.shop.promises import TWO_TICKETS
 
 SCENES = [
     scenarios.cable_start,

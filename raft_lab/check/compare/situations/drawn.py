@@ -21,12 +21,13 @@ from raft_lab.check.compare.situations.run_steps import Extent
 from raft_lab.check.compare.situations.runs import PlannedRun
 from raft_lab.check.compare.situations.situation import Crash, Situation, kind_of, size
 from raft_lab.check.compare.situations.topics import Topic
-from raft_lab.raft import Server, with_rules
+from raft_lab.raft import Server
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote
 from raft_lab.raft.state import Candidate, Compact, Event, Receive, Restart, State
 from raft_lab.sim import World
 from raft_lab.sim.choices import Choices
 from raft_lab.sim.schedule import draw
+from raft_lab.sim.switches.switching import with_rules
 
 _TOPICS = (Topic.SNAPSHOTS, Topic.MEMBERS, Topic.SESSIONS, Topic.READS)  # those that the runs can have
 _HIGHEST_SHARED_NUMBER = 256  # up to here, Python has one object for each number, so `is` works like `==`

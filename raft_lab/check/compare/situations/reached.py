@@ -10,9 +10,10 @@ from raft_lab.check.search.moves import Bounds
 from raft_lab.check.search.raft_system import Local, RaftSystem
 from raft_lab.check.search.search import Search, Stop
 from raft_lab.check.search.system import Bag
-from raft_lab.raft import AppendEntries, Server, state as raft, with_rules
+from raft_lab.raft import AppendEntries, Server, state as raft
 from raft_lab.sim import ActionRefused, Cluster, World, scenarios
 from raft_lab.sim.scenarios import Director
+from raft_lab.sim.switches.switching import with_rules
 
 STATES = 250  # how many states of the cluster to search from each starting point
 

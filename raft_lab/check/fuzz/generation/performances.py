@@ -19,8 +19,9 @@ from raft_lab.check.directed_runs.harm_trial import (
 from raft_lab.check.directed_runs.wandering import random_directed_runs
 from raft_lab.check.fuzz.generation.relatives import applicable
 from raft_lab.check.fuzz.variants import is_changed_raft, without_no_op
-from raft_lab.raft import Server, with_rules
+from raft_lab.raft import Server
 from raft_lab.sim.actions import Action, Propose, Reconfigure, Timeout
+from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.traits import ServerTraits
 
 _CALM_ELECTIONS = ("pre-vote", "leader stickiness", "check-quorum")

@@ -14,11 +14,12 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.check.fuzz.generation.random_actions import KIND, MAX_MESSAGES, RandomActions, SeededRandom
 from raft_lab.check.fuzz.mixes import SWARM, Mix, RunSettings
 from raft_lab.check.fuzz.stepper import Stepper
-from raft_lab.raft import Server, with_rules
+from raft_lab.raft import Server
 from raft_lab.sim import Action, Cluster, Transition, World, actions as act, scenarios
 from raft_lab.sim.arguments import server_names
 from raft_lab.sim.schedule import draw
 from raft_lab.sim.start import first_world
+from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.traits import ServerTraits
 
 SENDING = frozenset({"duplicate", "heartbeat", "propose", "session", "retry", "read", "lease"})  # they add messages

@@ -11,8 +11,8 @@ from dataclasses import replace
 from raft_lab.check.fuzz.mixes import LEASES, MIXES, SWARM, USUAL_WEIGHTS, Mix
 from raft_lab.raft import Server
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS, STRONG_READS, TRANSFERS
-from raft_lab.raft.rules import rule
 from raft_lab.sim.actions.requests import MAX_SERVERS
+from raft_lab.sim.switches.names import switch_named
 from raft_lab.sim.traits import ServerTraits
 
 _ACTIONS = {  # the kinds of random actions that need each thing that a class can leave out
@@ -104,7 +104,7 @@ def usual_size(server: object) -> int:
 
 def applicable(rules: tuple[str, ...], server: type[Server]) -> tuple[str, ...]:
     """Return those of the optional `rules` that can be turned on for this class."""
-    return tuple(name for name in rules if rule(name).applies_to(server))
+    return tuple(name for name in rules if switch_named(name).applies_to(server))
 
 
 def _left_out(names: Mapping[str, tuple[str, ...]], server: type[Server]) -> list[str]:

@@ -10,7 +10,8 @@ from raft_lab.check.compare.situations.situation import Situation
 from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.guard.step import latest_failure
-from raft_lab.raft import Server, switched
+from raft_lab.raft import Server
+from raft_lab.sim.switches.switching import switched
 
 
 def on_an_error(verdict: Verdict, failure: Difference) -> Verdict:

@@ -24,7 +24,7 @@ from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.keyspace import keyspace
 from raft_lab.kv.store.store import Store
 from raft_lab.sim.choices import Choices
-from raft_lab.sim.clauses.catalogue import quote
+from raft_lab.sim.switches.names import quote
 
 _KEY = "visits"
 _OTHER_KEYS = ("hits", "shop/Visits", "page-7")

@@ -13,7 +13,7 @@ from raft_lab.kv.store.keyspace import keyspace
 from raft_lab.kv.store.store import Store
 from raft_lab.kv.store.transactions import MAX_OPERATIONS, carry_out
 from raft_lab.sim.choices import Choices
-from raft_lab.sim.clauses.catalogue import quote
+from raft_lab.sim.switches.names import quote
 
 _Transaction = tuple[Put | DeleteRange, ...]
 

@@ -8,7 +8,7 @@ from typing import Any
 from raft_lab.course.exercises.feedback.shrinking import shrunk
 from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_value, with_rule
 from raft_lab.sim.choices import Choices
-from raft_lab.sim.clauses.catalogue import quote
+from raft_lab.sim.switches.names import quote
 
 _Tokens = tuple[int, ...]
 _RULE = quote("Fencing", "higher token", "highest token")

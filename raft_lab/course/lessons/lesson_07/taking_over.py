@@ -13,7 +13,7 @@ from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.records import LeaderElectionRecord
 from raft_lab.sim.choices import Choices
-from raft_lab.sim.clauses.catalogue import quote
+from raft_lab.sim.switches.names import quote
 
 _OWN_CLOCK = f"{quote('Taking over')} The times in the record come from another pod's clock."
 _HOUR = 3_600 * SECOND

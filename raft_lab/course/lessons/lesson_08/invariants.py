@@ -23,7 +23,7 @@ from raft_lab.course.lessons.lesson_08.legal_worlds import MAX_SERVERS, legal_wo
 from raft_lab.guard.explaining import explain
 from raft_lab.guard.work_limit import limited
 from raft_lab.sim import Violation, World, scenarios
-from raft_lab.sim.clauses.catalogue import title_of
+from raft_lab.sim.switches.names import title_of
 
 Predicate = Callable[[World], bool]
 

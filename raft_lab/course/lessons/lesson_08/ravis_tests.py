@@ -7,17 +7,8 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from raft_lab.check.compare.situations.situation import THREE, entries
-from raft_lab.raft import (
-    Command,
-    Configuration,
-    Entry,
-    Log,
-    Server,
-    Snapshot,
-    messages as rpc,
-    state as raft,
-    with_rules,
-)
+from raft_lab.raft import Command, Configuration, Entry, Log, Server, Snapshot, messages as rpc, state as raft
+from raft_lab.sim.switches.switching import with_rules
 
 
 class ObviousCase(NamedTuple):

@@ -7,7 +7,7 @@ from raft_lab.course.lessons.lesson_08.suspects import SUSPECT_SHOPS
 from raft_lab.course.runs.lesson_08 import play_until_broken
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
-from raft_lab.sim.shop.harms import TWO_TICKETS
+from raft_lab.sim.shop.promises import TWO_TICKETS
 from raft_lab.view.lab import Lab
 
 # Labs

@@ -4,7 +4,7 @@ from raft_lab import AppendEntries, AppendEntriesReply, Cluster, RequestVote, Sh
 from raft_lab.course.scenes.breaking.film import as_tape, as_text, film_until, steps_with_captions
 from raft_lab.course.scenes.breaking.labs import run_of_suspect
 from raft_lab.sim import Step
-from raft_lab.sim.clauses.catalogue import switch_named, title_of
+from raft_lab.sim.switches.names import switch_named, title_of
 from raft_lab.view.lab.encoding.clients import encode_layer
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture

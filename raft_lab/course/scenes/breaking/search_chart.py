@@ -3,7 +3,7 @@
 from raft_lab import Cluster, explore
 from raft_lab.check.explore import Report
 from raft_lab.course.scenes.breaking.film import as_text, film_and_tape
-from raft_lab.sim.shop.harms import TWO_TICKETS
+from raft_lab.sim.shop.promises import TWO_TICKETS
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture
 

@@ -11,7 +11,7 @@ from raft_lab.course.scenes.tour.preparing import settle
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.scenarios.director import committed, from_now_on
-from raft_lab.sim.scenarios.membership import SwitchesAtOnce
+from raft_lab.sim.switches.lesson_04 import SwitchesAtOnce
 
 THREE = frozenset({"S1", "S2", "S3"})
 FOUR = THREE | {"S4"}

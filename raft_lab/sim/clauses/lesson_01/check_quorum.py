@@ -1,7 +1,7 @@
 """The optional rule "Check-quorum"."""
 
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 
 TWO_TIMEOUTS_MS = 600
@@ -40,9 +40,7 @@ def _order_from_a_lonely_leader(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="stepping down",
-        words="steps down",
-        struck="check-quorum",
+        **clause_text("Check-quorum: stepping down"),
         script=_order_from_a_lonely_leader,
         harm=UsualHarm.NO_ANSWER,
         condition="Without check-quorum",

@@ -1,9 +1,7 @@
 """The clauses of "A higher term wins"."""
 
-from raft_lab.raft import Event, Message, Server
-from raft_lab.raft.state import Follower, Receive
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.lesson_01.older_terms import obey_the_old_leader
 from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 
@@ -31,16 +29,6 @@ def _go_on_leading(s: ClauseScript) -> None:
     )
 
 
-class KeepsItsTerm(Server):
-    """Answers a message from a higher term as usual, but stays in its own term."""
-
-    def _handle(self, event: Event) -> None:
-        term = self.current_term
-        super()._handle(event)
-        if isinstance(event, Receive) and isinstance(self.role, Follower):
-            self.current_term = term
-
-
 def _stay_in_term_1(s: ClauseScript) -> None:
     s.begin().tear("S1").elect("S3", "S2").sell("Ben", "S3")
     s.moment(
@@ -57,15 +45,6 @@ def _stay_in_term_1(s: ClauseScript) -> None:
         ),
     )
     obey_the_old_leader(s, "S1’s message with Cleo’s order says “term 1”. To S2, that does not look old.")
-
-
-class KeepsItsVote(Server):
-    """Takes its vote along into each higher term."""
-
-    def observe_term(self, m: Message) -> None:
-        vote = self.voted_for
-        super().observe_term(m)
-        self.voted_for = vote
 
 
 def _keep_the_old_vote(s: ClauseScript) -> None:
@@ -88,28 +67,21 @@ def _keep_the_old_vote(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="stepping down",
-        words="becomes a follower",
-        struck="step down on a higher term",
+        **clause_text("A higher term wins: stepping down"),
         script=_go_on_leading,
         harm=UsualHarm.SOLD_TWICE,
         condition="If the old leader stays",
         reason="It leads a term that it has not won. Followers say yes to both leaders, because both name that term.",
     ),
     Clause(
-        name="adopting the term",
-        words="adopts that term",
-        struck=KeepsItsTerm,
+        **clause_text("A higher term wins: adopting the term"),
         script=_stay_in_term_1,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a server stays in its term",
         reason="Only a server that knows the newer term can recognize a replaced leader’s messages as old.",
-        caveat="With this switch off, run_until(leader=True) can wait in vain for followers in the leader’s term.",
     ),
     Clause(
-        name="clearing its vote",
-        words="clears its vote",
-        struck=KeepsItsVote,
+        **clause_text("A higher term wins: clearing its vote"),
         script=_keep_the_old_vote,
         harm=UsualHarm.CLOSED,
         condition="If votes are never cleared",

@@ -1,27 +1,13 @@
 """The clauses of "A majority elects"."""
 
-from dataclasses import replace
 from functools import partial
 
-from raft_lab.raft import AppendEntries, Candidate, Message, Server
-from raft_lab.raft.messages import InstallSnapshot, RequestVoteReply
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, new_shop
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text, new_shop
 from raft_lab.sim.clauses.lesson_01.two_leaders import both_sell, s2_elects_s1
 from raft_lab.sim.clauses.script import ClauseScript, Column, Count, PanelCaption
 
 _LONGEST_TIMEOUT_MS = 320  # with the time that a vote request takes
-
-
-class NeedsOneVoteLess(Server):
-    """Wins if one more vote would give it a majority."""
-
-    def tally(self) -> None:
-        role = self.role
-        if isinstance(role, Candidate) and any(self.has_quorum(role.votes | {peer}) for peer in self.peers):
-            self.become_leader()
-        else:
-            super().tally()
 
 
 def _win_on_both_sides(s: ClauseScript) -> None:
@@ -58,13 +44,6 @@ def _win_on_both_sides(s: ClauseScript) -> None:
     )
 
 
-class CountsOldVotes(Server):
-    """Counts a vote from any term."""
-
-    def on_request_vote_reply(self, m: RequestVoteReply) -> None:
-        super().on_request_vote_reply(replace(m, term=self.current_term))
-
-
 def _count_a_slow_vote(s: ClauseScript) -> None:
     s.begin(column=Column.VOTE).attempt("timeout", "S3").deliver("S3", "S2").hold("S2", "S3").lose_all()
     s.moment(
@@ -96,15 +75,6 @@ def _count_a_slow_vote(s: ClauseScript) -> None:
     both_sell(s)
 
 
-class NeverConcedes(Server):
-    """As a candidate, takes no notice of the leader of its term."""
-
-    def _receive(self, m: Message) -> None:
-        is_from_the_winner = isinstance(m, AppendEntries | InstallSnapshot) and m.term == self.current_term
-        if not (is_from_the_winner and isinstance(self.role, Candidate)):
-            super()._receive(m)
-
-
 def _stay_a_candidate(s: ClauseScript) -> None:
     s2_elects_s1(s)
     s.heartbeat("S1").cluster.run_until(lambda: not s.leads("S1"), at_most_ms=_LONGEST_TIMEOUT_MS)
@@ -126,14 +96,6 @@ def _stay_a_candidate(s: ClauseScript) -> None:
     moments.ben_waits_longer(
         s, whole="S1 has led all the time.", struck="Sales stopped until a server won another election."
     )
-
-
-class ClearsVoteAtHeartbeat(Server):
-    """Forgets its vote when it hears from a leader."""
-
-    def follow(self, leader: str) -> None:
-        super().follow(leader)
-        self.voted_for = None
 
 
 def _vote_again_after_a_heartbeat(s: ClauseScript) -> None:
@@ -170,20 +132,15 @@ def _vote_again_after_a_heartbeat(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="a majority of all",
-        words="a majority of all servers",
-        struck=NeedsOneVoteLess,
+        **clause_text("A majority elects: a majority of all"),
         start=partial(new_shop, servers=5),
         script=_win_on_both_sides,
         harm=UsualHarm.SOLD_TWICE,
         condition="If two of five votes are enough",
         reason="Any two majorities share a server, which votes only once. Smaller groups can avoid each other.",
-        caveat="With this switch off, a candidate wins with one vote less.",
     ),
     Clause(
-        name="votes of one term",
-        words="in its current term",
-        struck=CountsOldVotes,
+        **clause_text("A majority elects: votes of one term"),
         start=new_shop,
         script=_count_a_slow_vote,
         harm=UsualHarm.SOLD_TWICE,
@@ -191,9 +148,7 @@ CLAUSES = (
         reason="A server has a new vote in each term. With its old vote and its new one, it elects two leaders.",
     ),
     Clause(
-        name="following the winner",
-        words="it becomes a follower",
-        struck=NeverConcedes,
+        **clause_text("A majority elects: following the winner"),
         start=new_shop,
         script=_stay_a_candidate,
         harm=UsualHarm.LONG_WAIT,
@@ -202,9 +157,7 @@ CLAUSES = (
         "We staged Ben’s arrival for that moment.",
     ),
     Clause(
-        name="keeping its vote",
-        words="never clears a server's vote",
-        struck=ClearsVoteAtHeartbeat,
+        **clause_text("A majority elects: keeping its vote"),
         script=_vote_again_after_a_heartbeat,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a heartbeat clears the vote",

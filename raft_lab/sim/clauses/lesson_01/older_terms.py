@@ -1,12 +1,9 @@
 """The clauses of "Older terms are refused"."""
 
-from dataclasses import replace
 from functools import partial
 
-from raft_lab.raft import AppendEntries, Server
-from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, open_shop
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text, open_shop
 from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 
 
@@ -51,13 +48,6 @@ def _accept_term_1(s: ClauseScript) -> None:
     obey_the_old_leader(s, "S1 reaches it again, with Cleo’s order. S2 obeys, although that message says “term 1”.")
 
 
-class RefusesInSilence(Server):
-    """Does not reply to the leader of an older term."""
-
-    def refuse_term(self, m: AppendEntries) -> None:
-        pass
-
-
 def _leave_s1_in_the_dark(s: ClauseScript) -> None:
     s.begin().tear("S1").elect("S3", "S2").heartbeat("S3").heal()
     s.attempt("cut", "S1", "S3").attempt("cut", "S3", "S1")
@@ -88,15 +78,6 @@ def _leave_s1_in_the_dark(s: ClauseScript) -> None:
         whole="S1 turns him away at once, so he orders from S3.",
         struck="S1 has taken his order, and can never commit it.",
     )
-
-
-class CountsOldReplies(Server):
-    """Takes a follower's confirmation from an earlier term for one of its present log."""
-
-    def on_append_entries_reply(self, m: AppendEntriesReply) -> None:
-        if m.success and m.term < self.current_term:
-            m = replace(m, term=self.current_term, match_index=min(m.match_index, self.log.last_index))
-        super().on_append_entries_reply(m)
 
 
 def _count_an_old_reply(s: ClauseScript) -> None:
@@ -135,33 +116,25 @@ def _count_an_old_reply(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="old requests",
-        words="refuses a request from an older term",
-        struck="refuse older terms",
+        **clause_text("Older terms are refused: old requests"),
         script=_accept_term_1,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a follower obeys an old leader",
         reason="A replaced leader knows nothing of its successor’s sales, so its entries overwrite them.",
     ),
     Clause(
-        name="replying with its term",
-        words="replies with its own term",
-        struck=RefusesInSilence,
+        **clause_text("Older terms are refused: replying with its term"),
         script=_leave_s1_in_the_dark,
         harm=UsualHarm.NO_ANSWER,
         condition="If the refusal is silent",
         reason="The term in the refusal tells an old leader to step down, even if its successor cannot reach it.",
-        caveat="With this switch off, servers still reply to old snapshots and vote requests.",
     ),
     Clause(
-        name="old replies",
-        words="ignores replies",
-        struck=CountsOldReplies,
+        **clause_text("Older terms are refused: old replies"),
         start=partial(open_shop, servers=5),
         script=_count_an_old_reply,
         harm=UsualHarm.SOLD_TWICE,
         condition="If an old reply counts",
         reason="It describes a situation that is over. Since then, other entries may have taken those places.",
-        caveat="With this switch off, only old confirmations of entries count. “A majority elects” covers old votes.",
     ),
 )

@@ -1,9 +1,7 @@
 """The clauses of "One vote per term"."""
 
-from raft_lab.raft import Server
-from raft_lab.raft.messages import RequestVote
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, new_shop
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text, new_shop
 from raft_lab.sim.clauses.lesson_01.two_leaders import both_sell, s2_elects_s1
 from raft_lab.sim.clauses.script import ClauseScript, Column, PanelCaption
 
@@ -30,13 +28,6 @@ def _vote_twice(s: ClauseScript) -> None:
         ),
     )
     both_sell(s)
-
-
-class SaysYesOnce(Server):
-    """Refuses even the candidate that it has voted for."""
-
-    def may_vote_for(self, candidate: str) -> bool:
-        return self.voted_for != candidate and super().may_vote_for(candidate)
 
 
 def _lose_the_first_yes(s: ClauseScript) -> None:
@@ -70,14 +61,6 @@ def _lose_the_first_yes(s: ClauseScript) -> None:
     moments.ben_waits_longer(
         s, whole="One election was enough.", struck="The shop stayed closed until a timeout started another election."
     )
-
-
-class WaitsAfterARefusal(Server):
-    """Restarts its election timer at every vote request."""
-
-    def on_request_vote(self, m: RequestVote) -> None:
-        super().on_request_vote(m)
-        self.reset_election_timer()
 
 
 def _ask_again_and_again(s: ClauseScript) -> None:
@@ -117,9 +100,7 @@ def _ask_again_and_again(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="one candidate",
-        words="at most one candidate",
-        struck="one vote per term",
+        **clause_text("One vote per term: one candidate"),
         start=new_shop,
         script=_vote_twice,
         harm=UsualHarm.SOLD_TWICE,
@@ -127,20 +108,15 @@ CLAUSES = (
         reason="Two majorities share a server. That prevents a second leader only if this server votes once.",
     ),
     Clause(
-        name="the same yes",
-        words="gets the same yes",
-        struck=SaysYesOnce,
+        **clause_text("One vote per term: the same yes"),
         script=_lose_the_first_yes,
         harm=UsualHarm.LONG_WAIT,
         condition="If a yes is never repeated",
         reason="The first reply may have been lost. Repeating it is safe, because it is still the same vote. "
         "We staged that loss.",
-        caveat="Our candidates ask only once per term, so this matters only if the network repeats a request.",
     ),
     Clause(
-        name="no wait after a refusal",
-        words="lets its election timer run on",
-        struck=WaitsAfterARefusal,
+        **clause_text("One vote per term: no wait after a refusal"),
         script=_ask_again_and_again,
         harm=UsualHarm.LONG_WAIT,
         condition="If a refusal restarts the timer",

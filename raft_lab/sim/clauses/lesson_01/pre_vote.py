@@ -1,7 +1,7 @@
 """The optional rule "Pre-vote". It plays together with the other two rules that etcd uses for elections."""
 
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 
 
@@ -40,9 +40,7 @@ def _return_after_a_second(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="asking first",
-        words="asks whether the others would vote for it",
-        struck="pre-vote",
+        **clause_text("Pre-vote: asking first"),
         script=_return_after_a_second,
         harm=UsualHarm.LONG_WAIT,
         condition="Without pre-vote",

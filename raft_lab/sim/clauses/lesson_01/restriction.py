@@ -2,9 +2,8 @@
 
 from functools import partial
 
-from raft_lab.raft import Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 
 
@@ -62,28 +61,6 @@ def _elect_the_longest_log(s: ClauseScript) -> None:
     )
 
 
-class ComparesOnlyTerms(Server):
-    """Votes for a shorter log that ends in the same term."""
-
-    def log_is_up_to_date(self, _last_log_index: int, last_log_term: int) -> bool:
-        return super().log_is_up_to_date(self.log.last_index, last_log_term)
-
-
-class ProtectsOnlyCommitted(Server):
-    """Compares a candidate's log with the entries that it knows to be committed."""
-
-    def log_is_up_to_date(self, last_log_index: int, last_log_term: int) -> bool:
-        index = min(self.commit_index, self.log.last_index)  # a wrong leader can have erased committed entries
-        return (last_log_term, last_log_index) >= (self.log.term(index), index)
-
-
-class DemandsABetterLog(Server):
-    """Refuses a candidate whose log is equal to its own."""
-
-    def log_is_up_to_date(self, last_log_index: int, last_log_term: int) -> bool:
-        return super().log_is_up_to_date(last_log_index - 1, last_log_term)
-
-
 def _refuse_an_equal_log(s: ClauseScript) -> None:
     moments.the_leader_crashes(s)
     s.elect("S2", "S3", tries=1)
@@ -102,28 +79,21 @@ def _refuse_an_equal_log(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="comparing logs",
-        words="only for a candidate",
-        struck="election restriction",
+        **clause_text("The election restriction: comparing logs"),
         script=partial(_elect_s3, struck_reason="S2 does not look at the candidate’s log.", struck_note="any log"),
         harm=UsualHarm.SOLD_TWICE,
         condition="If any log can win",
         reason="Followers copy their leader’s log, so a leader without Ben’s order erases it everywhere.",
     ),
     Clause(
-        name="equal logs",
-        words="at least as",
-        struck=DemandsABetterLog,
+        **clause_text("The election restriction: equal logs"),
         script=_refuse_an_equal_log,
         harm=UsualHarm.CLOSED,
         condition="If an equal log is not enough",
         reason="Healthy servers have equal logs, so none of them could win.",
-        caveat="With this switch off, a new cluster does not elect its first leader either.",
     ),
     Clause(
-        name="uncommitted entries",
-        words="including uncommitted entries",
-        struck=ProtectsOnlyCommitted,
+        **clause_text("The election restriction: uncommitted entries"),
         script=partial(
             _elect_s3,
             struck_reason="S2 leaves Ben’s order out of the comparison, because it has not heard of the commit.",
@@ -134,18 +104,14 @@ CLAUSES = (
         reason="A leader can send a ticket, and crash before it tells any follower.",
     ),
     Clause(
-        name="the higher term",
-        words="has the higher term",
-        struck="later term before longer log",
+        **clause_text("The election restriction: the higher term"),
         script=_elect_the_longest_log,
         harm=UsualHarm.SOLD_TWICE,
         condition="If only the length counts",
         reason="A leader that is cut off can pile up any number of entries, and commits none of them.",
     ),
     Clause(
-        name="the longer log",
-        words="the longer log",
-        struck=ComparesOnlyTerms,
+        **clause_text("The election restriction: the longer log"),
         script=partial(
             _elect_s3,
             struck_reason="Both logs ended in term 1, and S3’s was shorter. The winner adds its no-op.",

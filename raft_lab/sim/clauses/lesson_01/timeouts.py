@@ -2,10 +2,8 @@
 
 from functools import partial
 
-from raft_lab.raft import Candidate, Server
-from raft_lab.raft.messages import RequestVote
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, open_shop
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text, open_shop
 from raft_lab.sim.clauses.script import ClauseScript, Column, PanelCaption
 
 _S3_IS_DUE_FIRST = partial(open_shop, seed=2)
@@ -23,13 +21,6 @@ def _s2_wins(s: ClauseScript) -> PanelCaption:
         fact=s.leads("S2"),
         arrow=("S3", "S2"),
     )
-
-
-class NeverCampaigns(Server):
-    """Does nothing when its election timer runs out."""
-
-    def on_election_timeout(self) -> None:
-        self.reset_election_timer()
 
 
 def _ignore_the_silence(s: ClauseScript) -> None:
@@ -52,16 +43,6 @@ def _ignore_the_silence(s: ClauseScript) -> None:
     )
 
 
-class CampaignsOnce(Server):
-    """As a candidate, does nothing when its election timer runs out."""
-
-    def on_election_timeout(self) -> None:
-        if isinstance(self.role, Candidate):
-            self.reset_election_timer()
-        else:
-            super().on_election_timeout()
-
-
 def _split_the_vote(s: ClauseScript) -> None:
     moments.the_leader_crashes(s)
     s.attempt("timeout", "S2").attempt("timeout", "S3").talk("S2", "S3")
@@ -80,13 +61,6 @@ def _split_the_vote(s: ClauseScript) -> None:
     )
 
 
-class CampaignsInItsTerm(Server):
-    """After the very first election, asks for votes without raising its term."""
-
-    def next_election_term(self) -> int:
-        return self.current_term or super().next_election_term()
-
-
 def _ask_for_spent_votes(s: ClauseScript) -> None:
     moments.the_leader_crashes(s)
     s.elect("S2", "S3", tries=1)
@@ -103,14 +77,6 @@ def _ask_for_spent_votes(s: ClauseScript) -> None:
     moments.ben_waits_in_vain(
         s, whole="S2 has replaced S1.", struck="Both servers ask again and again, always in term 1."
     )
-
-
-class VotesWithoutWaiting(Server):
-    """Lets its election timer run on when it grants a vote."""
-
-    def on_request_vote(self, m: RequestVote) -> None:
-        super().on_request_vote(m)
-        self._timer_reset = False
 
 
 def _compete_with_the_winner(s: ClauseScript) -> None:
@@ -150,14 +116,6 @@ def _compete_with_the_winner(s: ClauseScript) -> None:
     moments.ben_waits_longer(
         s, whole="One election was enough.", struck="Sales stopped until a server won another election."
     )
-
-
-class FollowsWithoutWaiting(Server):
-    """Lets its election timer run on when it hears from the leader."""
-
-    def follow(self, leader: str) -> None:
-        super().follow(leader)
-        self._timer_reset = False
 
 
 def _unseat_a_healthy_leader(s: ClauseScript) -> None:
@@ -200,40 +158,28 @@ def _unseat_a_healthy_leader(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="becoming a candidate",
-        words="becomes a candidate",
-        struck=NeverCampaigns,
+        **clause_text("A timeout starts an election: becoming a candidate"),
         script=_ignore_the_silence,
         harm=UsualHarm.CLOSED,
         condition="If a timeout starts nothing",
         reason="A crashed leader cannot announce its crash, so silence is the only sign that its followers get.",
-        caveat="With this switch off, a new cluster does not elect its first leader either.",
     ),
     Clause(
-        name="trying again",
-        words="starts another election",
-        earlier_words=("or candidate",),
-        struck=CampaignsOnce,
+        **clause_text("A timeout starts an election: trying again"),
         script=_split_the_vote,
         harm=UsualHarm.CLOSED,
         condition="If a candidate never tries again",
         reason="An election can end without a winner. So a candidate restarts its timer, and then starts a new term.",
     ),
     Clause(
-        name="the next term",
-        words="in the next term",
-        struck=CampaignsInItsTerm,
+        **clause_text("A timeout starts an election: the next term"),
         script=_ask_for_spent_votes,
         harm=UsualHarm.CLOSED,
         condition="Without a new term",
         reason="The present term’s votes are spent. Worse, a voter could now vote again, for itself, so two could win.",
-        protects="Election Safety",
-        caveat="With this switch off, a candidate votes for itself even if it has already voted in its term.",
     ),
     Clause(
-        name="waiting after a vote",
-        words="grants a vote",
-        struck=VotesWithoutWaiting,
+        **clause_text("A timeout starts an election: waiting after a vote"),
         start=_S3_IS_DUE_FIRST,
         script=_compete_with_the_winner,
         harm=UsualHarm.LONG_WAIT,
@@ -242,13 +188,10 @@ CLAUSES = (
         "We staged the run so that its timer is nearly due.",
     ),
     Clause(
-        name="waiting after a heartbeat",
-        words="hears from the current leader",
-        struck=FollowsWithoutWaiting,
+        **clause_text("A timeout starts an election: waiting after a heartbeat"),
         start=_S3_IS_DUE_FIRST,
         script=_unseat_a_healthy_leader,
         harm=UsualHarm.NO_ANSWER,
-        protects="Fresh Reads",  # a follower's promise ends too early, so a lease can outlast it
         condition="If heartbeats restart no timer",
         reason="No leader lasts longer than a timeout, and each election can erase the orders that are under way.",
     ),

@@ -1,29 +1,8 @@
 """The clauses of "Apply in order"."""
 
-from raft_lab.raft import Command, Leader, Server
-from raft_lab.raft.state import Applied
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.script import ClauseScript, Column, PanelCaption
-
-
-class AppliesAtOnce(Server):
-    """Applies each order as soon as it has stored it."""
-
-    def apply_committed(self) -> None:
-        committed = self.commit_index
-        unapplied = enumerate(self.log.after(self.last_applied), start=self.last_applied + 1)
-        self.commit_index = max([committed, *(index for index, entry in unapplied if isinstance(entry.value, Command))])
-        super().apply_committed()
-        self.commit_index = max(committed, self.log.snapshot.last_included_index)
-
-    def on_compact(self) -> None:
-        super().on_compact()
-        self.commit_index = max(self.commit_index, self.log.snapshot.last_included_index)  # as after a restart
-
-    def replicate_new_entry(self) -> None:
-        super().replicate_new_entry()
-        self.apply_committed()
 
 
 def _apply_an_order_that_is_erased(s: ClauseScript) -> None:
@@ -52,21 +31,6 @@ def _apply_an_order_that_is_erased(s: ClauseScript) -> None:
         ),
     )
     moments.cleo_buys(s, "S3", struck="In its table, the seat was free.")
-
-
-class AppliesNewestFirst(Server):
-    """If several entries are committed at once, applies the last of them first."""
-
-    def apply_committed(self) -> None:
-        first, last = self.last_applied + 1, min(self.commit_index, self.log.last_index)
-        for index in range(last, first - 1, -1):
-            value = self.log.entry(index).value
-            if isinstance(value, Command):
-                reply = self.apply_command(value)
-                if isinstance(self.role, Leader):
-                    self.answer(Applied(index, value, reply))
-        self.last_applied = max(self.last_applied, last)
-        super().apply_committed()
 
 
 def _apply_cleo_first(s: ClauseScript) -> None:
@@ -104,19 +68,14 @@ def _apply_cleo_first(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="only when committed",
-        words="only when it knows that the entry is committed",
-        struck=AppliesAtOnce,
+        **clause_text("Apply in order: only when committed"),
         script=_apply_an_order_that_is_erased,
         harm=UsualHarm.SOLD_TWICE,
         condition="If servers apply at once",
         reason="An uncommitted entry can still be erased, and a state machine cannot take a sale back.",
-        caveat="With this switch off, a snapshot makes the orders in it count as committed.",
     ),
     Clause(
-        name="log order",
-        words="always in log order",
-        struck=AppliesNewestFirst,
+        **clause_text("Apply in order: log order"),
         script=_apply_cleo_first,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a server swaps two orders",

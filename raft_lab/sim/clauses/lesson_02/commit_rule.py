@@ -1,11 +1,9 @@
 """The clauses of "The commit rule". The first plays Figure 8 of the paper, with three servers."""
 
-from collections.abc import Callable
 from functools import partial
 
-from raft_lab.raft import Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, open_shop
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text, open_shop
 from raft_lab.sim.clauses.script import ClauseScript, Count, PanelCaption
 
 
@@ -43,24 +41,6 @@ def _count_an_old_entry(s: ClauseScript) -> None:
 # Reads and leases call `quorum_min`, too. The next two classes change only how it counts copies.
 
 
-class NeedsOneCopyLess(Server):
-    """Commits an entry if one more copy would put it on a majority."""
-
-    def quorum_min(self, value: Callable[[str], int]) -> int:
-        voters = [peer for peer in self.peers if self.configuration.is_voter(peer)]
-        if value != self.match_index or not voters:
-            return super().quorum_min(value)
-        slowest = min(voters, key=value)
-        return super().quorum_min(lambda server: self.log.last_index if server == slowest else value(server))
-
-
-class CountsWhatItSent(Server):
-    """Assumes that every follower has all the entries of its log."""
-
-    def quorum_min(self, value: Callable[[str], int]) -> int:
-        return self.log.last_index if value == self.match_index else super().quorum_min(value)
-
-
 def _commit_on_the_small_side(s: ClauseScript, struck_headline: str, struck_reason: str) -> None:
     s.begin().tear("S1", "S2").sell("Ben", "S1")
     s.moment(
@@ -86,9 +66,7 @@ def _commit_on_the_small_side(s: ClauseScript, struck_headline: str, struck_reas
 
 CLAUSES = (
     Clause(
-        name="its own term",
-        words="never commits an entry of an older term",
-        struck="current-term commit",
+        **clause_text("The commit rule: its own term"),
         script=_count_an_old_entry,
         harm=UsualHarm.SOLD_TWICE,
         condition="If an older entry’s copies count",
@@ -96,9 +74,7 @@ CLAUSES = (
         setting=("one entry a message",),
     ),
     Clause(
-        name="a majority",
-        words="a majority",
-        struck=NeedsOneCopyLess,
+        **clause_text("The commit rule: a majority"),
         start=partial(open_shop, servers=5),
         script=partial(
             _commit_on_the_small_side,
@@ -108,12 +84,9 @@ CLAUSES = (
         harm=UsualHarm.SOLD_TWICE,
         condition="If two of five copies are enough",
         reason="The servers without the order are a majority, and can elect one of themselves.",
-        caveat="With this switch off, a leader commits with one copy less.",
     ),
     Clause(
-        name="confirmed copies",
-        words="has confirmed storing it",
-        struck=CountsWhatItSent,
+        **clause_text("The commit rule: confirmed copies"),
         start=partial(open_shop, servers=5),
         script=partial(
             _commit_on_the_small_side,

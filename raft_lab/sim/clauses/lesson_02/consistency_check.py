@@ -4,10 +4,9 @@
 messages go only to logs that already match.
 """
 
-from raft_lab.raft import AppendEntries, Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
-from raft_lab.sim.clauses.lesson_02.short_messages import ONLY_WITH_SHORT_MESSAGES, SHORT_MESSAGES
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.sim.clauses.lesson_02.short_messages import SHORT_MESSAGES
 from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
 
 
@@ -35,16 +34,6 @@ def _compare_only_the_length(s: ClauseScript) -> None:
         whole="S1 wins the next election, and has his order.",
         struck="Its log ends in term 3, so it wins the next election.",
     )
-
-
-class ConfirmsItsWholeLog(Server):
-    """Confirms all its entries, however far the message reaches."""
-
-    def acknowledge(self, m: AppendEntries, success: bool, match_index: int = 0, **conflict: int) -> None:
-        super().acknowledge(m, success, self.log.last_index if success else match_index, **conflict)
-
-    def note_match(self, peer: str, match_index: int) -> None:
-        super().note_match(peer, min(match_index, self.log.last_index))  # the follower's log can be the longer one
 
 
 def _confirm_the_old_orders(s: ClauseScript) -> None:
@@ -80,23 +69,18 @@ def _confirm_the_old_orders(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="the same term",
-        words="with the same index and term",
-        struck="log consistency check",
+        **clause_text("The consistency check: the same term"),
         script=_compare_only_the_length,
         harm=UsualHarm.SOLD_TWICE,
         condition="If any entry in that place will do",
         reason="The follower keeps an old leader’s entries, and applies them in place of the committed ones.",
     ),
     Clause(
-        name="confirming what was compared",
-        words="only as far as the message reaches",
-        struck=ConfirmsItsWholeLog,
+        **clause_text("The consistency check: confirming what was compared"),
         script=_confirm_the_old_orders,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a follower confirms its whole log",
         reason="The leader counts each confirmed entry as a copy of its own, although nothing has compared them.",
-        caveat=ONLY_WITH_SHORT_MESSAGES,
         setting=SHORT_MESSAGES,
     ),
 )

@@ -1,8 +1,7 @@
 """The clauses of "Delete only at a conflict"."""
 
-from raft_lab.raft import AppendEntries, Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.script import ClauseScript, Count, PanelCaption
 
 
@@ -36,17 +35,6 @@ def _deliver_a_short_message_late(s: ClauseScript) -> None:
         ),
     )
     moments.s3_asks_s2(s, struck="S1 crashes. S2 no longer has Ben’s order, so it elects S3.")
-
-
-class OverwritesInPlace(Server):
-    """Replaces conflicting entries, but keeps those that lie beyond the end of the message."""
-
-    def store_entries(self, m: AppendEntries) -> None:
-        before = self.log
-        super().store_entries(m)
-        has_overwritten = not self.log.same_prefix(before, self.log.last_index)
-        if has_overwritten:
-            self.log = self.log.append(*before.after(self.log.last_index))
 
 
 def _keep_an_old_tail(s: ClauseScript) -> None:
@@ -84,18 +72,14 @@ def _keep_an_old_tail(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="no other reason",
-        words="no server deletes entries for any other reason",
-        struck="truncate only at a conflict",
+        **clause_text("Delete only at a conflict: no other reason"),
         script=_deliver_a_short_message_late,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a late message cuts the log",
         reason="A copy that the leader has counted is gone, so a server without the order can win.",
     ),
     Clause(
-        name="all later entries",
-        words="and all later ones",
-        struck=OverwritesInPlace,
+        **clause_text("Delete only at a conflict: all later entries"),
         script=_keep_an_old_tail,
         harm=UsualHarm.SOLD_TWICE,
         condition="If the later entries stay",

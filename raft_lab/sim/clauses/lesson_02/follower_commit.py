@@ -1,21 +1,10 @@
 """The clauses of "Commit with the leader"."""
 
-from dataclasses import replace
-
-from raft_lab.raft import AppendEntries, Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
-from raft_lab.sim.clauses.lesson_02.short_messages import ONLY_WITH_SHORT_MESSAGES, SHORT_MESSAGES
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.sim.clauses.lesson_02.short_messages import SHORT_MESSAGES
 from raft_lab.sim.clauses.script import SEAT, ClauseScript, Column, PanelCaption
 from raft_lab.sim.shop.orders import FREE, SOLD
-
-
-class CommitsBeyondTheMessage(Server):
-    """Takes the leader's commit index for its own, as far as its log reaches."""
-
-    def store_entries(self, m: AppendEntries) -> None:
-        super().store_entries(m)
-        self.commit_index = max(self.commit_index, min(m.leader_commit, self.log.last_index))
 
 
 def _apply_the_old_orders(s: ClauseScript) -> None:
@@ -44,13 +33,6 @@ def _apply_the_old_orders(s: ClauseScript) -> None:
         whole="S1’s log is repaired, and it wins term 4. It has applied Ben’s order.",
         struck="S1 gets Ben’s order, but has applied Dan’s in its place. Later, it wins term 4.",
     )
-
-
-class IgnoresLeadersCommit(Server):
-    """As a follower, never learns what is committed."""
-
-    def on_append_entries(self, m: AppendEntries) -> None:
-        super().on_append_entries(replace(m, leader_commit=0))
 
 
 def _ask_a_follower(s: ClauseScript) -> None:
@@ -91,24 +73,18 @@ def _ask_a_follower(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="not beyond the message",
-        words="not beyond the last entry",
-        struck=CommitsBeyondTheMessage,
+        **clause_text("Commit with the leader: not beyond the message"),
         script=_apply_the_old_orders,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a follower commits further",
         reason="The commit index is about the leader’s entries. Beyond the message, the follower may have others.",
-        caveat=ONLY_WITH_SHORT_MESSAGES,
         setting=SHORT_MESSAGES,
     ),
     Clause(
-        name="raising its commit index",
-        words="raises its commit index",
-        struck=IgnoresLeadersCommit,
+        **clause_text("Commit with the leader: raising its commit index"),
         script=_ask_a_follower,
         harm=UsualHarm.OLD_ANSWER,
         condition="If followers never commit",
         reason="No sale is lost. But a follower’s table stays behind until it becomes leader itself.",
-        caveat="With “follower reads”, even a strong read at a follower is then stale.",
     ),
 )

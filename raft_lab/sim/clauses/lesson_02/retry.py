@@ -1,20 +1,8 @@
 """The clause of "Go back and retry"."""
 
-from raft_lab.raft import Server
-from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
-
-
-class NeverGoesBack(Server):
-    """Leaves a follower's next index as it is after a refusal."""
-
-    def on_append_entries_reply(self, m: AppendEntriesReply) -> None:
-        if m.success:
-            super().on_append_entries_reply(m)
-        elif self.hear(m):
-            self.answer_reads()
 
 
 def _repeat_the_refused_message(s: ClauseScript) -> None:
@@ -53,9 +41,7 @@ def _repeat_the_refused_message(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="going back",
-        words="lowers that follower's next index",
-        struck=NeverGoesBack,
+        **clause_text("Go back and retry: going back"),
         script=_repeat_the_refused_message,
         harm=UsualHarm.CLOSED,
         condition="If the leader never goes back",

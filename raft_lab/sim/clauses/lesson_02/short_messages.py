@@ -5,7 +5,3 @@ goes back further, and sends less.
 """
 
 SHORT_MESSAGES = ("one entry a message", "back up a whole term")
-ONLY_WITH_SHORT_MESSAGES = (
-    "This matters only if a message ends before the place where two logs differ. To see that, also turn on “one entry "
-    "a message” and “back up a whole term”."
-)

@@ -1,18 +1,8 @@
 """The clause of "The strong leader" that lesson 02 argues for."""
 
-from raft_lab.raft import Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
-
-
-class TidiesUpAsLeader(Server):
-    """When it wins, deletes the entries that it does not know to be committed."""
-
-    def become_leader(self) -> None:
-        if self.commit_index < self.log.last_index:
-            self.log = self.log.truncate(self.commit_index + 1)
-        super().become_leader()
 
 
 def _delete_what_looks_uncommitted(s: ClauseScript) -> None:
@@ -38,9 +28,7 @@ def _delete_what_looks_uncommitted(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="only appending",
-        words="never overwrites or deletes an entry",
-        struck=TidiesUpAsLeader,
+        **clause_text("The strong leader: only appending"),
         script=_delete_what_looks_uncommitted,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a leader deletes entries",

@@ -4,10 +4,8 @@
 that would stay break Log Matching, but the leader's next entry overwrites them.
 """
 
-from raft_lab.raft import Message, Server, Snapshot
-from raft_lab.raft.messages import InstallSnapshot
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.script import ClauseScript, Column, Count, PanelCaption
 
 
@@ -24,16 +22,6 @@ def _s3_misses_an_order(s: ClauseScript) -> None:
 
 def _snapshot_end(s: ClauseScript, server: str) -> int:
     return s.cluster[server].log.snapshot.last_included_index
-
-
-class SendsNoSnapshot(Server):
-    """Sends the first entries that it still has, in place of its snapshot."""
-
-    def send(self, message: Message) -> None:
-        if isinstance(message, InstallSnapshot):
-            prev = message.snapshot.last_included_index
-            message = self._entries_message(message.dst, prev, self._entries_to_send(prev))
-        super().send(message)
 
 
 def _send_only_entries(s: ClauseScript) -> None:
@@ -57,19 +45,6 @@ def _send_only_entries(s: ClauseScript) -> None:
     moments.ben_waits_in_vain(
         s, whole="S1 and S3 are a majority.", struck="S3 never catches up, so his order gets no second copy."
     )
-
-
-class InstallsOldSnapshots(Server):
-    """Installs a snapshot even if it already knows more."""
-
-    def on_install_snapshot(self, m: InstallSnapshot) -> None:
-        if m.term == self.current_term:
-            self.commit_index = 0  # so every snapshot looks like news
-        super().on_install_snapshot(m)
-
-    def keeps_tail(self, snapshot: Snapshot) -> bool:
-        has_deleted_that_entry = snapshot.last_included_index < self.log.snapshot.last_included_index
-        return not has_deleted_that_entry and super().keeps_tail(snapshot)
 
 
 def _overtake_a_snapshot(s: ClauseScript) -> None:
@@ -106,15 +81,6 @@ def _go_back_in_time(s: ClauseScript) -> None:
     moments.s3_asks_s2(s, struck="S1 crashes. S2 knows nothing of Ben’s order, so it elects S3.")
 
 
-class KeepsItsOwnTable(Server):
-    """Stores a snapshot, but does not load its state machine."""
-
-    def on_install_snapshot(self, m: InstallSnapshot) -> None:
-        machine = self.machine
-        super().on_install_snapshot(m)
-        self.machine = machine
-
-
 def _store_without_loading(s: ClauseScript) -> None:
     moments.ben_buys_without_s3(s.begin(column=Column.OWNER))
     s.attempt("compact", "S1").heal().heartbeat("S1")
@@ -139,13 +105,6 @@ def _store_without_loading(s: ClauseScript) -> None:
         whole="S1 crashes, and S3 takes over. In its table, the seat is sold.",
         struck="S1 crashes, and S3 takes over. In its table, the seat was free.",
     )
-
-
-class DeletesEveryTail(Server):
-    """Deletes its whole log whenever it installs a snapshot."""
-
-    def keeps_tail(self, _snapshot: Snapshot) -> bool:
-        return False
 
 
 def _delete_a_counted_copy(s: ClauseScript) -> None:
@@ -178,16 +137,6 @@ def _delete_a_counted_copy(s: ClauseScript) -> None:
     moments.s3_asks_s2(s, struck="S1 crashes. S2 no longer has Ben’s order, so it elects S3.")
 
 
-class RepliesOnlyToNews(Server):
-    """Does not reply to a snapshot that changes nothing."""
-
-    def on_install_snapshot(self, m: InstallSnapshot) -> None:
-        if m.term == self.current_term and m.snapshot.last_included_index <= self.commit_index:
-            self.follow(m.src)
-        else:
-            super().on_install_snapshot(m)
-
-
 def _lose_the_only_reply(s: ClauseScript) -> None:
     _s3_misses_an_order(s)
     s.attempt("heartbeat", "S1").deliver("S1", "S3").lose_all()
@@ -209,45 +158,35 @@ def _lose_the_only_reply(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="sending it",
-        words="it sends its snapshot",
-        struck=SendsNoSnapshot,
+        **clause_text("Install a snapshot: sending it"),
         script=_send_only_entries,
         harm=UsualHarm.CLOSED,
         condition="If the leader sends only entries",
         reason="A follower accepts an entry only if it has the one before, and the leader has deleted that.",
     ),
     Clause(
-        name="old snapshots",
-        words="changes nothing",
-        struck=InstallsOldSnapshots,
+        **clause_text("Install a snapshot: old snapshots"),
         script=_go_back_in_time,
         harm=UsualHarm.SOLD_TWICE,
         condition="If an old snapshot is installed",
         reason="A snapshot can arrive late, or twice. Loading it then takes later sales out of the table.",
     ),
     Clause(
-        name="loading it",
-        words="loads the snapshot's state machine",
-        struck=KeepsItsOwnTable,
+        **clause_text("Install a snapshot: loading it"),
         script=_store_without_loading,
         harm=UsualHarm.SOLD_TWICE,
         condition="If the follower keeps its table",
         reason="The snapshot’s table is all that it will ever get of the deleted orders.",
     ),
     Clause(
-        name="keeping later entries",
-        words="keeps the later entries",
-        struck=DeletesEveryTail,
+        **clause_text("Install a snapshot: keeping later entries"),
         script=_delete_a_counted_copy,
         harm=UsualHarm.SOLD_TWICE,
         condition="If the later entries go",
         reason="By Log Matching, the snapshot is the result of S2’s own entries, and says nothing against later ones.",
     ),
     Clause(
-        name="always replying",
-        words="in every case",
-        struck=RepliesOnlyToNews,
+        **clause_text("Install a snapshot: always replying"),
         script=_lose_the_only_reply,
         harm=UsualHarm.CLOSED,
         condition="If a repeat gets no reply",

@@ -1,17 +1,9 @@
 """The clauses of "Save before you send". Three of them matter only if writing takes time."""
 
-from dataclasses import replace
-from typing import ClassVar
-
-from raft_lab.base.values import FrozenMap
-from raft_lab.raft import Leader, Log, Server, State
-from raft_lab.raft.state import Progress
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, new_shop
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text, new_shop
 from raft_lab.sim.clauses.lesson_01.two_leaders import both_sell, s2_elects_s1
 from raft_lab.sim.clauses.script import ClauseScript, Count, PanelCaption
-
-_ONLY_WITH_A_SLOW_DISK = "In the lab, a write takes no time. So this matters only if you also turn on “slow disk”."
 
 
 def _forget_the_vote(s: ClauseScript) -> None:
@@ -34,15 +26,6 @@ def _forget_the_vote(s: ClauseScript) -> None:
         ),
     )
     both_sell(s)
-
-
-class ForgetsItsTerm(Server):
-    """Restarts in the term of its last entry."""
-
-    @classmethod
-    def crashed(cls, state: State) -> State:
-        after_crash = super().crashed(state)
-        return replace(after_crash, current_term=after_crash.log.last_term)
 
 
 def _forget_the_term(s: ClauseScript) -> None:
@@ -73,15 +56,6 @@ def _forget_the_term(s: ClauseScript) -> None:
         ),
     )
     moments.cleo_buys(s.tear("S1"), "S3", struck="It has never seen Ben’s order, and overwrites S2’s copy.")
-
-
-class ForgetsItsLog(Server):
-    """Restarts with its snapshot, but without any entries."""
-
-    @classmethod
-    def crashed(cls, state: State) -> State:
-        after_crash = super().crashed(state)
-        return replace(after_crash, log=Log(after_crash.log.snapshot))
 
 
 def _forget_the_log(s: ClauseScript) -> None:
@@ -146,13 +120,6 @@ def _reply_before_saving(s: ClauseScript) -> None:
     _crash_before_saving(s, "S2", other="S1")
 
 
-class CountsItsUnsavedCopy(Server):
-    """As a leader, counts its own copy of an entry before that is on disk."""
-
-    def durable_index(self) -> int:
-        return self.log.last_index
-
-
 def _count_an_unsaved_copy(s: ClauseScript) -> None:
     s.begin().tear("S3").take_orders("S1", "Ben")
     s.attempt("deliver", "S1", "S2").attempt("write_disk", "S2").attempt("deliver", "S2", "S1")
@@ -172,25 +139,6 @@ def _count_an_unsaved_copy(s: ClauseScript) -> None:
         ),
     )
     _crash_before_saving(s, "S1", other="S2")
-
-
-class RestartsAsLeader(Server):
-    """If it crashes as a leader, goes on leading the same term after its restart."""
-
-    durable: ClassVar = {"was_leader": False}
-    was_leader: bool
-
-    @classmethod
-    def crashed(cls, state: State) -> State:
-        return super().crashed(replace(state, extra=state.extra.with_item("was_leader", state.is_leader)))
-
-    def on_restart(self) -> None:
-        super().on_restart()
-        if self.was_leader:
-            self.role = Leader(FrozenMap(dict.fromkeys(self.peers, Progress(self.log.last_index + 1))))
-
-    def note_match(self, peer: str, match_index: int) -> None:
-        super().note_match(peer, min(match_index, self.log.last_index))  # a reply can confirm an entry that it has lost
 
 
 def _lead_on_after_a_crash(s: ClauseScript) -> None:
@@ -224,9 +172,7 @@ def _lead_on_after_a_crash(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="its vote",
-        words="its vote",
-        struck="durable vote",
+        **clause_text("Save before you send: its vote"),
         start=new_shop,
         script=_forget_the_vote,
         harm=UsualHarm.SOLD_TWICE,
@@ -234,28 +180,21 @@ CLAUSES = (
         reason="A vote is a promise to refuse every other candidate of that term.",
     ),
     Clause(
-        name="its term",
-        words="its current term",
-        struck=ForgetsItsTerm,
+        **clause_text("Save before you send: its term"),
         script=_forget_the_term,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a server forgets its term",
         reason="A vote is also a promise to refuse the leaders of all earlier terms.",
-        caveat="With this switch off, a server restarts in the term of its last entry.",
     ),
     Clause(
-        name="its log",
-        words="its log",
-        struck=ForgetsItsLog,
+        **clause_text("Save before you send: its log"),
         script=_forget_the_log,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a server forgets its log",
         reason="A confirmation is a promise to keep the entry, and to refuse candidates that lack it.",
     ),
     Clause(
-        name="saving first",
-        words="before it sends",
-        struck="disk before answer",
+        **clause_text("Save before you send: saving first"),
         script=_reply_before_saving,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a server replies first",
@@ -263,25 +202,19 @@ CLAUSES = (
         setting=("slow disk",),
     ),
     Clause(
-        name="its own copy",
-        words="or copy",
-        struck=CountsItsUnsavedCopy,
+        **clause_text("Save before you send: its own copy"),
         script=_count_an_unsaved_copy,
         harm=UsualHarm.SOLD_TWICE,
         condition="If an unsaved copy counts",
         reason="After the leader’s crash, a committed order has one copy too few.",
-        caveat=_ONLY_WITH_A_SLOW_DISK,
         setting=("slow disk",),
     ),
     Clause(
-        name="restarting as a follower",
-        words="as a follower",
-        struck=RestartsAsLeader,
+        **clause_text("Save before you send: restarting as a follower"),
         script=_lead_on_after_a_crash,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a leader restarts as leader",
         reason="It may have sent entries that it has lost, and would write others with the same index and term.",
-        caveat="Its strip needs “slow disk”. Without that, a restarted leader can still give a stale read.",
         setting=("slow disk",),
     ),
 )

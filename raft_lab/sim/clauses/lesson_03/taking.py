@@ -1,21 +1,10 @@
 """The clauses of "Take a snapshot"."""
 
-from dataclasses import replace
 from functools import partial
 
-from raft_lab.raft import Leader, Server
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, open_shop
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text, open_shop
 from raft_lab.sim.clauses.script import ClauseScript, Column, PanelCaption
-
-
-class LeavesOutTheSeats(Server):
-    """Puts no new sales into a snapshot."""
-
-    def on_compact(self) -> None:
-        previous = self.log.snapshot
-        super().on_compact()
-        self.log = self.log.compact(replace(self.log.snapshot, machine=previous.machine))
 
 
 def _restart_without_seats(s: ClauseScript) -> None:
@@ -57,14 +46,6 @@ def _s2_takes_over(s: ClauseScript) -> None:
     )
 
 
-class CutsTheWholeLog(Server):
-    """Lets a snapshot replace all its entries, although its state machine has only the applied ones."""
-
-    def on_compact(self) -> None:
-        self.commit_index = self.last_applied = self.log.last_index
-        super().on_compact()
-
-
 def _cut_an_unapplied_order(s: ClauseScript) -> None:
     s.column = Column.OWNER  # `begin` would hide entry 1, and with it the snapshot of the run with the whole rule
     moments.ben_buys_without_s3(s)
@@ -82,16 +63,6 @@ def _cut_an_unapplied_order(s: ClauseScript) -> None:
         ),
     )
     _s2_takes_over(s)
-
-
-class StampsItsCurrentTerm(Server):
-    """Gives a snapshot its current term, instead of the term of the last entry in it."""
-
-    def on_compact(self) -> None:
-        previous = self.log.snapshot
-        super().on_compact()
-        if self.log.snapshot is not previous:
-            self.log = self.log.compact(replace(self.log.snapshot, last_included_term=self.current_term))
 
 
 def _look_newer(s: ClauseScript) -> None:
@@ -113,17 +84,6 @@ def _look_newer(s: ClauseScript) -> None:
     )
     s.restart("S2")
     moments.s3_asks_s2(s, struck="S1 and S2 lose power. S2 comes back, elects S3, and copies its log.")
-
-
-class KeepsTheFirstList(Server):
-    """Puts no new list of servers into a snapshot."""
-
-    def on_compact(self) -> None:
-        previous = self.log.snapshot
-        super().on_compact()
-        self.log = self.log.compact(replace(self.log.snapshot, configuration=previous.configuration))
-        if isinstance(self.role, Leader):
-            self.adopt_configuration()
 
 
 def _forget_the_new_servers(s: ClauseScript) -> None:
@@ -154,14 +114,6 @@ def _forget_the_new_servers(s: ClauseScript) -> None:
     moments.cleo_buys(
         s.elect("S2", "S3"), "S2", struck="S2 and S3 are a majority of the new list, and have elected S2."
     )
-
-
-class SavesTheLatestList(Server):
-    """Puts the latest list of servers into a snapshot, even if that comes from a later entry."""
-
-    def on_compact(self) -> None:
-        super().on_compact()
-        self.log = self.log.compact(replace(self.log.snapshot, configuration=self.log.configuration))
 
 
 def _save_an_uncommitted_list(s: ClauseScript) -> None:
@@ -207,36 +159,28 @@ def _save_an_uncommitted_list(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="the state machine",
-        words="the state machine",
-        struck=LeavesOutTheSeats,
+        **clause_text("Take a snapshot: the state machine"),
         script=_restart_without_seats,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a snapshot lacks the seats",
         reason="A server cannot replay entries that it has deleted, so the snapshot must contain their result.",
     ),
     Clause(
-        name="only applied entries",
-        words="only applied entries",
-        struck=CutsTheWholeLog,
+        **clause_text("Take a snapshot: only applied entries"),
         script=_cut_an_unapplied_order,
         harm=UsualHarm.SOLD_TWICE,
         condition="If unapplied entries are cut",
         reason="The server treats everything up to the snapshot’s index as applied, so it skips those orders.",
     ),
     Clause(
-        name="the last term",
-        words="and term",
-        struck=StampsItsCurrentTerm,
+        **clause_text("Take a snapshot: the last term"),
         script=_look_newer,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a snapshot has a later term",
         reason="A snapshot can stand for the last entry. With a later term, an outdated log wins an election.",
     ),
     Clause(
-        name="the list of servers",
-        words="the list of servers",
-        struck=KeepsTheFirstList,
+        **clause_text("Take a snapshot: the list of servers"),
         start=partial(open_shop, servers=1),
         script=_forget_the_new_servers,
         harm=UsualHarm.SOLD_TWICE,
@@ -244,13 +188,10 @@ CLAUSES = (
         reason="The server falls back on the list that it started with, and takes too few servers for a majority.",
     ),
     Clause(
-        name="the list at that entry",
-        words="at that entry",
-        struck=SavesTheLatestList,
+        **clause_text("Take a snapshot: the list at that entry"),
         script=_save_an_uncommitted_list,
         harm=UsualHarm.CLOSED,
         condition="If a snapshot has a later list",
         reason="The server keeps a list that was never committed. In other runs, that can also lose a sale.",
-        protects="Leader Completeness",
     ),
 )

@@ -1,12 +1,9 @@
 """The clauses of "Joint consensus". Each script asks S1 for five voters, just after S2 and S3 have been cut off."""
 
-from dataclasses import replace
-
-from raft_lab.raft import Configuration, Server
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.lesson_04.growing import FIVE, ROWS, THREE, s2_sells_to_cleo
 from raft_lab.sim.clauses.script import JOINT, MERGED, ClauseScript, Count, PanelCaption
-from raft_lab.sim.scenarios.membership import SwitchesAtOnce, ready_to_grow
+from raft_lab.sim.scenarios.membership import ready_to_grow
 
 
 def _ask_for_five_voters(s: ClauseScript) -> PanelCaption:
@@ -70,15 +67,6 @@ def _count_all_together(s: ClauseScript) -> None:
     s2_sells_to_cleo(s)
 
 
-class AppendsBothAtOnce(Server):
-    """Appends the new list right after the joint entry."""
-
-    def append_configuration(self, configuration: Configuration) -> None:
-        super().append_configuration(configuration)
-        if configuration.is_joint:
-            super().append_configuration(replace(configuration, old=frozenset()))
-
-
 def _do_not_wait(s: ClauseScript) -> None:
     s.moment(
         _ask_for_five_voters(s),
@@ -94,9 +82,7 @@ def _do_not_wait(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="both lists",
-        words="first appends both lists",
-        struck=SwitchesAtOnce,
+        **clause_text("Joint consensus: both lists"),
         start=ready_to_grow,
         script=_switch_directly,
         harm=UsualHarm.SOLD_TWICE,
@@ -104,9 +90,7 @@ CLAUSES = (
         reason="A majority of the old list and a majority of the new one need not share a server.",
     ),
     Clause(
-        name="each list",
-        words="a majority of each list",
-        struck="separate majorities",
+        **clause_text("Joint consensus: each list"),
         start=ready_to_grow,
         script=_count_all_together,
         harm=UsualHarm.SOLD_TWICE,
@@ -114,9 +98,7 @@ CLAUSES = (
         reason="Servers without the joint entry can still elect a leader, unless a majority of the old list has it.",
     ),
     Clause(
-        name="waiting for the commit",
-        words="Once the entry is committed",
-        struck=AppendsBothAtOnce,
+        **clause_text("Joint consensus: waiting for the commit"),
         start=ready_to_grow,
         script=_do_not_wait,
         harm=UsualHarm.SOLD_TWICE,

@@ -1,31 +1,9 @@
 """The clauses of "The latest list counts"."""
 
-from dataclasses import astuple
-from typing import ClassVar
-
-from raft_lab.raft import AppendEntries, Configuration, Server
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.lesson_04.growing import FIVE, ROWS, THREE
 from raft_lab.sim.clauses.script import JOINT, ClauseScript, Count, PanelCaption
 from raft_lab.sim.scenarios.membership import ready_to_grow
-
-_STATES_SHOW_THE_LOG = (
-    "Without this clause, a server may count by another list than the latest in its log. The lab's picture and "
-    "State.configuration still show that latest one."
-)
-
-
-class WaitsForTheCommit(Server):
-    """Uses a list only once it knows that its entry is committed, as it does with an order."""
-
-    @property
-    def configuration(self) -> Configuration:
-        """The latest configuration that is known to be committed."""
-        return self.log.configuration_at(min(self.commit_index, self.log.last_index))
-
-    def apply_committed(self) -> None:
-        super().apply_committed()
-        self.adopt_configuration()  # a leader's peers change now
 
 
 def _forget_the_commit(s: ClauseScript) -> None:
@@ -70,30 +48,6 @@ def _forget_the_commit(s: ClauseScript) -> None:
             count=Count("Cleo", ("old",)),
         ),
     )
-
-
-class NeverGoesBack(Server):
-    """Goes on using a list whose entry has been overwritten, until its log gets another list."""
-
-    durable: ClassVar = {"overwritten_list": None}
-    overwritten_list: tuple[frozenset[str], ...] | None  # a configuration's fields, which a saved run can hold
-
-    @property
-    def configuration(self) -> Configuration:
-        """The configuration that the server has stored last, even if its log has lost it."""
-        return Configuration(*self.overwritten_list) if self.overwritten_list else self.log.configuration
-
-    def store_entries(self, m: AppendEntries) -> None:
-        before = self.log
-        super().store_entries(m)
-        if self.log.configuration_index < before.configuration_index:
-            self.overwritten_list = astuple(before.configuration)
-        elif self.log.configuration != before.configuration:
-            self.overwritten_list = None
-
-    def append_configuration(self, configuration: Configuration) -> None:
-        self.overwritten_list = None
-        super().append_configuration(configuration)
 
 
 def _overwrite_the_change(s: ClauseScript) -> None:
@@ -142,26 +96,19 @@ def _overwrite_the_change(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="committed or not",
-        words="committed or not",
-        struck=WaitsForTheCommit,
+        **clause_text("The latest list counts: committed or not"),
         start=ready_to_grow,
         script=_forget_the_commit,
         harm=UsualHarm.SOLD_TWICE,
         condition="If a list counts only once it is committed",
         reason="A commit proves that a majority has stored the entry, but not that it knows of the commit.",
-        caveat=_STATES_SHOW_THE_LOG,
     ),
     Clause(
-        name="going back",
-        words="it goes back to the one before",
-        struck=NeverGoesBack,
+        **clause_text("The latest list counts: going back"),
         start=ready_to_grow,
         script=_overwrite_the_change,
         harm=UsualHarm.CLOSED,
         condition="If a server keeps an overwritten list",
         reason="That change never happened, so its new servers may never be there to vote.",
-        protects="Leader Completeness",
-        caveat=_STATES_SHOW_THE_LOG,
     ),
 )

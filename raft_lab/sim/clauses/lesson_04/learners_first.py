@@ -2,20 +2,13 @@
 
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.lesson_04.growing import THREE
 from raft_lab.sim.clauses.script import JOINT, SEAT, ClauseScript, Count, PanelCaption
 from raft_lab.sim.scenarios.director import committed
 
 _NEWCOMERS = frozenset({"S4", "S5", "S6"})
 _USUAL_WAIT_MS = 60  # the old servers have stored an order by then
-
-
-class PromotesAtOnce(Server):
-    """Gives a vote even to an empty server."""
-
-    def has_caught_up(self, _server: str) -> bool:
-        return True
 
 
 def _shop_with_ten_sales(server: type[Server]) -> Cluster:
@@ -80,9 +73,7 @@ def _add_three_empty_voters(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="catching up",
-        words="only when it has caught up",
-        struck=PromotesAtOnce,
+        **clause_text("Learners first: catching up"),
         start=_shop_with_ten_sales,
         script=_add_three_empty_voters,
         harm=UsualHarm.LONG_WAIT,

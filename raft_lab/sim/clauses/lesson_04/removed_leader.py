@@ -1,27 +1,16 @@
 """The clauses of "A removed leader"."""
 
-from collections.abc import Callable
 from functools import partial
 
-from raft_lab.raft import Leader, Server
-from raft_lab.raft.state import Follower
+from raft_lab.raft import Server
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.lesson_04.growing import FOUR, THREE
 from raft_lab.sim.clauses.script import JOINT, SEAT, ClauseScript, Count, PanelCaption
 from raft_lab.sim.scenarios.director import committed, led_by_s1
 
 _NEW_THREE = frozenset({"S4", "S5", "S6"})
 _SEED_AT_WHICH_AN_OLD_SERVER_WINS = 1
-
-
-class LeavesAtOnce(Server):
-    """Steps down as soon as it has appended a list on which it does not vote."""
-
-    def replicate(self) -> None:
-        if isinstance(self.role, Leader) and not self.configuration.is_voter(self.id):
-            self.role = Follower()
-        super().replicate()
 
 
 def _with_three_learners(server: type[Server]) -> Cluster:
@@ -87,17 +76,6 @@ def _replace_all_three(s: ClauseScript) -> None:
     )
 
 
-class CountsItself(Server):
-    """Counts its own copy towards the majority of a list on which it does not vote."""
-
-    def quorum_min(self, value: Callable[[str], int]) -> int:
-        voters = self.configuration.voters
-        if self.configuration.is_voter(self.id) or self.configuration.is_joint:
-            return super().quorum_min(value)
-        majority = len(voters) // 2 + 1
-        return sorted(map(value, voters | {self.id}), reverse=True)[majority - 1]
-
-
 def _remove_s1(s: ClauseScript) -> None:
     s.attempt("reconfigure", remove={"S1"}).ask("S1", "S2").ask("S1", "S3")
     s.begin("S1 S2 S3 S4", {"new": FOUR - {"S1"}})
@@ -150,21 +128,17 @@ def _remove_s1(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="leading until the commit",
-        words="leads until that list is committed",
-        struck=LeavesAtOnce,
+        **clause_text("A removed leader: leading until the commit"),
         start=_with_three_learners,
         script=_replace_all_three,
         harm=UsualHarm.LONG_WAIT,
         condition="If the leader steps down at once",
         reason="Until the new list is committed, old servers can win. Each turn stops sales for an election timeout. "
         "We staged one such turn.",
-        setting=("leader stickiness", "check-quorum"),  # or the removed servers would unseat the new leader later
+        setting=("leader stickiness", "check-quorum"),
     ),
     Clause(
-        name="not counting itself",
-        words="without counting itself",
-        struck=CountsItself,
+        **clause_text("A removed leader: not counting itself"),
         start=partial(led_by_s1, 4),
         script=_remove_s1,
         harm=UsualHarm.SOLD_TWICE,

@@ -1,25 +1,12 @@
 """The clauses of "Single-server changes". Each keeps lists that compete from differing by two voters."""
 
-from dataclasses import replace
-
 from raft_lab.raft import Server
-from raft_lab.raft.reconfiguration import NO_COMMIT_IN_TERM
-from raft_lab.raft.state import ChangeConfiguration
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.lesson_04.growing import FIVE, FOUR, ROWS, THREE, s2_sells_to_cleo
 from raft_lab.sim.clauses.script import ClauseScript, Count, PanelCaption
 from raft_lab.sim.scenarios.director import committed, led_by_s1
 from raft_lab.sim.scenarios.membership import ready_to_grow
-
-
-class ChangesSeveralVoters(Server):
-    """Accepts a change without joint consensus, however many voters it adds or removes."""
-
-    def refuses_change(self, wanted: ChangeConfiguration) -> str:
-        if wanted.single and self.last_change_is_done() and not self.may_change_one():
-            return NO_COMMIT_IN_TERM
-        return super().refuses_change(replace(wanted, single=False))
 
 
 def _add_two_voters(s: ClauseScript) -> None:
@@ -146,9 +133,7 @@ def _two_leaders_change_one_each(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="one voter",
-        words="only one voter at a time",
-        struck=ChangesSeveralVoters,
+        **clause_text("Single-server changes: one voter"),
         start=ready_to_grow,
         script=_add_two_voters,
         harm=UsualHarm.SOLD_TWICE,
@@ -156,9 +141,7 @@ CLAUSES = (
         reason="Two of the old three and three of the new five can be five different servers.",
     ),
     Clause(
-        name="the previous change",
-        words="the previous change is committed",
-        struck="one change at a time",
+        **clause_text("Single-server changes: the previous change"),
         start=ready_to_grow,
         script=_add_one_and_another,
         harm=UsualHarm.SOLD_TWICE,
@@ -166,9 +149,7 @@ CLAUSES = (
         reason="S1 may add S5 only once S2 or S3 has the first change. Then the old list can elect nobody.",
     ),
     Clause(
-        name="an entry of its own term",
-        words="an entry of its own term",
-        struck="own-term commit before a single-server change",
+        **clause_text("Single-server changes: an entry of its own term"),
         start=_four_voters_and_a_learner,
         script=_two_leaders_change_one_each,
         harm=UsualHarm.SOLD_TWICE,

@@ -2,8 +2,7 @@
 
 from functools import partial
 
-from raft_lab.raft import Message, Server
-from raft_lab.sim.clauses.clause import Clause, UsualHarm
+from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
 from raft_lab.sim.clauses.lesson_01.check_quorum import TWO_TIMEOUTS_MS
 from raft_lab.sim.clauses.lesson_04.growing import THREE
 from raft_lab.sim.clauses.script import JOINT, ClauseScript, PanelCaption
@@ -73,16 +72,6 @@ def _unseat_two_leaders(s: ClauseScript) -> None:
     )
 
 
-class AdoptsTheTerm(Server):
-    """Gives no vote while it has a leader, but still adopts the candidate's term."""
-
-    def ignores(self, m: Message) -> bool:
-        is_ignored = super().ignores(m)
-        if is_ignored:
-            self.observe_term(m)
-        return is_ignored
-
-
 def _unseat_without_a_vote(s: ClauseScript) -> None:
     _remove_s3_and_let_it_ask(s, "S1 and S2 give S3 no vote. But they adopt its term 2, so S1 steps down.")
     s.moment(
@@ -144,9 +133,7 @@ def _reach_only_s2(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="ignoring vote requests",
-        words="ignores vote requests",
-        struck="leader stickiness",
+        **clause_text("Leader stickiness: ignoring vote requests"),
         start=partial(led_by_s1, 3),
         script=_unseat_two_leaders,
         harm=UsualHarm.LONG_WAIT,
@@ -156,28 +143,22 @@ CLAUSES = (
         setting=_WHOLE_RULE,
     ),
     Clause(
-        name="keeping its term",
-        words="does not even adopt their term",
-        struck=AdoptsTheTerm,
+        **clause_text("Leader stickiness: keeping its term"),
         start=partial(led_by_s1, 3),
         script=_unseat_without_a_vote,
         harm=UsualHarm.LONG_WAIT,
         condition="If servers only refuse their votes",
         reason="A candidate need not win to do harm. Its higher term alone makes the leader step down. "
         "We staged Ben’s arrival for that moment.",
-        needs=("leader stickiness",),
         setting=_WHOLE_RULE,
     ),
     Clause(
-        name="check-quorum",
-        words="only together with check-quorum",
-        struck="check-quorum",
+        **clause_text("Leader stickiness: check-quorum"),
         start=partial(led_by_s1, 5),
         script=_reach_only_s2,
         harm=UsualHarm.CLOSED,
         condition="Without check-quorum",
         reason="With it, a leader that has lost its majority steps down, and its last followers vote again.",
-        needs=("leader stickiness",),
         setting=_WHOLE_RULE,
     ),
 )

@@ -1,11 +1,7 @@
 """The clauses of "Sessions expire". A session lasts 60 idle seconds, which the scripts skip without heartbeats."""
 
-from dataclasses import replace
-from typing import Any
-
-from raft_lab.raft import Command, Server
 from raft_lab.raft.clients import EXPIRED
-from raft_lab.sim.clauses.clause import SOLD_TWICE, Clause
+from raft_lab.sim.clauses.clause import SOLD_TWICE, Clause, clause_text
 from raft_lab.sim.clauses.lesson_05.ordering import (
     EXTRA_SEAT,
     dan_orders,
@@ -15,14 +11,6 @@ from raft_lab.sim.clauses.lesson_05.ordering import (
     s3_takes_over,
 )
 from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
-from raft_lab.sim.shop.harms import PAID_TWICE, TWO_TICKETS
-
-
-class ExpiresByItsOwnClock(Server):
-    """Takes the time at which it applies a command for that command's time."""
-
-    def _log_time(self, _command: Command) -> int:
-        return self.now
 
 
 def _apply_two_seconds_later(s: ClauseScript) -> None:
@@ -57,15 +45,6 @@ def _apply_two_seconds_later(s: ClauseScript) -> None:
     s3_takes_over(s)
 
 
-class ReopensSessions(Server):
-    """Opens a new session for a command whose session it does not know."""
-
-    def apply_command(self, command: Command) -> Any:
-        if command.client:
-            super().apply_command(replace(command, seq=0))  # this leaves a session alone that is still open
-        return super().apply_command(command)
-
-
 def _retry_after_a_minute(s: ClauseScript) -> None:
     lose_his_reply(s)
     s.cluster.stall(seconds=61)
@@ -91,23 +70,16 @@ def _retry_after_a_minute(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="by the log alone",
-        words="from the log alone",
-        struck=ExpiresByItsOwnClock,
+        **clause_text("Sessions expire: by the log alone"),
         script=_apply_two_seconds_later,
         harm=SOLD_TWICE,
-        protects=TWO_TICKETS,
-        caveat="Each state machine then notes another time, so “State Is the Fold” breaks even without a session.",
         condition="If each server uses its own clock",
         reason="Servers apply an entry at different times, so they would treat the same entry differently.",
     ),
     Clause(
-        name="unknown sessions",
-        words="refuse a command",
-        struck=ReopensSessions,
+        **clause_text("Sessions expire: unknown sessions"),
         script=_retry_after_a_minute,
         harm=EXTRA_SEAT,
-        protects=PAID_TWICE,
         condition="If an order can open a session",
         reason="Without the row, a server cannot tell a retry from a new order.",
     ),

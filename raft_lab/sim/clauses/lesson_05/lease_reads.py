@@ -1,20 +1,14 @@
 """The clauses of "Lease reads"."""
 
-from dataclasses import replace
 from functools import partial
 
-from raft_lab.base.values import NEVER
-from raft_lab.raft import Message, Server
-from raft_lab.raft.messages import AppendEntriesReply, InstallSnapshotReply
-from raft_lab.raft.state import Follower, Leader, Progress
+from raft_lab.raft.state import Follower
 from raft_lab.sim import Cluster, Timing
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.changes import Line
-from raft_lab.sim.clauses.clause import Clause, OwnHarm, new_shop
+from raft_lab.sim.clauses.clause import Clause, OwnHarm, clause_text, new_shop
 from raft_lab.sim.clauses.lesson_05.lease_times import show_the_lease
 from raft_lab.sim.clauses.lesson_05.reading import STALE_READ, judge_her_answer
 from raft_lab.sim.clauses.script import SEAT, ClauseScript, Column, PanelCaption
-from raft_lab.sim.shop.harms import TOLD_FREE
 from raft_lab.sim.shop.orders import FREE
 
 _AFTER_THE_PROMISE_MS = 160
@@ -23,7 +17,6 @@ _DURING_THE_PROMISE_MS = 60
 _lease_clause = partial(
     Clause,
     harm=STALE_READ,
-    protects=TOLD_FREE,
     setting=("leader stickiness", "check-quorum"),
     caveat='This matters only for reads with how="lease", which need “leader stickiness”.',
 )
@@ -69,13 +62,6 @@ def _mia_asks(s: ClauseScript, *, whole: str, struck: str) -> None:
     judge_her_answer(s, whole=whole, struck=struck)
 
 
-class NeverUsesItsLease(Server):
-    """Sends a round of heartbeats for every read."""
-
-    def may_use_lease(self) -> bool:
-        return False
-
-
 def _wait_for_a_round(s: ClauseScript) -> None:
     _s1_has_a_lease(s)
     asked_ms = s.cluster.time_ms
@@ -106,13 +92,6 @@ def _wait_for_a_round(s: ClauseScript) -> None:
     )
 
 
-class UsesItsLeaseAtOnce(Server):
-    """Uses a lease before it has committed an entry of its own term."""
-
-    def may_use_lease(self) -> bool:
-        return self.is_sticky() and self.has_lease()
-
-
 def _ask_a_new_leader(s: ClauseScript) -> None:
     moments.ben_buys_without_s3(s.begin(column=Column.OWNER))
     _let_the_promises_end(s.crash("S1"), "S2", "S3")
@@ -135,13 +114,6 @@ def _ask_a_new_leader(s: ClauseScript) -> None:
     )
 
 
-class CountsFromTheReply(Server):
-    """Counts its lease from the arrival of a reply."""
-
-    def hear(self, m: AppendEntriesReply | InstallSnapshotReply) -> Progress | None:
-        return super().hear(m if m.sent_at == NEVER else replace(m, sent_at=self.now))
-
-
 def _count_from_a_slow_reply(s: ClauseScript) -> None:
     show_the_lease(s.begin(column=Column.OWNER)).attempt("heartbeat", "S1").deliver("S1", "S2").hold("S2", "S1")
     s.moment(
@@ -160,12 +132,6 @@ def _count_from_a_slow_reply(s: ClauseScript) -> None:
         struck="The slow reply arrives, and S1 starts a new lease. Then she asks S1.",
         cause={"S1": "counts from reply"},
     )
-
-
-class OutlastsThePromises(Server):
-    """Has a lease of twice the usual minimum election timeout."""
-
-    lease_us = 300_000
 
 
 def _use_a_long_lease(s: ClauseScript, struck_reason: str = "She asks S1, whose lease lasts 300 ms.") -> None:
@@ -211,28 +177,9 @@ def _s3_asks_early(s: ClauseScript, event: str, struck_reason: str) -> None:
     )
 
 
-class ForgetsItsPromise(Server):
-    """Votes right after a restart."""
-
-    def on_restart(self) -> None:
-        super().on_restart()
-        if isinstance(self.role, Follower):
-            self.role = replace(self.role, in_touch=False)
-
-
 def _restart_and_vote(s: ClauseScript) -> None:
     _only_s2_promises(s)
     _s3_asks_early(s.tear("S1").restart("S2"), "restarts", "Its promise was only in memory. S3 sells to Ben at once.")
-
-
-class PromisesForOneTerm(Server):
-    """Ends its promise when it hears of a higher term."""
-
-    def observe_term(self, m: Message) -> None:
-        term = self.current_term
-        super().observe_term(m)
-        if self.current_term > term and isinstance(self.role, Follower):
-            self.role = replace(self.role, in_touch=False)
 
 
 def _hear_of_a_term_and_vote(s: ClauseScript) -> None:
@@ -242,15 +189,6 @@ def _hear_of_a_term_and_vote(s: ClauseScript) -> None:
     _s3_asks_early(
         s, "hears of term 2", "A late reply from S3 says “term 2”. S2 drops its promise, and S3 wins term 3 and sells."
     )
-
-
-class KeepsLeaseInATransfer(Server):
-    """Goes on using its lease after it has sent TimeoutNow."""
-
-    def hand_over_when_ready(self) -> None:
-        super().hand_over_when_ready()
-        if isinstance(self.role, Leader):
-            self.role = replace(self.role, asked_over=False)
 
 
 def _hand_over(s: ClauseScript) -> None:
@@ -273,69 +211,51 @@ def _hand_over(s: ClauseScript) -> None:
 
 CLAUSES = (
     _lease_clause(
-        name="answering from memory",
-        words="may answer from memory",
-        struck=NeverUsesItsLease,
+        **clause_text("Lease reads: answering from memory"),
         script=_wait_for_a_round,
         harm=OwnHarm("Mia waits {} ms for her answer", "Mia has her answer at once"),
-        protects="",
         condition="Without a lease",
         reason="Reads stay correct. A lease only saves their round of heartbeats.",
     ),
     _lease_clause(
-        name="an entry of its own term",
-        words="has committed an entry of its own term",
-        struck=UsesItsLeaseAtOnce,
+        **clause_text("Lease reads: an entry of its own term"),
         script=_ask_a_new_leader,
         condition="If a new leader does not wait",
         reason="Promises keep rivals out from now on. They say nothing about earlier sales.",
     ),
     _lease_clause(
-        name="counting from the sending",
-        words="from the sending",
-        struck=CountsFromTheReply,
+        **clause_text("Lease reads: counting from the sending"),
         script=_count_from_a_slow_reply,
         condition="If it counts from the reply",
         reason="A promise can end before a slow reply arrives. But it cannot begin before the heartbeat is sent.",
     ),
     _lease_clause(
-        name="ending in time",
-        words="ends before their promises",
-        struck=OutlastsThePromises,
-        caveat='With this switch off, a lease for reads with how="lease" lasts 300 ms, whatever the timeouts are.',
+        **clause_text("Lease reads: ending in time"),
         script=_use_a_long_lease,
         condition="If the lease lasts longer",
         reason="Once the promises have ended, a rival can win and sell.",
     ),
     _lease_clause(
-        name="surviving a restart",
-        words="a restart",
-        struck=ForgetsItsPromise,
+        **clause_text("Lease reads: surviving a restart"),
         script=_restart_and_vote,
         condition="If a restart ends a promise",
         reason="A restarted server cannot know what it has just promised, so it must not vote for 150 ms.",
     ),
     _lease_clause(
-        name="surviving a new term",
-        words="a new term",
-        struck=PromisesForOneTerm,
+        **clause_text("Lease reads: surviving a new term"),
         start=new_shop,
         script=_hear_of_a_term_and_vote,
         condition="If a new term ends a promise",
         reason="The follower no longer follows the old leader, but that leader does not know it.",
     ),
     _lease_clause(
-        name="ending at a transfer",
-        words="must end the lease",
-        struck=KeepsLeaseInATransfer,
+        **clause_text("Lease reads: ending at a transfer"),
         script=_hand_over,
         condition="If a transfer keeps the lease",
         reason="After TimeoutNow, the successor can win at once, in spite of all promises.",
     ),
     _lease_clause(
-        name="equal clock speeds",
-        words="at nearly the same speed",
-        struck=Line("Timing()", 'Timing(speeds={"S1": 0.5})', "In a cluster’s timing:"),
+        **clause_text("Lease reads: equal clock speeds"),
         script=_use_a_slow_clock,
         condition="If the leader’s clock is slow",
         reason="Each server measures time on its own clock, so the lease outlasts the promises.",

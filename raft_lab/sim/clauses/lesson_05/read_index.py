@@ -1,15 +1,9 @@
 """The clauses of "ReadIndex". "It has applied its log" has no strip, because our servers never lag behind."""
 
-from dataclasses import replace
-
-from raft_lab.raft import Server
-from raft_lab.raft.messages import AppendEntriesReply, InstallSnapshotReply
-from raft_lab.raft.state import Leader, Progress
 from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause
+from raft_lab.sim.clauses.clause import Clause, clause_text
 from raft_lab.sim.clauses.lesson_05.reading import STALE_READ, judge_her_answer
 from raft_lab.sim.clauses.script import SEAT, ClauseScript, Column, PanelCaption
-from raft_lab.sim.shop.harms import TOLD_FREE
 
 
 def _s1_leads(s: ClauseScript) -> None:
@@ -56,13 +50,6 @@ def _ask_a_new_leader(s: ClauseScript) -> None:
     )
 
 
-class CountsAnyRound(Server):
-    """Takes every reply for one to its latest round of heartbeats."""
-
-    def hear(self, m: AppendEntriesReply | InstallSnapshotReply) -> Progress | None:
-        return super().hear(replace(m, round=self.role.round) if isinstance(self.role, Leader) else m)
-
-
 def _count_a_slow_reply(s: ClauseScript) -> None:
     s.begin(column=Column.OWNER).attempt("heartbeat", "S1").deliver("S1", "S2").hold("S2", "S1")
     s.moment(
@@ -87,30 +74,23 @@ def _count_a_slow_reply(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="a round of heartbeats",
-        words="a majority has replied in its term",
-        struck="read-index round",
+        **clause_text("ReadIndex: a round of heartbeats"),
         script=_ask_a_replaced_leader,
         harm=STALE_READ,
         condition="If a leader asks nobody",
         reason="A leader that is cut off cannot commit, but nothing stops it from answering.",
     ),
     Clause(
-        name="an entry of its own term",
-        words="first commits an entry of its own term",
-        struck="own-term commit before a read",
+        **clause_text("ReadIndex: an entry of its own term"),
         script=_ask_a_new_leader,
         harm=STALE_READ,
         condition="If a new leader does not wait",
         reason="It has every committed entry, but does not yet know which they are.",
     ),
     Clause(
-        name="a new round",
-        words="sent after the read arrived",
-        struck=CountsAnyRound,
+        **clause_text("ReadIndex: a new round"),
         script=_count_a_slow_reply,
         harm=STALE_READ,
-        protects=TOLD_FREE,
         condition="If any reply counts",
         reason="A reply describes the moment when it was sent, and an election can have come after that.",
     ),

@@ -1,14 +1,7 @@
 """The clauses of "Sessions"."""
 
-from dataclasses import replace
-from typing import Any
-
-from raft_lab.base.values import FrozenMap
-from raft_lab.raft import Command, Server
 from raft_lab.raft.clients import ANSWERED
-from raft_lab.raft.machine import Machine, Session
-from raft_lab.raft.state import Leader
-from raft_lab.sim.clauses.clause import SOLD_TWICE, Clause, OwnHarm
+from raft_lab.sim.clauses.clause import SOLD_TWICE, Clause, OwnHarm, clause_text
 from raft_lab.sim.clauses.lesson_05.ordering import (
     EXTRA_SEAT,
     dan_orders,
@@ -18,7 +11,6 @@ from raft_lab.sim.clauses.lesson_05.ordering import (
     s3_takes_over,
 )
 from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
-from raft_lab.sim.shop.harms import PAID_TWICE, TWO_TICKETS
 
 
 def _retry(s: ClauseScript) -> None:
@@ -55,15 +47,6 @@ def _execute_the_retry(s: ClauseScript) -> None:
     )
 
 
-class OnlyLeadersRemember(Server):
-    """Notes a command's number only if it is the leader when it applies that command."""
-
-    def remember(self, machine: Machine, command: Command, reply: Any) -> Machine:
-        if isinstance(self.role, Leader):
-            return super().remember(machine, command, reply)
-        return super().remember(machine, replace(command, seq=0), None)
-
-
 def _retry_at_another_leader(s: ClauseScript) -> None:
     lose_his_reply(s)
     s.restart("S2").elect("S3", "S2").heartbeat("S3").heartbeat("S3")
@@ -88,13 +71,6 @@ def _retry_at_another_leader(s: ClauseScript) -> None:
     )
 
 
-class StoresNoReply(Server):
-    """Remembers a command's number, but not its reply."""
-
-    def remember(self, machine: Machine, command: Command, reply: Any) -> Machine:
-        return super().remember(machine, command, ANSWERED if command.seq else reply)
-
-
 def _say_only_done(s: ClauseScript) -> None:
     _retry(s)
     s.judge(is_harmed=his_seats(s, "S2") == 1 and not s.has_ticket("Dan"))
@@ -106,13 +82,6 @@ def _say_only_done(s: ClauseScript) -> None:
             fact=s.answer_to("Dan") == ANSWERED,
         ),
     )
-
-
-class ExecutesOlderNumbers(Server):
-    """Skips only a repeat of a client's latest number."""
-
-    def was_applied(self, session: Session, command: Command) -> bool:
-        return command.seq == session.seq
 
 
 def _deliver_a_slow_copy(s: ClauseScript) -> None:
@@ -141,15 +110,6 @@ def _deliver_a_slow_copy(s: ClauseScript) -> None:
             fact=s.is_harmed,
         ),
     )
-
-
-class LeavesOutTheSessions(Server):
-    """Takes snapshots without the table of sessions."""
-
-    def on_compact(self) -> None:
-        super().on_compact()
-        snapshot = self.log.snapshot
-        self.log = self.log.compact(replace(snapshot, machine=replace(snapshot.machine, sessions=FrozenMap())))
 
 
 def _restart_without_sessions(s: ClauseScript) -> None:
@@ -183,50 +143,37 @@ def _restart_without_sessions(s: ClauseScript) -> None:
 
 CLAUSES = (
     Clause(
-        name="no second execution",
-        words="without executing the command",
-        struck="session de-duplication",
+        **clause_text("Sessions: no second execution"),
         script=_execute_the_retry,
         harm=EXTRA_SEAT,
         condition="If a retry is executed",
         reason="To Raft, a retry is just another command. Only its number shows that it is no new order.",
     ),
     Clause(
-        name="on every server",
-        words="Every server's state machine",
-        struck=OnlyLeadersRemember,
+        **clause_text("Sessions: on every server"),
         script=_retry_at_another_leader,
         harm=EXTRA_SEAT,
-        protects=PAID_TWICE,
         condition="If only the leader has the table",
         reason="A retry often goes to a later leader, so every server needs the row.",
     ),
     Clause(
-        name="storing the reply",
-        words="and its reply",
-        struck=StoresNoReply,
+        **clause_text("Sessions: storing the reply"),
         script=_say_only_done,
         harm=OwnHarm("Dan pays, but gets no ticket", "Dan gets his ticket"),
         condition="If no reply is stored",
         reason="He retries because he never got the first reply. “Already done” does not say which seat is his.",
     ),
     Clause(
-        name="older numbers",
-        words="never executes an older number",
-        struck=ExecutesOlderNumbers,
+        **clause_text("Sessions: older numbers"),
         script=_deliver_a_slow_copy,
         harm=EXTRA_SEAT,
-        protects=PAID_TWICE,
         condition="If older numbers are executed",
         reason="A slow copy of an order can arrive after the client’s next order.",
     ),
     Clause(
-        name="in snapshots",
-        words="Snapshots include this table",
-        struck=LeavesOutTheSessions,
+        **clause_text("Sessions: in snapshots"),
         script=_restart_without_sessions,
         harm=SOLD_TWICE,
-        protects=TWO_TICKETS,
         condition="If a snapshot lacks the sessions",
         reason="A server that loads it treats later orders differently from the others.",
     ),

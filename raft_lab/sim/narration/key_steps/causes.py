@@ -3,11 +3,12 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from raft_lab.raft import Candidate, Leader, Server, State, messages as rpc, with_rules
+from raft_lab.raft import Candidate, Leader, Server, State, messages as rpc
 from raft_lab.raft.state import Applied, ReadDone
 from raft_lab.sim import actions
 from raft_lab.sim.narration.key_steps.episodes import at_server
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.tape import Step
 from raft_lab.sim.world import Transition
 

@@ -11,7 +11,7 @@ from raft_lab.sim.narration.captions.choice import Caption
 from raft_lab.sim.narration.key_steps.causes import departs_from_raft, influences, turns_of
 from raft_lab.sim.narration.key_steps.episodes import Episode, Kind, at_server, election_of, episodes_of
 from raft_lab.sim.narration.key_steps.summaries import caption_for
-from raft_lab.sim.shop.harms import PROMISES
+from raft_lab.sim.shop.promises import PROMISES
 from raft_lab.sim.tape import Step
 
 FEWEST = 3  # details are told only while there are fewer key steps than this

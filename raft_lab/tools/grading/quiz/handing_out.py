@@ -20,7 +20,7 @@ from raft_lab.base.files import refuse_to_replace, refuse_unwritable, write_whol
 from raft_lab.course.quiz.codes import PLACES, PuzzleCode, codes_in, task_name, title_of
 from raft_lab.game.personal.kinds import TOPICS
 from raft_lab.game.personal.making import PuzzleMaker, Solved
-from raft_lab.sim.clauses import catalogue
+from raft_lab.sim.switches.names import title_of as title_of_rule
 from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.classroom.tables import as_csv
 from raft_lab.tools.grading.quiz.answers import answer_in
@@ -186,6 +186,6 @@ def _key_rows(sheets: list[Sheet]) -> Iterator[list[str]]:
     for own in sheets:
         for place, (puzzle, solution, odds) in zip(PLACES, own.puzzles, strict=True):
             level = puzzle.level(title_of(place))
-            rule = catalogue.title_of(level.missing_rule.name) if level.missing_rule else "none"
+            rule = title_of_rule(level.missing_rule.name) if level.missing_rule else "none"
             words = [rule, level.words.start, level.goal.text, solution, f"1 in {round(1 / odds)}"]
             yield [own.student, task_name(place), *words]

@@ -7,7 +7,7 @@ from raft_lab.course.copies.notebook_files import code_cell, markdown_cell, new_
 from raft_lab.course.quiz.codes import PuzzleCode, task_name, title_of
 from raft_lab.game.level import Level
 from raft_lab.game.personal.puzzle import MOVES
-from raft_lab.sim.clauses import catalogue
+from raft_lab.sim.switches.names import title_of as title_of_rule
 from raft_lab.tools.grading.plain_text import as_written
 
 NAME = "raft-quiz"
@@ -86,7 +86,7 @@ def about_the_servers(level: Level) -> str:
     """Return which rule is off, and what that means."""
     if level.missing_rule is None:
         return level.words.flaw
-    return f"The rule “{catalogue.title_of(level.missing_rule.name)}” is off. {level.words.flaw}"
+    return f"The rule “{title_of_rule(level.missing_rule.name)}” is off. {level.words.flaw}"
 
 
 def _text_of(level: Level) -> str:

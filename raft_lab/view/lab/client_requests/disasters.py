@@ -11,7 +11,8 @@ from raft_lab.sim import Step, World, actions
 from raft_lab.sim.invariants.alarms import Alarm, alarm_of, risk_of
 from raft_lab.sim.invariants.of_raft.order import SAFETY
 from raft_lab.sim.invariants.registry import INVARIANTS, Scope
-from raft_lab.sim.shop.harms import TOLD_FREE, TWO_TICKETS, Harm, harms
+from raft_lab.sim.shop.harms import Harm, harms
+from raft_lab.sim.shop.promises import TOLD_FREE, TWO_TICKETS
 from raft_lab.sim.tape import Violation, ViolationKind
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.client_requests.requests import SentRequest

@@ -1,9 +1,9 @@
 """The badge in a lab's band, which says how the servers differ from Raft."""
 
 from raft_lab.base.authorship import is_all_ours
-from raft_lab.raft.rules import catalogue
-from raft_lab.raft.switching import HANDLERS_OF, WITHOUT
+from raft_lab.raft.derived_classes import HANDLERS_OF, WITHOUT
 from raft_lab.sim import Step
+from raft_lab.sim.switches.names import clause_name
 from raft_lab.sim.tape import UNTIL_STEP
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.relatives import name_of_relative
@@ -37,7 +37,7 @@ def badge_of(step: Step) -> str:
 def _with_name_of_clause(part: str) -> str:
     """Call a switch that strikes out a clause by that clause's name, even if it has an older one."""
     change, until, last_step = part.partition(UNTIL_STEP)
-    clause = catalogue().clause_name(change.removeprefix(WITHOUT)) if change.startswith(WITHOUT) else ""
+    clause = clause_name(change.removeprefix(WITHOUT)) if change.startswith(WITHOUT) else ""
     return f"{WITHOUT}“{clause}”{until}{last_step}" if clause else part
 
 

@@ -17,12 +17,12 @@ from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
 from raft_lab.raft import Command, State
-from raft_lab.raft.rules import catalogue
 from raft_lab.sim import World, actions
 from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.sim.cluster.history import step_code
 from raft_lab.sim.saved import links, share
 from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.switches.names import switches
 from raft_lab.sim.tape import Step, Tape
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.violations import promised_by
@@ -227,7 +227,7 @@ def rule_book(world: World | None = None) -> list[Json]:
             "protects": rule.protects,
             "optional": rule.optional,
         }
-        for rule, title, lesson in catalogue().switches()
+        for rule, title, lesson in switches()
         if world is None or rule.applies_to(world.behaviour)
     ]
 
@@ -360,7 +360,7 @@ def _cluster_fields(step: Step) -> Json:
             "learners": sorted(configuration.learners),
         },
         "next": _next_event_text(step),
-        "rules": {rule.name: rule.holds(world.behaviour) for rule, _, _ in catalogue().switches()},
+        "rules": {rule.name: rule.holds(world.behaviour) for rule, _, _ in switches()},
         "cuts": {f"{src}>{dst}": True for src, dst in sorted(world.cuts)},
         "latencies": _latencies_ms(step),
         **encode_relative(world),

@@ -1,20 +1,29 @@
-"""Turn the rules in rules.py off and on. Each combination is a subclass, so handlers need not know about switches.
+"""Turn rules and clauses off and on. Each combination is a subclass, so handlers need not know about switches.
 
 `without(Server, "election restriction")` is Raft without one rule. `with_rules(Server, "pre-vote")` has one more.
 """
 
-import copyreg
 import functools
 import itertools
-from collections.abc import Callable, Collection, Iterable
-from typing import Any
+import operator
+from collections.abc import Collection, Iterable
+from typing import Any, SupportsIndex
 
-from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.errors import RaftLabError
+from raft_lab.raft.derived_classes import base, derived, without_quorums
 from raft_lab.raft.quorums import Quorums
-from raft_lab.raft.rules import RULES, ClauseSwitch, catalogue, needed_by, rule
+from raft_lab.raft.relatives.flexible import Flexible
+from raft_lab.raft.rules import RULES
 from raft_lab.raft.server import Server
-from raft_lab.raft.state import OWN_FIELDS
+from raft_lab.sim.switches.names import (
+    ClauseSwitch,
+    may_be_struck,
+    needed_by,
+    struck_in,
+    switch_named,
+    switches,
+    title_of,
+)
 
 
 def without(server: type[Server], *names: str) -> type[Server]:
@@ -78,16 +87,16 @@ def switched(server: type[Server], *, off: Collection[str] = (), on: Collection[
     for name in (*off, *on):
         _check_applies(name, server)
     for name in off:
-        if rule(name).optional and not catalogue().may_be_struck(name, server):
+        if switch_named(name).optional and not may_be_struck(name, server):
             raise RaftLabError(f"{name!r} is off unless you ask for it")
-        if not needed_by(name) and rule(name) in map(rule, on):
+        if not needed_by(name) and switch_named(name) in map(switch_named, on):
             raise RaftLabError(f"{name!r} cannot be both on and off")
     for name in on:
-        if not rule(name).optional:
+        if not switch_named(name).optional:
             raise RaftLabError(f"{name!r} is on unless you turn it off")
-    added = [*(rule(name).name for name in on), *(needed for name in off for needed in needed_by(name))]
-    struck = [rule(name).name for name in off if not rule(name).optional]
-    dropped = {rule(name).name for name in off if rule(name).optional}
+    added = [*(switch_named(name).name for name in on), *(needed for name in off for needed in needed_by(name))]
+    struck = [switch_named(name).name for name in off if not switch_named(name).optional]
+    dropped = {switch_named(name).name for name in off if switch_named(name).optional}
     return _with_switches(server, (*server.rules_off, *struck), (*server.rules_on, *added), dropped)
 
 
@@ -110,7 +119,7 @@ def _with_switches(
 
 
 def _check_applies(name: str, server: type[Server]) -> None:
-    if why := rule(name).why_not_for(server):
+    if why := switch_named(name).why_not_for(server):
         raise RaftLabError(f"{server.__name__} has no rule {name!r} to switch: {why}")
 
 
@@ -130,15 +139,15 @@ def turned(server: type[Server], name: str, on: bool) -> type[Server]:
         RaftLabError: there is no such rule, it is already on or off, or the class itself was defined that way.
     """
     _check_applies(name, server)
-    switch = rule(name)
+    switch = switch_named(name)
     lacks = [needed for needed in needed_by(name) if needed not in server.rules_on]
     if not on and lacks:
         return switched(server, off=[name])
     if lacks:
         raise RaftLabError(f"{name!r} is a clause of {lacks[0]!r}, which is off. Turn that rule on")
     if switch.holds(server) == on:
-        its_rule = catalogue().title_of(switch.name).partition(":")[0]
-        struck = [repr(clause) for clause in catalogue().struck_in(server) if clause.startswith(its_rule)]
+        its_rule = title_of(switch.name).partition(":")[0]
+        struck = [repr(clause) for clause in struck_in(server) if clause.startswith(its_rule)]
         advice = f". To put back a clause, give its whole name: {', '.join(struck)}" if on and struck else ""
         raise RaftLabError(f"{name!r} is already {'on' if on else 'off'}{advice}")
     original = base(server)
@@ -158,53 +167,6 @@ def _toggled(names: tuple[str, ...], name: str) -> tuple[str, ...]:
     return (*names, name)
 
 
-def base(server: Any) -> Any:
-    """Return the class from which `server` was made by switching rules, or `server` itself.
-
-    Args:
-        server: a class, or any other object with a server's handlers.
-    """
-    own_attributes = getattr(server, "__dict__", {})  # a subclass of a switched class only inherits `switched_from`
-    return own_attributes.get("switched_from") or server
-
-
-def without_quorums(server: Any) -> Any:
-    """Return the class from which `with_quorums` made `server`, or `server` itself. Call `base` first."""
-    return getattr(server, "__dict__", {}).get("sized_from") or server
-
-
-class _Derived(type):
-    """The metaclass of classes that a function has made. It lets pickle save them as a call of that function."""
-
-
-def _pickled(server: type[Server]) -> Any:
-    """Tell pickle how to create a class again: by its name, or by a function and its arguments."""
-    if server not in _MADE_BY:  # a subclass of a derived class: found by its name, like any other class
-        return server.__qualname__
-    return _MADE_BY[server], ()
-
-
-copyreg.pickle(_Derived, _pickled)  # type: ignore[arg-type]
-_MADE_BY: dict[type[Server], Callable[[], type[Server]]] = {}
-
-
-def derived(
-    name: str, bases: tuple[type[Server], ...], attributes: dict[str, Any], again: Callable[[], type[Server]]
-) -> type[Server]:
-    """Create a class that can be pickled, although no module has it under its name.
-
-    Args:
-        name: its name.
-        bases: its base classes. The last one is the class that it is derived from.
-        attributes: its own methods and settings.
-        again: a function that returns the same class in another process.
-    """
-    subclass: type[Server] = _Derived(name, bases, attributes)  # type: ignore[assignment]
-    subclass.__module__ = bases[-1].__module__
-    _MADE_BY[subclass] = again
-    return subclass
-
-
 @functools.cache
 def _subclass(server: type[Server], off: tuple[str, ...], on: tuple[str, ...]) -> type[Server]:
     """Create the class with these switches. The same switches in the same order give the very same class."""
@@ -220,11 +182,9 @@ def _subclass(server: type[Server], off: tuple[str, ...], on: tuple[str, ...]) -
         "switched_from": server,
     }
     again = functools.partial(switched, server, off=off, on=on)
-    clauses = [switch for switch in map(rule, off) if isinstance(switch, ClauseSwitch)]
+    clauses = [switch for switch in map(switch_named, off) if isinstance(switch, ClauseSwitch)]
     if len(clauses) > 1:  # the order in which they were struck must not matter
-        clauses = [
-            switch for switch, _, _ in catalogue().switches() if isinstance(switch, ClauseSwitch) and switch.name in off
-        ]
+        clauses = [switch for switch, _, _ in switches() if isinstance(switch, ClauseSwitch) and switch.name in off]
     _check_can_be_combined([*server.rules_off, *server.rules_on, *off, *on])
     # A class that already extends the struck one needs it no second time, and Python would refuse that order.
     struck = [clause.struck for clause in clauses if not issubclass(server, clause.struck)]
@@ -233,55 +193,61 @@ def _subclass(server: type[Server], off: tuple[str, ...], on: tuple[str, ...]) -
 
 def _check_can_be_combined(names: Iterable[str]) -> None:
     """Refuse a clause that changes the same method as another switch. One of the two would lose its effect."""
-    for one, other in itertools.combinations(map(rule, dict.fromkeys(names)), 2):
+    for one, other in itertools.combinations(map(switch_named, dict.fromkeys(names)), 2):
         has_clause = isinstance(one, ClauseSwitch) or isinstance(other, ClauseSwitch)
         shared = sorted((one.methods.keys() & other.methods.keys()) - {"crashed"})  # the losses in a crash add up
         if has_clause and shared:
-            first, second = (catalogue().title_of(each.name) for each in (one, other))
+            first, second = (title_of(each.name) for each in (one, other))
             raise RaftLabError(
                 f"{first!r} and {second!r} cannot be switched together, because both change `{shared[0]}`. "
                 "Put one of them back first"
             )
 
 
-# Saved pictures contain these words of `modified`, and `view/static/lab/step_caption.js` recognizes the first.
-HANDLERS_OF = "handlers of "
-WITHOUT = "without "
+def with_quorums(server: type[Server], *, elect: int, commit: int) -> type[Server]:
+    """Return a subclass of `server` whose leaders need `elect` votes, and whose entries need `commit` copies.
 
+    Unsafe sizes are allowed, so that you can watch them fail. With n servers, Paxos is safe if elect + commit > n. Raft
+    also needs 2 * elect > n. The members of such a cluster cannot change, and neither size may exceed their number.
 
-def modified(server: Any) -> str:
-    """Describe how `server` differs from Raft, or return ''. Pictures, reports and saved runs show this.
+    Args:
+        server: `Server`, `Paxos` or a subclass. It does not change. The new class keeps its switched rules.
+        elect: how many votes make a leader, including its own.
+        commit: how many copies commit an entry, including the leader's.
 
-    A server with optional rules is still Raft, so these are not mentioned.
+    Raises:
+        RaftLabError: `server` is not such a class, a size is not a whole number of at least 1, or `server` lacks a rule
+            for changes of members.
+
+    Example:
+        >>> from raft_lab import Cluster, Server, with_quorums
+        >>> cluster = Cluster(4, server=with_quorums(Server, elect=3, commit=2))
+        >>> _ = cluster.timeout("S1"), cluster.deliver_all()
+        >>> _ = cluster.crash("S3"), cluster.crash("S4")
+        >>> proposal = cluster.propose("set seat14 Ben")
+        >>> _ = cluster.run(100)
+        >>> proposal.status
+        'committed'
     """
-    return ", ".join(modifications(server))
-
-
-def modifications(server: Any) -> list[str]:
-    """Return each of the differences that `modified` names."""
     if not (isinstance(server, type) and issubclass(server, Server)):
-        return []
-    own = without_quorums(base(server))
-    parts = []
-    if is_all_ours(own) and "known_as" in vars(own):
-        parts.append(own.known_as)
-    elif OWN_FIELDS in own.volatile and hasattr(own, "page"):  # `as_server` has made it
-        parts.append(HANDLERS_OF + own.page.__name__)
-    elif _has_other_handlers(own):
-        parts.append(HANDLERS_OF + own.__name__)
-    if isinstance(server.quorums, Quorums) and not server.quorums.are_majorities:
-        parts.append(str(server.quorums))
-    return parts + [WITHOUT + name for name in server.rules_off]
+        raise RaftLabError(
+            f"quorums are chosen for a class, as in with_quorums(Server, elect=3, commit=2), not for {server!r:.100}"
+        )
+    sized = _with_sizes(without_quorums(base(server)), _size("elect", elect), _size("commit", commit))
+    return switched(sized, off=server.rules_off, on=server.rules_on)
 
 
-def _has_other_handlers(server: type[Server]) -> bool:
-    """Return whether a class changes more than the state machine, or than when the log is compacted."""
-    own = without_quorums(base(server))
-    is_paxos = getattr(own, "is_paxos", False) is True  # with another state machine, it is still not Raft
-    if own is Server or (vars(own).get("another_machine") and not is_paxos):
-        return False
-    parent = own.__mro__[1]
-    names = (name for name in vars(own) if not name.startswith("__"))
-    changed = {name for name in names if getattr(own, name) != getattr(parent, name, None)}
-    only_compacts = changed == {"compact_above"} and len(own.__bases__) == 1
-    return not only_compacts or _has_other_handlers(parent)
+def _size(name: str, size: object) -> int:
+    """Return a quorum's size as a plain `int`. It may be one of numpy's numbers, from a table of sizes."""
+    if isinstance(size, bool) or not isinstance(size, SupportsIndex) or operator.index(size) < 1:
+        raise RaftLabError(f"{name} is a number of servers, so it is a whole number of at least 1, not {size!r:.100}")
+    return operator.index(size)
+
+
+@functools.cache
+def _with_sizes(server: type[Server], elect: int, commit: int) -> type[Server]:
+    """Create the class with these sizes. Its name is the call that creates it, so the lab can show it as code."""
+    name = f"with_quorums({server.__name__}, elect={elect}, commit={commit})"
+    bases = (server,) if issubclass(server, Flexible) else (Flexible, server)
+    again = functools.partial(with_quorums, server, elect=elect, commit=commit)
+    return derived(name, bases, {"quorums": Quorums(elect, commit), "sized_from": server}, again)
