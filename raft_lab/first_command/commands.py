@@ -3,36 +3,49 @@
 import argparse
 import json
 import os
+import sys
 from pathlib import Path
 
-from .environment import installed
-from .pythons import TYPED_COMMAND
+from .environment import installed, is_up_to_date
+from .pythons import CHECKOUT, TYPED_COMMAND
 
 _FOR_MORE_THAN_THE_QUICK_TESTS = {"--nightly", "--repetitions", "--job", "--changed", "--since"}
+_HELP = """\
+usage: {typed} [lessons | test | COMMAND] ...
+
+  lessons  open the lessons in JupyterLab (the default)
+  test     run the tests
+
+The first command installs raft_lab into the folder .venv. After that, --help explains all commands.
+They are also in lessons/manual/reference/commands.md.
+"""
 
 
-def prepared_command(checkout: Path, words: list[str]) -> list[str]:
+def prepared_command(words: list[str]) -> list[str]:
     """Install what these words need, and return the command that carries them out."""
     name, *arguments = words or ["lessons"]
-    _prepare_variables(checkout)
+    _prepare_variables()
     if name not in ("test", "tests"):
-        return [installed(checkout), "-P", "-m", "raft_lab", name, *arguments]
-    command = _test_command(checkout, arguments)
-    if checkout / "tests" not in (Path.cwd(), *Path.cwd().parents):  # from there, pytest finds them by itself
-        os.chdir(checkout)
+        if {"-h", "--help"} & set(words) and not is_up_to_date("serve"):
+            sys.stdout.write(_HELP.format(typed=" ".join(json.loads(os.environ[TYPED_COMMAND]))))
+            sys.exit(0)
+        return [installed(), "-P", "-m", "raft_lab", name, *arguments]
+    command = _test_command(arguments)
+    if CHECKOUT / "tests" not in (Path.cwd(), *Path.cwd().parents):  # from there, pytest finds them by itself
+        os.chdir(CHECKOUT)
     return command
 
 
-def _prepare_variables(checkout: Path) -> None:
+def _prepare_variables() -> None:
     """Set the environment variables for the command, and for the kernels that it starts."""
     # iCloud Drive hides the files in `.venv`, and Python skips a hidden `.pth` file.
     other_folders = os.environ.get("PYTHONPATH")
-    os.environ["PYTHONPATH"] = f"{checkout}{os.pathsep}{other_folders}" if other_folders else str(checkout)
+    os.environ["PYTHONPATH"] = f"{CHECKOUT}{os.pathsep}{other_folders}" if other_folders else str(CHECKOUT)
     # Containers often forbid bytecode files. Each kernel would then compile pandas and plotly again.
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
 
 
-def _test_command(checkout: Path, arguments: list[str]) -> list[str]:
+def _test_command(arguments: list[str]) -> list[str]:
     """Install what the chosen suite needs, and return the command that runs it. pytest gets all other arguments."""
     typed = json.loads(os.environ.pop(TYPED_COMMAND))  # the tests type their own commands
     parser = argparse.ArgumentParser(
@@ -53,5 +66,5 @@ def _test_command(checkout: Path, arguments: list[str]) -> list[str]:
     if _FOR_MORE_THAN_THE_QUICK_TESTS & {argument.partition("=")[0] for argument in arguments}:
         parser.set_defaults(suite="all")
     options, for_pytest = parser.parse_known_args(arguments)
-    python = installed(checkout, "quick-test" if options.suite == "quick" else "test")
+    python = installed("quick-test" if options.suite == "quick" else "test")
     return [python, "-m", "pytest", f"--suite={options.suite}", *for_pytest]

@@ -11,12 +11,11 @@ import shutil
 import sys
 import time
 from collections.abc import Iterator
-from pathlib import Path
 
 from .failures import explanation
-from .installers import TESTED_VERSIONS, UNFINISHED, Installers
-from .pythons import OLDEST_PYTHON, python_in
-from .steps import StepFailed, Steps, say
+from .installers import PYTHON, TESTED_VERSIONS, UNFINISHED, VENV, install
+from .pythons import CHECKOUT, OLDEST_PYTHON
+from .steps import StepFailed, run, say, succeeds
 
 EXTRAS = {
     "serve": "raft_lab and JupyterLab",
@@ -27,60 +26,30 @@ EXTRAS = {
 WARM_UP = "import plotly.express, raft_lab; raft_lab.styled(plotly.express.strip(x=[1])); raft_lab.Cluster(3).lab()"
 """Python compiles a module when it is first imported. For pandas and plotly, that takes seconds."""
 
-_RECORD = ".venv/raft_lab.txt"
-_CHECKED = "\nThe packages were checked.\n"
-"""The end of a record. Up to version 1.8, it is missing, and the installer may have put the packages elsewhere."""
-_LOCK = ".venv.lock"
+_RECORD = VENV / "raft_lab.txt"
 
 
-def installed(checkout: Path, extra: str = "serve") -> str:
+def installed(extra: str = "serve") -> str:
     """Return the Python of the folder `.venv`, after installing this checkout and the extra there if necessary."""
-    python = python_in(checkout / ".venv")
-    if _is_up_to_date(checkout, extra):
-        return python
+    if is_up_to_date(extra):
+        return PYTHON
     try:
-        with _one_at_a_time(checkout):
-            _check_old_record(checkout)
-            if not _is_up_to_date(checkout, extra):  # another terminal may have done it
-                _install(checkout, _with_unfinished(checkout, extra))
+        with _one_at_a_time():
+            if not is_up_to_date(extra):  # another terminal may have done it
+                interrupted = UNFINISHED.read_text(encoding="utf-8") if UNFINISHED.exists() else ""
+                _install(interrupted if interrupted in _extras_including(extra) else extra)
     except (StepFailed, OSError) as failure:
-        if not _has_worked_before(checkout, extra):
+        has_worked = any(_recorded().startswith(f"{CHECKOUT}\n{larger}\n") for larger in _extras_including(extra))
+        if not has_worked:
             sys.exit(explanation(str(failure), "raft_lab could not be installed."))
         say(explanation(str(failure), "The packages could not be updated."))
         say("That can wait: for now, raft_lab tries the packages that you have.\n")
-    return python
+    return PYTHON
 
 
-def _is_up_to_date(checkout: Path, extra: str) -> bool:
-    if (checkout / ".venv" / UNFINISHED).exists():
-        return False
-    return _recorded(checkout) in [_record_of(checkout, sufficient) for sufficient in _extras_including(extra)]
-
-
-def _check_old_record(checkout: Path) -> None:
-    """Confirm a record that was written without a look at the packages, or delete it if it is false."""
-    recorded = _recorded(checkout)
-    extra = next((extra for extra in EXTRAS if recorded.startswith(f"{checkout}\n{extra}\n")), None)
-    if extra is None or recorded.endswith(_CHECKED):
-        return
-    try:
-        Installers(checkout / ".venv", extra, Steps(checkout)).check()
-    except StepFailed:
-        (checkout / _RECORD).unlink()
-    else:
-        (checkout / _RECORD).write_text(recorded + _CHECKED, encoding="utf-8")
-
-
-def _with_unfinished(checkout: Path, extra: str) -> str:
-    """Return the extra to install. If the installation of a larger one was interrupted, that one needs the repair."""
-    mark = checkout / ".venv" / UNFINISHED
-    interrupted = mark.read_text(encoding="utf-8") if mark.exists() else ""
-    return interrupted if interrupted in _extras_including(extra) else extra
-
-
-def _has_worked_before(checkout: Path, extra: str) -> bool:
-    """Return whether the extra was installed for this checkout, perhaps with earlier requirements."""
-    return any(_recorded(checkout).startswith(f"{checkout}\n{sufficient}\n") for sufficient in _extras_including(extra))
+def is_up_to_date(extra: str) -> bool:
+    """Return whether `.venv` has this checkout and the extra, with today's requirements."""
+    return not UNFINISHED.exists() and _recorded() in map(_record_of, _extras_including(extra))
 
 
 def _extras_including(extra: str) -> list[str]:
@@ -88,77 +57,51 @@ def _extras_including(extra: str) -> list[str]:
     return names[names.index(extra) :]
 
 
-def _recorded(checkout: Path) -> str:
+def _recorded() -> str:
     """Return the record of the last installation that was finished, or ''."""
-    has_python = os.access(python_in(checkout / ".venv"), os.X_OK)  # an upgrade of Python can leave a dead link
-    if not has_python or not (checkout / _RECORD).exists():
-        return ""
-    return (checkout / _RECORD).read_text(encoding="utf-8", errors="replace")
+    has_python = os.access(PYTHON, os.X_OK)  # an upgrade of Python can leave a dead link
+    return _RECORD.read_text(encoding="utf-8", errors="replace") if has_python and _RECORD.exists() else ""
 
 
-def _record_of(checkout: Path, extra: str) -> str:
+def _record_of(extra: str) -> str:
     """Return a text that changes whenever the installation has to be repeated."""
-    project = (checkout / "pyproject.toml").read_text(encoding="utf-8")
-    versions = checkout / TESTED_VERSIONS
-    tested = versions.read_text(encoding="utf-8") if versions.exists() else ""
-    return f"{checkout}\n{extra}\n{project}{tested}{_CHECKED}"
+    requirements = [(CHECKOUT / name).read_text(encoding="utf-8") for name in ("pyproject.toml", TESTED_VERSIONS)]
+    return "\n".join([str(CHECKOUT), extra, *requirements])
 
 
-def _install(checkout: Path, extra: str) -> None:
+def _install(extra: str) -> None:
     say(f"Installing {EXTRAS[extra]} into the folder .venv.")
-    steps = Steps(checkout)
-    if _is_usable(checkout, steps):
-        _fill(checkout, extra, steps)
-    else:
-        _create_and_fill(checkout, extra, steps)
-    if extra == "serve":
-        steps.succeeds("Preparing tables and charts", [python_in(checkout / ".venv"), "-P", "-c", WARM_UP])
-
-
-def _create_and_fill(checkout: Path, extra: str, steps: Steps) -> None:
-    folder = checkout / ".venv"
+    is_new = not _is_usable()
     try:
-        steps.run("Creating the folder", [sys.executable, "-m", "venv", "--clear", "--without-pip", str(folder)])
-        _fill(checkout, extra, steps)
+        if is_new:
+            run(sys.executable, "-m", "venv", "--clear", "--without-pip", str(VENV))
+        install(extra)
     except BaseException:
-        shutil.rmtree(folder, ignore_errors=True)  # editors and shells would take half an environment for a whole one
+        if is_new:
+            shutil.rmtree(VENV, ignore_errors=True)  # editors and shells would take half an environment for a whole one
         raise
+    # Before version 3.13, Python on Windows reads this file in the local code page, and fails on accented letters.
+    for file in [*VENV.glob("Lib/site-packages/*raft_lab.pth"), *VENV.glob("lib/*/site-packages/*raft_lab.pth")]:
+        file.write_text(f"{os.path.relpath(CHECKOUT, file.parent)}\n", encoding="utf-8")
+    _RECORD.write_text(_record_of(extra), encoding="utf-8")
+    if extra == "serve":
+        succeeds(PYTHON, "-P", "-c", WARM_UP)
+    if sys.stderr.isatty():
+        say(" Done.")
 
 
-def _is_usable(checkout: Path, steps: Steps) -> bool:
+def _is_usable() -> bool:
     """Return whether `.venv` is a whole environment, in its first place, with a Python that is new enough."""
-    recorded = _recorded(checkout)
-    if recorded and not recorded.startswith(f"{checkout}\n"):  # after a move, its programs no longer start
-        return False
-    python = python_in(checkout / ".venv")
-    programs = Path(python).parent
-    if (programs.parent / "pyvenv.cfg").exists() and not any(programs.glob("activate*")):  # venv writes these last
-        return False
+    was_moved = _recorded() and not _recorded().startswith(f"{CHECKOUT}\n")  # then its programs do not start
+    is_whole = any(VENV.glob("*/activate*")) or (VENV / "conda-meta").exists()  # venv writes these scripts last
     fail_if_old = f"import sys; sys.exit(sys.version_info < {OLDEST_PYTHON})"
-    return steps.succeeds("Checking Python", [python, "-c", fail_if_old])
-
-
-def _fill(checkout: Path, extra: str, steps: Steps) -> None:
-    """Install the packages into an environment that exists, and record that."""
-    Installers(checkout / ".venv", extra, steps).install()
-    _make_path_file_relative(checkout)
-    (checkout / _RECORD).write_text(_record_of(checkout, extra), encoding="utf-8")
-
-
-def _make_path_file_relative(checkout: Path) -> None:
-    """Take the checkout's name out of the `.pth` file that points to it.
-
-    Before version 3.13, Python on Windows reads that file in the local code page, and fails on accented letters.
-    """
-    for pattern in ("Lib/site-packages/*raft_lab.pth", "lib/*/site-packages/*raft_lab.pth"):
-        for file in (checkout / ".venv").glob(pattern):
-            file.write_text(f"{os.path.relpath(checkout, file.parent)}\n", encoding="utf-8")
+    return is_whole and not was_moved and succeeds(PYTHON, "-c", fail_if_old)
 
 
 @contextlib.contextmanager
-def _one_at_a_time(checkout: Path) -> Iterator[None]:
+def _one_at_a_time() -> Iterator[None]:
     """Wait until no other terminal installs this checkout. The system frees the lock if its process dies."""
-    with (checkout / _LOCK).open("ab") as file:
+    with (CHECKOUT / ".venv.lock").open("ab") as file:
         if not _try_to_lock(file.fileno()):
             say("Waiting for the installation in another terminal.")
             while not _try_to_lock(file.fileno()):

@@ -6,7 +6,7 @@ import signal
 import subprocess
 import sys
 
-from .pythons import CHECKOUT, OLDEST_PYTHON, TYPED_COMMAND, newer_python, typed_python
+from .pythons import OLDEST_PYTHON, TYPED_COMMAND, newer_python, typed_python
 
 
 def main() -> int:
@@ -18,7 +18,7 @@ def main() -> int:
         else:
             from .commands import prepared_command
 
-            command = prepared_command(CHECKOUT, sys.argv[1:])
+            command = prepared_command(sys.argv[1:])
     except KeyboardInterrupt:
         sys.exit("The installation was interrupted. To finish it, run the same command again.")
     if os.name == "posix":

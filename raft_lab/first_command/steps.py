@@ -1,15 +1,14 @@
-"""Run the programs of an installation quietly. A terminal shows one line of progress, which goes away afterwards."""
+"""Run the programs of an installation quietly. A terminal shows a dot for each second."""
 
 import os
-import shutil
 import subprocess
 import sys
-import tempfile
-import time
-from collections.abc import Mapping, Sequence
-from pathlib import Path
+from typing import Any
 
-_READABLE_OUTPUT = {"PYTHONIOENCODING": "utf-8", "NO_COLOR": "1"}
+from .pythons import CHECKOUT
+
+# Packages on the PYTHONPATH would count as installed, but editors start their kernels without it.
+_VARIABLES = {"PYTHONPATH": "", "PYTHONIOENCODING": "utf-8", "NO_COLOR": "1"}
 
 
 class StepFailed(Exception):
@@ -17,68 +16,31 @@ class StepFailed(Exception):
 
 
 def say(line: str) -> None:
-    """Print a line that stays. The standard output belongs to the command that follows the installation."""
+    """Print a line. The standard output belongs to the command that follows the installation."""
     sys.stderr.write(f"{line}\n")
 
 
-class Steps:
-    """Runs programs in a folder, and counts the seconds since the first."""
-
-    def __init__(self, folder: Path) -> None:
-        self._folder = folder
-        self._begun = time.monotonic()
-
-    def run(self, title: str, command: Sequence[str], variables: Mapping[str, str] | None = None) -> str:
-        """Return what a command prints, or raise `StepFailed`. `variables` are added to its environment."""
-        environment = {**os.environ, **_READABLE_OUTPUT, **(variables or {})}
-        with tempfile.TemporaryFile() as output:
+def run(*command: str, **variables: str) -> str:
+    """Return what a command prints in the checkout, or raise `StepFailed`. `variables` are added to its environment."""
+    environment = os.environ | _VARIABLES | variables
+    streams: dict[str, Any] = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+    with subprocess.Popen(command, cwd=CHECKOUT, env=environment, **streams) as process:  # noqa: S603  our own commands
+        while True:
             try:
-                process = subprocess.Popen(  # noqa: S603  our own commands
-                    command, cwd=self._folder, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output
-                )
-            except OSError as error:
-                raise StepFailed(str(error)) from error
-            self._wait(title, process)
-            output.seek(0)
-            printed = output.read().decode(errors="replace")
-        if process.returncode != 0:
-            raise StepFailed(printed or f"{command[0]} has ended with the code {process.returncode}.")
-        return printed
-
-    def succeeds(self, title: str, command: Sequence[str], variables: Mapping[str, str] | None = None) -> bool:
-        """Run a command that may fail, and return whether it has worked."""
-        try:
-            self.run(title, command, variables)
-        except StepFailed:
-            return False
-        return True
-
-    def _wait(self, title: str, process: subprocess.Popen[bytes]) -> None:
-        shown = ""
-        try:
-            while not _ends_within(0.5, process):
-                line = f"{title} ... {time.monotonic() - self._begun:.0f} s"
-                if sys.stderr.isatty() and line != shown:
-                    shown = line
-                    _replace_line(shown)
-        finally:
-            if not _ends_within(2, process):  # it has got the same Ctrl-C, and may be cleaning up
-                process.kill()
-                process.wait()
-            if shown:
-                _replace_line("")
+                printed = process.communicate(timeout=1)[0].decode(errors="replace")
+                break
+            except subprocess.TimeoutExpired:
+                sys.stderr.write("." if sys.stderr.isatty() else "")
+                sys.stderr.flush()
+    if process.returncode != 0:
+        raise StepFailed(printed or f"{command[0]} has ended with the code {process.returncode}.")
+    return printed
 
 
-def _ends_within(seconds: float, process: subprocess.Popen[bytes]) -> bool:
+def succeeds(*command: str) -> bool:
+    """Run a command that may fail, and return whether it has worked."""
     try:
-        process.wait(seconds)
-    except subprocess.TimeoutExpired:
+        run(*command)
+    except (StepFailed, OSError):
         return False
     return True
-
-
-def _replace_line(text: str) -> None:
-    """Overwrite the terminal's last line with spaces, since older consoles of Windows know no escape codes."""
-    width = shutil.get_terminal_size().columns - 1
-    sys.stderr.write(f"\r{' ' * width}\r{text[:width]}")
-    sys.stderr.flush()

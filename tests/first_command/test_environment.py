@@ -10,16 +10,14 @@ import os
 import shutil
 import subprocess
 import sys
-import venv
 from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
 
-from raft_lab.first_command import commands, environment, pythons
-from raft_lab.first_command.installers import TESTED_VERSIONS, Installers
-from raft_lab.first_command.pip_settings import LIST_SETTINGS
-from raft_lab.first_command.steps import StepFailed, Steps
+from raft_lab.first_command import commands, environment, installers, pythons, steps
+from raft_lab.first_command.installers import TESTED_VERSIONS
+from raft_lab.first_command.steps import StepFailed
 
 PACKAGE = Path(pythons.__file__).parents[1]
 
@@ -42,11 +40,13 @@ class Checkout:
         self.installs_elsewhere = set()
         self.has_packages = False
         (folder / "pyproject.toml").write_text("dependencies = []", encoding="utf-8")
+        (folder / "binder").mkdir()
+        (folder / TESTED_VERSIONS).touch()
 
     def which(self, program, path=None):
         return program if self.has_uv else None
 
-    def run(self, title, command, variables=None):
+    def run(self, *command, **variables):
         if "venv" in command:
             self.create_environment()
         elif "-e" in command:
@@ -56,7 +56,7 @@ class Checkout:
                 raise self.failure
         elif not self.python_is_usable or not Path(pythons.python_in(self.folder / ".venv")).exists():
             raise self.failure
-        return self.settings_of_pip if LIST_SETTINGS in command else self.platform
+        return self.settings_of_pip if "config" in command else self.platform
 
     def create_environment(self):
         self.done.append("venv")
@@ -64,66 +64,64 @@ class Checkout:
         python = Path(pythons.python_in(self.folder / ".venv"))
         python.parent.mkdir(parents=True, exist_ok=True)
         python.touch(mode=0o755)
+        python.with_name("activate").touch()
 
     def install_packages(self, command):
         tool = "uv" if command[0] == "uv" else "pip"
         self.done.append(tool)
         self.installations.append(command)
-        if tool in self.failing or ("--constraint" in command and not self.has_tested_versions):
+        if tool in self.failing:
             raise self.failure
+        if "--constraint" in command and not self.has_tested_versions:
+            raise StepFailed("ResolutionImpossible")
         self.has_packages = tool not in self.installs_elsewhere
         self.requirement = command[command.index("-e") + 1]
 
     def install(self, extra="serve"):
         """Return what was done."""
         self.done = []
-        environment.installed(self.folder, extra)
+        environment.installed(extra)
         return self.done
 
 
 @pytest.fixture
 def checkout(tmp_path, monkeypatch):
     checkout = Checkout(tmp_path)
-    monkeypatch.setattr(Steps, "run", checkout.run)
+    venv = tmp_path / ".venv"
+    places = {"CHECKOUT": tmp_path, "VENV": venv, "PYTHON": pythons.python_in(venv)}
+    files = {"UNFINISHED": venv / "raft_lab.unfinished", "_RECORD": venv / "raft_lab.txt"}
+    for module in (environment, installers, steps):
+        for name, value in (places | files | {"run": checkout.run}).items():
+            monkeypatch.setattr(module, name, value, raising=False)
     monkeypatch.setattr(shutil, "which", checkout.which)
     monkeypatch.setenv(pythons.TYPED_COMMAND, '["python3", "raft_lab"]')
     return checkout
 
 
-@pytest.fixture
-def installed_checkout(tmp_path, monkeypatch):
-    """A real environment as pip leaves it, in a checkout whose command only says where it is."""
-    monkeypatch.setattr(Installers, "install", lambda *_, **__: None)
-    monkeypatch.setattr(environment, "WARM_UP", "")
-    checkout = tmp_path / "Ángel Müller"  # the UTF-8 of "Á" has a byte that the code page 1252 lacks
-    (checkout / "raft_lab" / "cli").mkdir(parents=True)
-    (checkout / "pyproject.toml").touch()
-    (checkout / "raft_lab" / "cli" / "dispatch.py").write_text("def main(): print('started')", encoding="utf-8")
-    shutil.copy(PACKAGE / "__main__.py", checkout / "raft_lab")
-    shutil.copytree(PACKAGE / "first_command", checkout / "raft_lab" / "first_command")
-    venv.create(checkout / ".venv", symlinks=os.name == "posix")
-    (packages,) = checkout.glob(".venv/[lL]ib/**/site-packages")
-    (packages / "_raft_lab.pth").write_text(str(checkout), encoding="utf-8")
-    return checkout
-
-
-def test_it_starts_where_python_skips_the_path_file(installed_checkout, monkeypatch):
-    """iCloud Drive hides that file."""
-    monkeypatch.delenv("PYTHONPATH", raising=False)
-    environment.installed(installed_checkout)
-    next(installed_checkout.rglob("*.pth")).unlink()
-
-    output = subprocess.check_output([sys.executable, "raft_lab", "lessons"], cwd=installed_checkout, text=True)
-
-    assert output == "started\n"
-
-
-def test_the_path_file_works_in_every_code_page(installed_checkout):
+def test_the_path_file_works_in_every_code_page(checkout):
     """Editors start their kernels without our variables, so they depend on it."""
-    python = environment.installed(installed_checkout)
+    checkout.create_environment()
+    packages = checkout.folder / ".venv" / "Lib" / "site-packages"
+    packages.mkdir(parents=True)
+    (packages / "_raft_lab.pth").write_text(str(checkout.folder), encoding="utf-8")
+    checkout.install()
+    assert (packages / "_raft_lab.pth").read_text(encoding="ascii").strip() == str(Path("../../.."))
 
-    assert next(installed_checkout.rglob("*.pth")).read_bytes().isascii()
-    assert subprocess.check_output([python, "-I", "-m", "raft_lab"], text=True) == "started\n"
+
+@pytest.mark.parametrize("words", [["--help"], ["lessons", "-h"], ["test", "--help"]])
+def test_help_installs_nothing(checkout, words, monkeypatch, capsys):
+    monkeypatch.setattr(os, "environ", dict(os.environ))
+    with pytest.raises(SystemExit, match="0"):
+        commands.prepared_command(words)
+    assert "usage: python3 raft_lab" in capsys.readouterr().out
+    assert checkout.done == []
+
+
+def test_the_command_finds_the_checkout_without_the_path_file(checkout, monkeypatch):
+    """iCloud Drive hides that file."""
+    monkeypatch.setattr(os, "environ", {})
+    commands.prepared_command(["lessons"])
+    assert os.environ["PYTHONPATH"] == str(PACKAGE.parent)
 
 
 def test_the_warm_up_works():
@@ -165,27 +163,18 @@ def test_an_installer_that_only_reports_success_has_failed(checkout):
     assert checkout.install() == ["venv", "uv", "pip"]
 
 
-@pytest.mark.parametrize(("has_packages", "done"), [(True, []), (False, ["pip"])])
-def test_a_record_of_version_1_8_counts_only_if_the_packages_are_there(checkout, has_packages, done):
-    checkout.create_environment()
-    checkout.has_packages = has_packages
-    (checkout.folder / ".venv" / "raft_lab.txt").write_text(f"{checkout.folder}\nserve\ndependencies = []", "utf-8")
-    assert checkout.install() == done
-    assert environment._is_up_to_date(checkout.folder, "serve")
-
-
 def test_a_later_failure_of_the_network_leaves_the_environment_that_worked(checkout):
     checkout.install()
-    checkout.failing, checkout.failure = {"pip"}, StepFailed("Max retries exceeded")
+    checkout.failing, checkout.failure = {"pip"}, StepFailed("Max retries exceeded. No matching distribution found")
     with pytest.raises(SystemExit):
         checkout.install("quick-test")
     assert checkout.install() == []
 
 
-def test_half_an_environment_of_an_earlier_version_is_replaced(checkout):
+def test_half_an_environment_is_replaced(checkout):
     """Without Debian's python3-venv, it has a Python, but nothing to activate it with."""
     checkout.create_environment()
-    (checkout.folder / ".venv" / "pyvenv.cfg").touch()
+    next(checkout.folder.glob(".venv/*/activate")).unlink()
     assert checkout.install() == ["venv", "pip"]
 
 
@@ -198,7 +187,6 @@ def test_without_the_tested_versions_it_says_so_and_installs_others(checkout, ca
 
 def test_a_new_list_of_tested_versions_is_installed(checkout):
     checkout.install()
-    (checkout.folder / "binder").mkdir()
     (checkout.folder / TESTED_VERSIONS).write_text("pandas==4.0", encoding="utf-8")
     assert checkout.install() == ["pip"]
 
@@ -234,16 +222,20 @@ def test_other_versions_are_wheels_too(checkout):
     assert ["--only-binary=:all:" in command for command in checkout.installations] == [True, True, True]
 
 
-def test_with_two_indexes_pip_installs_because_one_of_them_may_be_silent(checkout):
-    checkout.has_uv, checkout.settings_of_pip = True, "global.extra-index-url='https://mirror/simple'"
-    assert checkout.install() == ["venv", "pip"]
-
-
-def test_if_pip_reaches_no_index_the_users_uv_may_know_one(checkout):
-    checkout.has_uv, checkout.settings_of_pip = True, "global.extra-index-url='https://mirror/simple'"
-    checkout.failing, checkout.failure = {"pip"}, StepFailed("Max retries exceeded")
-    assert checkout.install() == ["venv", "pip", "uv"]
-    assert "--force-reinstall" not in checkout.installations[-1]
+@pytest.mark.parametrize(
+    ("setting", "installer"),
+    [
+        ("global.index-url='https://mirror/simple'", "pip"),
+        ("install.proxy='http://proxy:3128'", "pip"),
+        (":env:.no-index='1'", "pip"),
+        ("global.extra-index-url='file:///more'", "uv"),
+        ("download.index-url='https://mirror/simple'", "uv"),
+        ("global.proxy=''", "uv"),
+    ],
+)
+def test_pip_installs_if_only_it_knows_the_way_to_the_packages(checkout, setting, installer):
+    checkout.has_uv, checkout.settings_of_pip = True, setting
+    assert checkout.install() == ["venv", installer]
 
 
 def test_pip_does_not_trust_what_uv_has_written_before_it_failed(checkout):
@@ -253,9 +245,10 @@ def test_pip_does_not_trust_what_uv_has_written_before_it_failed(checkout):
 
 
 def test_a_full_disk_is_no_reason_for_other_versions(checkout):
-    checkout.has_tested_versions, checkout.failure = False, StepFailed("[Errno 28] No space left on device")
+    checkout.failing, checkout.failure = {"pip"}, StepFailed("[Errno 28] No space left on device")
     with pytest.raises(SystemExit, match="disk is full"):
         checkout.install()
+    assert checkout.done == ["venv", "pip"]
 
 
 def test_after_an_interruption_no_package_is_taken_for_whole(checkout):
@@ -290,19 +283,19 @@ def test_windows_on_arm_gets_the_lessons_without_grpc(checkout):
 
 def test_a_second_terminal_waits_for_the_first(checkout, monkeypatch):
     def let_the_first_finish(seconds):
-        environment._install(checkout.folder, "serve")
+        environment._install("serve")
         first_terminal.close()
 
     monkeypatch.setattr(environment, "time", SimpleNamespace(sleep=let_the_first_finish))
     with contextlib.ExitStack() as first_terminal:
-        first_terminal.enter_context(environment._one_at_a_time(checkout.folder))
+        first_terminal.enter_context(environment._one_at_a_time())
         assert checkout.install("quick-test") == ["venv", "pip", "pip"]
 
 
 def test_after_a_move_the_environment_is_created_again(checkout):
     """Its programs contain the path of the old folder."""
     checkout.install()
-    checkout.folder = checkout.folder.rename(checkout.folder.with_name("moved"))
+    (checkout.folder / ".venv" / "raft_lab.txt").write_text("/old/place\nserve\n", encoding="utf-8")
     assert checkout.install() == ["venv", "pip"]
 
 
@@ -333,6 +326,6 @@ def test_a_larger_extra_is_installed_once_and_also_serves_the_other_commands(che
     ],
 )
 def test_the_tests_install_what_their_suite_needs_and_pytest_gets_the_arguments(checkout, typed, extra, for_pytest):
-    command = commands._test_command(checkout.folder, typed.split())
+    command = commands._test_command(typed.split())
     assert checkout.requirement == f".[{extra}]"
     assert command[1:] == ["-m", "pytest", *for_pytest.split()]
