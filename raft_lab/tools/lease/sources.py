@@ -55,6 +55,7 @@ class Sources:
 
     Attributes:
         name: the only Lease that matters, as "name" or "namespace/name"; "" for all.
+        encoding: that of the files.
         values: for each field of `Settings`, the values that were found, with their origins.
         locks: the Leases and annotations.
         logs: the logs that have lines about leases.
@@ -62,6 +63,7 @@ class Sources:
     """
 
     name: str = ""
+    encoding: str = "utf-8"
     values: dict[str, list[tuple[Origin, Any]]] = field(default_factory=dict)
     locks: list[PastedLock] = field(default_factory=list)
     logs: list[ElectorLog] = field(default_factory=list)
@@ -135,7 +137,7 @@ class Sources:
     def _read_texts(self, given: object) -> list[RaftLabError]:
         """Read a text, a file or a folder, and remark on what is not used. If nothing is, also return the error."""
         try:
-            texts, unread = texts_in(given, self._encoding)
+            texts, unread = texts_in(given, self.encoding)
         except ReplayError as error:  # such as the empty log of a pod that has just started
             self.remarks.append(f"Not read: {error}")
             return [error]

@@ -73,8 +73,9 @@ class Text:
                 if line_end:
                     self._add(unfinished + lines + line_end)
                     unfinished = ""
-                if len(unfinished) <= MAX_LINE_BYTES:
-                    unfinished += rest
+                unfinished += rest
+                if len(unfinished) > MAX_LINE_BYTES:  # only its length matters now
+                    unfinished = "x" * (MAX_LINE_BYTES + 1)
                 yield
         except UnicodeError:
             raise self._not_text() from None
