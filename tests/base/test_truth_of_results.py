@@ -168,10 +168,9 @@ UNCLEAR = [
     ("Examination", "can_occur", lambda: examine([[1]] * 10)),
 ]
 
-FOUND = "Counterexample Finding Harm Problem Violation"  # A search returns None or an empty list in their place.
+FOUND = "Counterexample Finding Problem"  # A search returns None or an empty list in their place.
 WITHOUT_AN_OUTCOME = """
-    Action Coverage Customers Detour Decision Election Endpoints Event Ghosts Invariant KeyValue Lab LeaseHandle
-    PodTables PutResponse Result Results Rule RuleWithStrip State Step Sweep Tables Ticket Transition Turn Watch World
+    Coverage Election Endpoints Event KeyValue Kubernetes LeaseHandle PutResponse Result Results Sweep Turn Watch
 """
 
 
@@ -195,7 +194,9 @@ def test_an_unclear_result_names_the_attribute_to_test(kind, attribute, outcome)
 
 def test_every_result_in_the_reference_is_in_one_of_these_tables():
     contents = tomllib.loads((Path(__file__).parents[1] / "manual/reference/contents.toml").read_text(encoding="utf-8"))
-    paths = [path for page in contents["page"] for section in page["section"] for path in section.get("results", [])]
+    sections = [section for page in contents["page"] for section in page["section"]]
+    lists = [paths for section in sections for paths in section.get("results", {}).values()]
+    paths = [path for paths in lists for path in paths]
     results = [pkgutil.resolve_name(f"raft_lab.{path}") for path in paths]
     kinds = {result.__name__ for result in results if inspect.isclass(result) and not issubclass(result, Exception)}
     known = {*ONE_MEANING, *(kind for kind, _, _ in UNCLEAR), *FOUND.split(), *WITHOUT_AN_OUTCOME.split()}

@@ -16,7 +16,7 @@ import pytest
 import raft_lab
 from manual.examples import examples_of
 from manual.reference import markdown
-from manual.reference.entries import CONTENTS, all_entries
+from manual.reference.entries import CONTENTS, all_entries, is_internal
 from manual.reference.links import links_on
 from manual.reference.pages import COMMAND, generated_pages, stored_pages
 from manual.reference.sources import parse
@@ -58,7 +58,7 @@ def test_every_exported_name_is_explained(package):
     for name in module.__all__:
         thing = getattr(module, name)
         is_a_task = package == "raft_lab.course" and name.isupper()
-        is_left_out = is_a_task or f"{package}.{name}".removeprefix("raft_lab.") in CONTENTS["only_for_lessons"]
+        is_left_out = is_a_task or f"{package}.{name}".removeprefix("raft_lab.") in CONTENTS["left_out"]
         if not (is_left_out or inspect.ismodule(thing) or any(thing is other for other in explained)):
             missing.append(name)
 
@@ -70,7 +70,7 @@ def test_inherited_methods_are_explained_once(cls):
     members = inspect.getmembers(cls, lambda member: inspect.isroutine(member) or isinstance(member, property))
     explained = [entry.name for entry in all_entries() if entry.owner is cls]
 
-    assert sorted(explained) == [name for name, _ in members if not name.startswith("_")]
+    assert sorted(explained) == [name for name, _ in members if not (name[0] == "_" or is_internal(cls, name))]
 
 
 def test_every_rule_invariant_and_scenario_is_listed():
@@ -141,7 +141,7 @@ def test_doctest_finds_every_example():
 
     blocks = [block for text in generated_pages().values() for block in examples_of(text) if block.language == "pycon"]
     shown = {line.source for block in blocks for line in doctest.DocTestParser().get_examples(block.code)}
-    assert len(blocks) > 200
+    assert len(blocks) > 100
     assert shown - found == set()
 
 

@@ -3,8 +3,10 @@
 import functools
 import inspect
 import tomllib
-from dataclasses import dataclass, field
+from collections.abc import Iterator
+from dataclasses import dataclass, field, replace
 from importlib import import_module
+from itertools import chain
 from pathlib import Path
 
 from manual.reference.markdown import slug
@@ -25,7 +27,9 @@ class Entry:
         page: the file that explains it.
         owner: the class of a method or a property.
         is_result: whether users only get objects of this class, and never make one.
+        is_brief: whether it gets only a line.
         members: the methods and properties that are explained directly below a class.
+        results: the classes that are explained directly below the call that returns them.
     """
 
     kind: str
@@ -35,7 +39,9 @@ class Entry:
     page: str
     owner: type | None = None
     is_result: bool = False
+    is_brief: bool = False
     members: list["Entry"] = field(default_factory=list)
+    results: list["Entry"] = field(default_factory=list)
 
     @property
     def title(self) -> str:
@@ -72,27 +78,44 @@ def python_pages() -> list[Page]:
     """Return the pages of contents.toml. Each member is on one page only."""
     pages = [_page(page) for page in CONTENTS["page"]]
     listed = [entry for page in pages for section in page.sections for entry in section.entries]
+    results = {
+        (page["file"], call): [_entry(path, page["file"], is_result=True) for path in paths]
+        for page in CONTENTS["page"]
+        for section in page["section"]
+        for call, paths in section.get("results", {}).items()
+    }
     grouped = {entry.thing for entry in listed if entry.owner}
-    classes = [entry for entry in listed if entry.kind == "class"]
+    classes = [entry for entry in chain(listed, *results.values()) if entry.kind == "class" and not entry.is_brief]
     for entry in classes:
         bases = [other.thing for other in classes if other.thing in entry.thing.__mro__[1:]]
         for member in _members(entry.thing, entry.module, entry.page):
             if member.thing not in grouped and not any(hasattr(base, member.name) for base in bases):
+                member.is_brief |= entry.name not in CONTENTS["in_full"]
                 entry.members.append(member)
+    for entry in chain(listed, *(entry.members for entry in listed)):
+        entry.results = results.pop((entry.page, entry.title), [])
+    assert not results, f"These calls are not on their pages: {list(results)}"
     return pages
 
 
 @functools.cache
 def all_entries() -> list[Entry]:
     listed = [entry for page in python_pages() for section in page.sections for entry in section.entries]
-    return [*listed, *(member for entry in listed for member in entry.members)]
+    return list(_with_parts(listed))
+
+
+def _with_parts(entries: list[Entry]) -> Iterator[Entry]:
+    for entry in entries:
+        yield entry
+        yield from _with_parts([*entry.members, *entry.results])
 
 
 def _page(page: dict) -> Page:
     sections = []
     for section in page["section"]:
         entries = [_entry(path, page["file"]) for path in section.get("names", ())]
-        entries += [_entry(path, page["file"], is_result=True) for path in section.get("results", ())]
+        entries += [_entry(path, page["file"], is_result=True) for path in section.get("values", ())]
+        entries += [replace(_entry(path, page["file"]), is_brief=True) for path in section.get("briefly", ())]
         if "members_of" in section:
             entries += _chosen_members(_entry(section["members_of"], page["file"]), section)
         sections.append(Section(section["title"], section.get("text", ""), entries))
@@ -107,7 +130,8 @@ def _chosen_members(cls: Entry, section: dict) -> list[Entry]:
         for name in vars(base):
             first_owner.setdefault(name, base.__name__)
     names = [name for name, base in first_owner.items() if name in members and base in section["defined_in"]]
-    return [members[name] for name in [*names, *section.get("also", ())]]
+    chosen = [members[name] for name in [*names, *section.get("also", ())]]
+    return [replace(member, is_brief=True) for member in chosen] if section.get("is_brief") else chosen
 
 
 def _entry(path: str, page: str, *, is_result: bool = False) -> Entry:
@@ -130,7 +154,8 @@ def _members(cls: type, module: str, page: str) -> list[Entry]:
         else:
             kind, function = "method", getattr(member, "__func__", member)
         if inspect.isfunction(function) and is_ours(function) and not is_internal(cls, name):
-            members.append(Entry(kind, name, module, function, page, owner=cls))
+            is_brief = name in CONTENTS["brief"].get(cls.__name__, "").split()
+            members.append(Entry(kind, name, module, function, page, owner=cls, is_brief=is_brief))
     return members
 
 

@@ -5,12 +5,11 @@ import re
 from manual.reference import markdown as md
 from manual.reference.entries import CONTENTS, Entry, Page, all_entries, is_internal, python_pages
 from manual.reference.links import address, links_on
-from manual.reference.signatures import literal, signature
+from manual.reference.signatures import bare_parameters, literal, signature
 from manual.reference.sources import is_ours, parse, source_of, source_of_attribute, written
 from raft_lab.base.values import Value
 
 INDEX = "python.md"
-FEW_METHODS = 5  # a class with more of them gets a table
 
 
 def pages() -> dict[str, list[str]]:
@@ -33,20 +32,39 @@ def _topic(page: Page) -> str:
 
 
 def _page(page: Page) -> list[str]:
-    entries = [entry for section in page.sections for entry in section.entries]
+    entries = [entry for section in page.sections for entry in section.entries if not entry.is_brief]
     way_back = f"The [Python reference]({INDEX}) lists all names."
     blocks = [f"# Python: {page.title}", f"{page.text.strip()} {way_back}", _overview(entries, page.file)]
     blocks.append("<!-- all tested in: tests/test_help.py -->")  # it runs the blocks with `>>>`
     for section in page.sections:
         blocks += [f"## {section.title}", section.text.strip()]
-        for entry in section.entries:
-            blocks += _entry(entry, level=3)
+        blocks += _entries(section.entries, level=3)
     return blocks
+
+
+def _entries(entries: list[Entry], level: int) -> list[str]:
+    """Return a list of the brief entries, and then the others."""
+    in_full = (block for entry in entries if not entry.is_brief for block in _entry(entry, level))
+    return [md.bullets(_line(entry) for entry in entries if entry.is_brief), *in_full]
+
+
+def _line(entry: Entry) -> str:
+    """Return the item of a brief entry: how to call it, what it does, and where to import it from."""
+    name = entry.name if entry.owner else entry.title
+    is_called = entry.kind in ("method", "function", "class") and not _is_error(entry)
+    call = f"{name}({', '.join(bare_parameters(entry.thing))})" if is_called else name
+    text = md.inline(entry.docstring.summary, links_on(entry.page, entry))
+    home = "" if entry.owner else f" It is in {md.code(entry.module)}."
+    return f"{md.anchor(entry.anchor)}{md.code(call)}: {text}{home}"
+
+
+def _is_error(entry: Entry) -> bool:
+    return entry.kind == "class" and issubclass(entry.thing, Exception)
 
 
 def _overview(entries: list[Entry], page: str) -> str:
     rows = [(md.code(entry.title, address(entry, page)), md.inline(_first_sentence(entry))) for entry in entries]
-    return md.table(["Name", "Summary"], rows)
+    return md.table(["Name", "Summary"], rows) if rows else ""
 
 
 def _first_sentence(entry: Entry) -> str:
@@ -60,19 +78,17 @@ def _entry(entry: Entry, level: int) -> list[str]:
     if code:
         blocks.append(md.fenced(code, "py"))  # unlike a block of "python", it need not be valid code
     blocks += [*_explanation(entry), _related(entry, code)]
-    in_full = [member for member in entry.members if not _is_plain_property(member)]
-    if len(in_full) > FEW_METHODS:
-        blocks.append(_overview(in_full, entry.page))
-    for member in in_full:
-        blocks += _entry(member, level + 1)
-    return blocks
+    members = [member for member in entry.members if not _is_plain_property(member)]
+    if any(member.is_brief for member in members):
+        blocks.append("**Methods**")
+    return [*blocks, *_entries([*members, *entry.results], level + 1)]
 
 
 def _declaration(entry: Entry) -> str:
     """Return how to import and call something."""
     importing = f"from {entry.module} import {entry.name}"
     if entry.is_result:
-        return importing if issubclass(entry.thing, Exception) else ""
+        return ""
     if entry.kind == "property":
         return f"{entry.title}: {_type_of(entry.owner, entry.name)}"
     if entry.kind == "method":
@@ -96,7 +112,7 @@ def _explanation(entry: Entry) -> list[str]:
         blocks.append(f"**Returns:** {md.inline(docstring.result, link)}")
     if not entry.is_result:
         blocks += _described("Raises", errors, link)
-    if docstring.example:
+    if docstring.example and not entry.is_result:
         blocks += ["**Example**", *md.paragraphs(docstring.example, link)]
     return blocks
 
@@ -110,8 +126,8 @@ def _described(title: str, items: list[tuple[str, str]], link: md.Link) -> list[
 def _is_plain_property(member: Entry) -> bool:
     """Return whether a member is a property whose explanation fits into a list."""
     docstring = member.docstring
-    has_sections = docstring.example or docstring.errors or docstring.result
-    return member.kind == "property" and docstring.text == docstring.summary and not has_sections
+    has_more = docstring.example or docstring.errors or docstring.result or docstring.text != docstring.summary
+    return member.kind == "property" and (member.is_brief or not has_more)
 
 
 def _attributes(entry: Entry) -> list[str]:
@@ -166,6 +182,8 @@ def _related(entry: Entry, code: str) -> str:
         if names := [md.code(base.name, address(base, entry.page)) for base in bases]:
             listed = " and ".join(filter(None, [", ".join(names[:-1]), names[-1]]))
             sentences.append(f"It is a subclass of {listed}.")
-    if types := _types_in(code.removeprefix(entry.title), entry):
+    in_the_call = code.removeprefix(entry.title).partition(" -> ")[0]
+    is_result_explained = entry.docstring.result or entry.results
+    if types := _types_in(in_the_call if is_result_explained else code.removeprefix(entry.title), entry):
         sentences.append(f"See also {', '.join(md.code(name, target) for name, target in types.items())}.")
     return " ".join(sentences)

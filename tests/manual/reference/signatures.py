@@ -45,6 +45,14 @@ def parameters_of(thing: object) -> list[Parameter]:
     return [parameter for parameter in parameters if parameter.name not in ("self", "cls") and parameter.name[0] != "_"]
 
 
+def bare_parameters(thing: object) -> list[str]:
+    """Return the parameters without their types. The default of an optional one is shown as an ellipsis."""
+    return [
+        f"{_STARS.get(parameter.kind, '')}{parameter.name}{'' if parameter.default is Parameter.empty else '=…'}"
+        for parameter in parameters_of(thing)
+    ]
+
+
 def _constructor(cls: type) -> object:
     return cls.__new__ if hasattr(cls, "_fields") else cls.__init__
 
