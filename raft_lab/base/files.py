@@ -63,10 +63,11 @@ def read_bytes(path: str | PathLike[str], pipes: bool = False) -> bytes:
     try:
         if pipes and str(path) == "-":
             data = sys.stdin.buffer.read(MAX_FILE_BYTES + 1)
-        elif stat.S_ISREG(mode := file.stat().st_mode) or (pipes and stat.S_ISFIFO(mode)):
+        elif stat.S_ISREG(mode := file.stat().st_mode):
             _refuse_large(file.stat().st_size)
-            with file.open("rb") as source:
-                data = source.read(MAX_FILE_BYTES + 1 if stat.S_ISFIFO(mode) else -1)
+            data = file.read_bytes()
+        elif pipes and stat.S_ISFIFO(mode):
+            data = _read_pipe(file)
         else:  # reading from a pipe or a device may never end
             raise Unreadable("it is a folder" if file.is_dir() else "it is not an ordinary file")
     except FileNotFoundError:
@@ -77,6 +78,17 @@ def read_bytes(path: str | PathLike[str], pipes: bool = False) -> bytes:
     if why := why_not_text(data):
         raise Unreadable(why)
     return data
+
+
+def _read_pipe(file: Path) -> bytes:
+    """Read until the program at the other end has finished. Do not wait for a program that has not started."""
+    if sys.platform == "win32":
+        return file.read_bytes()
+    with os.fdopen(os.open(file, os.O_RDONLY | os.O_NONBLOCK), "rb") as pipe:
+        os.set_blocking(pipe.fileno(), True)
+        if data := pipe.read(MAX_FILE_BYTES + 1):
+            return data
+    raise Unreadable("it is not an ordinary file but a pipe, and no program wrote to it")
 
 
 def _refuse_large(size: int) -> None:

@@ -11,7 +11,6 @@ import pytest
 
 from raft_lab import Cluster
 from raft_lab.cli import dispatch as cli
-from raft_lab.cli.output import say, spell_out_missing_symbols
 from raft_lab.tools.replay import replaying
 from replay.packing import as_zip, saved
 
@@ -43,7 +42,6 @@ UNREADABLE = {"s4.log.zst": b"\x28\xb5\x2f\xfd"}
 def test_each_outcome_has_its_exit_code(files, code, tmp_path):
     saved(tmp_path, files)
     assert cli.main(["replay", str(tmp_path)]) == code
-    assert cli.main(["replay", "--strict", str(tmp_path)]) == code
 
 
 def test_the_coverage_is_printed_on_request(tmp_path, capsys):
@@ -69,7 +67,7 @@ def test_a_page_that_cannot_be_written_is_no_verdict(tmp_path, capsys):
     ],
 )
 def test_a_failure_of_our_own_is_no_verdict(error, code, words, monkeypatch, capsys):
-    def fail(*_):
+    def fail(*_, encoding):
         raise error
 
     monkeypatch.setattr(replaying, "replay", fail)
@@ -84,30 +82,31 @@ def written_in(encoding, monkeypatch):
 
 
 @pytest.mark.parametrize("encoding", ["ascii", "cp1252", "cp437", "cp932"])
-@pytest.mark.parametrize(("files", "sign"), [(HEALTHY, "[OK] "), (BROKEN, "[FAIL] ")], ids=["clear", "broken"])
+@pytest.mark.parametrize(("files", "sign"), [(HEALTHY, "✓ "), (BROKEN, "✗ ")], ids=["clear", "broken"])
 def test_the_verdict_survives_any_encoding(encoding, files, sign, tmp_path, monkeypatch):
     output = written_in(encoding, monkeypatch)
     cli.main(["replay", str(saved(tmp_path, files))])
-    assert any(line.startswith(sign) for line in output.getvalue().decode(encoding).splitlines())
+    assert any(line.startswith(sign) for line in output.getvalue().decode().splitlines())
 
 
-def test_other_characters_stay_readable_and_distinct(monkeypatch):
-    output = written_in("ascii", monkeypatch)
-    spell_out_missing_symbols()
-    say("S1 → S2 “x” 5 µs… Zoé Zoë")
-    assert output.getvalue() == b'S1 -> S2 "x" 5 us... Zo\\xe9 Zo\\xeb\n'
+def test_logs_of_powershell_need_their_encoding(tmp_path, capsys):
+    saved(tmp_path, {name: log.decode().encode("utf-16") for name, log in BROKEN.items()})
+    assert cli.main(["replay", str(tmp_path)]) == 2
+    assert "--encoding utf-16" in capsys.readouterr().err
+    assert cli.main(["replay", "--encoding", "utf-16", str(tmp_path)]) == 1
+    assert cli.main(["replay", "--encoding", "no-such", str(tmp_path)]) == 2
 
 
 def test_the_help_names_the_programs_and_the_signs(monkeypatch):
     output = written_in("cp1252", monkeypatch)
     with pytest.raises(SystemExit):
         cli.main(["replay", "--help"])
-    for word in (b"etcd", b"k3s", b"k0s", b"Consul", b"Nomad", b"Vault", b"[OK]", b"[FAIL]"):
+    for word in (b"etcd", b"k3s", b"k0s", b"Consul", b"Nomad", b"Vault", "✓".encode(), "✗".encode()):
         assert word in output.getvalue()
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("option", "code"), [("--strict", 1), ("--help", 0)])
+@pytest.mark.parametrize(("option", "code"), [("--coverage", 1), ("--help", 0)])
 def test_a_closed_pipe_is_quiet_and_keeps_the_exit_code(option, code, tmp_path):
     reading_end, writing_end = os.pipe()
     os.close(reading_end)

@@ -25,6 +25,14 @@ def test_durations_are_arguments_or_flags(words, capsys):
 
 
 @pytest.mark.slow
+def test_a_lease_from_powershell_needs_its_encoding(tmp_path, capsys):
+    (tmp_path / "lease").write_text(LEASE, encoding="utf-16")
+    assert main(["lease", str(tmp_path / "lease")]) == 2
+    assert "--encoding utf-16" in capsys.readouterr().err
+    main(["lease", str(tmp_path / "lease"), "--encoding=utf-16"])
+    assert "LeaseDuration 20 s (from the Lease)" in capsys.readouterr().out
+
+
 def test_a_lease_comes_through_a_pipe(monkeypatch, capsys):
     monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(LEASE.encode()), encoding="utf-8"))
     assert main(["lease", "--renew-deadline=12s"]) == 4

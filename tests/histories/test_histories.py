@@ -298,12 +298,16 @@ def test_histories_that_people_have_are_judged_or_refused_with_the_way_out(tmp_p
             judge(written(tmp_path, text))
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-be", "latin-1"])
-def test_a_history_can_have_any_encoding_and_line_ends(tmp_path, encoding):
-    (tmp_path / "history").write_bytes(JEPSEN.replace("cut off", "été").replace("\n", "\r\n").encode(encoding))
-    history = History.load(tmp_path / "history")
-    assert history.marks[0].text == "nemesis start été n1"
-    assert ("read as Latin-1" in history.source) is (encoding == "latin-1")
+def test_a_history_can_have_a_byte_order_mark_and_any_line_ends(tmp_path):
+    (tmp_path / "history").write_bytes(JEPSEN.replace("cut off", "été").replace("\n", "\r\n").encode("utf-8-sig"))
+    assert History.load(tmp_path / "history").marks[0].text == "nemesis start été n1"
+
+
+@pytest.mark.parametrize("encoding", ["utf-16", "utf-16-be", "latin-1"])
+def test_a_history_in_another_encoding_is_refused_with_advice(tmp_path, encoding):
+    (tmp_path / "history").write_bytes(JEPSEN.replace("cut off", "été").encode(encoding))
+    with pytest.raises(HistoryError, match=r"history cannot be read: it is not text in UTF-8.*save"):
+        History.load(tmp_path / "history")
 
 
 def test_transactions_of_jepsen_are_read(tmp_path):

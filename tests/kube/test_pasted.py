@@ -74,7 +74,7 @@ PASTINGS = {
     "from a chat": lambda text: f"```\n{text}\n```",
     "indented": lambda text: textwrap.indent(text, "    "),
     "from Windows": lambda text: "\ufeff" + text.replace("\n", "\r\n"),
-    "from PowerShell": lambda text: text.encode("utf-16"),
+    "as bytes": lambda text: text.encode("utf-8-sig"),
     "as an open file": io.StringIO,
 }
 
@@ -89,7 +89,7 @@ def test_every_form_gives_the_same_record(form, pasting):
 @pytest.mark.parametrize("form", FORMS)
 @pytest.mark.tools
 def test_every_form_can_be_a_file_and_has_the_name_of_its_object(form, tmp_path):
-    (tmp_path / "lease").write_text(FORMS[form], encoding="utf-16")
+    (tmp_path / "lease").write_text(FORMS[form], encoding="utf-8-sig")
     (tmp_path / "lease.gz").write_bytes(gzip.compress(FORMS[form].encode()))
 
     assert explain(str(tmp_path / "lease")) == explain(tmp_path / "lease.gz") == explain(FORMS[form])

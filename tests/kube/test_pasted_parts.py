@@ -28,7 +28,7 @@ def test_a_string_names_a_file_if_it_exists_or_looks_like_a_file_name(tmp_path):
 
 
 @pytest.mark.parametrize(
-    "given", ["\ufeffa\r\n\ufffd", b"a\n\xff", io.StringIO("a\n\ufffd"), io.BytesIO("a\n\ufffd".encode("utf-16"))]
+    "given", ["\ufeffa\r\n\ufffd", b"a\n\xff", io.StringIO("a\n\ufffd"), io.BytesIO("a\n\ufffd".encode("utf-8-sig"))]
 )
 def test_lines_are_decoded_without_a_byte_order_mark_and_invalid_bytes_are_replaced(given):
     assert lines_in(given) == ["a", "\ufffd"]

@@ -168,7 +168,7 @@ _PACKINGS = (in_subfolders, gzipped, zipped, in_tar, in_tar_gz, in_tar_bz2_in_zi
 
 def _saved(log: list[str], random: Random) -> bytes:
     """Save lines as Unix does, or sometimes as Windows does."""
-    end, encoding = random.choice((*[("\n", "utf-8")] * 5, ("\r\n", "utf-8-sig"), ("\r\n", "utf-16")))
+    end, encoding = random.choice((*[("\n", "utf-8")] * 5, ("\r\n", "utf-8-sig"), ("\r\n", "utf-8")))
     return "".join(line + end for line in log).encode(encoding)
 
 

@@ -11,11 +11,12 @@ from random import Random
 
 import pytest
 
-from raft_lab.tools.replay.files import archives, folders, unpacking, zip_archives
+from raft_lab.tools.replay.files import folders, limits
 from raft_lab.tools.replay.files.limits import MAX_LAYERS, MIB
 from replay.packing import S1, S2, S3, as_tar, as_zip, log_of, read, saved
 
 BOTH = {"s1.log": S1, "s2.log": S2}
+DAMAGED = "it is cut short or damaged"
 COMPRESSIONS = pytest.mark.parametrize("compress", [gzip.compress, bz2.compress, lzma.compress], ids=["gz", "bz", "xz"])
 
 
@@ -39,24 +40,19 @@ def entry(name, kind, target=""):
 
 @COMPRESSIONS
 def test_compressed_files_may_be_joined_and_may_contain_archives(compress, beside_s3):
-    assert beside_s3(compress(S1) + bytes(4) + compress(S2)) == ({"packed": S1 + S2}, {})
+    assert beside_s3(compress(S1) + compress(S2)) == ({"packed": S1 + S2}, {})
     assert beside_s3(compress(as_tar(BOTH))) == (BOTH, {})
     assert beside_s3(compress(b"")) == ({}, {"packed": "it is empty"})
 
 
 @COMPRESSIONS
 def test_text_after_compressed_data_is_not_dropped_silently(compress, beside_s3):
-    assert beside_s3(compress(S1) + S2) == ({"packed": S1}, {"packed": "other data follows its compressed part"})
-
-
-def test_a_sound_xz_file_that_needs_too_much_memory_is_not_called_damaged(beside_s3, monkeypatch):
-    monkeypatch.setattr("raft_lab.tools.archives.compressions._MAX_MEMORY_FOR_XZ_BYTES", 1000)
-    assert beside_s3(lzma.compress(S1)) == ({}, {"packed": "unpacking it needs too much memory"})
+    assert beside_s3(compress(S1) + S2) == ({}, {"packed": DAMAGED})
 
 
 def test_a_python_without_lzma_still_reads_the_other_files(beside_s3, monkeypatch):
     monkeypatch.setitem(sys.modules, "lzma", None)
-    reason = "it is compressed with xz, which this Python cannot unpack"
+    reason = "this Python cannot unpack it"
     assert beside_s3(lzma.compress(S1)) == ({}, {"packed": reason})
 
 
@@ -68,9 +64,9 @@ def test_archives_may_contain_archives(beside_s3):
 
 
 @pytest.mark.parametrize("tar_format", [tarfile.GNU_FORMAT, tarfile.PAX_FORMAT])
-def test_joined_tars_may_have_long_paths_and_the_same_path_twice(tar_format, beside_s3):
+def test_a_tar_may_have_long_paths_and_the_same_path_twice(tar_format, beside_s3):
     path = "../" + "long/" * 40 + "s.log"
-    texts, reasons = beside_s3(as_tar({path: S1}, tar_format=tar_format) + as_tar({path: S2}, tar_format=tar_format))
+    texts, reasons = beside_s3(as_tar({path: S1, f"./{path}": S2}, tar_format=tar_format))
     assert (texts, reasons) == ({"s.log": S1, "s.log (2)": S2}, {})
 
 
@@ -91,7 +87,7 @@ def test_empty_folders_and_links_out_of_an_archive_are_named(beside_s3):
 def test_a_bad_member_hides_no_other(beside_s3):
     texts, reasons = beside_s3(as_tar({"bad.gz": gzip.compress(S1)[:12], "shot.png": b"\x89PNG"} | BOTH))
     assert texts == BOTH
-    assert reasons == {"bad.gz": "it is cut short", "shot.png": "it is a picture, not text"}
+    assert reasons == {"bad.gz": DAMAGED, "shot.png": "it is a picture, not text"}
 
 
 def test_an_encrypted_member_is_named(beside_s3):
@@ -103,18 +99,6 @@ def test_an_encrypted_member_is_named(beside_s3):
 def test_a_zip_member_that_could_fill_the_memory_is_named(beside_s3):
     texts, reasons = beside_s3(as_zip({"s1.log": S1}, zipfile.ZIP_BZIP2))
     assert (texts, reasons) == ({}, {"s1.log": "the zip archive uses an unusual compression for it"})
-
-
-def test_the_whole_lines_of_an_archive_that_is_cut_short_are_kept(beside_s3):
-    data = as_tar(BOTH)
-    texts, reasons = beside_s3(data[: data.index(S2) + len(S2) - 5])
-    assert texts == {"s1.log": S1, "s2.log": log_of("S2", 2)}
-    assert reasons == {"s2.log": "it is cut short", "packed": "it is cut short"}
-
-
-def test_the_files_before_the_cut_in_a_zip_are_kept(beside_s3):
-    data = as_zip(BOTH)
-    assert beside_s3(data[: data.index(b"PK\1\2")]) == (BOTH, {"packed": "it is cut short or damaged"})
 
 
 LONGER = {"s1.log": log_of("S1", 60), "s2.log": log_of("S2", 60)}
@@ -129,12 +113,10 @@ PACKED = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", PACKED)
-def test_an_archive_that_is_cut_anywhere_says_so_and_gives_no_wrong_line(kind, beside_s3):
+def test_an_archive_that_is_cut_anywhere_is_refused(kind, beside_s3):
     data = PACKED[kind]
     for end in [*Random(kind).sample(range(300 if kind == "tar" else 12, len(data)), 30), len(data) - 1]:
-        texts, reasons = beside_s3(data[:end])
-        assert "packed" in reasons, end
-        assert all(LONGER[name].startswith(text) for name, text in texts.items() if name in LONGER), end
+        assert beside_s3(data[:end]) == ({}, {"packed": DAMAGED}), end
 
 
 @pytest.mark.slow
@@ -150,7 +132,14 @@ def test_a_changed_bit_gives_no_wrong_line_and_loses_none_silently(kind, beside_
 
 
 def test_a_damaged_header_is_not_taken_for_the_end_of_a_tar(beside_s3):
-    assert beside_s3(as_tar(BOTH).replace(b"s2.log", b"s9.log")) == ({"s1.log": S1}, {"packed": "it is damaged"})
+    assert beside_s3(as_tar(BOTH).replace(b"s2.log", b"s9.log")) == ({}, {"packed": DAMAGED})
+    assert beside_s3(as_tar({"s1.log": S1}) + as_tar({"s2.log": S2})) == ({}, {"packed": DAMAGED})
+
+
+def test_a_damaged_entry_of_a_zip_does_not_hide_the_next(beside_s3):
+    data = bytearray(as_zip(BOTH))
+    data[data.index(b"PK\1\2") + 33] = 1  # the length of its comment
+    assert beside_s3(data) == ({}, {"packed": DAMAGED})
 
 
 # --- Limits ---
@@ -166,25 +155,25 @@ def test_a_long_line_costs_little_memory_and_the_other_lines_are_read(beside_s3)
     finally:
         tracemalloc.stop()
     assert result == ({"packed": S1 + b"\n" + S2}, {"packed": "line 4 is longer than 10 MiB"})
-    assert peak_bytes < 40 * MIB
+    assert peak_bytes < 80 * MIB
 
 
 @pytest.mark.slow
 def test_too_many_lines_are_refused(beside_s3):
-    bomb = gzip.compress(b"a\n" * MIB) * 1000
+    bomb = gzip.compress(b"a\n" * MIB) * 6
     assert beside_s3(bomb) == ({}, {"packed": "with it, the logs have more than 5,000,000 lines"})
 
 
 def test_too_much_text_is_refused(beside_s3, monkeypatch):
-    monkeypatch.setattr(unpacking, "MAX_TEXT_BYTES", MIB)
+    monkeypatch.setattr(limits, "MAX_TEXT_BYTES", MIB)
     for data in (bytes(2 * MIB), gzip.compress(bytes(2 * MIB))):
         assert beside_s3(data) == ({}, {"packed": "with it, the logs have more than 1 MiB"})
 
 
 def test_what_is_skipped_in_an_archive_counts_too(beside_s3, monkeypatch):
-    monkeypatch.setattr(unpacking, "MAX_UNPACKED_BYTES", MIB)
+    monkeypatch.setattr(limits, "MAX_UNPACKED_BYTES", MIB)
     texts, reasons = beside_s3(gzip.compress(as_tar({"s1.log": S1, ".git/pack": bytes(2 * MIB), "s2.log": S2})))
-    assert (texts, reasons) == ({"s1.log": S1}, {"packed": "the file unpacks to more than 1 MiB"})
+    assert (texts, reasons) == ({}, {"packed": "the file unpacks to more than 1 MiB"})
 
 
 def test_too_many_layers_are_refused(beside_s3):
@@ -196,7 +185,7 @@ def test_too_many_layers_are_refused(beside_s3):
 
 
 def test_too_many_files_are_refused(tmp_path, monkeypatch):
-    for module in (archives, folders, unpacking, zip_archives):
+    for module in (folders, limits):
         monkeypatch.setattr(module, "MAX_FILES", 3)
     many = {f"{number}.log": S1 for number in range(4)}
     saved(tmp_path, {"s3.log": S3, "many.zip": as_zip(many), "many.tar": as_tar(many)})

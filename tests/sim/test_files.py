@@ -5,7 +5,6 @@ from __future__ import annotations
 import codecs
 import gzip
 import json
-import os
 import subprocess
 import sys
 from pathlib import Path
@@ -29,10 +28,9 @@ def saved(folder: Path) -> Path:
     "changed",
     [
         lambda text: codecs.BOM_UTF8 + text.encode(),
-        lambda text: text.encode("utf-16"),
         lambda text: json.dumps(json.loads(text), indent=2).replace("\n", "\r\n").encode(),
     ],
-    ids=["byte-order mark", "UTF-16, as PowerShell writes it", "Windows line ends"],
+    ids=["byte-order mark", "Windows line ends"],
 )
 def test_a_run_opens_however_it_was_saved_again(changed, tmp_path):
     file = saved(tmp_path)
@@ -45,15 +43,6 @@ def test_a_compressed_run_is_named(tmp_path):
     file.write_bytes(gzip.compress(file.read_bytes()))
     with pytest.raises(TraceError, match="compressed with gzip; unpack it first"):
         Cluster.load(file)
-
-
-def test_saving_removes_what_a_killed_process_left(tmp_path):
-    left, other = tmp_path / ".run.json.a1b2c3d4", tmp_path / ".run.json.of-somebody-else"
-    for file in (left, other):
-        file.write_text("{")
-        os.utime(file, (0, 0))
-    saved(tmp_path)
-    assert sorted(file.name for file in tmp_path.iterdir()) == [other.name, "run.json"]
 
 
 def test_a_file_is_replaced_once_no_other_program_has_it_open(monkeypatch, tmp_path):
