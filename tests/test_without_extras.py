@@ -13,9 +13,10 @@ from pathlib import Path
 import pytest
 from packaging.requirements import Requirement
 
-from compatibility.public_names import commands
 from compatibility.releases import release
+from manual.reference.commands import commands_of
 from raft_lab import __version__
+from raft_lab.cli.dispatch import build_parser
 
 ROOT = Path(__file__).parents[1]
 SAVED = release("97d94f2") / "saved"
@@ -49,13 +50,16 @@ def python(tmp_path_factory: pytest.TempPathFactory) -> Python:
                 (packages / top).symlink_to(package.locate_file(top))
     (place / "class" / "alice").mkdir(parents=True)
     shutil.copy(ROOT / "lessons" / "04-membership-changes.ipynb", place / "class" / "alice")
+    for assignment in ("graded", "unmarked", "hw1"):
+        (place / assignment).mkdir()
+        settings = f'title = "A"\nexercises = ["has-quorum"]\nseed = 1\nversion = "{__version__}"\n'
+        (place / assignment / "assignment.toml").write_text(settings, encoding="utf-8")
     (place / "s1.log").write_text('{"time": 1, "server": "S1", "term": 1, "role": "leader"}', encoding="utf-8")
     return lambda *words: subprocess.run(
         [program, *map(str, words)], cwd=place, capture_output=True, text=True, timeout=300, check=False
     )
 
 
-GRADE = ["class", "--exercises", "has-quorum", "--out", "grades.csv"]
 WORK = {
     "lessons": ["opened", "--", "--version"],
     "fuzz": ["--seeds", 1, "--actions", 20],
@@ -64,19 +68,19 @@ WORK = {
     "replay": ["s1.log", "-o", "log.html"],
     "lease": ["15s", "10s", "2s", "--no-release-on-cancel", "--request-timeout", 5, "--time-to-stop", 0],
     "assign": ["course", "--lessons", "01"],
-    "grade": [*GRADE, "--workers", 1],
+    "grade": ["graded", "class", "--workers", 1],
 }
 REFUSE = {
     "serve etcd": (["--port", 0], '"grpcio>='),
     "serve kubernetes": ([], '"aiohttp>='),
     "serve real-kubernetes": ([], '"grpcio>='),
     "site": (["site"], '"jupyterlite-core' if sys.version_info >= (3, 12) else "needs Python 3.12"),
-    "grade": ([*GRADE, "--keep", "unmarked", "--dask", "127.0.0.1:1"], '"distributed>='),
+    "grade": (["unmarked", "class", "--dask", "127.0.0.1:1"], '"distributed>='),
 }
 
 
 def test_every_command_is_tried() -> None:
-    assert {name.removeprefix("raft-lab ") for name in commands() if " -" not in name} == {*WORK, *REFUSE, "correct"}
+    assert {command.name for command in commands_of(build_parser())} == {*WORK, *REFUSE, "correct"}
 
 
 @pytest.mark.sample(3)
@@ -88,8 +92,6 @@ def test_a_command_that_needs_no_extra_works(python: Python, command: str) -> No
 
 @pytest.mark.nightly
 def test_a_correction_needs_no_extra(python: Python) -> None:
-    settings = f'title = "A"\nexercises = ["has-quorum"]\nseed = 1\nversion = "{__version__}"\n'
-    python("-c", f"import os; os.mkdir('hw1'); open('hw1/assignment.toml', 'w').write({settings!r})")
     for words in (["grade", "hw1", "class", "--workers", 1], ["correct", "hw1", "alice", "has-quorum", 1]):
         done = python("-m", "raft_lab", *words)
         assert done.returncode == 0, done.stderr

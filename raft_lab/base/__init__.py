@@ -5,7 +5,7 @@ showing.py, painters.py      a value as text, and how it finds its picture
 errors.py, short_errors.py   our errors, and how a notebook shows them
 guesses.py                   the advice in an error after a wrong guess at our API
 words.py                     plurals and lists in sentences
-files.py, decoding.py        reading and writing whole files, and finding a text's encoding
+files.py                     reading and writing whole files
 cell_progress.py             the line that a slow cell shows
 lessons_folder.py            where the lessons and the manual are
 """

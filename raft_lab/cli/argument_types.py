@@ -2,10 +2,7 @@
 
 import argparse
 from collections.abc import Callable
-from pathlib import Path
 from typing import TypeAlias
-
-from raft_lab.base.errors import RaftLabError
 
 Commands: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
 """What `add_subparsers` returns. Each subcommand adds its parser to it."""
@@ -39,25 +36,11 @@ def comma_separated(text: str) -> list[str]:
 
 
 def add_encoding_option(parser: argparse.ArgumentParser) -> None:
-    """Add --encoding, which belongs to --roster."""
+    """Add --encoding, for the tables that an instructor edits."""
     parser.add_argument(
-        "--encoding", metavar="NAME", help="the encoding of a class list that is not in UTF-8, such as windows-1250"
-    )
-
-
-def refuse_encoding_alone(options: argparse.Namespace) -> None:
-    """Check that --encoding comes with a class list."""
-    if options.encoding and not options.roster:
-        raise RaftLabError("--encoding says how to read a class list, so it needs --roster CLASS.csv")
-
-
-def add_tasks_option(parser: argparse._ActionsContainer) -> None:
-    """Declare --tasks, which `assign` and `grade` share."""
-    parser.add_argument(
-        "--tasks",
-        type=Path,
-        metavar="MY_TASKS.py",
-        help="a file with your own lessons and tasks, and other points for ours; see lessons/manual/your-own-tasks.md",
+        "--encoding",
+        metavar="NAME",
+        help="the encoding of a class list or of written.csv, if it is not UTF-8; for example, windows-1252",
     )
 
 

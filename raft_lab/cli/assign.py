@@ -8,7 +8,6 @@ from raft_lab.cli.argument_types import (
     NO_SEED,
     Commands,
     add_encoding_option,
-    add_tasks_option,
     lesson_numbers,
     whole_number,
 )
@@ -65,7 +64,12 @@ def add_command(commands: Commands) -> None:
     parser.add_argument(
         "--group-work", action="store_true", help="everyone in a group on the class list gets the group's best answers"
     )
-    add_tasks_option(parser)
+    parser.add_argument(
+        "--tasks",
+        type=Path,
+        metavar="MY_TASKS.py",
+        help="a file with your own lessons and tasks, and other points for ours; see lessons/manual/your-own-tasks.md",
+    )
     parser.add_argument(
         "--seed",
         type=int,
@@ -102,9 +106,6 @@ def add_command(commands: Commands) -> None:
         type=whole_number(1, 100),
         metavar="QUESTIONS",
         help="instead of lessons, make a sheet to print with this many questions about logs, and its key",
-    )
-    parser.add_argument(
-        "--no-instructors-page", action="store_true", help="not needed: students never get the guides for instructors"
     )
 
 

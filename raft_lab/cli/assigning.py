@@ -11,11 +11,12 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import file_named
 from raft_lab.base.terminal import own_command
 from raft_lab.base.words import counted, in_points, inflected, names
-from raft_lab.cli.argument_types import NO_SEED, comma_separated, refuse_encoding_alone
+from raft_lab.cli.argument_types import NO_SEED, comma_separated
 from raft_lab.cli.output import refuse_to_overwrite, say
 from raft_lab.course.copies.edited import about_rewording_in_the_copy, lessons_to_hand_out
 from raft_lab.tools.grading.assign import PAGE_ON_PROGRAMS, assign, assign_program, seed_in_sources, without_exercises
 from raft_lab.tools.grading.assignment.commands.creating import Plan, lessons_of, plan_for
+from raft_lab.tools.grading.assignment.commands.old_folders import convert_old_files
 from raft_lab.tools.grading.assignment.commands.own_copy import clashing_files, edited_copies, edited_originals
 from raft_lab.tools.grading.assignment.commands.updating import CHANGE_THE_SEED
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, level_numbers
@@ -42,7 +43,8 @@ def run(options: argparse.Namespace) -> None:
     for name in ("out", "roster", "tasks"):  # on Windows, no shell replaces a ~
         if path := getattr(options, name):
             setattr(options, name, file_named(path))
-    refuse_encoding_alone(options)
+    for remark in convert_old_files(options.out, options.encoding or ""):
+        say(remark)
     if options.sheet:
         _assign_sheet(options)
         return
@@ -272,7 +274,6 @@ def _overview(plan: Plan) -> Iterator[str]:
     yield f"{settings.title} {content}, {in_points(total)}{students}."
     yield f"It is due on {in_words(settings.deadline)}." if settings.deadline else "It has no deadline."
     if plan.class_list:
-        yield from plan.class_list.about_the_encoding()
         try:
             yield from about_the_column(plan.class_list, settings.title, total)
         except NoGradebook as why:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import printable
-from raft_lab.cli.argument_types import Commands
+from raft_lab.cli.argument_types import Commands, add_encoding_option
 
 _DESCRIPTION = """\
 Change one student's points for one task, and update the tables and reports. These points are final: no late penalty
@@ -39,6 +39,7 @@ def add_command(commands: Commands) -> None:
     parser.add_argument(
         "reason", nargs="*", default=(), metavar="REASON", help="what the student reads in their report"
     )
+    add_encoding_option(parser)
 
 
 def run(options: argparse.Namespace) -> int:
@@ -51,7 +52,7 @@ def run(options: argparse.Namespace) -> int:
 
     if not has_settings(options.folder):
         raise RaftLabError(no_assignment(options.folder))
-    with opened(options.folder) as (assignment, lines):
+    with opened(options.folder, options.encoding or "") as (assignment, lines):
         order = "The order is FOLDER STUDENT TASK POINTS REASON, and a name with spaces needs quotes."
         points = number(options.points)
         if points is None:

@@ -1,4 +1,4 @@
-"""`raft-lab grade FOLDER [DOWNLOAD…]`. Without an assignment's folder, `earlier/grade_options/` takes over."""
+"""`raft-lab grade FOLDER [DOWNLOAD…]`: bring the grades of an assignment up to date."""
 
 import argparse
 from collections.abc import Iterator
@@ -8,12 +8,17 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable
 from raft_lab.base.terminal import own_command, own_name
-from raft_lab.cli.argument_types import refuse_encoding_alone
 from raft_lab.cli.grade_news import about_class, about_student, about_upload
 from raft_lab.cli.output import say
 from raft_lab.tools.grading.assignment.commands.autograder import facts_of_upload, grade_upload
 from raft_lab.tools.grading.assignment.commands.file_names import GRADES
 from raft_lab.tools.grading.assignment.commands.folder import Assignment
+from raft_lab.tools.grading.assignment.commands.old_folders import (
+    add_settings_to_quiz,
+    convert_old_files,
+    converted_settings,
+    is_quiz_without_settings,
+)
 from raft_lab.tools.grading.assignment.commands.updating import SAVED, Machines
 from raft_lab.tools.grading.assignment.commands.wrong_folder import (
     is_handed_out,
@@ -22,7 +27,7 @@ from raft_lab.tools.grading.assignment.commands.wrong_folder import (
 )
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
-from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, read_settings
+from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, settings_in
 from raft_lab.tools.grading.classroom.dates import read_deadline
 from raft_lab.tools.grading.classroom.finding import find_student
 from raft_lab.tools.grading.submissions.one_student import ME
@@ -34,8 +39,8 @@ def run(options: argparse.Namespace) -> int:
     """Grade the submissions, write the results, and say what has changed."""
     if options.workers is not None and options.workers < 1:
         raise RaftLabError("--workers must be at least 1")
-    refuse_encoding_alone(options)
-
+    if is_quiz_without_settings(options.folder):
+        say(add_settings_to_quiz(options.folder, options.roster, options.encoding or ""))
     _refuse_wrong_paths(options)
     if _is_autograder(options):
         _grade_for_gradescope(options)
@@ -45,16 +50,18 @@ def run(options: argparse.Namespace) -> int:
 
 
 @contextmanager
-def opened(folder: Path) -> Iterator[tuple[Assignment, list[str]]]:
+def opened(folder: Path, encoding: str) -> Iterator[tuple[Assignment, list[str]]]:
     """Provide an assignment, and a list for the lines to print. At the end, commit the changes and print the lines."""
     refuse_part_of_assignment(folder)
+    for remark in convert_old_files(folder, encoding):
+        say(remark)
     with Transaction(folder / SAVED, home=folder) as transaction:
         for remark in transaction.remarks:
             say(remark)
         lines: list[str] = []
         try:
             refuse_students_code(folder)
-            yield Assignment(folder, transaction), lines
+            yield Assignment(folder, transaction, encoding), lines
         except RaftLabError as error:
             message = str(error).removesuffix(_NOTHING_CHANGED).rstrip()
             space = " " if message.endswith((".", "?")) else "\n"  # otherwise, it may end with something to copy
@@ -64,11 +71,11 @@ def opened(folder: Path) -> Iterator[tuple[Assignment, list[str]]]:
 
 
 def _grade_assignment(options: argparse.Namespace) -> None:
-    with opened(options.folder) as (assignment, lines):
+    with opened(options.folder, options.encoding or "") as (assignment, lines):
         if options.gradescope:
             refuse_unwritable(options.gradescope, folder=True)
         if options.roster:
-            assignment.replace_class_list(options.roster, options.encoding or "")
+            assignment.replace_class_list(options.roster)
         facts = assignment.facts(options.downloads, options.student or "", _handed_in(options))
         student = "" if options.student is None else find_student(options.student, facts.roster, facts.students())
         update = assignment.grade(facts, Machines(options.workers, options.dask), student, options.gradescope)
@@ -83,7 +90,7 @@ def _is_autograder(options: argparse.Namespace) -> bool:
 
 def _grade_for_gradescope(options: argparse.Namespace) -> None:
     """Grade one upload, and leave the folder as it is."""
-    settings = read_settings(options.folder)
+    settings = settings_in(converted_settings(options.folder), options.folder / SETTINGS_FILE)
     if settings.quiz:
         raise RaftLabError("each student has their own quiz, so --student needs a name or email address, not me")
     if len(options.downloads) > 1 or options.roster or options.handed_in:

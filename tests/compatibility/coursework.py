@@ -3,6 +3,8 @@
 import contextlib
 import csv
 import json
+import shutil
+import tempfile
 from pathlib import Path
 
 from nbformat.v4 import new_code_cell, new_notebook
@@ -10,11 +12,7 @@ from nbformat.v4 import new_code_cell, new_notebook
 from lessons.running import run
 from raft_lab.cli import main
 
-GRADING_OPTIONS = {
-    "records": ["--seed", "1", "--workers", "1"],
-    "quiz": ["--quiz", ".", "--roster", "class.csv"],
-    "own-tasks": ["--tasks", "my_tasks.py", "--seed", "1", "--workers", "1"],
-}
+_ASSIGNING_OPTIONS = {"records": ["--seed", "1"], "own-tasks": ["--tasks", "my_tasks.py", "--seed", "1"]}
 
 
 def command(folder: Path, *words: str) -> None:
@@ -24,9 +22,17 @@ def command(folder: Path, *words: str) -> None:
 
 
 def grade(folder: Path, table: str, *options: str) -> Path:
-    """Grade `folder/submissions`, and return the table of grades."""
-    command(folder, "grade", "submissions", "--out", table, *GRADING_OPTIONS[folder.name], *options)
-    return folder / table
+    """Grade `folder/submissions`, and return a copy of the grades in `folder/table`. A quiz is its own assignment."""
+    with tempfile.TemporaryDirectory() as place:
+        assignment = Path(place, "hw")
+        if folder.name == "quiz":
+            shutil.copytree(folder, assignment)
+            options = ("--roster", "class.csv")
+        else:
+            command(folder, "assign", str(assignment), *_ASSIGNING_OPTIONS[folder.name], *options)
+            options = ()
+        command(folder, "grade", str(assignment), "submissions", "--workers", "1", *options)
+        return shutil.copyfile(assignment / "grades.csv", folder / table)
 
 
 def rows_in(table: Path) -> list[dict[str, str]]:

@@ -14,7 +14,8 @@ from raft_lab import Cluster, program, replay
 from raft_lab.cli.dispatch import main
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.kube import can_two_work
-from raft_lab.tools.grading.results import Result, Results
+from raft_lab.tools.grading import grade
+from raft_lab.tools.grading.results import Results
 from raft_lab.tools.programs.level_mixes import LEVELS
 from raft_lab.tools.programs.levels import attempt
 
@@ -57,9 +58,12 @@ def of_checks() -> Decisions:
 def of_the_grader() -> Decisions:
     for student, (exercise, answer) in ANSWERS.items():
         hand_in(Path("class"), student, {exercise: answer})
-    options = ("--exercises=increment,request-vote", "--out=grades.csv", "--keep=kept", "--workers=1")
-    yield "grade", exit_code("grade", "class", *options)
-    results = tuple(map(Result.load, sorted(Path("kept").glob("*.json"))))
+    yield (
+        "grade",
+        exit_code("assign", "hw", "--exercises=increment", "--seed=0")
+        or exit_code("grade", "hw", "class", "--workers=1"),
+    )
+    results = grade("class", exercises=["increment", "request-vote"], progress=False).results
     for result in results:
         [mark] = (mark for mark in result.marks if mark.started)
         yield f"grade {result.student}", (mark.points, mark.layer, mark.property, mark.needs_a_look())

@@ -11,12 +11,12 @@ from pathlib import Path
 
 from compatibility.facts import Counting, facts, history_facts, server, stored
 from raft_lab import RULES, Cluster, History, Operation, Timing
-from raft_lab.cli import main
 from raft_lab.game import LEVELS, Play
 from raft_lab.game.links import link_to
 from raft_lab.kube import Electors, Patch, stages
 from raft_lab.kv import KV, KVServer, Put, Range, Txn, mod_revision
 from raft_lab.sim import scenarios
+from raft_lab.tools.grading import grade
 from raft_lab.tools.serve.journal import Journal
 from raft_lab.tools.website.kernel.links import STARTS
 
@@ -246,9 +246,9 @@ def save_grades(folder: Path) -> None:
             path = Path(place) / name
             path.parent.mkdir(exist_ok=True)
             path.write_text(text, encoding="utf-8")
-        words = ["--exercises", "request-vote,has-quorum,increment", "--seed", "1", "--workers", "1"]
-        out = ["--out", str(folder / "grades.csv")]
-        assert main(["grade", place, *words, *out, "--keep", str(folder / "results")]) == 0
+        exercises = ["request-vote", "has-quorum", "increment"]
+        results = grade(place, exercises=exercises, seed=1, keep=folder / "results")
+        (folder / "grades.csv").write_text(results.csv(), encoding="utf-8")
 
 
 def submissions() -> Iterator[tuple[str, str]]:

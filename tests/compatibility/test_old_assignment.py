@@ -8,6 +8,7 @@ import pytest
 
 from compatibility.coursework import command, mark_written, rows_in
 from compatibility.releases import release
+from raft_lab.cli import main
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
@@ -74,3 +75,39 @@ def test_a_marked_table_keeps_its_points_and_comments_and_takes_more(version, tm
     mark_written(folder, "Dan", "1")
     command(tmp_path, "grade", "hw", "--workers", "1")
     assert column(folder / "grades.csv", "points") == {"Ada": "6", "Ben": "5.5", "Cleo": "5", "Dan": "4"}
+
+
+@pytest.mark.parametrize(("encoding", "class_list"), [("cp1252", "class.csv"), ("utf-16", "../shared.csv")])
+def test_guessed_encodings_and_repaired_settings_are_converted_once(encoding, class_list, tmp_path, capsys):
+    folder = shutil.copytree(SAVED, tmp_path / "hw1")
+    settings = folder / "assignment.toml"
+    edit(settings, '"class.csv"', f"“{class_list}”")
+    settings.write_text(settings.read_text(encoding="utf-8").replace(":59:00", ":59"), encoding=encoding)
+    header, *rows = (folder / "class.csv").read_text(encoding="utf-8-sig").splitlines()
+    original = "\r\n".join([f"{header},Town", *(f"{row},Köln" for row in rows)]).encode(encoding)
+    (folder / "class.csv").unlink()
+    (folder / class_list).write_bytes(original)
+
+    command(tmp_path, "grade", "hw1", "--workers", "1")
+
+    assert column(folder / "grades.csv", "points") == column(SAVED / "grades.csv", "points")
+    assert {row["Town"] for row in rows_in(folder / "class.csv")} == {"Köln"}
+    assert (folder / ".saved/version-1" / Path(class_list).name).read_bytes() == original
+    assert class_list == "class.csv" or (folder / class_list).read_bytes() == original
+
+    (folder / "class.csv").write_bytes(original)
+    assert main(["grade", str(folder)]) != 0
+    assert "class.csv is not in UTF-8" in capsys.readouterr().err
+
+
+def test_a_quiz_of_1_0_gets_its_settings_and_keeps_its_grades(tmp_path, capsys):
+    saved = release("d5bcf69a") / "saved" / "quiz"
+    folder = shutil.copytree(saved, tmp_path / "quiz")
+    assert main(["grade", str(folder), str(saved / "submissions")]) != 0
+    assert "--roster" in capsys.readouterr().err
+
+    command(tmp_path, "grade", "quiz", str(saved / "submissions"), "--roster", str(saved / "class.csv"))
+    command(tmp_path, "grade", "quiz")
+
+    assert column(folder / "grades.csv", "points") == column(saved / "grades.csv", "points")
+    assert (folder / "secret.txt").read_bytes() == (saved / "secret.txt").read_bytes()

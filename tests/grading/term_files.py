@@ -15,7 +15,8 @@ from grading.handed_in import cell, notebook
 from grading.term_model import STUDENTS, TASKS, Download, Facts, Points, Work
 from raft_lab.cli.dispatch import main
 from raft_lab.course.lessons.graded import GRADED
-from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION
+from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION, Settings
+from raft_lab.tools.grading.assignment.settings.settings_file import read_text, settings_in
 
 DEADLINE = datetime.fromisoformat("2026-10-05T23:59-05:00")
 NOTEBOOK = "07-kubernetes.ipynb"
@@ -60,6 +61,10 @@ def write_assignment(folder: Path | str = "hw1", **settings: object) -> Path:
     text = tomlkit.dumps({"title": "Homework 1", "version": THIS_VERSION, "seed": 0, **settings})
     Path(folder, "assignment.toml").write_text(text, encoding="utf-8")
     return Path(folder)
+
+
+def read_settings(folder: Path) -> Settings:
+    return settings_in(read_text(folder), folder / "assignment.toml")
 
 
 def login_of(student: str) -> str:

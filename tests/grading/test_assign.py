@@ -9,13 +9,13 @@ import pytest
 
 from course.answer_cells import SHORT_TASKS
 from dead_links import dead_links
-from grading.term_files import lines_of, raft_lab, succeed, write_assignment
+from grading.term_files import lines_of, raft_lab, read_settings, succeed, write_assignment
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.base.terminal import own_command
 from raft_lab.cli.dispatch import main
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assign import assign
-from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, read_settings
+from raft_lab.tools.grading.assignment.settings.settings_file import has_settings
 
 pytestmark = pytest.mark.slow
 
@@ -198,9 +198,8 @@ def test_grade_knows_its_lessons(empty_handed, tmp_path):
     assert not (tmp_path / "hw1/grades.csv").exists()
 
 
-@pytest.mark.parametrize("flags", [[], ["--no-instructors-page"]], ids=["by default", "with the flag"])
-def test_students_get_neither_the_page_for_instructors_nor_a_link_to_it(tmp_path, flags):
-    assert main(["assign", str(tmp_path), *flags]) == 0
+def test_students_get_neither_the_page_for_instructors_nor_a_link_to_it(tmp_path):
+    assert main(["assign", str(tmp_path)]) == 0
     students = tmp_path / "students"
     assert not (students / "for-instructors.md").exists()
     assert not any("for-instructors" in path.read_text(encoding="utf-8") for path in students.glob("[!.]*.*"))

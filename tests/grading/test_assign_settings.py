@@ -7,12 +7,13 @@ import pytest
 
 from grading.handed_in import notebook
 from grading.own_tasks import write_example
+from grading.term_files import read_settings
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.cli.dispatch import main
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.assignment.commands.creating import plan_for
 from raft_lab.tools.grading.assignment.commands.own_copy import edited_originals
-from raft_lab.tools.grading.assignment.settings.settings_file import read_settings, read_text
+from raft_lab.tools.grading.assignment.settings.settings_file import read_text
 
 pytestmark = pytest.mark.slow
 
@@ -24,7 +25,7 @@ FIRST = "--lessons 01 --deadline 2026-10-05T23:59-05:00 --roster list.csv"
 @pytest.fixture(autouse=True)
 def desk(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    Path("list.csv").write_text("Name;Email\nZoë Ng;zoe@uni.edu\nBen Li;ben@uni.edu\n", encoding="utf-16")
+    Path("list.csv").write_text("Name;Email\nZoë Ng;zoe@uni.edu\nBen Li;ben@uni.edu\n", encoding="utf-8-sig")
     Path("other.csv").write_text("Name\nAda\n", encoding="utf-8")
     TASKS.write_text('POINTS = {"tally": 7}', encoding="utf-8")
 

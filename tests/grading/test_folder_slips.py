@@ -65,7 +65,7 @@ def test_points_typed_into_the_gradebook_are_named_and_kept(typed):
 
 def test_saving_the_gradebook_in_a_spreadsheet_is_no_edit():
     file = Path("hw1/gradebook.csv")
-    file.write_text(file.read_text(encoding="utf-8").replace(",", ";").replace("1.5", "1,50"), encoding="utf-16")
+    file.write_text(file.read_text(encoding="utf-8").replace(",", ";").replace("1.5", "1,50"), encoding="utf-8-sig")
     assert "edited" not in run("correct hw1 ben may-write 2")
 
 

@@ -115,12 +115,11 @@ def test_the_class_list_tells_where_blackboards_title_ends(tmp_path: Path, usern
 def test_names_that_leave_it_open_are_pointed_out_and_a_class_list_decides(tmp_path: Path) -> None:
     (tmp_path / "class.csv").write_text("Name\nAda Lee\nBo Li\n")
     root = hand_in(tmp_path / "class", "CS101/Ada Lee/a.zip", "CS101/Bo Li/b.zip")
-    assert [*Folders(root, LESSONS).remarks()] == [
-        "Students found: 1 (CS101).",
-        "Names that may belong to one student or to several: CS101. To decide it, add --roster CLASS.csv.",
+    assert [*Folders(root, LESSONS).doubts()] == [
+        "Names that may belong to one student or to several: CS101. To decide it, add --roster CLASS.csv."
     ]
     listed = Folders(root, LESSONS, Roster(tmp_path / "class.csv"))
-    assert [*listed.remarks()] == ["Students found: 2 (Ada Lee to Bo Li)."]
+    assert (sorted(listed.students), [*listed.doubts()]) == (["Ada Lee", "Bo Li"], [])
 
 
 def test_gradescopes_list_tells_who_handed_in_and_when(tmp_path: Path) -> None:

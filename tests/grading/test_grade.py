@@ -26,7 +26,7 @@ from raft_lab.tools.grading import workers
 from raft_lab.tools.grading.assignment.commands import updating
 from raft_lab.tools.grading.grader import grade
 from raft_lab.tools.grading.marks.checking import NOT_THE_SAME_VALUE
-from raft_lab.tools.grading.reporting.reports import class_page, student_page, write_gradescope, write_reports
+from raft_lab.tools.grading.reporting.reports import class_page, student_page
 from raft_lab.tools.grading.results import Mark, Result, Results
 from raft_lab.tools.grading.sandbox import fork_server
 from raft_lab.tools.grading.sandbox.fork_server import JUDGES
@@ -100,9 +100,8 @@ def test_the_table_of_failures_says_who_failed_which_property(graded):
     assert not any("dave" in row[5] for row in rows[2:])  # told once
 
 
-def test_gradescope_gets_a_test_for_each_exercise(graded, tmp_path):
-    write_gradescope(graded, tmp_path / "out")
-    bob = json.loads((tmp_path / "out" / "bob" / "results.json").read_text())
+def test_gradescope_gets_a_test_for_each_exercise(graded):
+    bob = json.loads(graded.results[1].gradescope())
     assert bob["score"] == 0
     assert [(test["name"], test["score"], test["max_score"], test["status"]) for test in bob["tests"]] == [
         ("What a quorum is (has-quorum)", 0, 5, "failed"),
@@ -125,14 +124,13 @@ def test_what_is_no_result_is_refused(tmp_path):
             Result.load(tmp_path / "x.json")
 
 
-def test_a_report_names_the_property_the_rule_and_the_run_and_plays_it(graded, tmp_path):
-    write_reports(graded, tmp_path / "reports")
-    page = (tmp_path / "reports" / "bob.html").read_text()
+def test_a_report_names_the_property_the_rule_and_the_run_and_plays_it(graded):
+    page = student_page(graded.results[1])
     assert "Broken property: Election Safety" in page
     assert "This run shows the mistake:" in page
     assert 'data-run="0"' in page
     assert "const instrument" in page
-    index = (tmp_path / "reports" / "index.html").read_text()
+    index = class_page(graded, {"bob": "bob.html"})
     assert 'href="bob.html"' in index
     assert "const instrument" not in index  # nothing is played there
 
@@ -433,5 +431,5 @@ def test_when_all_is_done_no_process_is_left(tmp_path):
 
 def test_grade_takes_the_arguments_of_earlier_versions(tmp_path):
     hand_in(tmp_path, "any folder", {"increment": RIGHT["increment"]})
-    [result] = grade(folder=tmp_path, student="ada", exercises=["increment"], silence_s=90, progress=False).results
+    [result] = grade(tmp_path, student="ada", exercises=["increment"], silence_s=90, progress=False).results
     assert (result.student, result.points) == ("ada", 5)

@@ -121,7 +121,7 @@ def test_a_correction_runs_no_answer_and_replaces_the_earlier_one(monkeypatch):
 
     assert "In class" not in Path("hw1/assignment.toml").read_text(encoding="utf-8")
     assert "In office hours" in Path("hw1/reports/Ben.html").read_text(encoding="utf-8")
-    assert run("grade hw1 --seed 738104562 --deadline 2026-10-05") == "Nothing has changed.\n"
+    assert run("grade hw1") == "Nothing has changed.\n"
     assert run("grade hw1 --student ben") == "Ben has 1.5 of 3 points, as before. The report is hw1/reports/Ben.html.\n"
     assert points() == {"Ada": "3", "Ben": "1.5", "Cleo": "0", "Noor": "0"}
 
@@ -166,13 +166,8 @@ def test_a_newer_class_list_is_kept_and_moodle_gets_a_zip_of_current_pages():
     ("command", "advice"),
     [
         ("grade hw1 --student bne", 'No student is called "bne". Did you mean Ben (ben@uni.edu)? Nothing was changed.'),
-        ("grade hw1 --seed 0", "hw1/assignment.toml has another seed. To change it, edit that file. Nothing was"),
-        ("grade hw1 --deadline 2026-10-06", "does not have this deadline"),
-        ("grade hw1 --lessons 07", "has another choice of tasks"),
         ("grade hw1 --handed-in 2026-10-06", "name that file"),
         ("grade hw1 --roster fix.csv", "fix.csv lacks 3 of the 4 students"),
-        ("grade hw1 --out new.csv", "leave out --out"),
-        ("grade hw1 class --corrections fix.csv", "leave out --corrections"),
         ("grade class hw1 --student ben", " grade hw1 class --student ben\n"),
         ("grade class", " grade hw1 class\n"),
         ("grade hw2 class", "Did you mean hw1?"),

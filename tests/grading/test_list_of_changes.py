@@ -91,7 +91,7 @@ def test_the_changes_of_a_colleague_are_not_listed_again(tmp_path: Path) -> None
 
 def test_a_list_that_excel_has_sorted_and_saved_goes_on(tmp_path: Path) -> None:
     text = "run;time;student;task;old;new;cause;told\r\n2;;Zoë;tally;4;2,5;;yes\r\n1;;Zoë;tally;;4;;\r\n"
-    (tmp_path / "changes.csv").write_bytes(text.encode("cp1252"))
+    (tmp_path / "changes.csv").write_bytes(text.encode("utf-8-sig"))
     assert described(publish(tmp_path, result(3, "Zoë"))) == [("Zoë", 2.5, 3, UNKNOWN)]
     lines = lines_of(tmp_path / "changes.csv")
     assert [(line["run"], line["told"]) for line in lines] == [("2", "yes"), ("1", ""), ("3", "")]
@@ -114,6 +114,13 @@ def test_what_was_typed_into_the_table_is_named_and_kept(tmp_path: Path, line: s
     [remark] = publish(tmp_path, result(2.5)).remarks
     assert f"did not write: ada ({named})." in remark
     assert (tmp_path / "grades-edited-1.csv").read_bytes() == typed
+
+
+@pytest.mark.parametrize("name", ["grades.csv", "changes.csv"])
+def test_an_edited_table_in_another_encoding_is_not_overwritten(tmp_path: Path, name: str) -> None:
+    (tmp_path / name).write_text("student;tally\nZoë;3", encoding="cp1252")
+    with pytest.raises(RaftLabError, match=f'{name} is not in UTF-8. Save it as "CSV UTF-8".$'):
+        publish(tmp_path, result(4))
 
 
 @pytest.mark.parametrize("weight", [3, 8])

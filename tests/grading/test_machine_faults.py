@@ -12,6 +12,7 @@ from grading.handed_in import RIGHT, hand_in
 from grading.term_files import write_assignment
 from raft_lab.cli.dispatch import main
 from raft_lab.tools.grading.grader import grade
+from raft_lab.tools.grading.sandbox import fork_server
 from raft_lab.tools.grading.sandbox.sandbox import Sandbox
 from raft_lab.tools.programs.processes import input_history, process
 from raft_lab.tools.programs.processes.machine import MachineFault
@@ -83,3 +84,10 @@ def test_an_answer_is_graded_once_the_machine_works_again(tmp_path, monkeypatch,
             grade(tmp_path / "in", **options)
     assert written(tmp_path) == []
     assert grade(tmp_path / "in", **options).results[0].points == 5
+
+
+def test_a_worker_that_cannot_start_shows_its_own_error(tmp_path, monkeypatch):
+    (tmp_path / "raft_lab.py").write_text("raise ImportError('a stale name')", encoding="utf-8")
+    monkeypatch.setattr(fork_server, "PACKAGE", tmp_path / "raft_lab")
+    with pytest.raises(MachineFault, match="a stale name"):
+        fork_server.ForkServer()

@@ -31,21 +31,19 @@ def graded_students() -> list[str]:
     return [line["student"] for line in lines_of(Path("hw1/grades.csv"))]
 
 
-@pytest.mark.parametrize("table", ["Name,ID\n{},40102", "Name\n{}"])
 @pytest.mark.parametrize(
-    ("name", "encoding", "guess"), [("Łukasz Dvořák", "windows-1250", "£ukasz Dvoøák"), ("王伟", "gbk", "ÍõÎ°")]
+    ("name", "encoding"), [("Łukasz Dvořák", "windows-1250"), ("王伟", "gbk"), ("Ada", "utf-16-le")]
 )
-def test_a_guess_is_shown_and_can_be_corrected_for_good(table, name, encoding, guess):
-    write_list(table.format(name), encoding)
-    assert f"guessed Windows-1252, and read “{guess}”" in succeed(*GRADE)
-    assert "guessed" not in succeed(*GRADE, "--encoding", encoding) + succeed("grade", "hw1")
+def test_another_encoding_must_be_named_once(name, encoding):
+    write_list(f"Name\n{name}", encoding)
+    assert "list.csv is not in UTF-8" in raft_lab(*GRADE).text
+    succeed(*GRADE, "--encoding", encoding)
+    succeed("grade", "hw1")
     assert graded_students() == [name]
 
 
-def test_assign_can_be_repeated_with_the_encoding():
-    command = ("assign", "hw2", "--lessons", "07", "--roster", write_list("Name\n王伟", "gbk"))
-    assert "guessed" in succeed(*command)
-    assert "guessed" not in succeed(*command, "--encoding", "gbk")
+def test_assign_takes_the_encoding():
+    succeed("assign", "hw2", "--lessons", "07", "--roster", write_list("Name\n王伟", "gbk"), "--encoding", "gbk")
     assert list(ClassList(Path("hw2/class.csv")).people) == ["王伟"]
 
 
@@ -61,10 +59,6 @@ def test_an_encoding_that_does_not_fit_is_refused(encoding, said):
     outcome = raft_lab(*GRADE, "--encoding", encoding)
     assert outcome.exit_code
     assert said in outcome.text
-
-
-def test_an_encoding_needs_a_class_list():
-    assert "needs --roster" in raft_lab("grade", "hw1", "--encoding", "gbk").text
 
 
 def test_a_nul_is_dropped():

@@ -6,17 +6,14 @@ import pytest
 
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.records.old_paths import MOVED, with_new_paths
 from raft_lab.tools.grading.marks.marking import FROM_THE_RECORD, grade_answer
 from raft_lab.tools.grading.results import Mark
-from raft_lab.tools.grading.sandbox.old_imports import MOVED
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
-
-FOR_INSTRUCTORS = tuple(f"raft_lab.tools.{tool}" for tool in ("grading", "programs", "serve", "website"))
-FOR_ANSWERS = [old for old, new in MOVED.items() if not new.startswith(FOR_INSTRUCTORS)]
 
 UP_TO_DATE = """
 from raft_lab.course.tasks import LOG_IS_UP_TO_DATE as EXERCISE
@@ -81,7 +78,7 @@ def choose(entries):
 
 
 @pytest.mark.sample(5)
-@pytest.mark.parametrize("path", FOR_ANSWERS)
+@pytest.mark.parametrize("path", MOVED)
 def test_each_old_path_can_be_imported_while_the_answer_runs(path):
     answer = f"""
 def may_write(seen, token):
@@ -91,3 +88,28 @@ def may_write(seen, token):
 """
     mark = graded("may-write", answer)
     assert mark.passed, mark.summary
+
+
+def test_an_answer_gets_the_scenario_that_its_old_name_meant():
+    answer = """
+from raft_lab.sim.stages import figure_7
+import raft_lab.compare
+
+def may_write(seen, token):
+    assert figure_7.__name__ == "figure_7_start" and raft_lab.compare.differences
+    allowed = seen is None or token >= seen
+    return allowed, token if allowed else seen
+"""
+    mark = graded("may-write", answer)
+    assert mark.passed, mark.summary
+
+
+def test_a_removed_name_costs_nothing_if_the_answer_does_not_use_it():
+    mark = graded("up-to-date", UP_TO_DATE.replace("import freeze", "import removed_long_ago, freeze"))
+    assert mark.passed, mark.summary
+
+
+def test_an_answer_in_my_raft_imports_from_todays_paths():
+    saved = "from raft_lab.relatives.paxos import Paxos\nimport raft_lab.search as s\nfrom raft_lab.kv import Put\n"
+    expected = saved.replace(".relatives", ".raft.relatives").replace(".search", ".check.search")
+    assert with_new_paths(saved) == expected

@@ -11,7 +11,7 @@ from grading.term_files import write_assignment
 from raft_lab.cli import main
 from raft_lab.tools.grading.assignment.publishing import outputs as staging
 from raft_lab.tools.grading.reporting import outdated
-from raft_lab.tools.grading.reporting.outdated import find_outdated, write_page
+from raft_lab.tools.grading.reporting.outdated import find_outdated, sealed
 from systems import needs_symbolic_links
 
 WORKSHEET = "Identifier,Full name,Email address,Status,Grade,Maximum Grade\n"
@@ -40,6 +40,12 @@ def grade(*options: str) -> int:
 def grade_and_rename_bens_folder(*options: str) -> None:
     assert grade(*options) == 0
     Path("in/benny").rename("in/ben")
+
+
+def write_page(folder: Path, name: str, html: str) -> Path:
+    folder.mkdir(exist_ok=True)
+    (folder / name).write_bytes(sealed(name, html))
+    return folder / name
 
 
 def names_in(folder: Path) -> set[str]:
@@ -103,15 +109,15 @@ def test_moodles_feedback_loses_outdated_pages_and_gradescopes_results_are_named
 def test_a_current_page_stays_if_the_system_lists_it_under_another_name():
     page = write_page(PAGES, "ben.html", "new points")
     (PAGES / "other.html").hardlink_to(page)  # as on macOS, where Ben.html is the same file as ben.html
-    assert find_outdated(PAGES, "*.html", ["other.html"], remove=True).removed == []
+    assert find_outdated(PAGES, "*.html", ["other.html"]).removed == []
 
 
 @needs_symbolic_links
 def test_nothing_is_removed_through_a_link():
-    page = write_page(Path("archive"), "ben/report.html", "old points")
+    page = write_page(Path("archive"), "ben.html", "old points")
     PAGES.mkdir()
-    (PAGES / "ben").symlink_to(page.parent.absolute())
-    assert find_outdated(PAGES, "*/report.html", [], remove=True).removed == []
+    (PAGES / "ben.html").symlink_to(page.absolute())
+    assert find_outdated(PAGES, "*.html", []).removed == []
     assert page.exists()
 
 

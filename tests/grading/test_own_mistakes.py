@@ -138,11 +138,10 @@ def test_secrets_in_variables_comments_and_helpers_stay_with_the_instructor(tmp_
     assert "secret" not in repr(handouts)
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_a_file_from_windows_gives_the_same_course(tmp_path, encoding):
+def test_a_file_from_windows_gives_the_same_course(tmp_path):
     tasks = write_example(tmp_path)
     plain = course_of(tasks)
-    tasks.write_text(EXAMPLE, encoding=encoding, newline="\r\n")
+    tasks.write_text(EXAMPLE, encoding="utf-8-sig", newline="\r\n")
     assert (course_of(tasks).handouts, course_of(tasks).version) == (plain.handouts, plain.version)
 
 

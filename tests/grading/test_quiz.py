@@ -155,13 +155,14 @@ def test_two_students_never_get_the_same_puzzles(tmp_path):
 
 def test_each_new_secret_is_different_and_private(tmp_path):
     for name in ("one", "other"):
-        create_secret(tmp_path / name)
+        (tmp_path / name).mkdir()
+        create_secret(tmp_path / name / "secret.txt")
     assert read_secret(tmp_path / "one").quiz_tag != read_secret(tmp_path / "other").quiz_tag
-    assert os.name == "nt" or (tmp_path / "one").stat().st_mode & 0o077 == 0
+    assert os.name == "nt" or (tmp_path / "one/secret.txt").stat().st_mode & 0o077 == 0
 
 
 def test_a_secret_survives_an_editor(quiz, tmp_path):
-    (tmp_path / "secret.txt").write_bytes(f"Quiz 1\r\n {SECRET.upper()} \r\n".encode("utf-16"))
+    (tmp_path / "secret.txt").write_bytes(f"Quiz 1\r\n {SECRET.upper()} \r\n".encode("utf-8-sig"))
     assert read_secret(tmp_path).quiz_tag == read_secret(quiz.folder).quiz_tag
 
 

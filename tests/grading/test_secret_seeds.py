@@ -6,11 +6,10 @@ from pathlib import Path
 import pytest
 
 from grading.handed_in import RIGHT, cells, notebook
-from grading.term_files import raft_lab, succeed, write_assignment
+from grading.term_files import raft_lab, read_settings, succeed, write_assignment
 from raft_lab.course import INCREMENT
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.tools.grading import grade, seeds
-from raft_lab.tools.grading.assignment.settings.settings_file import read_settings
 from raft_lab.tools.grading.seeds import _random_seed
 
 pytestmark = pytest.mark.slow

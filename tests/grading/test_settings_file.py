@@ -10,7 +10,7 @@ import pytest
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import FrozenMap
 from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION, Correction, Late, Settings
-from raft_lab.tools.grading.assignment.settings.settings_file import MAX_SETTINGS_BYTES, read_settings, settings_in
+from raft_lab.tools.grading.assignment.settings.settings_file import MAX_SETTINGS_BYTES, read_text, settings_in
 from raft_lab.tools.grading.assignment.settings.settings_text import text_of, with_correction, with_setting
 from raft_lab.tools.grading.classroom.dates import in_words, read_deadline
 from raft_lab.tools.grading.register import OURS
@@ -52,20 +52,17 @@ def edited(old: str, new: str) -> Settings:
     return settings_in(TEXT.replace(old, new), FILE)
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be", "cp1252"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig"])
 def test_a_file_from_windows_means_the_same(tmp_path, encoding):
     (tmp_path / FILE).write_text(TEXT, encoding=encoding, newline="\r\n")
-    assert read_settings(tmp_path) == SETTINGS
+    assert settings_in(read_text(tmp_path), FILE) == SETTINGS
 
 
 @pytest.mark.parametrize(
     ("old", "new"),
     [
-        ('"Übung 1"', "“Übung 1”"),
-        ('"cleo@uni.edu" =', "„cleo@uni.edu“\xa0="),
         ('["01"]', "[1]"),
         ('["01"]', '"01"'),
-        ("23:59:00", "23:59"),
         ("2026-10-05T23:59:00-05:00", '"2026-10-06T04:59Z"'),
         ("2026-10-08T23:59:00-05:00", "2026-10-08"),
         ("2026-10-08T23:59:00-05:00", '"8 Oct 2026 11:59 pm"'),
@@ -94,23 +91,18 @@ def test_another_spelling_means_the_same(old, new):
         ("seed = 738104562", "", "the line with the seed is missing"),
         ("deadline", "# deadline", "line 9: 'late' needs a line deadline"),
         (f'"{THIS_VERSION}"', '"0.9"', f'line 3: .* write version = "{THIS_VERSION}"'),
-        ("05T23:59:00-05:00", "05T23:59", "line 5: the deadline needs a time zone.* deadline = 2026-10-05T23:59:00"),
-        ("2026-10-05T23:59:00-05:00", "10/5/2026", "line 5: .* in the form 2026-"),
-        ("= 1.5", "= 1,5", "line 8: .* decimal point"),
+        ("05T23:59:00-05:00", "05T23:59:00", "line 5: the deadline needs a time zone.* deadline = 2026-10-05T23:59:00"),
         ("= 1.5", "= nan", "line 8: tally must be a number"),
         ("= 1.5", "= -1", "line 8: tally must be a number"),
-        ("= 10", "= 10%", "line 10: .* percent sign"),
         ("= 10", "= 0.1", "line 10: .* 10 for 10%"),
-        ("false", "False", "line 6: .* lower case"),
         ("false", '"false"', "line 6: group_work must be true or false"),
-        ('"cleo@uni.edu"', "cleo@uni.edu", "line 12: .* Put the name in quotes"),
         ('"cleo@uni.edu"', "c.lee", "line 11: .* put it in quotes"),
         ("group_work = false", 'counts = "last"', 'line 6: counts must be "best" or "latest"'),
-        ("group_work = false", r'class_list = "C:\Users\class.csv"', "line 6: .* Write / instead"),
         ("group_work = false", r'own_tasks = "own\tasks.py"', "line 6: own_tasks must be a path with /"),
         ("group_work = false", 'class_list = "lost.csv"', "line 6: there is no file lost.csv"),
         ("group_work = false", 'program = "raft.py"', "line 2: 'lessons' does not apply to a program"),
-        ("group_work = false", "seed = 1", "line 6: .* an earlier line has the same name"),
+        ("group_work = false", "seed = 1", "is not valid TOML: .*line 6"),
+        ('"Übung 1"', "“Übung 1”", "is not valid TOML: .*line 1"),
     ],
 )
 def test_a_slip_is_named_with_its_line(old, new, message):
@@ -122,16 +114,15 @@ def test_a_slip_is_named_with_its_line(old, new, message):
     ("name", "text", "message"),
     [
         ("assignment.toml.txt", TEXT, "an editor has added .txt"),
-        ("assignment.toml", "{\\rtf1\\ansi\n}", "rich text"),
         ("assignment.toml", "#" * (MAX_SETTINGS_BYTES + 1), "larger than 1 MiB"),
     ],
-    ids=["Notepad", "TextEdit", "huge"],
+    ids=["Notepad", "huge"],
 )
 def test_a_file_that_was_saved_wrongly_is_refused(tmp_path, name, text, message):
     (tmp_path / FILE).write_text(TEXT, encoding="utf-8")
     (tmp_path / name).write_text(text, encoding="utf-8")
     with pytest.raises(RaftLabError, match=message):
-        read_settings(tmp_path)
+        settings_in(read_text(tmp_path), FILE)
 
 
 def test_minutes_of_grace_alone_do_not_let_all_late_files_count():
@@ -174,7 +165,7 @@ def test_a_new_correction_is_added_below_the_instructors_text():
 
 def test_a_second_correction_replaces_the_first_and_keeps_comments():
     second = Correction("ben@uni.edu", "up-to-date", 1.5, answers="1a2b")
-    text = with_correction(TEXT.replace("23:59:00", "23:59") + "\n# Ask Dan.\n", second, replaces=[BENS])
+    text = with_correction(TEXT + "\n# Ask Dan.\n", second, replaces=[BENS])
     assert "# Ask Dan." in text
     assert settings_in(text, FILE) == replace(SETTINGS, corrections=(second,))
 

@@ -302,9 +302,9 @@ def test_an_archive_that_holds_too_much_is_refused_quickly(tmp_path, name):
     assert time.process_time() - began < 5
 
 
-def test_a_tar_archive_needs_no_end_mark(tmp_path):
-    (tmp_path / "alice.tar").write_bytes(tarred({"a.ipynb": SAVED.encode()}, "w").rstrip(b"\0"))
-    assert read_notebook(tmp_path / "alice.tar").trouble == ""
+def test_a_tar_archive_that_is_cut_short_is_reported(tmp_path):
+    (tmp_path / "alice.tar").write_bytes(tarred({"a.ipynb": SAVED.encode()}, "w")[:600])
+    assert "the archive cannot be unpacked" in read_notebook(tmp_path / "alice.tar").trouble
 
 
 def test_names_in_a_students_archive_may_be_unmarked_utf_8(tmp_path):

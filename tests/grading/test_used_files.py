@@ -129,7 +129,7 @@ def test_a_cell_of_her_notebook_that_has_a_solution_is_named(kind):
 def test_her_markdown_file_is_handed_out_with_its_picture_only_if_a_lesson_links_to_it(wanted):
     lessons = Path(shutil.copytree(LESSONS, "mine"))
     (lessons / "answers.md").write_text("It steps down.", encoding="utf-8")
-    (lessons / "notes.md").write_text("Übung ![A ring](ring.png)", encoding="cp1252")
+    (lessons / "notes.md").write_text("Übung ![A ring](ring.png)", encoding="utf-8-sig")
     (lessons / "ring.png").write_bytes(b"\x89PNG")
     with editing(lessons / "01-leader-election.ipynb") as lesson:
         lesson["cells"].append(markdown_cell("mine", "Read [my notes](./notes.md). <!-- [Later](answers.md) -->"))

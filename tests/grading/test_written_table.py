@@ -113,7 +113,8 @@ def test_the_forms_of_excel_give_the_same_points(encoding, delimiter):
     lines = [line | {"student": line["student"].lstrip("0"), "marker": "Jo"} for line in with_points(MARKS)]
     save([{title.title(): line[title] for title in reversed(line)} for line in lines], encoding, delimiter=delimiter)
 
-    succeed("grade", "hw")
+    assert "written.csv is not in UTF-8" in raft_lab("grade", "hw").text
+    succeed("grade", "hw", "--encoding", encoding)
 
     assert points() == MARKS
     assert all(text in TABLE.read_text(encoding="utf-8") for text in ("Zäune 中文", "Jo"))

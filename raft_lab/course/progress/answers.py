@@ -23,6 +23,7 @@ from raft_lab.course.missing_cells import EarlierCellNeeded
 from raft_lab.course.progress import folder, notebooks, outline, places, saving
 from raft_lab.course.progress.outline import Item
 from raft_lab.course.progress.saving import Achievement, Unusable
+from raft_lab.course.records.old_paths import with_new_paths
 
 
 class Memory:
@@ -185,7 +186,7 @@ def passed_answer(exercise: object) -> Any:
 def _run(achievement: Achievement) -> Any:
     """Run a saved answer in a module of its own, so that the names in different answers do not meet."""
     file = f"<{folder.NAME}/{achievement.key}.py>"
-    source = f"\n{achievement.module}"  # the file has its stamp in line 1
+    source = f"\n{with_new_paths(achievement.module)}"  # the file has its stamp in line 1
     linecache.cache[file] = (len(source), None, source.splitlines(keepends=True), file)  # for error messages
     name = f"{RECORDED}.{achievement.key}"
     module = sys.modules[name] = ModuleType(name)

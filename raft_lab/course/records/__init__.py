@@ -9,6 +9,7 @@ may come from other files. So `check` starts from the answer itself:
       classes.py    for the parts of classes
       libraries.py  for the values that can be imported
     dry_run.py      lets the grader's own code judge that program, inside the kernel
+    old_paths.py    knows where the modules are now that older programs import
 
 All this also runs in a browser tab, so it must not import the modules that start or confine processes.
 

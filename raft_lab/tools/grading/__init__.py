@@ -10,7 +10,7 @@ The parts, in the order in which homework passes through them:
     assign.py          copies of the lessons for students and for nbgrader
     students_pages.py  the pages that students get with these copies
     submissions/       reading what was handed in
-    classroom/         reading class lists, dates and files of corrections
+    classroom/         reading class lists and dates
     grader.py          the marks of the whole class
     workers.py         the processes or the Dask cluster that grade
     result_keys.py     whether a saved mark or result is still valid

@@ -20,7 +20,6 @@ from os import PathLike
 from pathlib import Path
 from typing import Any
 
-from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import file_named, refuse_unwritable, write_whole
 from raft_lab.base.instructors_pages import FORMER_INSTRUCTORS_PAGE, LINK
@@ -291,7 +290,7 @@ def _differs(path: Path, content: str | bytes) -> bool:
 
 def _present_text(path: Path) -> str:
     """Return the text of a file in the course folder, whichever line ends Git or an editor gave it."""
-    return decode_text(path.read_bytes(), if_invalid="replace")
+    return path.read_text(encoding="utf-8-sig", errors="replace")
 
 
 def _refuse_copies_without(challenge: Task, out: Path) -> None:

@@ -37,7 +37,7 @@ from raft_lab.tools.grading.submissions.submission import Submission, submission
 
 
 def grade(
-    handed_in: str | PathLike[str] | list[Submission] | None = None,
+    handed_in: str | PathLike[str] | list[Submission],
     *,
     exercises: Collection[str] | None = None,
     tasks: str | PathLike[str] | Course | None = None,
@@ -74,7 +74,6 @@ def grade(
         The marks of each student, with methods that turn them into tables.
 
     Raises:
-        TypeError: neither `handed_in` nor `folder` is given.
         RaftLabError: there is nothing to grade, there is no exercise of that name, `tasks` has a mistake, or this
             machine has a fault, such as a full disk. Such a fault never becomes a grade.
     """
@@ -250,10 +249,8 @@ class _Collector:
 
 
 def _submissions(
-    handed_in: str | PathLike[str] | list[Submission] | None, student: str | None, course: Course
+    handed_in: str | PathLike[str] | list[Submission], student: str | None, course: Course
 ) -> list[Submission]:
-    if handed_in is None:
-        raise TypeError("grade() needs the folder with the submissions")
     if isinstance(handed_in, list):
         return handed_in
     return [submission_of(handed_in, student)] if student else submissions(handed_in, course.lessons)

@@ -5,7 +5,7 @@ import posixpath
 from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path, PurePosixPath
 
-from raft_lab.base.decoding import decode_text
+from raft_lab.base.errors import RaftLabError
 from raft_lab.base.instructors_pages import ABOUT_TEACHING, FORMER_INSTRUCTORS_PAGE, LINK, NOT_FOR_STUDENTS
 from raft_lab.base.lessons_folder import CONTENTS, MANUAL
 from raft_lab.base.page_links import without_dead_entries, without_dead_links
@@ -56,7 +56,10 @@ def pages_for_students(
         if not (file.endswith(".md") or file.startswith("skeletons/")):
             copies[file] = (lessons / file).read_bytes()
             continue
-        text = decode_text((lessons / file).read_bytes(), if_invalid="cp1252")
+        try:
+            text = (lessons / file).read_text(encoding="utf-8-sig")
+        except UnicodeDecodeError:
+            raise RaftLabError(f"{lessons / file} is not text in UTF-8. Save it with that encoding") from None
         if file == CONTENTS:
             text = without_dead_entries(text, file, is_given)
         if file.startswith(f"{MANUAL}/") or (file.endswith(".md") and not is_whole_manual):

@@ -12,5 +12,4 @@ The files:
     dates.py          dates and times in all their forms
     deadlines.py      when files came, and the deadlines on the class list
     moodle_dates.py   the extensions and overrides in Moodle's worksheet
-    corrections.py    the table of --corrections
 """

@@ -10,15 +10,7 @@ from unicodedata import normalize
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.classroom.name_order import given_name_first
-from raft_lab.tools.grading.classroom.tables import (
-    COMMON_ENCODINGS,
-    is_unicode,
-    number,
-    read_table,
-    restored_id,
-    restored_text,
-    unescaped,
-)
+from raft_lab.tools.grading.classroom.tables import number, read_table, restored_id, restored_text, unescaped
 from raft_lab.tools.grading.submissions.names import plain
 
 Row = list[str]
@@ -111,7 +103,7 @@ class ClassList:
     Args:
         path: the file.
         table: rows to use instead of those in the file, the header first.
-        encoding: that of the file, if it is not in Unicode. Without it, we guess Windows-1252.
+        encoding: that of the file, if it is not in UTF-8.
 
     Attributes:
         table: the header and all rows, including those that are not about a student.
@@ -134,7 +126,6 @@ class ClassList:
 
     def __init__(self, path: Path, table: list[Row] | None = None, encoding: str = "") -> None:
         self._path = path
-        self._encoding = encoding
         table = table or read_table(path, _weight_in_header, encoding)
         self.table = [[_CONTROL_CHARACTER.sub("", cell).strip() for cell in row] for row in table]
         self.header, *rows = self.table
@@ -161,18 +152,6 @@ class ClassList:
         self.groups: defaultdict[str, list[str]] = defaultdict(list)
         for group, student in self._memberships():
             self.groups[group].append(student)
-
-    def about_the_encoding(self) -> list[str]:
-        """Return remarks if the encoding was guessed. They show a name, or else a cell, that depends on that."""
-        if self._encoding or is_unicode(self._path.read_bytes()):
-            return []
-        texts = [*self.people, *(cell for row in self.table for cell in row)]
-        example = next((text for text in texts if not text.isascii()), texts[0])
-        return [
-            f"{self._path} is not in UTF-8, so we guessed Windows-1252, and read “{example}”.",
-            "If that is wrong, repeat this command with that file as --roster, and add --encoding NAME. "
-            f"Common encodings are {COMMON_ENCODINGS}.",
-        ]
 
     def by_title(self, row: Row) -> dict[str, str]:
         """Return the cells of a row by the titles of their columns."""

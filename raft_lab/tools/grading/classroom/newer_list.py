@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from raft_lab.tools.grading.classroom.class_list import Row
 from raft_lab.tools.grading.classroom.roster import Roster
-from raft_lab.tools.grading.classroom.tables import as_csv, in_unicode, is_unicode
+from raft_lab.tools.grading.classroom.tables import as_csv, in_utf_8, is_utf_8
 
 
 class NewerList(NamedTuple):
@@ -34,13 +34,13 @@ def merged(old: Roster, file: Path, encoding: str = "") -> NewerList:
     """Read a newer class list, and add the students whom it lacks."""
     new = Roster(file, encoding=encoding)
     same = _same_students(old, new)
-    if encoding and not is_unicode(file.read_bytes()):
+    if encoding and not is_utf_8(file.read_bytes()):
         same = _misread_students(old, new, encoding) | same
     kept = [student for student in old.rows if student not in same]
     added = [student for student in new.rows if student not in same.values()]
     renamed = {before: now for before, now in same.items() if old.people[before].name != new.people[now].name}
     if not kept:
-        return NewerList(new, in_unicode(file, encoding), kept, added, renamed)
+        return NewerList(new, in_utf_8(file, encoding), kept, added, renamed)
     table = new.table + [_in_new_columns(row, student, old, new) for student in kept for row in old.all_rows[student]]
     content = as_csv(table, formulas=True).encode("utf-8-sig")  # the platform must get its own cells back unchanged
     return NewerList(Roster(file, table, encoding), content, kept, added, renamed)
@@ -59,7 +59,7 @@ def _same_students(old: Roster, new: Roster) -> dict[str, str]:
 
 
 def _misread_students(old: Roster, new: Roster, encoding: str) -> dict[str, str]:
-    """Pair the students whose names differ only because the older list was read as Windows-1252."""
+    """Pair the students whose names differ only because version 1 has read the older list as Windows-1252."""
     misread = {student.encode(encoding, "replace").decode("cp1252", "replace"): student for student in new.rows}
     return {student: misread[student] for student in old.rows if student in misread}
 

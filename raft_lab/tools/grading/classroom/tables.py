@@ -6,18 +6,23 @@ import re
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
-from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_bytes
 
-COMMON_ENCODINGS = "windows-1250 (Central Europe), windows-1251 (Cyrillic), gbk (Chinese) and cp932 (Japanese)"
-
+_COMMON_ENCODINGS = (
+    "windows-1252 (Western Europe and the Americas), windows-1250 (Central Europe), windows-1251 (Cyrillic), "
+    "gbk (Chinese), cp932 (Japanese) and utf-16"
+)
 _DELIMITERS = ",;\t|"
 _WORKBOOKS = (b"PK\3\4", b"\xd0\xcf\x11\xe0")  # how .xlsx and .ods files begin, and .xls files
 _MAX_TITLE_ROWS = 20  # how far down the header may be
 
 
-def read_table(path: Path, weight: Callable[[str], int], encoding: str = "") -> list[list[str]]:
+class NotUtf8(RaftLabError):
+    """A table has another encoding. The message says how to save it."""
+
+
+def read_table(path: Path, weight: Callable[[str], int], encoding: str | None = None) -> list[list[str]]:
     """Return the rows of a table with any delimiter, the header first. All rows have the same length.
 
     Title rows above the header, empty rows and repetitions of the header are left out.
@@ -25,7 +30,7 @@ def read_table(path: Path, weight: Callable[[str], int], encoding: str = "") -> 
     Args:
         path: a CSV file.
         weight: says how strongly a cell suggests that its row is the header; 0 if it is no expected column's name.
-        encoding: that of a file that is not in Unicode. Without it, we guess Windows-1252.
+        encoding: as for `in_utf_8`.
 
     Raises:
         RaftLabError: the file is no table, a quote is not closed, or a row has more cells than the header.
@@ -46,55 +51,62 @@ def read_table(path: Path, weight: Callable[[str], int], encoding: str = "") -> 
     return table
 
 
-def read_rows(path: Path, weight: Callable[[str], int]) -> tuple[str, list[list[str]]]:
+def read_rows(path: Path, weight: Callable[[str], int], encoding: str) -> tuple[str, list[list[str]]]:
     """Return a file's delimiter, and all its rows that are not empty. Its header may be anywhere among them.
 
     The arguments and the errors are those of `read_table`.
     """
-    text = _read_text(path)
+    text = _read_text(path, encoding)
     tables = {delimiter: _rows(text, delimiter) for delimiter in _DELIMITERS}
     delimiter = max(tables, key=lambda one: max((sum(map(weight, row)) for row in tables[one]), default=0))
     _refuse_open_quote(path, text, delimiter)
     return delimiter, tables[delimiter]
 
 
-def _read_text(path: Path, encoding: str = "") -> str:
-    if _is_workbook(path):
-        raise RaftLabError(f"{path} is not a table: save it as CSV")
-    try:
-        data = in_unicode(path, encoding)
-    except Unreadable as why:
-        raise RaftLabError(f"{path} cannot be read: {why}") from None
-    text = decode_text(data, if_invalid="cp1252")
+def _read_text(path: Path, encoding: str | None) -> str:
+    text = "" if _is_workbook(path) else io.TextIOWrapper(io.BytesIO(in_utf_8(path, encoding)), "utf-8-sig").read()
     if not text.strip():
         raise RaftLabError(f"{path} is not a table: save it as CSV")
     return re.sub(r"^sep=.\s*\n", "", text)  # Excel may name the delimiter in the first line
 
 
-def is_unicode(data: bytes) -> bool:
-    """Return whether a file's content can be read without knowing or guessing its encoding."""
+def is_utf_8(data: bytes) -> bool:
+    """Return whether a file's content is text in UTF-8."""
     try:
-        decode_text(data)
+        return "\0" not in data.decode("utf-8-sig")[:2]  # UTF-16 without a byte order mark can be valid UTF-8
     except UnicodeDecodeError:
         return False
-    return True
 
 
-def in_unicode(path: Path, encoding: str) -> bytes:
-    """Return a file's content, converted from an encoding to UTF-8. Unicode, or an encoding of '', changes nothing.
+def in_utf_8(path: Path, encoding: str | None) -> bytes:
+    """Return a table's content in UTF-8.
+
+    Args:
+        path: a CSV file.
+        encoding: the value of --encoding, or ''. It applies only if the file is not in UTF-8, because one command may
+            read several tables. None means that this option does not cover the file.
 
     Raises:
-        RaftLabError: there is no such encoding, or the file does not fit it.
+        RaftLabError: the file cannot be read, there is no such encoding, or the file does not fit it.
     """
-    data = read_bytes(path)
-    if not encoding or is_unicode(data):
-        return data
     try:
-        return data.decode(encoding).encode("utf-8-sig")
+        data = read_bytes(path)
+    except Unreadable as why:
+        raise RaftLabError(f"{path} cannot be read: {why}") from None
+    if is_utf_8(data):
+        return data
+    advice = 'Save it as "CSV UTF-8".'
+    if encoding is not None:
+        advice += f" Or name its encoding with --encoding NAME. Common ones are {_COMMON_ENCODINGS}."
+    try:
+        converted = data.decode(encoding or "utf-8").removeprefix("\ufeff").encode("utf-8-sig")
     except LookupError:
-        raise RaftLabError(f"There is no encoding {encoding!r}. Common ones are {COMMON_ENCODINGS}.") from None
+        raise RaftLabError(f"There is no encoding {encoding!r}. Common ones are {_COMMON_ENCODINGS}.") from None
     except UnicodeError:
-        raise RaftLabError(f"{path} is not in {encoding}. Common encodings are {COMMON_ENCODINGS}.") from None
+        converted = data
+    if not is_utf_8(converted):
+        raise NotUtf8(f"{path} is not in {encoding or 'UTF-8'}. {advice}")
+    return converted
 
 
 def _is_workbook(path: Path) -> bool:

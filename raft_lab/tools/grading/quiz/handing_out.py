@@ -121,7 +121,7 @@ def _secret_in(out: Path) -> Secret:
             )
         out.mkdir(parents=True, exist_ok=True)
         create_secret(file)
-    return read_secret(file)
+    return read_secret(file.parent)
 
 
 def _sheets_in(folder: Path, secret: Secret) -> Iterator[tuple[Path, list[PuzzleCode]]]:

@@ -59,15 +59,13 @@ def create_secret(file: Path) -> None:
     write_whole(file, f"{_EXPLANATION}\n{_PREFIX}-{VERSION}-{key}-{_check_of(key)}\n", is_private=True)
 
 
-def read_secret(place: Path) -> Secret:
-    """Return the secret in a file, or in the folder of a quiz.
+def read_secret(folder: Path) -> Secret:
+    """Return the secret in the folder of a quiz.
 
     Raises:
         RaftLabError: there is no such file, or its secret is damaged, was not generated, or has another version.
     """
-    if _SECRET.search(str(place)):
-        raise RaftLabError(f"give the folder of the quiz or its file {FILE_NAME}, and never the secret itself")
-    file = place / FILE_NAME if place.is_dir() else place
+    file = folder / FILE_NAME
     try:
         found = _SECRET.search(read_whole(file).lower())
     except FileNotFoundError:

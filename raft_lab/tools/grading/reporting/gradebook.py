@@ -11,7 +11,7 @@ from raft_lab.base.words import counted, in_points
 from raft_lab.tools.grading.classroom.class_list import POINTS_POSSIBLE, ClassList, Platform, Row
 from raft_lab.tools.grading.classroom.tables import as_csv, never_a_formula, number
 from raft_lab.tools.grading.long_lists import listed
-from raft_lab.tools.grading.reporting.gradebook_column import TITLE_IN_SETTINGS, Column, about_the_column, column_for
+from raft_lab.tools.grading.reporting.gradebook_column import Column, about_the_column, column_for
 from raft_lab.tools.grading.results import Mark, Result, Results, waits_for_points
 from raft_lab.tools.grading.scores import ScoredResult, ScoredResults
 
@@ -47,10 +47,10 @@ def as_table(class_list: ClassList, results: Results, title: str) -> str:
     return as_csv(rows, formulas=bool(class_list.platform))  # a platform must get its IDs and titles back unchanged
 
 
-def remarks(class_list: ClassList, results: Results, title: str, title_source: str = TITLE_IN_SETTINGS) -> list[str]:
-    """Return what the instructor should know before importing `as_table`. `column_for` explains `title_source`."""
-    column = column_for(class_list, title, title_source)
-    lines = about_the_column(class_list, title, results.results[0].max_points, title_source)
+def remarks(class_list: ClassList, results: Results, title: str) -> list[str]:
+    """Return what the instructor should know before importing `as_table`."""
+    column = column_for(class_list, title)
+    lines = about_the_column(class_list, title, results.results[0].max_points)
     if excused := _excused(class_list, column):
         lines.append(f"These students are excused in Canvas, and the import leaves them so: {', '.join(excused)}.")
 

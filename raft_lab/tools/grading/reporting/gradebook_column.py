@@ -13,7 +13,7 @@ from raft_lab.base.values import Value
 from raft_lab.tools.grading.classroom.class_list import CanvasAssignment, ClassList, Platform
 from raft_lab.tools.grading.classroom.tables import number, restored_text
 
-TITLE_IN_SETTINGS = "the title in assignment.toml"
+_TITLE = "the title in assignment.toml"
 
 
 class NoGradebook(RaftLabError):
@@ -34,20 +34,15 @@ class Column(Value):
     maximum: float | None = None
 
 
-def column_for(class_list: ClassList, title: str, title_source: str = TITLE_IN_SETTINGS) -> Column:
+def column_for(class_list: ClassList, title: str) -> Column:
     """Return the column for the assignment with this title.
-
-    Args:
-        class_list: the list that the platform has exported.
-        title: the assignment's title.
-        title_source: what the instructor must change to choose another title.
 
     Raises:
         NoGradebook: Moodle expects the words of a scale, several assignments in Canvas have this title, or the
             assignment's maximum in Canvas is missing.
     """
     if class_list.platform is Platform.CANVAS:
-        return _in_canvas(class_list, title, title_source)
+        return _in_canvas(class_list, title)
 
     cells = class_list.by_title(next(iter(class_list.rows.values())))
     maximum = number(cells.get("maximum grade", ""))
@@ -63,11 +58,9 @@ def column_for(class_list: ClassList, title: str, title_source: str = TITLE_IN_S
     return Column(class_list.header[position], position, maximum)
 
 
-def about_the_column(
-    class_list: ClassList, title: str, max_points: float, title_source: str = TITLE_IN_SETTINGS
-) -> list[str]:
+def about_the_column(class_list: ClassList, title: str, max_points: float) -> list[str]:
     """Return lines that say where the points go, and what `max_points` become there. See `column_for`."""
-    column = column_for(class_list, title, title_source)
+    column = column_for(class_list, title)
     if column.position is not None:
         place = f'In {class_list.platform}, the points go to the column "{column.header}".'
         if not column.maximum:
@@ -77,20 +70,20 @@ def about_the_column(
         return [place]
 
     if class_list.platform is Platform.CANVAS:
-        return _about_a_new_column(class_list, title, max_points, title_source)
+        return _about_a_new_column(class_list, title, max_points)
     is_moodles_whole_gradebook = any(other.endswith("(real)") for other in class_list.titles)
     if is_moodles_whole_gradebook:
         return [f"The points are not converted, so the grade item in Moodle needs the maximum grade {max_points:g}."]
     return []
 
 
-def _in_canvas(class_list: ClassList, title: str, title_source: str) -> Column:
+def _in_canvas(class_list: ClassList, title: str) -> Column:
     matches = _assignments_called(title, class_list.canvas_assignments)
     if not matches:
         return Column(title)
     if len(matches) > 1:
         choices = " or ".join(f'"{assignment.header}"' for assignment in matches)
-        raise NoGradebook(f'Several assignments in Canvas match "{title}". Change {title_source} to {choices}')
+        raise NoGradebook(f'Several assignments in Canvas match "{title}". Change {_TITLE} to {choices}')
 
     (assignment,) = matches
     maximum = number(assignment.points_possible)
@@ -118,13 +111,13 @@ def _words(title: str) -> list[str]:
     return ["homework" if word == "hw" else re.sub(r"^0+(?=\d)", "", word) for word in words]
 
 
-def _about_a_new_column(class_list: ClassList, title: str, max_points: float, title_source: str) -> list[str]:
+def _about_a_new_column(class_list: ClassList, title: str, max_points: float) -> list[str]:
     lines = [
         f'The class list has no assignment "{title}", so Canvas will offer to create it, with a maximum of '
         f"{max_points:g}."
     ]
     if similar := _most_similar(title, class_list.canvas_assignments):
-        lines.append(f'If you mean "{similar}", change {title_source} to that.')
+        lines.append(f'If you mean "{similar}", change {_TITLE} to that.')
     lines.append(
         "If you create it in Canvas yourself, publish it, export the grades again, and grade with --roster and that "
         "file. Otherwise the points are not converted to its maximum."

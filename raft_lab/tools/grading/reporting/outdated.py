@@ -16,8 +16,7 @@ from raft_lab.tools.grading.long_lists import listed
 
 _SEAL = "<!-- raft-lab grade may replace or remove this page: {} -->\n"
 _SEAL_LENGTH = len(_SEAL.format(hashlib.sha256().hexdigest()))
-_SIGNS_OF_A_PAGE = (b": Raft</title>", b'<div class="report">')  # pages from before the seal have them, too
-_SIGNS_OF_A_TITLED_PAGE = (b'<p class="assignment">', b'<div class="report">')  # in an assignment's folder
+_SIGNS_OF_A_PAGE = (b'<p class="assignment">', b'<div class="report">')
 _SIGNS_OF_A_RESULT = (b'"graded_with"', b'"max_score"')  # in a file for Gradescope
 _MAX_FILES_NAMED = 9
 
@@ -35,14 +34,6 @@ class Outdated(NamedTuple):
     removed: list[str]
     kept: list[str]
 
-    def paths_to_remove(self) -> Iterator[Path]:
-        """Yield each page to remove, followed by its subfolder, which should go if it is then empty."""
-        for name in self.removed:
-            page = self.folder / name
-            yield page
-            if page.parent != self.folder:
-                yield page.parent
-
     def remarks(self) -> Iterator[str]:
         """Yield what the instructor must know about these files."""
         if self.removed:
@@ -59,14 +50,13 @@ def sealed(name: str, html: str) -> bytes:
     return content + _seal(name, content)
 
 
-def find_outdated(folder: Path, pattern: str, current: Collection[str], remove: bool) -> Outdated:
+def find_outdated(folder: Path, pattern: str, current: Collection[str]) -> Outdated:
     """Return the students' files of earlier runs that this run does not replace.
 
     Args:
         folder: where the files are.
         pattern: a glob pattern for their paths in it.
         current: the paths that this run writes.
-        remove: whether to remove the pages whose seal is intact. All others are only named.
     """
     # Names cannot be compared: on macOS, ben.html and Ben.html are the same file.
     replaced = {_identity(folder / name) for name in current if (folder / name).exists()}
@@ -79,7 +69,7 @@ def find_outdated(folder: Path, pattern: str, current: Collection[str], remove: 
         except (Unreadable, OSError):  # a folder, a broken link, or another kind of file
             continue
         name = file.relative_to(folder).as_posix()
-        if remove and _is_sealed(name, data) and not _is_behind_a_link(file, folder):
+        if _is_sealed(name, data) and not file.is_symlink():  # we make no links
             outdated.removed.append(name)
         elif _shows_points(data):
             outdated.kept.append(name)
@@ -102,10 +92,4 @@ def _is_sealed(name: str, data: bytes) -> bool:
 
 
 def _shows_points(data: bytes) -> bool:
-    kinds = (_SIGNS_OF_A_PAGE, _SIGNS_OF_A_TITLED_PAGE, _SIGNS_OF_A_RESULT)
-    return any(all(sign in data for sign in signs) for signs in kinds)
-
-
-def _is_behind_a_link(page: Path, folder: Path) -> bool:
-    """We make no links, so such a page is not ours to remove."""
-    return page.is_symlink() or (page.parent != folder and page.parent.is_symlink())
+    return any(all(sign in data for sign in signs) for signs in (_SIGNS_OF_A_PAGE, _SIGNS_OF_A_RESULT))

@@ -47,6 +47,7 @@ class ForkServer:
             "LANG": "C.UTF-8",
             "OPENBLAS_NUM_THREADS": "1",
         }
+        errors = tempfile.TemporaryFile()  # noqa: SIM115  closed below
         self.process = subprocess.Popen(  # noqa: S603  our own interpreter
             [
                 sys.executable,
@@ -58,16 +59,21 @@ class ForkServer:
             ],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
-            stderr=subprocess.DEVNULL,
+            stderr=errors,
             cwd=self.folder,
             env=environment,
             pass_fds=(its_end.fileno(),),
             start_new_session=True,
         )
         its_end.close()
-        if self.control.recv(MAX_MESSAGE_BYTES) != READY:
-            self.close()
-            raise MachineFault("the process in which answers run did not start; is memory short?")
+        with errors:
+            if self.control.recv(MAX_MESSAGE_BYTES) != READY:
+                self.close()
+                errors.seek(0)
+                cause = (
+                    errors.read().decode(errors="replace").strip() or f"Its exit code was {self.process.returncode}."
+                )
+                raise MachineFault(f"the process in which answers run did not start:\n{cause}")
 
     def begin(self) -> socket.socket:
         """Fork a child, and return a connection to it."""

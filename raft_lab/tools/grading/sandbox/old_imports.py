@@ -1,26 +1,34 @@
-"""The paths that old submissions import."""
+"""Let old submissions, and the answers recorded in them, import from the paths that raft_lab had then."""
 
-MOVED = {
-    "raft_lab.check.differences": "raft_lab.check.compare.differences",
-    "raft_lab.check.invariants": "raft_lab.sim.invariants",
-    "raft_lab.check.linearizability": "raft_lab.histories.linearizability",
-    "raft_lab.check.linearizability.histories": "raft_lab.histories.history",
-    "raft_lab.check.linearizability.models": "raft_lab.histories.models",
-    "raft_lab.check.linearizability.recorder": "raft_lab.histories.recorder",
-    "raft_lab.check.stories": "raft_lab.check.directed_runs",
-    "raft_lab.check.violations": "raft_lab.sim.violations",
-    "raft_lab.clauses": "raft_lab.sim.clauses",
-    "raft_lab.compare": "raft_lab.check.compare",
-    "raft_lab.course.breaking": "raft_lab.course.lessons.lesson_08",
-    "raft_lab.course.tasks": "raft_lab.course",
-    "raft_lab.guard.slips": "raft_lab.guard.python_mistakes",
-    "raft_lab.kube.stages": "raft_lab.kube.scenarios",
-    "raft_lab.raft.errors": "raft_lab.base.errors",
-    "raft_lab.raft.guard": "raft_lab.guard",
-    "raft_lab.raft.values": "raft_lab.base.values",
-    "raft_lab.relatives": "raft_lab.raft.relatives",
-    "raft_lab.search": "raft_lab.check.search",
-    "raft_lab.sim.stages": "raft_lab.sim.scenarios",
-    # `from raft_lab.recordings import incidents` leads here.
-    "raft_lab.view.lab.story": "raft_lab.view.lab.client_requests",
-}
+import sys
+from types import ModuleType
+
+from raft_lab.course.records.old_paths import MOVED
+
+# In raft_lab.sim.stages, these scenarios began at step 0. Their names now belong to those that show the whole story.
+_BEGAN_AT_STEP_0 = ("figure_7", "figure_8", "log_conflict", "snapshot_of_the_talk", "stray_tail")
+
+
+def add_old_paths() -> None:
+    """Enter the loaded modules under their old paths, too. A confined process can only import from `sys.modules`."""
+    loaded = dict(sys.modules)
+    for old_path, new_path in MOVED.items():
+        if new_path not in loaded:
+            continue
+        for name, module in loaded.items():
+            if name.startswith(f"{new_path}."):
+                sys.modules[old_path + name.removeprefix(new_path)] = module
+        module = _stages(loaded[new_path]) if old_path == "raft_lab.sim.stages" else loaded[new_path]
+        sys.modules[old_path] = module
+        package, _, name = old_path.rpartition(".")
+        if package in sys.modules:
+            vars(sys.modules[package]).setdefault(name, module)
+
+
+def _stages(scenarios: ModuleType) -> ModuleType:
+    def find(name: str) -> object:
+        return getattr(scenarios, f"{name}_start" if name in _BEGAN_AT_STEP_0 else name)
+
+    stages = ModuleType("raft_lab.sim.stages")
+    vars(stages).update(__getattr__=find)
+    return stages

@@ -34,9 +34,18 @@ def _is_demo(node: ast.stmt) -> bool:
 def parse_cell(source: str, file_name: str) -> ast.Module:
     """Parse a cell as IPython does, with %magics, !commands and ?help. Line numbers stay the same."""
     try:
-        return ast.parse(source, file_name)
+        module = ast.parse(source, file_name)
     except SyntaxError:
-        return ast.parse(_as_plain_python(source), file_name)
+        module = ast.parse(_as_plain_python(source), file_name)
+    module.body = [part for node in module.body for part in _parts_of(node)]
+    return module
+
+
+def _parts_of(node: ast.stmt) -> list[ast.stmt]:
+    """Split an import from raft_lab by its names. An old notebook may import some that are gone, and not use them."""
+    if isinstance(node, ast.ImportFrom) and (node.module or "").partition(".")[0] == "raft_lab":
+        return [ast.copy_location(ast.ImportFrom(node.module, [name], node.level), node) for name in node.names]
+    return [node]
 
 
 def _as_plain_python(source: str) -> str:

@@ -14,6 +14,7 @@ import signal
 import socket
 import sys
 import time
+import traceback
 
 import raft_lab
 from raft_lab.check.compare.situations.drawn import sample_runs
@@ -24,7 +25,7 @@ from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.tools.grading.sandbox import confinement
 from raft_lab.tools.grading.sandbox.answer_process import AnswerProcess
 from raft_lab.tools.grading.sandbox.fork_server import BEGIN, HUNG_UP, JUDGES, MAX_MESSAGE_BYTES, READY
-from raft_lab.tools.grading.sandbox.old_imports import MOVED
+from raft_lab.tools.grading.sandbox.old_imports import add_old_paths
 
 assert sys.platform != "win32"  # tells mypy that signals and `fork` exist
 
@@ -42,6 +43,7 @@ def serve(control: socket.socket, judges: bool) -> None:
         judges: whether the children check answers. If not, they only repeat steps, and need less preparation.
     """
     _load_everything(judges)
+    os.dup2(sys.stdout.fileno(), sys.stderr.fileno())  # the grader reads errors only during the start
     control.send(READY)
     child: int | None = None  # the process id of the running child; there is at most one
     while True:
@@ -74,7 +76,7 @@ def _load_everything(judges: bool) -> None:
     _import_our_folders()
     for name in dir(raft_lab):  # such as `replay`, which a notebook may import in the same line as `Server`
         getattr(raft_lab, name)
-    _import_old_paths()
+    add_old_paths()
     if judges:
         for kind in KINDS:
             small_situations(kind)  # fills a cache; the purity check runs answers in these situations
@@ -95,17 +97,6 @@ def _import_our_folders() -> None:
         for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
             with contextlib.suppress(ImportError, MissingLibrary):  # it is for another system, or needs an extra
                 importlib.import_module(module.name)
-
-
-def _import_old_paths() -> None:
-    """Import the earlier names of the loaded modules. Notebooks and records use them."""
-    for old_path, new_path in MOVED.items():
-        if new_path in sys.modules:
-            sys.modules[old_path] = sys.modules[new_path]
-    # The modules below an old path have moved with it, and a confined process can only take them from `sys.modules`.
-    for old_path, new_path in MOVED.items():
-        for name in [name for name in sys.modules if name.startswith(f"{new_path}.")]:
-            sys.modules.setdefault(old_path + name.removeprefix(new_path), sys.modules[name])
 
 
 def _import_all(name: str) -> None:
@@ -173,6 +164,8 @@ if __name__ == "__main__":
     try:
         control_descriptor, hash_seed = map(int, sys.argv[1:])
         worker.serve(socket.socket(fileno=control_descriptor), judges=hash_seed == JUDGES)
+    except Exception:
+        traceback.print_exc()
     finally:
         with contextlib.suppress(OSError):
             os.rmdir(os.getcwd())  # noqa: PTH106, PTH109  its own folder, in case the grader was killed

@@ -9,6 +9,7 @@ The files:
     folders.py        which files belong to which student
     one_student.py    the files that --student means
     archives.py       a student's own zip or tar file
+    zip_entries.py    an entry of either kind of zip file
     forms.py          the code cells of a notebook, a script or an exported page
     written_cells.py  the text that answers a written question
     notebooks.py      one student's notebooks

@@ -1,20 +1,18 @@
 """Read a student's own archive into memory, within its limits, and leave out the files that are no homework."""
 
+import importlib
 import io
 import re
-from collections.abc import Iterator, Sequence
+import tarfile
+import zipfile
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from pathlib import PureWindowsPath
 from typing import NamedTuple
 
-from raft_lab.base.file_kinds import TAR, ZIP, packing_of
+from raft_lab.base.file_kinds import BZIP2, GZIP, TAR, XZ, ZIP, packing_of
 from raft_lab.base.files import Unreadable
-from raft_lab.tools.archives.byte_stream import ByteStream, chunks_of
-from raft_lab.tools.archives.compressions import DECOMPRESSORS, decompressed
-from raft_lab.tools.archives.members import Member
-from raft_lab.tools.archives.obstacles import Obstacle, TrailingData
-from raft_lab.tools.archives.tar_archives import tar_members
-from raft_lab.tools.archives.zip_archives import zip_entries
+from raft_lab.tools.grading.submissions.zip_entries import ZipEntry, unpacking
 
 MAX_FILES = 2_000  # the most files in an archive
 MAX_UNPACKED_BYTES = 64 * 2**20  # of all of them together
@@ -27,6 +25,10 @@ _PROGRESS = re.compile(r"(?:^|/)my_raft/(?:README\.md|lesson_\d\d_\w+\.py|(?:tic
 # Each file in an archive has one of these marks in its header
 _ZIP_ENTRY = b"PK\1\2"
 _TAR_ENTRY = b"ustar"
+_COMPRESSIONS = {GZIP: "gzip", BZIP2: "bz2", XZ: "lzma"}  # the modules that read them; a Python may lack the last two
+
+_Member = tuple[list[str], Callable[[], bytes] | None]
+"""The parts of a path in an archive, and a function that reads the file. A link or a device has none."""
 
 
 class NamedBytes(NamedTuple):
@@ -47,26 +49,15 @@ def unpacked(name: str, data: bytes, with_checkpoints: bool = False) -> Iterator
     Raises:
         Unreadable: the archive is damaged, too large, or needs a password.
     """
-    try:
-        if packing_of(data) in DECOMPRESSORS:
-            data = _decompressed(data)
-        if packing_of(data) == ZIP:
-            files = _files_in_zip(data)
-        elif packing_of(data) == TAR:
-            files = _files_in_tar(data)
-        else:
+    with unpacking():
+        data = _decompressed(data)
+        if packing_of(data) not in (ZIP, TAR):
             yield NamedBytes(name, data)
-            return
-        for file in files:
-            parts = _safe_parts(file.name)
+        for parts, read in _members(data):
             names = [part for part in parts if not (with_checkpoints and part == CHECKPOINTS)]
             is_hidden = any(part.startswith((".", "__MACOSX")) for part in names)
-            if not (is_hidden or is_progress(parts)):
-                yield NamedBytes("/".join((name, *parts)), file.data)
-    except Obstacle as obstacle:
-        raise Unreadable(f"the archive cannot be unpacked: {obstacle.detail}"[:200]) from None
-    except MemoryError:  # zipfile does not limit the memory for bzip2 and LZMA. The other students still get grades.
-        raise Unreadable("the archive cannot be unpacked: it needs too much memory") from None
+            if read and not (is_hidden or is_progress(parts)):
+                yield NamedBytes("/".join((name, *parts)), read())
 
 
 def names_in(name: str, data: bytes) -> Iterator[tuple[str, bool]]:
@@ -74,18 +65,9 @@ def names_in(name: str, data: bytes) -> Iterator[tuple[str, bool]]:
 
     Unlike `unpacked`, this includes links and hidden files.
     """
-    with suppress(Obstacle):
-        if packing_of(data) in DECOMPRESSORS:
-            data = _decompressed(data)
-        if packing_of(data) == ZIP:
-            for entry in zip_entries(io.BytesIO(data)):
-                if not entry.is_dir():
-                    yield "/".join((name, *_safe_parts(entry.name))), not entry.is_symlink()
-        elif packing_of(data) == TAR:
-            for member in _listed_in_tar(data):
-                is_ordinary = member.is_ordinary and member.target is None
-                if member.content is not None or not is_ordinary:
-                    yield "/".join((name, *_safe_parts("/".join(member.path)))), is_ordinary
+    with suppress(Unreadable), unpacking():
+        for parts, read in _members(_decompressed(data)):
+            yield "/".join((name, *parts)), read is not None
 
 
 def is_progress(parts: Sequence[str]) -> bool:
@@ -99,52 +81,41 @@ def _safe_parts(name: str) -> list[str]:
     return [part for part in path.parts if part not in ("..", path.anchor)]
 
 
-def _refuse_too_large(data: bytes) -> None:
-    """Check an archive's size and its number of files without opening it, since reading a long list takes long.
-
-    The header of each file contains the same few bytes, so counting these estimates the number of files.
-    """
-    file_count = max(data.count(_ZIP_ENTRY), data.count(_TAR_ENTRY))
-    if len(data) > MAX_UNPACKED_BYTES or file_count > MAX_FILES:
-        raise _too_large()
-
-
-def _too_large() -> Obstacle:
-    return Obstacle(f"more than {MAX_FILES:,} files or {MAX_UNPACKED_BYTES >> 20} MiB")
-
-
 def _decompressed(data: bytes) -> bytes:
-    content = io.BytesIO()
-    with suppress(TrailingData):  # the homework before it is complete
-        for chunk in decompressed(ByteStream(chunks_of(io.BytesIO(data)))):
-            content.write(chunk)
-            if content.tell() > MAX_UNPACKED_BYTES:
-                raise _too_large()
-    return content.getvalue()
+    if module := _COMPRESSIONS.get(packing_of(data)):
+        with importlib.import_module(module).open(io.BytesIO(data)) as file:
+            data = file.read(MAX_UNPACKED_BYTES + 1)
+        _refuse_too_large(size=len(data))
+    return data
 
 
-def _files_in_zip(data: bytes) -> Iterator[NamedBytes]:
-    _refuse_too_large(data)
-    entries = zip_entries(io.BytesIO(data))
-    if sum(entry.size for entry in entries) > MAX_UNPACKED_BYTES:
-        raise Obstacle(f"more than {MAX_UNPACKED_BYTES >> 20} MiB")
-    for entry in entries:
-        if not entry.is_dir() and not entry.is_symlink():
-            yield NamedBytes(entry.name, b"".join(entry.chunks()))
+def _members(data: bytes) -> Iterator[_Member]:
+    """Yield all entries of a zip or tar archive, except for folders. Other data has none."""
+    if members_of := {ZIP: _members_of_zip, TAR: _members_of_tar}.get(packing_of(data)):
+        # Reading a long list of files takes long, so first estimate their number.
+        _refuse_too_large(len(data), file_count=max(data.count(_ZIP_ENTRY), data.count(_TAR_ENTRY)))
+        yield from members_of(data)
 
 
-def _files_in_tar(data: bytes) -> Iterator[NamedBytes]:
-    _refuse_too_large(data)
-    for count, member in enumerate(_listed_in_tar(data), start=1):
-        if count > MAX_FILES:
-            raise _too_large()
-        if member.content is not None and member.is_ordinary:
-            yield NamedBytes("/".join(member.path), b"".join(member.content))
+def _members_of_zip(data: bytes) -> Iterator[_Member]:
+    with zipfile.ZipFile(io.BytesIO(data)) as archive:
+        entries = [ZipEntry(archive, header) for header in archive.infolist()]
+        _refuse_too_large(size=sum(entry.size for entry in entries))
+        for entry in entries:
+            if not entry.is_dir():
+                yield _safe_parts(entry.name), None if entry.is_symlink() else entry.read_bytes
 
 
-def _listed_in_tar(data: bytes) -> Iterator[Member]:
-    """Yield the members of a tar archive. Whole files still count if the archive does not end properly after them."""
-    members = tar_members(ByteStream(chunks_of(io.BytesIO(data))))
-    yield next(members)
-    with suppress(Obstacle):
-        yield from members
+def _members_of_tar(data: bytes) -> Iterator[_Member]:
+    with tarfile.open(fileobj=io.BytesIO(data), mode="r:", encoding="utf-8") as archive:
+        for count, member in enumerate(archive, start=1):
+            _refuse_too_large(file_count=count)
+            is_ordinary = member.isreg() and not member.issparse()  # a sparse file can have any size
+            file = archive.extractfile(member) if is_ordinary else None
+            if not member.isdir():
+                yield _safe_parts(member.name), file.read if file else None
+
+
+def _refuse_too_large(size: int = 0, file_count: int = 0) -> None:
+    if size > MAX_UNPACKED_BYTES or file_count > MAX_FILES:
+        raise Unreadable(f"more than {MAX_FILES:,} files or {MAX_UNPACKED_BYTES >> 20} MiB")

@@ -4,14 +4,19 @@ Nothing is unpacked to the disk, so no name in the zip file can reach another fi
 different matter: it has smaller limits, and its faults cost only that student's points. See `archives.py`.
 """
 
+import zipfile
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.tools.archives.obstacles import Obstacle
-from raft_lab.tools.archives.zip_archives import ZipEntry, zip_entries
+from raft_lab.base.files import Unreadable
+from raft_lab.tools.grading.submissions.zip_entries import ZipEntry, unpacking
 
 MAX_FILES = 100_000  # the most files and folders in the zip file of a class
 MAX_UNPACKED_BYTES = 8 * 2**30  # of all of them together, after unpacking
+
+_IS_ENCRYPTED = 0x1  # a flag of an entry
 
 
 class Zipped(ZipEntry):
@@ -23,10 +28,8 @@ class Zipped(ZipEntry):
         Raises:
             RaftLabError: the zip file is damaged. That is not the student's fault, so it must not become a grade.
         """
-        try:
-            return b"".join(self.chunks())
-        except Obstacle as error:
-            raise _unreadable(self.archive.filename, error) from None
+        with _reading(self.archive.filename):
+            return super().read_bytes()
 
 
 def entries(path: Path, with_links: bool = False) -> list[tuple[tuple[str, ...], Zipped]]:
@@ -37,8 +40,7 @@ def entries(path: Path, with_links: bool = False) -> list[tuple[tuple[str, ...],
     Raises:
         RaftLabError: the zip file is damaged, too large, or needs a password.
     """
-    listed = [entry for entry in _listed(path) if with_links or not entry.is_symlink()]
-    files = [(_parts(entry), Zipped(entry.archive, entry.header)) for entry in listed]
+    files = [(_parts(entry), entry) for entry in _listed(path) if with_links or not entry.is_symlink()]
     files = [(parts, file) for parts, file in files if parts and parts[0] != "__MACOSX"]
     is_all_in_one_folder = all(parts[0] == path.stem for parts, _ in files)
     if is_all_in_one_folder:
@@ -46,18 +48,17 @@ def entries(path: Path, with_links: bool = False) -> list[tuple[tuple[str, ...],
     return files
 
 
-def _listed(path: Path) -> list[ZipEntry]:
+def _listed(path: Path) -> list[Zipped]:
     """Return all entries of a zip file. Raise a `RaftLabError` if it is damaged, too large, or needs a password."""
-    try:
-        listed = zip_entries(path)
-    except Obstacle as error:
-        raise _unreadable(path, error) from None
+    with _reading(path):
+        archive = zipfile.ZipFile(path)
+    listed = [Zipped(archive, header) for header in archive.infolist()]
     if len(listed) > MAX_FILES or sum(entry.size for entry in listed) > MAX_UNPACKED_BYTES:
         raise RaftLabError(
             f"{path} contains more than {MAX_FILES:,} files or {MAX_UNPACKED_BYTES >> 30} GiB. "
             "Unpack it, and grade the folder"
         )
-    if any(entry.is_encrypted() for entry in listed):
+    if any(entry.header.flag_bits & _IS_ENCRYPTED for entry in listed):
         raise RaftLabError(f"{path} needs a password. Unpack it, and grade the folder")
     return listed
 
@@ -67,7 +68,12 @@ def _parts(entry: ZipEntry) -> tuple[str, ...]:
     return tuple(part for part in entry.name.split("/") if part not in ("", ".", ".."))
 
 
-def _unreadable(path: object, error: Obstacle) -> RaftLabError:
-    return RaftLabError(
-        f"{path} cannot be read ({error.detail[:200]}). Download it again, or unpack it and grade the folder"
-    )
+@contextmanager
+def _reading(path: object) -> Iterator[None]:
+    try:
+        with unpacking():
+            yield
+    except Unreadable as why:
+        raise RaftLabError(
+            f"{path} cannot be read ({why}). Download it again, or unpack it and grade the folder"
+        ) from None

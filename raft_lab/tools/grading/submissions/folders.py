@@ -138,13 +138,6 @@ class Folders:
         self.unclear = self._unclear_names(doubtful_folders)
         self._remove_blackboards_titles()
 
-    def remarks(self) -> Iterator[str]:
-        """Yield how many students there are, and what an instructor should check."""
-        names = sorted(self.students)
-        first_to_last = names[0] if len(names) == 1 else f"{names[0]} to {names[-1]}"
-        yield f"Students found: {len(names)} ({first_to_last})."
-        yield from self.doubts()
-
     def doubts(self) -> Iterator[str]:
         """Yield a remark if it is unclear how many students some names stand for."""
         if self.unclear:

@@ -4,7 +4,9 @@ Notebooks are read as plain JSON, because `nbformat` repairs them and may change
 needed to find answers, even in a renamed file or after a cell was moved.
 """
 
+import codecs
 import html
+import io
 import json
 import re
 import textwrap
@@ -14,7 +16,6 @@ from itertools import pairwise
 from pathlib import PurePath
 from typing import Any
 
-from raft_lab.base.decoding import decode_text
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import Value
 from raft_lab.course.copies.notebook_files import is_still
@@ -67,7 +68,7 @@ def stem_of(name: str) -> str:
 def code_cells(name: str, data: bytes) -> tuple[Cell, ...]:
     """Return the code cells of a file. If there are none that can be read, raise an `Unreadable`."""
     _refuse_other_formats(name, data)
-    text = decode_text(data, if_invalid="cp1252")
+    text = as_version_1_read_it(data)
     is_page = re.match(r"\s*<[!a-zA-Z]", text)
     try:
         if name.lower().endswith(".py"):
@@ -88,11 +89,19 @@ def code_cells(name: str, data: bytes) -> tuple[Cell, ...]:
 def text_cells(data: bytes) -> tuple[Cell, ...]:
     """Return a notebook's Markdown and raw cells in which a line starts a function or class. Other files have none."""
     try:
-        cells = map(_mapping, _all_cells(_read_json(decode_text(data, if_invalid="cp1252"))))
+        cells = map(_mapping, _all_cells(_read_json(as_version_1_read_it(data))))
         texts = [_source_of(cell)[:_MAX_TEXT_CHARS] for cell in cells if cell.get("cell_type") != "code"]
     except (Unreadable, ValueError, TypeError, KeyError, RecursionError):
         return ()
     return tuple(Cell((), text) for text in texts if _DEFINITION.search(text))
+
+
+def as_version_1_read_it(data: bytes) -> str:
+    """Return a stored file's text. Downloads are kept byte for byte, and old submissions must keep their points."""
+    try:
+        return io.TextIOWrapper(io.BytesIO(data), json.detect_encoding(data)).read()  # UTF-8, UTF-16 or UTF-32
+    except UnicodeError:
+        return io.TextIOWrapper(io.BytesIO(data.removeprefix(codecs.BOM_UTF8)), "cp1252", errors="replace").read()
 
 
 def _refuse_other_formats(name: str, data: bytes) -> None:

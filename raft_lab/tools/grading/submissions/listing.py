@@ -6,7 +6,6 @@ from itertools import product
 from pathlib import Path
 from unicodedata import normalize
 
-from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.submissions.archives import is_progress
 from raft_lab.tools.grading.submissions.downloads import Zipped, entries
@@ -117,7 +116,7 @@ def _with_renamed_folders(
 
 def _read_gradescopes_list(path: Path | Zipped) -> Iterator[tuple[str, list[str]]]:
     """Yield each folder of Gradescope's export, with a name for each of its students that also tells the time."""
-    text = decode_text(path.read_bytes(), if_invalid="replace")
+    text = path.read_bytes().decode("utf-8-sig", "replace").replace("\r\n", "\n")
     for folder, details in _SUBMISSION.findall(text):
         time = "".join(_CREATED_AT.findall(details))
         names = []

@@ -7,10 +7,9 @@ from itertools import zip_longest
 from pathlib import Path
 from typing import NamedTuple
 
-from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import printable
-from raft_lab.tools.grading.classroom.tables import as_quoted_csv, read_rows, unescaped
+from raft_lab.tools.grading.classroom.tables import NotUtf8, as_quoted_csv, is_utf_8, read_rows, unescaped
 
 _COLUMNS = ("student", "question", "answer", "points", "out of", "comment", "note", "id")
 _NEEDED_COLUMNS = ("id", "points", "comment")
@@ -32,7 +31,7 @@ class Sheet(NamedTuple):
         titles: the file's columns, and then those of ours that it lacks.
         lines: all but the header.
         delimiter: what separates the cells.
-        is_regular: whether the file exists, and begins with a header that has all titles.
+        is_regular: whether the file exists, is in UTF-8, and begins with a header that has all titles.
         remarks: sentences for the instructor about how the file was saved.
     """
 
@@ -57,7 +56,7 @@ class Sheet(NamedTuple):
         return as_quoted_csv([self.titles, *rows], self.delimiter)
 
 
-def read_sheet(file: Path) -> Sheet:
+def read_sheet(file: Path, encoding: str = "") -> Sheet:
     """Read a table, which need not exist. Its header may have been sorted in among the other lines.
 
     Raises:
@@ -66,7 +65,9 @@ def read_sheet(file: Path) -> Sheet:
     if not file.exists():
         return Sheet()
     try:
-        delimiter, rows = read_rows(file, _is_our_title)
+        delimiter, rows = read_rows(file, _is_our_title, encoding)
+    except NotUtf8:
+        raise
     except RaftLabError as error:
         raise RaftLabError(f"{error}. {_FOR_A_NEW_TABLE}") from None
     header = max(rows, key=lambda row: sum(map(_is_our_title, row)), default=[])
@@ -79,8 +80,8 @@ def read_sheet(file: Path) -> Sheet:
     own_titles = _titles_in(header, width=max(map(len, rows)))
     titles = tuple(dict.fromkeys([*own_titles, *_COLUMNS]))
     lines = tuple(dict(zip_longest(titles, map(unescaped, row), fillvalue="")) for row in rows if row != header)
-    remarks = (*_about_encoding(file, lines), *_about_workbooks(file))
-    return Sheet(titles, lines, delimiter, header == rows[0] and len(titles) == len(header), remarks)
+    is_regular = header == rows[0] and len(titles) == len(header) and is_utf_8(file.read_bytes())
+    return Sheet(titles, lines, delimiter, is_regular, tuple(_about_workbooks(file)))
 
 
 def as_text_cell(answer: str) -> str:
@@ -104,18 +105,6 @@ def _titles_in(header: list[str], width: int) -> list[str]:
         title = cell.casefold() if _is_our_title(cell) else cell
         titles.append(title if title and title not in titles else f"column {place}")
     return titles
-
-
-def _about_encoding(file: Path, lines: Iterable[Line]) -> Iterator[str]:
-    """Yield a remark if we had to guess the encoding of comments, which students will read."""
-    try:
-        decode_text(file.read_bytes())
-    except UnicodeDecodeError:
-        if comment := next((line["comment"] for line in lines if not line["comment"].isascii()), ""):
-            yield (
-                f"{file} was not saved in UTF-8, so check the letters in comments such as “{printable(comment):.60}”. "
-                'In Excel, save as "CSV UTF-8".'
-            )
 
 
 def _about_workbooks(file: Path) -> Iterator[str]:

@@ -1,6 +1,6 @@
 """Match the answers with the lines of `written.csv`, in which the instructor gives points and comments.
 
-A spreadsheet may sort this table, and change its delimiter, its encoding and its numbers. So a line is known only by
+A spreadsheet may sort this table, and change its delimiter and its numbers. So a line is known only by
 its id, and only its points and its comment count. All other cells are there to be read, and are written again.
 
 An empty cell never takes a mark or a comment back, because the file may be an older copy, or that of a second marker.
@@ -39,6 +39,7 @@ class WrittenTable:
         last_copy: the path of the table as the last command left it.
         answers: the question and the sender of each answer in the downloads.
         max_points: what each question is worth.
+        encoding: that of `file`, if it is not in UTF-8.
 
     Attributes:
         given: the points and comments of all answers, including those that are no longer in the downloads.
@@ -50,11 +51,16 @@ class WrittenTable:
     """
 
     def __init__(
-        self, file: Path, last_copy: Path, answers: Mapping[AnswerId, tuple[str, str]], max_points: Mapping[str, float]
+        self,
+        file: Path,
+        last_copy: Path,
+        answers: Mapping[AnswerId, tuple[str, str]],
+        max_points: Mapping[str, float],
+        encoding: str = "",
     ) -> None:
         self._file = file
         self._answers = answers
-        self._sheet = read_sheet(file)
+        self._sheet = read_sheet(file, encoding)
         self._lines = self._by_id(self._sheet.lines)
         earlier = self._by_id(read_sheet(last_copy).lines, is_ours=True)
         newly_marked = [one for one, line in self._lines.items() if line["points"] and not _has_points(earlier, one)]

@@ -8,7 +8,6 @@ from pathlib import Path
 
 import nbformat
 
-from raft_lab.base.decoding import decode_text
 from raft_lab.course.exercises.withholding import NO_ANSWERS_FILE
 from raft_lab.course.progress.outline import Stop, stops
 from raft_lab.tools.website.content.cells import cell_on_page, check_recorded_cells, recorded_with
@@ -116,4 +115,4 @@ def _home_files(folder: Path) -> dict[str, str]:
     """Return what a reader's folder has at first: an empty file for each lesson's page, and what checks read."""
     pages = {f"{path.stem}.html": "" for path in sorted(folder.glob("*.ipynb"))}
     for_checks = [*sorted(folder.glob("*.py")), *folder.glob(NO_ANSWERS_FILE)]
-    return pages | {path.name: decode_text(path.read_bytes()) for path in for_checks}
+    return pages | {path.name: path.read_text(encoding="utf-8-sig") for path in for_checks}

@@ -115,7 +115,6 @@ ADVANCED = (
 LOADED_LATER = (
     "kv/",
     "kube/",
-    "tools/archives/",
     "tools/replay/",
     "tools/layout/",
     "tools/lease/",
@@ -166,7 +165,7 @@ LOADED_LATER = (
     "histories/readings.py",
 )
 """The folders and files of raft_lab that are in the second pack: etcd, Kubernetes, real logs, grading, the capstone,
-readers' copies, whatever only these need, and what only earlier editions of the lessons use."""
+readers' copies, and whatever only these need."""
 UNUSED_FOLDERS = (
     "tools/programs/",
     "tools/serve/",

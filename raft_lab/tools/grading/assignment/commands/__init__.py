@@ -7,6 +7,7 @@ The files:
     file_names.py        the names that the commands use in the folder
     folder.py            `grade` and `correct` in an assignment's folder
     autograder.py        `grade` for one upload in Gradescope
+    old_folders.py       converting what version 1 has stored
     wrong_folder.py      which folders are not taken for an assignment
     updating.py          the steps from facts to grades
 """

@@ -11,7 +11,7 @@ from pathlib import Path
 from raft_lab.base.files import refuse_unwritable
 from raft_lab.base.values import FrozenMap
 from raft_lab.tools.grading.assignment.commands.updating import Facts, Machines, marks_for, remarks_on, remarks_on_seed
-from raft_lab.tools.grading.assignment.publishing.outputs import Outputs, stage
+from raft_lab.tools.grading.assignment.publishing.outputs import stage_gradescope
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.assignment.received.downloads import Download
 from raft_lab.tools.grading.assignment.received.hand_ins import hand_ins
@@ -37,6 +37,6 @@ def grade_upload(facts: Facts, results_folder: Path, dask: str | None) -> tuple[
     marked, about_marking = marks_for(facts, None, Machines(workers=1, dask=dask, shows_progress=False))
     results = facts.scored(marked.results)
     with tempfile.TemporaryDirectory(prefix="raft-lab-") as staging, Transaction(Path(staging)) as transaction:
-        stage(transaction, Outputs(gradescope=results_folder), results, roster=None, student=ME)
+        stage_gradescope(transaction, results_folder, results, ME)
         transaction.commit()
     return results, [*remarks, *about_marking, *results.remarks]

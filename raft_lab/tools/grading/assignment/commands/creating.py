@@ -27,7 +27,7 @@ from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.classroom.dates import zoned
 from raft_lab.tools.grading.classroom.newer_list import merged
 from raft_lab.tools.grading.classroom.roster import Roster
-from raft_lab.tools.grading.classroom.tables import in_unicode
+from raft_lab.tools.grading.classroom.tables import in_utf_8
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.seeds import drawn_seed
@@ -120,9 +120,11 @@ def plan_for(
         given["lessons"] = given.get("lessons") or earlier.lessons  # "all lessons" would give away later homework
     if roster:
         given["class_list"] = _place_for_class_list(roster, encoding, folder, earlier)
-        copies[folder / given["class_list"]] = in_unicode(roster, encoding)
+        copies[folder / given["class_list"]] = in_utf_8(roster, encoding)
         if earlier.quiz and (folder / earlier.class_list).is_file():
-            copies[folder / earlier.class_list] = merged(Roster(folder / earlier.class_list), roster, encoding).content
+            copies[folder / earlier.class_list] = merged(
+                Roster(folder / earlier.class_list, encoding=encoding), roster, encoding
+            ).content
 
     if written:
         given["written"] = FrozenMap(named_questions(written, lessons_of(replace(earlier, **given), course)))
@@ -156,7 +158,7 @@ def _place_for_class_list(roster: Path, encoding: str, folder: Path, earlier: Se
     """Return the name for the copy of a class list. A quiz takes a newer list, since new students need sheets."""
     if not earlier.class_list:
         return free_name_for_class_list(roster, folder)
-    if not earlier.quiz and in_unicode(folder / earlier.class_list, encoding) != in_unicode(roster, encoding):
+    if not earlier.quiz and in_utf_8(folder / earlier.class_list, encoding) != in_utf_8(roster, encoding):
         raise RaftLabError(
             f"{folder} has another class list. To replace it, add --roster when you grade. Nothing was changed."
         )

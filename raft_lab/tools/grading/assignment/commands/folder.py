@@ -53,7 +53,7 @@ from raft_lab.tools.grading.classroom.finding import find_student, lasting_name,
 from raft_lab.tools.grading.classroom.moodle_dates import moodles_dates
 from raft_lab.tools.grading.classroom.newer_list import NewerList, merged
 from raft_lab.tools.grading.classroom.roster import Roster
-from raft_lab.tools.grading.classroom.tables import in_unicode
+from raft_lab.tools.grading.classroom.tables import in_utf_8
 from raft_lab.tools.grading.grader import Marked
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.own.pitfalls import advice_on
@@ -103,14 +103,17 @@ class Update(NamedTuple):
 class Assignment:
     """An assignment's folder during one command. Its methods stage their changes, and the caller commits them.
 
+    The `encoding` applies to class lists and to written.csv, if they are not in UTF-8.
+
     Attributes:
         folder: the folder.
         settings: what its assignment.toml says, including the staged changes.
         course: its tasks.
     """
 
-    def __init__(self, folder: Path, transaction: Transaction) -> None:
+    def __init__(self, folder: Path, transaction: Transaction, encoding: str = "") -> None:
         self.folder = folder
+        self._encoding = encoding
         self._transaction = transaction
         self._news = list(edited_originals(folder))
         self._new_class_list: Path | None = None
@@ -124,10 +127,13 @@ class Assignment:
         self._names = EarlierNames(folder / SAVED / "names.json")
         self._roster = None
         if self.settings.class_list:
-            transaction.watch(folder / self.settings.class_list)
-            self._roster = self._names.applied_to(Roster(folder / self.settings.class_list))
+            file = folder / self.settings.class_list
+            transaction.watch(file)
+            self._roster = self._names.applied_to(Roster(file, encoding=encoding))
+            if encoding and _OUR_COPY.fullmatch(self.settings.class_list):
+                transaction.write(file, in_utf_8(file, encoding))
 
-    def replace_class_list(self, file: Path, encoding: str = "") -> None:
+    def replace_class_list(self, file: Path) -> None:
         """Use a newer class list from now on. Students whom it lacks keep their rows."""
         is_in_an_assignment = (file.parent / SAVED / SAVED_TABLE).exists()
         if is_in_an_assignment and file.name in RESULT_TABLES:
@@ -136,13 +142,13 @@ class Assignment:
         if not _OUR_COPY.fullmatch(name):  # other assignments may share that file, so it stays as it is
             name = free_name_for_class_list(file, self.folder)
         if self._roster:
-            newer = merged(self._roster, file, encoding)
+            newer = merged(self._roster, file, self._encoding)
             kept = self.folder / self.settings.class_list
             self._news += _differences(self._roster, newer, file, kept, self.settings.deadline)
             self._renamed = newer.renamed
             roster, content = newer.roster, newer.content
         else:
-            roster, content = Roster(file, encoding=encoding), in_unicode(file, encoding)
+            roster, content = Roster(file, encoding=self._encoding), in_utf_8(file, self._encoding)
             self._news.append(f"The class list is now in {self.folder / name}.")
         self._transaction.write(self.folder / name, content)
         if self.settings.class_list != name:
@@ -160,7 +166,7 @@ class Assignment:
             known = last_table(folder / SAVED, folder / CHANGES, folder / GRADES).rows
             student = name_in_table(student, None, known, new_downloads)
         downloads = all_downloads(
-            folder, new_downloads, self._transaction, roster, student, handed_in, self._new_class_list
+            folder, new_downloads, self._transaction, roster, student, handed_in, self._new_class_list, self._encoding
         )
         if not downloads and not (self._new_class_list or (folder / GRADES).exists()):
             command = own_command("grade", folder, "submissions.zip")
@@ -172,7 +178,9 @@ class Assignment:
             return facts
         self._transaction.watch(folder / WRITTEN)
         weights = settings.max_points(self.course)
-        self._written = WrittenTable(folder / WRITTEN, folder / SAVED / WRITTEN, facts.written_answers(), weights)
+        self._written = WrittenTable(
+            folder / WRITTEN, folder / SAVED / WRITTEN, facts.written_answers(), weights, self._encoding
+        )
         self._news += self._written.remarks
         return facts._replace(given=self._written.given)
 
@@ -181,8 +189,6 @@ class Assignment:
 
         With `student`, that student's uncertain marks are made again, and Gradescope gets only that student's result.
         """
-        if self._roster:
-            self._news += self._roster.about_the_encoding()
         remarks = remarks_on(facts)
         return self._update(facts, self._marks(facts, machines, student), remarks, student, gradescope)
 
@@ -318,8 +324,9 @@ class Assignment:
     def _outputs(self, gradescope: Path | None) -> tuple[Outputs, list[str]]:
         """Return the outputs that the class list allows. If it allows no gradebook, also return the reason."""
         folder, roster = self.folder, self._roster
-        outputs = Outputs(folder / GRADES, folder / REPORTS, folder / MISTAKES, gradescope, title=self.settings.title)
-        outputs = outputs._replace(lecture=folder / LECTURE, is_like_class_page=True)
+        outputs = Outputs(
+            self.settings.title, folder / GRADES, folder / REPORTS, folder / MISTAKES, folder / LECTURE, gradescope
+        )
         if not roster:
             return outputs, []
         if roster.platform:

@@ -1,4 +1,4 @@
-"""Turn the facts of an assignment into grades. `folder.py`, `autograder.py` and the earlier options take these steps.
+"""Turn the facts of an assignment into grades. `folder.py` and `autograder.py` take these steps.
 
 Grading can take hours. So `remarks_on` first checks all that can be checked, and only then does `marks_for` run the
 answers that have no saved mark. The rest is arithmetic.
@@ -240,7 +240,6 @@ def remarks_on_uncertain_marks(facts: Facts, marked: Marked) -> Iterator[str]:
 def _marks_for_quiz(facts: Facts, machines: Machines) -> tuple[Marked, list[str]]:
     """Replay all moves. That takes seconds, so it needs neither workers nor saved marks."""
     assert facts.roster is not None
-    folder = facts.home if facts.home.is_dir() else facts.home.parent
-    owners = Owners(facts.roster, read_secret(facts.home), folder)
+    owners = Owners(facts.roster, read_secret(facts.home), facts.home)
     results = mark_quiz(facts.hand_ins, owners, facts.roster, machines.shows_progress)
     return Marked(results, answers=0, different=0), list(owners.remarks())

@@ -81,8 +81,7 @@ def record_changes(
     *,
     saved: Path,
     log: Path,
-    table: Path | None,
-    only: Collection[str] | None = None,
+    table: Path,
     renamed: Mapping[str, str] = FrozenMap(),
 ) -> Changes:
     """Compare new results with the last table. Stage the longer list of changes, and what the next run must know.
@@ -93,16 +92,13 @@ def record_changes(
         settings: what they were computed with.
         saved: the folder in which the last table is remembered.
         log: the path of `changes.csv`.
-        table: the path of `grades.csv`, if the command writes one.
-        only: the students whose rows are updated. By default, the results replace the whole table.
+        table: the path of `grades.csv`.
         renamed: the new names of students, by the old ones. A new name changes no grade.
     """
-    for file in filter(None, (log, table)):
+    for file in (log, table):
         transaction.watch(file)
     last = last_table(saved, log, table)
     rows = rows_of(results, settings)
-    if only is not None:
-        rows = last.rows | {student: row for student, row in rows.items() if student in only}
     old_rows = under_new_names(last.rows, rows, renamed)
     students = tuple(_changes_between(old_rows, rows))
     remarks = [
@@ -111,9 +107,8 @@ def record_changes(
         *_about_reweighted_marks(old_rows, rows),
         *_about_hidden_answers(old_rows, rows, settings),
         *_about_withdrawn_grades(students, rows),
+        *_keep_edits(transaction, table, last.rows, rows),
     ]
-    if table:
-        remarks += _keep_edits(transaction, table, last.rows, rows)
 
     lines = read_log(log)
     run = last.run

@@ -1,7 +1,7 @@
 """Remember the table that the last command published, with the facts behind its points.
 
 It is saved in `table.json`. If that file is lost or out of date, the points come from adding up `changes.csv`, and
-only the facts are unknown. Earlier versions of raft_lab have left nothing but `grades.csv`.
+only the facts are unknown. If that is lost, too, the points come from `grades.csv`.
 """
 
 import hashlib
@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.assignment.settings.settings import Settings
-from raft_lab.tools.grading.classroom.tables import number, read_table, unescaped
+from raft_lab.tools.grading.classroom.tables import NotUtf8, number, read_table, unescaped
 from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 from raft_lab.tools.grading.result_keys import grader_version
 from raft_lab.tools.grading.scores import Account, ScoredResults
@@ -92,13 +92,13 @@ def rows_of(results: ScoredResults, settings: Settings) -> dict[str, StudentRow]
     return rows
 
 
-def last_table(saved: Path, log: Path, table: Path | None) -> Table:
+def last_table(saved: Path, log: Path, table: Path) -> Table:
     """Return the table of the last run. Before the first run, it has no rows.
 
     Args:
         saved: the folder that has `table.json`.
         log: the path of `changes.csv`.
-        table: the path of `grades.csv`, if the command writes one.
+        table: the path of `grades.csv`.
     """
     logged = _added_up(read_log(log))
     remembered = _read_saved(saved / SAVED_TABLE)
@@ -124,23 +124,26 @@ def read_log(log: Path) -> list[Line]:
     """
     if not log.exists():
         return []
-    with suppress(RaftLabError):
-        lines = _read_lines(log, LOG_COLUMNS)
-        if lines and all(line.keys() >= set(LOG_COLUMNS) and line["run"].isdecimal() for line in lines):
-            return lines
+    lines = _read_lines(log, LOG_COLUMNS)
+    if lines and all(line.keys() >= set(LOG_COLUMNS) and line["run"].isdecimal() for line in lines):
+        return lines
     raise RaftLabError(f"{log} is not the list of changes that raft-lab wrote. Rename it, and a new list will begin.")
 
 
-def read_grades(table: Path | None) -> list[Line]:
+def read_grades(table: Path) -> list[Line]:
     """Return the lines of `grades.csv`, or none if it is missing or is no table of grades."""
-    if table and table.is_file():
-        with suppress(RaftLabError):
-            return [line for line in _read_lines(table, COLUMNS_BESIDE_TASKS) if line.get("student")]
-    return []
+    lines = _read_lines(table, COLUMNS_BESIDE_TASKS) if table.is_file() else []
+    return [line for line in lines if line.get("student")]
 
 
 def _read_lines(file: Path, columns: tuple[str, ...]) -> list[Line]:
-    header, *rows = read_table(file, weight=columns.count)
+    """Return the lines of a table, or none if it is no table."""
+    try:
+        header, *rows = read_table(file, weight=columns.count)
+    except NotUtf8:  # it may have the instructor's edits, which must not be lost
+        raise
+    except RaftLabError:
+        return []
     return [dict(zip(header, map(unescaped, row), strict=True)) for row in rows]
 
 

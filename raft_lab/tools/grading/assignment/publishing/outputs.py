@@ -3,8 +3,7 @@
 import hashlib
 import io
 import zipfile
-from collections.abc import Collection, Mapping
-from dataclasses import replace
+from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import quote
@@ -18,7 +17,7 @@ from raft_lab.tools.grading.reporting.canvas_feedback import files_for_canvas
 from raft_lab.tools.grading.reporting.lecture import lecture_page
 from raft_lab.tools.grading.reporting.misconceptions import table_of_misconceptions
 from raft_lab.tools.grading.reporting.moodle_feedback import pages_for_moodle
-from raft_lab.tools.grading.reporting.outdated import Outdated, find_outdated, sealed
+from raft_lab.tools.grading.reporting.outdated import find_outdated, sealed
 from raft_lab.tools.grading.reporting.reports import class_page, page_name, student_page
 from raft_lab.tools.grading.results import OWN_GRADESCOPE, Results
 from raft_lab.tools.grading.scores import assignment_title
@@ -35,136 +34,74 @@ class Outputs(NamedTuple):
     """Where the grades are written. None means that this output is not wanted.
 
     Attributes:
+        title: chooses the column in the gradebook.
         table: the points of each student.
         reports: a folder with a page for each student, and one for the class.
         mistakes: the table of who made which mistake.
+        lecture: the slides about the frequent mistakes. They are removed if there are none.
         gradescope: a folder for Gradescope's results.
         gradebook: the table that Canvas or Moodle imports.
-        feedback: a folder with the students' pages under the names that Moodle expects.
         feedback_zip: a zip file with the students' pages, as Moodle or Canvas takes them.
-        lecture: the slides about the frequent mistakes. They are removed if there are none.
-        title: chooses the column in the gradebook.
-        is_for_excel: whether the table begins with a byte order mark, which instructors' older scripts cannot read.
-        is_like_class_page: whether the table of mistakes has the groups of the class page. The earlier options list
-            each failed answer by its broken property, and also missing work.
     """
 
-    table: Path | None = None
-    reports: Path | None = None
-    mistakes: Path | None = None
+    title: str
+    table: Path
+    reports: Path
+    mistakes: Path
+    lecture: Path
     gradescope: Path | None = None
     gradebook: Path | None = None
-    feedback: Path | None = None
     feedback_zip: Path | None = None
-    lecture: Path | None = None
-    title: str = ""
-    is_for_excel: bool = True
-    is_like_class_page: bool = False
-
-    @property
-    def main(self) -> Path | None:
-        """The most important of the wanted files and folders."""
-        return self.table or self.reports or self.mistakes or self.gradescope or self.gradebook or self.feedback
 
     def tables(self, results: Results, roster: Roster | None) -> dict[Path, str]:
-        """Return the text of each wanted table."""
-        texts = {}
-        if self.table:
-            texts[self.table] = BYTE_ORDER_MARK + results.csv() if self.is_for_excel else results.csv()
-        if self.mistakes and self.is_like_class_page:
-            texts[self.mistakes] = BYTE_ORDER_MARK + table_of_misconceptions(results)
-        elif self.mistakes:
-            texts[self.mistakes] = results.table()
+        """Return the text of each table."""
+        texts = {
+            self.table: BYTE_ORDER_MARK + results.csv(),
+            self.mistakes: BYTE_ORDER_MARK + table_of_misconceptions(results),
+        }
         if self.gradebook and roster:
             texts[self.gradebook] = gradebook.as_table(roster, results.handed_in(), self.title)
         return texts
 
 
 def stage(
-    transaction: Transaction,
-    outputs: Outputs,
-    results: Results,
-    roster: Roster | None,
-    student: str = "",
-    only: Collection[str] = (),
+    transaction: Transaction, outputs: Outputs, results: Results, roster: Roster | None, student: str
 ) -> list[str]:
-    """Stage all wanted outputs, and return remarks about files from earlier runs.
-
-    Args:
-        transaction: will publish the files.
-        outputs: where they go.
-        results: the grades.
-        roster: the class list.
-        student: if only one student was asked for, the name in the table. Gradescope then gets only that result.
-        only: if just some students were graded, their names. The pages of all others then stay as they are.
-    """
+    """Stage all outputs, and return remarks about files from earlier runs. `stage_gradescope` explains `student`."""
     for file, text in outputs.tables(results, roster).items():
         transaction.write(file, text)
-    remarks = []
-    pages = {}
-    lecture = lecture_page(results.handed_in(), outputs.title) if outputs.lecture else ""
-    if outputs.reports or outputs.feedback or outputs.feedback_zip:
-        graded = [result for result in results.handed_in().results if not only or result.student in only]
-        pages = {result.student: student_page(result, results.course, assignment_title(results)) for result in graded}
-    if outputs.reports:
-        remarks += _stage_reports(transaction, outputs.reports, results, pages, not only, has_lecture=bool(lecture))
+    counted = results.handed_in()
+    if lecture := lecture_page(counted, outputs.title):
+        transaction.write(outputs.lecture, lecture)
+    elif outputs.lecture.exists():
+        transaction.remove(outputs.lecture)
+    pages = {result.student: student_page(result, results.course, outputs.title) for result in counted.results}
+    remarks = _stage_reports(transaction, outputs.reports, results, pages, has_lecture=bool(lecture))
     if outputs.gradescope:
-        remarks += _stage_gradescope(transaction, outputs.gradescope, results, student)
-    if outputs.feedback and roster:
-        files = _files_for_moodle(results, roster, pages)
-        remarks += _stage_pages(transaction, outputs.feedback, f"*/{_FEEDBACK_PAGE}", files, not only).remarks()
-    if outputs.lecture:
-        _stage_lecture(transaction, outputs.lecture, lecture)
+        remarks += stage_gradescope(transaction, outputs.gradescope, results, student)
     if outputs.feedback_zip and roster and roster.platform is Platform.CANVAS:
-        _stage_zip(transaction, outputs.feedback_zip, files_for_canvas(results.handed_in(), pages))
+        _stage_zip(transaction, outputs.feedback_zip, files_for_canvas(counted, pages))
     elif outputs.feedback_zip and roster:
-        files = _files_for_moodle(results, roster, pages)
-        _stage_zip(transaction, outputs.feedback_zip, {name: page for name, page in files.items() if page})
+        _stage_zip(transaction, outputs.feedback_zip, _files_for_moodle(counted, roster, pages))
     return remarks
 
 
-def _stage_lecture(transaction: Transaction, file: Path, page: str) -> None:
-    if page:
-        transaction.write(file, page)
-    elif file.exists():
-        transaction.remove(file)
-
-
-def _stage_pages(
-    transaction: Transaction, folder: Path, pattern: str, files: Mapping[str, str | None], is_whole_class: bool
-) -> Outdated:
-    """Stage the `files` that have a new text. For a whole class, remove our others that fit the `pattern`."""
-    for name, page in files.items():
-        if page is not None:
-            transaction.write(folder / name, sealed(name, page))
-    outdated = find_outdated(folder, pattern, [CLASS_PAGE, *files], remove=is_whole_class)
-    for path in outdated.paths_to_remove():
-        transaction.remove(path)
-    return outdated
-
-
 def _stage_reports(
-    transaction: Transaction,
-    folder: Path,
-    results: Results,
-    pages: Mapping[str, str],
-    is_whole_class: bool,
-    has_lecture: bool,
+    transaction: Transaction, folder: Path, results: Results, pages: Mapping[str, str], has_lecture: bool
 ) -> list[str]:
-    # A new folder for one student's appeal must not get the points of the class.
-    here = [one for one in results.results if one.student in pages or (folder / page_name(one.student)).exists()]
-    names = {result.student: page_name(result.student) for result in here}
-    files = {name: pages.get(student) for student, name in names.items()}
-    outdated = _stage_pages(transaction, folder, "*.html", files, is_whole_class)
-    if not is_whole_class and outdated.kept and (folder / CLASS_PAGE).exists():
-        return [*outdated.remarks(), f"{folder / CLASS_PAGE} was not updated, because it would lose these students."]
+    names = {student: page_name(student) for student in pages}
+    for student, name in names.items():
+        transaction.write(folder / name, sealed(name, pages[student]))
     links = {student: quote(name) for student, name in names.items()}
-    page = class_page(replace(results, results=tuple(here)), links, has_lecture=has_lecture)
-    transaction.write(folder / CLASS_PAGE, page)
+    transaction.write(folder / CLASS_PAGE, class_page(results, links, has_lecture=has_lecture))
+    outdated = find_outdated(folder, "*.html", [CLASS_PAGE, *names.values()])
+    for name in outdated.removed:
+        transaction.remove(folder / name)
     return list(outdated.remarks())
 
 
-def _stage_gradescope(transaction: Transaction, folder: Path, results: Results, student: str) -> list[str]:
+def stage_gradescope(transaction: Transaction, folder: Path, results: Results, student: str) -> list[str]:
+    """Stage Gradescope's result for one `student`, or for everyone if that is ''. Return remarks about older files."""
     files = {f"{folder_name(result.student)}/{_GRADESCOPE_FILE}": result for result in results.results}
     if student:  # Gradescope's autograder reads the file in the folder itself
         name, result = next((name, result) for name, result in files.items() if result.student == student)
@@ -174,20 +111,16 @@ def _stage_gradescope(transaction: Transaction, folder: Path, results: Results, 
     for name, result in files.items():
         refuse_to_replace(folder / name, OWN_GRADESCOPE)
         transaction.write(folder / name, result.gradescope(results.course))
-    if student:
-        return []
-    return list(find_outdated(folder, f"*/{_GRADESCOPE_FILE}", files, remove=False).remarks())
+    return [] if student else list(find_outdated(folder, f"*/{_GRADESCOPE_FILE}", files).remarks())
 
 
-def _files_for_moodle(results: Results, roster: Roster, pages: Mapping[str, str]) -> dict[str, str | None]:
-    """Return the text of each file that Moodle gets, by its path. It is None if that student's page is not updated."""
-    files: dict[str, str | None] = {}
-    for folder, result in pages_for_moodle(results.handed_in(), roster).items():
+def _files_for_moodle(results: Results, roster: Roster, pages: Mapping[str, str]) -> dict[str, str]:
+    """Return the text of each file that Moodle gets, by its path."""
+    files = {}
+    for folder, result in pages_for_moodle(results, roster).items():
         is_for_a_group = result.student not in roster.rows
         page = (
-            student_page(result, results.course, assignment_title(results))
-            if is_for_a_group
-            else pages.get(result.student)
+            student_page(result, results.course, assignment_title(results)) if is_for_a_group else pages[result.student]
         )
         files[f"{folder}/{_FEEDBACK_PAGE}"] = page
     return files

@@ -24,6 +24,7 @@ from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name
 from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.classroom.tables import in_utf_8
 from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.result_keys import hash_of
@@ -47,7 +48,7 @@ class Download(Value):
         student: whose work it is, or '' if the names of its files tell that.
         handed_in: when it came, or '' if the instructor did not say.
         worksheets: the class lists that came with it. Moodle's have the times of its files.
-        kept_at: where its copy is after the commit. None if there is no assignment's folder.
+        kept_at: where its copy is after the commit. None for an upload in Gradescope's autograder.
         new_from: the path that the instructor gave, if this command adds the download.
     """
 
@@ -85,6 +86,7 @@ def all_downloads(
     student: str = "",
     handed_in: str = "",
     worksheet: Path | None = None,
+    encoding: str = "",
 ) -> list[Download]:
     """Return an assignment's downloads, and stage copies of the new ones.
 
@@ -98,6 +100,7 @@ def all_downloads(
         student: whose work the new downloads are.
         handed_in: when they came.
         worksheet: the class list that came with them.
+        encoding: that of `worksheet`, if it is not in UTF-8.
 
     Raises:
         RaftLabError: a download cannot be read or copied, or the student is not on the class list.
@@ -116,7 +119,7 @@ def all_downloads(
         download = replace(download, handed_in=handed_in or download.handed_in)
         if download.new_from or handed_in:
             _write_notes(download, roster, transaction)
-        downloads = [*others, _with_worksheet(download, worksheet, transaction)]
+        downloads = [*others, _with_worksheet(download, worksheet, encoding, transaction)]
     return sorted(downloads, key=lambda download: download.name)
 
 
@@ -211,14 +214,15 @@ def _worksheets_in(folder: Path) -> tuple[Path, ...]:
     return tuple(sorted(folder.glob("worksheet-*.csv")))
 
 
-def _with_worksheet(download: Download, worksheet: Path | None, transaction: Transaction) -> Download:
+def _with_worksheet(download: Download, worksheet: Path | None, encoding: str, transaction: Transaction) -> Download:
     assert download.kept_at is not None
-    if worksheet is None or MOODLES_TIME not in Roster(worksheet).titles:
+    if worksheet is None or MOODLES_TIME not in Roster(worksheet, encoding=encoding).titles:
         return download
     name = f"worksheet-{hashlib.sha256(worksheet.read_bytes()).hexdigest()[:8]}.csv"
     if any(kept.name == name for kept in download.worksheets):
         return download
     staged = transaction.copy(worksheet, download.kept_at.with_name(name))
+    staged.write_bytes(in_utf_8(worksheet, encoding))
     return replace(download, worksheets=(*download.worksheets, staged))
 
 

@@ -140,7 +140,7 @@ def _read(
         students = folders.students
         left_out = [LeftOut(name, Reason.OF_NOBODY) for name in folders.others]
         left_out += never_listed(download.path, is_one_students=False)
-        remarks = list(folders.doubts() if download.kept_at else folders.remarks())
+        remarks = list(folders.doubts())
 
     cache_file = cache / f"{cache_key(download.path)[:32]}-{grader_version()}.json.gz" if cache else None
     reader = CachedReader(cache_file, programs)

@@ -6,5 +6,5 @@ The files:
     settings_values.py   the keys of assignment.toml, and their kinds of values
     settings_file.py     read and check that file
     settings_text.py     write and change its text
-    typed_toml.py        TOML as people type it, and the line of each mistake
+    toml_file.py         the values in a TOML file, and the line of each mistake
 """

@@ -1,4 +1,4 @@
-"""What an instructor has decided about an assignment. Both assignment.toml and the command's options fill these in."""
+"""What an instructor has decided about an assignment. assignment.toml and the options of `assign` fill these in."""
 
 from datetime import datetime, tzinfo
 from pathlib import Path

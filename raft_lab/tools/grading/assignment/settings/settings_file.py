@@ -7,9 +7,8 @@ from datetime import date, datetime, tzinfo
 from pathlib import Path
 from typing import Any
 
-from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.files import Unreadable, read_bytes
+from raft_lab.base.files import Unreadable, read_whole
 from raft_lab.base.terminal import own_command
 from raft_lab.base.values import FrozenMap
 from raft_lab.tools.grading.assignment.settings import settings_values
@@ -29,7 +28,7 @@ from raft_lab.tools.grading.assignment.settings.settings_values import (
     Reader,
     WrongValue,
 )
-from raft_lab.tools.grading.assignment.settings.typed_toml import Place, TypedToml
+from raft_lab.tools.grading.assignment.settings.toml_file import Place, TomlFile
 from raft_lab.tools.grading.classroom.dates import zoned
 from raft_lab.tools.grading.own.pitfalls import advice_on
 from raft_lab.tools.grading.register import OURS, Course
@@ -58,16 +57,11 @@ def has_settings(folder: Path) -> bool:
     return any((folder / name).is_file() for name in (SETTINGS_FILE, _SAVED_BY_NOTEPAD))
 
 
-def read_settings(folder: Path) -> Settings:
-    """Return the settings of the assignment in a folder; see `read_text` and `settings_in`."""
-    return settings_in(read_text(folder), folder / SETTINGS_FILE)
-
-
 def read_text(folder: Path) -> str:
-    """Return the text of a folder's settings, whichever editor has saved it.
+    """Return the text of a folder's settings.
 
     Raises:
-        RaftLabError: the file is missing, too large or no text, or an editor has saved it under another name.
+        RaftLabError: the file is missing, too large or no text in UTF-8, or an editor has saved it under another name.
     """
     file = folder / SETTINGS_FILE
     if (folder / _SAVED_BY_NOTEPAD).exists():
@@ -81,7 +75,7 @@ def read_text(folder: Path) -> str:
     if file.stat().st_size > MAX_SETTINGS_BYTES:
         raise RaftLabError(f"{file} cannot be read: it is larger than {MAX_SETTINGS_BYTES // 2**20} MiB")
     try:
-        return decode_text(read_bytes(file), if_invalid="cp1252")
+        return read_whole(file)
     except Unreadable as why:
         raise RaftLabError(f"{file} cannot be read: {why}") from None
 
@@ -94,7 +88,7 @@ def settings_in(text: str, file: Path) -> Settings:
     Raises:
         RaftLabError: the text has a mistake, names a file or a task that does not exist, or is for another version.
     """
-    toml = TypedToml(text, file)
+    toml = TomlFile(text, file)
     _refuse_other_version(toml)  # first, since a later version may have other keys
     settings = _settings(toml)
     _refuse_missing_keys(toml, settings)
@@ -108,13 +102,13 @@ def settings_in(text: str, file: Path) -> Settings:
 
 def unchecked_settings_in(text: str, file: Path) -> Settings:
     """Return what a text says, without checking its version, files and tasks. This runs no code."""
-    return _settings(TypedToml(text, file))
+    return _settings(TomlFile(text, file))
 
 
 # --- Keys and values ---
 
 
-def _settings(toml: TypedToml) -> Settings:
+def _settings(toml: TomlFile) -> Settings:
     keys = {key: value for key, value in toml.values.items() if key not in TABLES}
     settings = Settings(**_values(toml, (), keys, TOP_LEVEL))
     deadline = settings.deadline
@@ -134,7 +128,7 @@ def _settings(toml: TypedToml) -> Settings:
     )
 
 
-def _values(toml: TypedToml, place: Place, table: object, readers: Mapping[str, Reader]) -> dict[str, Any]:
+def _values(toml: TomlFile, place: Place, table: object, readers: Mapping[str, Reader]) -> dict[str, Any]:
     """Read the `table` at a `place`. It may have only the keys of the `readers`."""
     if not isinstance(table, dict):
         raise toml.mistake(place, f"write [{place[0]}] in a line of its own, and its settings below it")
@@ -166,14 +160,14 @@ def _about_unknown_key(key: str, value: object, known: Collection[str]) -> str:
     return f"there is no setting {key!r}; {advice}"
 
 
-def _by_name(toml: TypedToml, header: str, reader: Reader) -> dict[str, Any]:
+def _by_name(toml: TomlFile, header: str, reader: Reader) -> dict[str, Any]:
     """Read a table whose keys are the names of tasks or students."""
     table = toml.values.get(header, {})
     names = set(table) - {*TOP_LEVEL, *LATE, *CORRECTION} if isinstance(table, dict) else set()
     return _values(toml, (header,), table, dict.fromkeys(names, reader))
 
 
-def _late(toml: TypedToml) -> Late | None:
+def _late(toml: TomlFile) -> Late | None:
     values = _values(toml, ("late",), toml.values.get("late", {}), LATE)
     if not values:
         return None
@@ -182,13 +176,13 @@ def _late(toml: TypedToml) -> Late | None:
     return Late(**values)
 
 
-def _extensions(toml: TypedToml, zone: tzinfo | None) -> FrozenMap[str, datetime]:
+def _extensions(toml: TomlFile, zone: tzinfo | None) -> FrozenMap[str, datetime]:
     """Return the students' own deadlines. One without a time zone has that of the class's deadline."""
     times = _by_name(toml, "extensions", settings_values.minute)
     return FrozenMap({student: zoned(time, zone) for student, time in times.items()})
 
 
-def _corrections(toml: TypedToml) -> tuple[Correction, ...]:
+def _corrections(toml: TomlFile) -> tuple[Correction, ...]:
     tables = toml.values.get("corrections", [])
     if not isinstance(tables, list):
         raise toml.mistake(("corrections",), "begin each correction with the line [[corrections]], in double brackets")
@@ -206,7 +200,7 @@ def _corrections(toml: TypedToml) -> tuple[Correction, ...]:
 # --- Whether the settings fit together ---
 
 
-def _refuse_other_version(toml: TypedToml) -> None:
+def _refuse_other_version(toml: TomlFile) -> None:
     version = str(toml.values.get("version", THIS_VERSION))
     if ".".join(version.split(".")[:2]) not in VERSIONS_WITH_THESE_TASKS:
         raise toml.mistake(
@@ -216,7 +210,7 @@ def _refuse_other_version(toml: TypedToml) -> None:
         )
 
 
-def _refuse_missing_keys(toml: TypedToml, settings: Settings) -> None:
+def _refuse_missing_keys(toml: TomlFile, settings: Settings) -> None:
     if "seed" not in toml.values and not settings.quiz:
         raise toml.mistake(
             (),
@@ -229,7 +223,7 @@ def _refuse_missing_keys(toml: TypedToml, settings: Settings) -> None:
         raise toml.mistake(("title",), 'the title is missing. Write a line such as title = "Homework 1" at the top')
 
 
-def _refuse_keys_without_effect(toml: TypedToml, settings: Settings) -> None:
+def _refuse_keys_without_effect(toml: TomlFile, settings: Settings) -> None:
     for key, needed in _NEEDS.items():
         if getattr(settings, key) and not getattr(settings, needed):
             raise toml.mistake((key,), f"{key!r} needs a line {needed} = … at the top of the file")
@@ -241,7 +235,7 @@ def _refuse_keys_without_effect(toml: TypedToml, settings: Settings) -> None:
         raise toml.mistake(("program",), "program must be a file's name without folders")
 
 
-def _refuse_unknown_tasks(toml: TypedToml, settings: Settings, course: Course) -> None:
+def _refuse_unknown_tasks(toml: TomlFile, settings: Settings, course: Course) -> None:
     for lesson in settings.lessons:
         short_names = [course.short_name(name) for name in course.lessons]
         if lesson not in (*course.lessons, *short_names):

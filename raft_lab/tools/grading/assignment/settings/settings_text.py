@@ -9,7 +9,6 @@ import tomlkit
 
 from raft_lab.tools.grading.assignment.settings.settings import CLASS_LIST, Correction, Late, Settings
 from raft_lab.tools.grading.assignment.settings.settings_values import TOP_LEVEL
-from raft_lab.tools.grading.assignment.settings.typed_toml import repaired
 from raft_lab.tools.grading.classroom.dates import zoned
 
 _INTRODUCTION = """\
@@ -63,7 +62,7 @@ def text_of(settings: Settings, usual_points: Mapping[str, float] | None = None,
 
 def with_setting(text: str, key: str, value: object) -> str:
     """Return the text of valid settings with another value for a key at the top level."""
-    document = tomlkit.parse(repaired(text))
+    document = tomlkit.parse(text)
     if key in document:
         document[key] = _for_toml(value)
         return tomlkit.dumps(document)
@@ -84,7 +83,7 @@ def with_correction(text: str, correction: Correction, replaces: Collection[Corr
         correction: the new correction.
         replaces: earlier corrections that call the same student by another name.
     """
-    document = tomlkit.parse(repaired(text))
+    document = tomlkit.parse(text)
     tables: Any = document.get("corrections")
     outdated = {(earlier.student, earlier.task) for earlier in (correction, *replaces)}
     numbers = [

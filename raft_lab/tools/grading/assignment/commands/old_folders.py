@@ -1,0 +1,119 @@
+"""Convert what version 1 has stored in a folder, and today's readers would refuse.
+
+Version 1 guessed the encoding of each file, and repaired typing errors in assignment.toml. This module makes the same
+guesses once, so that the names and settings stay those behind the last grades.
+"""
+
+import re
+import tomllib
+from pathlib import Path
+from typing import Any
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.tools.grading.assignment.commands.creating import plan_for
+from raft_lab.tools.grading.assignment.commands.file_names import RESULT_TABLES
+from raft_lab.tools.grading.assignment.commands.updating import SAVED
+from raft_lab.tools.grading.assignment.commands.wrong_folder import refuse_part_of_assignment
+from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.assignment.received.downloads import DOWNLOADS
+from raft_lab.tools.grading.assignment.settings.settings import (
+    SETTINGS_FILE,
+    THIS_VERSION,
+    VERSIONS_WITH_THESE_TASKS,
+    free_name_for_class_list,
+)
+from raft_lab.tools.grading.assignment.settings.settings_file import MAX_SETTINGS_BYTES, has_settings, read_text
+from raft_lab.tools.grading.assignment.settings.settings_text import with_setting
+from raft_lab.tools.grading.classroom.tables import is_utf_8
+from raft_lab.tools.grading.quiz.secret import FILE_NAME, read_secret
+from raft_lab.tools.grading.submissions.forms import as_version_1_read_it
+from raft_lab.tools.grading.written.table import WRITTEN
+
+_AS_TYPED = str.maketrans("“”„‘’‚–−\xa0", "\"\"\"'''-- ")  # undoes what editors and word processors replace
+_TIME_WITHOUT_SECONDS = re.compile(r"(=\s*\d{4}-\d\d-\d\d[T ]\d\d:\d\d)(?!:)")
+
+
+def is_quiz_without_settings(folder: Path) -> bool:
+    """Return whether version 1.0 has made a quiz here. If a later one has, lost settings must be restored instead."""
+    return (folder / FILE_NAME).is_file() and not has_settings(folder) and not (folder / SAVED).exists()
+
+
+def add_settings_to_quiz(folder: Path, roster: Path | None, encoding: str) -> str:
+    """Turn a quiz of version 1.0 into an assignment, and return a remark."""
+    if not roster:
+        raise RaftLabError(f"{folder} is a quiz without {SETTINGS_FILE}. Add its class list once: --roster CLASS.csv")
+    read_secret(folder)
+    plan_for(folder, {"quiz": True}, roster, tasks=None, encoding=encoding).save()
+    return f"The quiz now has its settings in {folder / SETTINGS_FILE}."
+
+
+def converted_settings(folder: Path) -> str:
+    """Return the text of a folder's settings in any version, and write nothing."""
+    return _settings_of_version_1(folder) or read_text(folder)
+
+
+def convert_old_files(folder: Path, encoding: str) -> list[str]:
+    """If a folder of version 1 needs it, convert all its files together, and give it today's version. Return remarks.
+
+    If the instructor names an `encoding`, written.csv is left to its reader.
+    """
+    if not (text := _settings_of_version_1(folder)):
+        return []
+    file = folder / SETTINGS_FILE
+    class_list, tasks = (folder / str(tomllib.loads(text).get(key, "")) for key in ("class_list", "own_tasks"))
+    tables = [folder / name for name in RESULT_TABLES if not (encoding and name == WRITTEN)]
+    stored = [file, class_list, folder / FILE_NAME, *tables, *folder.glob(f"{DOWNLOADS}/*/worksheet-*.csv")]
+    if _is_within(tasks, folder):
+        stored.append(tasks)
+    old = [path for path in stored if path.is_file() and not is_utf_8(path.read_bytes())]
+    if not old and text == as_version_1_read_it(file.read_bytes()):
+        return []
+
+    refuse_part_of_assignment(folder)
+    converted, originals = dict.fromkeys([file, *old]), folder / SAVED / "version-1"
+    with Transaction(folder / SAVED, home=folder) as transaction:
+        for path in converted:
+            transaction.watch(path)
+            if not (originals / path.name).exists():  # an interrupted conversion may just have been completed
+                transaction.copy(path, originals / path.name)
+            target = path
+            if path == class_list and not _is_within(path, folder):  # others may share it
+                target = folder / free_name_for_class_list(path, folder)
+                text = with_setting(text, "class_list", target.name)
+            if path != file:
+                transaction.write(target, as_version_1_read_it(path.read_bytes()).encode("utf-8-sig"))
+        transaction.write(file, with_setting(text, "version", THIS_VERSION))
+        transaction.commit()
+    return [
+        *transaction.remarks,
+        f"These files of version 1 were converted: {', '.join(path.name for path in converted)}. "
+        f"Check the letters in names and comments. The originals are in {originals}.",
+    ]
+
+
+def _settings_of_version_1(folder: Path) -> str:
+    """Return the settings as version 1 has read them, or '' if they are not from that version."""
+    file = folder / SETTINGS_FILE
+    if not file.is_file() or file.stat().st_size > MAX_SETTINGS_BYTES:
+        return ""
+    text = as_version_1_read_it(file.read_bytes())
+    if _values_in(text) is None:
+        text = "\n".join(map(_repaired, text.split("\n")))
+    version = ".".join(str((_values_in(text) or {}).get("version")).split(".")[:2])
+    return text if version.startswith("1.") and version in VERSIONS_WITH_THESE_TASKS else ""
+
+
+def _is_within(path: Path, folder: Path) -> bool:
+    return path.resolve().is_relative_to(folder.resolve())
+
+
+def _repaired(line: str) -> str:
+    attempt = _TIME_WITHOUT_SECONDS.sub(r"\1:00", line.translate(_AS_TYPED))
+    return attempt if _values_in(line) is None and _values_in(attempt) is not None else line
+
+
+def _values_in(text: str) -> dict[str, Any] | None:
+    try:
+        return tomllib.loads(text)
+    except (ValueError, RecursionError):
+        return None
