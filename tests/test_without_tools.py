@@ -11,9 +11,7 @@ import pytest
 pytestmark = pytest.mark.slow
 
 ROOT = Path(__file__).parents[1]
-NOT_CORE = [
-    ROOT / "raft_lab" / path for path in ("tools", "cli", "__main__.py", "earlier/grade_options", "kube/lease_tool.py")
-]
+NOT_CORE = [ROOT / "raft_lab" / path for path in ("tools", "cli", "__main__.py", "kube/lease_tool.py")]
 """The tools, and what calls them."""
 IMPORT_ALL = """
 import importlib, pathlib, raft_lab

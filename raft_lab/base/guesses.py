@@ -5,7 +5,6 @@ The methods are added to a class only at run time, so type checkers still reject
 """
 
 import difflib
-import dis
 import functools
 import inspect
 import re
@@ -282,14 +281,18 @@ def guiding_imports(package: str, find: Callable[[str], Any]) -> Callable[[str],
             is_ours = name in sys.modules[package].__all__ or f"{package}.{name}" in sys.modules
             if is_ours or name.startswith("_"):
                 raise
-        # `from … import` would drop the message of an AttributeError, but `hasattr` needs that class.
-        caller = sys._getframe(1)
-        if caller.f_code.co_code[caller.f_lasti] == dis.opmap["IMPORT_FROM"]:
-            raise ImportError(f"cannot import name {name!r} from {package!r}. {_advice_on_import(name)}", name=package)
         plain = f"module {package!r} has no attribute {name!r}"
         raise AttributeError(_Message(plain, lambda: _advice_on_import(name)))
 
     return find_or_explain
+
+
+def advice_on_a_failed_import(error: BaseException) -> str:
+    """Return advice for `from raft_lab import Guess`, or ''. Python drops the package's own message there."""
+    if not isinstance(error, ImportError) or error.name not in _PACKAGES:
+        return ""
+    guess = re.match(r"cannot import name '(\w+)'", str(error))
+    return _advice_on_import(guess[1]) if guess else ""
 
 
 def _advice_on_import(guess: str) -> str:

@@ -14,7 +14,7 @@ from types import TracebackType
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.guesses import advice_on_a_plain_value
+from raft_lab.base.guesses import advice_on_a_failed_import, advice_on_a_plain_value
 
 _PACKAGE = __name__.partition(".")[0]
 _MAX_LINES = 3
@@ -71,7 +71,7 @@ def _advice_on_a_base_class(error: BaseException) -> str:
     return ""
 
 
-ADVISORS = [advice_on_a_plain_value, _advice_on_a_base_class]
+ADVISORS = [advice_on_a_plain_value, advice_on_a_failed_import, _advice_on_a_base_class]
 """Each returns advice on an error, or ''. The course adds one that knows its lessons."""
 
 

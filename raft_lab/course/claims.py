@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 _Harm = Callable[[World], Iterator[Disaster]]
 
 _TASK = "To refute the claim:"
-_FALSE_CLAIMS = ("09-backup", "09-again", "09-cities", "09-health", "09-refund")  # each can earn a tick
+_FALSE_CLAIMS = ("09-backup", "09-again", "09-cities", "09-refund")  # each can earn a tick
 _TITLES = {
     "09-again": "Mia's page comes from S2, which has already shown her seat 14 as sold.",
     "09-refund": "Theo's email to Ben: “Your order failed. You will not be charged.”",
@@ -207,28 +207,44 @@ CLAIMS = {
         harms.sale_missing_from_backup, _ordered, "Get Ben his ticket while a follower lacks the sale."
     ),
     "09-power": Claim(_start(_just_sold), _ELECT_A_LEADER_WITHOUT_THE_SALE, harms.latest_leader_lacks_a_sale),
-    "09-shown": Claim(
-        _start(_ordered), "Make a server apply Ben's order before it is committed.", harms.uncommitted_sale_is_shown
-    ),
     "09-again": _claim_against(harms.seat_free_again, _seen_as_sold, "Make S2 tell Mia that seat 14 is free."),
-    "09-twice": Claim(
-        _start(_ordered_any_seat),
-        "Get Ben two seats for his one order.",
-        harms.ben_has_two_seats,
-        forbidden=("propose", *_NEVER_COVERED),
-    ),
     "09-cities": _claim_against(
         harms.one_city_cannot_sell,
         _idle_in_two_cities,
         "Crash one city, and show that the other cannot sell Ben a seat.",
     ),
-    "09-health": _claim_against(
-        harms.waiting_without_alarm, _idle, "Crash nothing, but keep a customer waiting at a leader forever."
-    ),
-    "09-timers": Claim(_start(_just_sold), _ELECT_A_LEADER_WITHOUT_THE_SALE, harms.latest_leader_lacks_a_sale),
     "09-refund": _claim_against(
         harms.failed_order_committed, _leader_replaced, _COMMIT_THE_FAILED_ORDER, harms.failed_order_is_overruled
     ),
-    "09-settled": _claim_against(harms.failed_order_committed, _new_leader_has_committed, _COMMIT_THE_FAILED_ORDER),
 }
-"""The claims, by the names of the questions that ask about them. Only earlier notebooks ask the retired ones."""
+"""The claims, by the names of the questions that ask about them."""
+
+CLAIMS_OF_SAVED_LINKS = {
+    "09-shown": (
+        "“The map never shows a sale that can be undone.”",
+        Claim(
+            _start(_ordered), "Make a server apply Ben's order before it is committed.", harms.uncommitted_sale_is_shown
+        ),
+    ),
+    "09-twice": (
+        "“A duplicate between servers never books Ben twice.”",
+        Claim(
+            _start(_ordered_any_seat),
+            "Get Ben two seats for his one order.",
+            harms.ben_has_two_seats,
+            forbidden=("propose", *_NEVER_COVERED),
+        ),
+    ),
+    "09-health": (
+        "“If all servers run and one says ‘leader’, it can sell.”",
+        _claim_against(
+            harms.waiting_without_alarm, _idle, "Crash nothing, but keep a customer waiting at a leader forever."
+        ),
+    ),
+    "09-timers": ("“Wrong timers lose no confirmed sale.”", CLAIMS["09-power"]),
+    "09-settled": (
+        "“After the new leader's first commit, an old entry that it lacks is dead.”",
+        _claim_against(harms.failed_order_committed, _new_leader_has_committed, _COMMIT_THE_FAILED_ORDER),
+    ),
+}
+"""The claims that no question asks about, but that links name. Each comes with its quotation."""

@@ -17,7 +17,7 @@ a function in `runs/`. Without that table, the run of the right answer illustrat
 from __future__ import annotations
 
 import tomllib
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import replace
 from functools import cache, partial
 from importlib import import_module
@@ -33,9 +33,9 @@ if TYPE_CHECKING:
     from raft_lab.view.quiz import Quiz
 
 
-def _files() -> Iterator[Path]:
-    """Yield the file of each lesson, and then those of earlier editions."""
-    yield from sorted((PACKAGE / "course" / "predictions").glob("*.toml"))
+def _files() -> list[Path]:
+    """Return the file of each lesson."""
+    return sorted((PACKAGE / "course" / "predictions").glob("*.toml"))
 
 
 @cache

@@ -1,4 +1,7 @@
-"""The classes of servers that only saved runs and links name."""
+"""Classes of servers that no lesson uses, but that saved runs and links name.
+
+`sim/saved/class_table.py` finds them by their names. An old run must end as it did, so keep their behaviour.
+"""
 
 from dataclasses import replace
 from typing import ClassVar

@@ -1,7 +1,8 @@
 """Runs of etcd's store that an earlier raft_lab has saved keep the rules of that time.
 
 The version of a file or a line says which `Edition` of the rules applies. An old run gets a marked subclass of its
-servers' class, and each `Swap` passes the mark on.
+servers' class, and each `Swap` passes the mark on. Such a run is saved again in the version of its edition.
+Every other run is saved in the newest version.
 """
 
 import functools
@@ -43,6 +44,11 @@ def edition_of(behaviour: object) -> Edition:
     """Return the edition that these servers and their clients follow."""
     marked = marked_edition(behaviour)
     return TODAY if marked is None else marked
+
+
+def edition_in(version: int, versions: dict[Edition, int]) -> Edition:
+    """Return the edition of a file or a line. `versions` has the first version of each edition."""
+    return max((edition for edition, first in versions.items() if first <= version), default=Edition.V1_0)
 
 
 def with_edition(server: Any, edition: Edition) -> Any:

@@ -42,11 +42,6 @@ start, as on a busy machine, anywidget never passes on the messages of its kerne
 empty in all but one widget of a kind, and the others wait for that one (`notebook_file.js`)."""
 
 
-def file_of(entry: str | Path) -> Path:
-    """Return where a script is. A retired picture keeps its entry, because saved widgets name it."""
-    return STATIC / entry
-
-
 def bundle(entry: str | Path) -> str:
     """Return a script as one ES module, together with its styles and every script that it imports.
 
@@ -60,7 +55,7 @@ def bundle(entry: str | Path) -> str:
     from raft_lab.view.bundler.scripts import joined_scripts
     from raft_lab.view.bundler.styles import scoped_styles
 
-    script = file_of(entry)
+    script = STATIC / entry
     module = joined_scripts(script)
     if _PLACE_OF_STYLES not in module:
         return module

@@ -232,9 +232,6 @@ def _outline_of(role: str, hue: palette.Hue) -> str:
     return {"leader": palette.INK, "crashed": palette.SOFT}.get(role, hue.colour)
 
 
-# --- From request to commit ---
-
-
 # --- Your own measurements ---
 def bars(rows: Iterable[Mapping[str, Any]], *, x: str, y: str, group: str) -> "go.Figure":
     """Draw your own measurements as bars that stand side by side.

@@ -8,7 +8,7 @@ from IPython.lib.pretty import pretty
 
 import raft_lab
 from raft_lab import KV, Cluster, Electors, HandlerError, Server, Timing, fuzz
-from raft_lab.base.guesses import advice_on_a_plain_value, guides_guesses, tables
+from raft_lab.base.guesses import advice_on_a_failed_import, advice_on_a_plain_value, guides_guesses, tables
 
 MADE_BY = {
     "cluster": "Cluster(3); cluster.run(500)",
@@ -57,6 +57,11 @@ def run(code, variables=None):
     return variables
 
 
+def message_of(error):
+    """Return what a notebook says about an error."""
+    return f"{error} {advice_on_a_failed_import(error)}"
+
+
 def code_in(advice):
     return "\n".join(re.findall(r"`([^`]+)`", advice))
 
@@ -88,7 +93,7 @@ def test_each_listed_guess_fails_with_its_advice_and_the_advice_runs(subject, tm
             with pytest.raises(kind) as raised:
                 run(code, variables)
             assert raised.type is kind
-            assert advice in str(raised.value), code
+            assert advice in message_of(raised.value), code
         run(code_in(advice))
 
 
@@ -108,7 +113,7 @@ def test_the_advice_does_what_the_guess_was_meant_to_do(guess, outcome):
     with pytest.raises((AttributeError, ImportError)) as raised:
         run(guess)
 
-    assert eval(outcome, run(code_in(str(raised.value))))
+    assert eval(outcome, run(code_in(message_of(raised.value))))
 
 
 @pytest.mark.parametrize(
@@ -129,8 +134,10 @@ def test_the_advice_does_what_the_guess_was_meant_to_do(guess, outcome):
     ],
 )
 def test_other_guesses_get_the_names_that_exist(guess, kind, offered):
-    with pytest.raises(kind, match=offered):
+    with pytest.raises(kind) as raised:
         run(guess)
+
+    assert re.search(offered, message_of(raised.value))
 
 
 def test_a_guess_is_no_attribute():

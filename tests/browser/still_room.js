@@ -9,7 +9,7 @@
   const MARGIN_BELOW = 10;
   const SCALE = 934 / innerWidth; // a picture shrinks to make room for the cell's number
   const LEAST_ROOM_FOR_WORDS = 60;
-  const QUESTIONS = ".rl-question-title, .rl-tour, .rl-goal-task, .pic-task, .re-challenge";
+  const QUESTIONS = ".rl-question-title, .rl-tour, .rl-goal-task, .pic-task";
 
   const ends = [...document.querySelectorAll(QUESTIONS)].map((element) => element.getBoundingClientRect().bottom);
   const questionEndsAt = Math.ceil(Math.max(0, ...ends));

@@ -18,7 +18,7 @@ IMPORTS = "from raft_lab.course.scenes import kubernetes, start"
 
 
 def test_guesses_outlive_a_reload(open_notebook):
-    notebook = open_notebook(IMPORTS, "start.two_servers_vote()", "kubernetes.the_leader_freezes()")
+    notebook = open_notebook(IMPORTS, "start.two_servers_vote()", "incident.the_mailer_reconnects()")
     notebook.cell("cell-1").get_by_role("radio", name="As soon as").check()
     notebook.cell("cell-2").get_by_role("radio").first.check()
     notebook.cell("cell-1").get_by_role("button", name="Find out").click()

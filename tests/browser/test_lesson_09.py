@@ -65,7 +65,4 @@ def test_a_student_refutes_claims_by_clicks_and_signs_another(page: Page, jupyte
     lesson.run_cell("l9-map")
     expect(lesson.cell("l9-map").get_by_text("✓").filter(visible=True)).to_have_count(4)
 
-    lesson.rewrite("l9-backup-lab", 'course.review("09-health")')  # as in an earlier edition
-    lesson.expect_wrong_guess("l9-backup-lab", "Sign it", "Strike it")  # reaching the goal must not stop "Find out"
-    expect(lesson.cell("l9-backup-lab").locator(".rl-headline")).to_contain_text("The monitor is happy")
     assert lesson.errors() == []

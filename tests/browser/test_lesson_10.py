@@ -58,8 +58,8 @@ def test_a_student_takes_four_calls_and_restores_the_cluster(page: Page, jupyter
     lesson.run_cell("l10-map")
     expect(lesson.cell("l10-map").get_by_text("✓").filter(visible=True)).to_have_count(2)
 
-    lesson.rewrite("l10-two-run", 'course.ask("10-full")')  # as in an earlier edition
-    lesson.expect_wrong_and_right("l10-two-run", "Restart the members", "Drop old revisions")
+    lesson.rewrite("l10-two-run", 'course.ask("10-three")')
+    lesson.expect_wrong_and_right("l10-two-run", "Wait", "Bring back another member")
     quiz = lesson.cell("l10-two-run")
     quiz.locator(".jp-InputPrompt").click()
     page.keyboard.press("Shift+Enter")

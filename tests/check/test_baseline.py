@@ -1,13 +1,14 @@
 """`fuzz` lets Raft take the steps that need nothing of the user's class. That must never change a run or an answer."""
 
 from dataclasses import replace
+from unittest import mock
 
 import pytest
 
 from check.changes import CHANGES, changed
 from raft_lab import INVARIANTS, Cluster, HandlerError, Paxos, Server, Shop, as_server, fuzz, with_rules, without
 from raft_lab.check.compare import differences
-from raft_lab.check.compare.baseline import Baseline, without_baselines
+from raft_lab.check.compare.baseline import Baseline
 from raft_lab.check.directed_runs import beyond, directed, restarts, troubles
 from raft_lab.check.fuzz import pace, report, what_if
 from raft_lab.one_page import Raft
@@ -154,7 +155,7 @@ def search(monkeypatch):
 
 def assert_same_search(search, server, **arguments):
     quick_report, quick_runs = search(server, **arguments)
-    with without_baselines():
+    with mock.patch.object(Baseline, "of", return_value=None):  # every class takes all its steps itself
         full_report, full_runs = search(server, **arguments)
 
     assert quick_runs

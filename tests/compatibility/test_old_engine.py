@@ -1,6 +1,6 @@
 """Old share lines end as they did, even where today's engine acts differently.
 
-Version 1.7 has written the lines of `engine_lines.txt`. Each needs one of the methods in raft_lab/earlier/engine.py.
+Version 1.7 has written the lines of `engine_lines.txt`. Each needs one of the methods in engine_of_1_7.py.
 """
 
 import contextlib

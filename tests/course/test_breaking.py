@@ -7,7 +7,7 @@ import pytest
 
 from raft_lab import Cluster, Server, Shop, explore, without
 from raft_lab.check.compare.differences import departure
-from raft_lab.course.lessons.lesson_08 import FIND_THE_STEP, HIDE_A_BUG, SUSPECTS
+from raft_lab.course.lessons.lesson_08 import HIDE_A_BUG, SUSPECTS
 from raft_lab.course.lessons.lesson_08.ravis_tests import RAVIS_TESTS
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
@@ -127,16 +127,8 @@ def test_what_is_no_hidden_bug_is_told_why(answer, said):
 @pytest.mark.parametrize(("suspect", "scene", "limits"), SCENES, ids=lambda value: getattr(value, "__name__", ""))
 def test_in_a_run_of_each_suspect_there_is_a_step_to_be_found(suspect, scene, limits):
     cluster = explore(scene(suspect), **limits).counterexample.cluster()
-    verdicts = []
-    for step in cluster.history:
-        cluster.goto(step)
-        verdicts.append(FIND_THE_STEP.check(cluster))
-    assert any(verdict.passed for verdict in verdicts)
-    guilty = [verdict.passed for verdict in verdicts].index(True)
-    assert "Nothing has happened yet" in verdicts[0].summary
-    assert all("all steps before it" in verdict.summary for verdict in verdicts[1:guilty])
-    assert all(verdict.passed or "Go further back" in verdict.summary for verdict in verdicts[guilty:])
-    assert verdicts[guilty].difference.rule
+    mistakes = [mistake for step in cluster.history if (mistake := departure(step))]
+    assert mistakes[0].rule
 
 
 def test_no_step_of_raft_is_guilty():

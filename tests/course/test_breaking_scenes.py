@@ -6,22 +6,18 @@ from typing import Any
 import pytest
 
 from raft_lab import Cluster, Shop, explore, without
-from raft_lab.course import FIND_THE_STEP
-from raft_lab.course.exercises.feedback.card import card_of
+from raft_lab.check.compare.differences import departure
 from raft_lab.course.scenes import breaking
 from sim.told import S1, S2
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("number", [1, 2, 3])
-def test_each_suspect_sells_a_seat_twice_and_has_one_first_mistake(number: int, tmp_path: Path) -> None:
+def test_each_suspect_sells_a_seat_twice_and_departs_from_raft(number: int, tmp_path: Path) -> None:
     cluster = breaking.suspect(number).cluster
-    accepted = []
-    for step in range(len(cluster.tape)):
-        cluster.goto(step)
-        accepted.append(FIND_THE_STEP.check(cluster).passed)
+    cluster.goto(len(cluster.tape) - 1)
 
-    assert accepted.count(True) == 1
+    assert any(map(departure, cluster.history))
     assert "One Ticket per Seat" in [broken.invariant for broken in cluster.now.violations]
     cluster.save(tmp_path / "run.json")
     assert Cluster.load(tmp_path / "run.json").world.customers == cluster.world.customers
@@ -31,16 +27,7 @@ def test_a_sale_is_not_taken_for_a_mistake() -> None:
     cluster = breaking.quiet_day(Shop)
     cluster.order("Ben", seat=14)
     cluster.run_until(committed="buy 14 Ben")
-    assert "all steps before it follow the rules" in FIND_THE_STEP.check(cluster).summary
-
-
-@pytest.mark.slow
-def test_the_verdict_does_not_blame_the_reader_for_a_suspects_mistake() -> None:
-    cluster = breaking.suspect(1).cluster
-    cluster.goto(3)
-    card = card_of(FIND_THE_STEP.check(cluster))
-    assert "SuspectShop1 grants the vote" in card
-    assert "your code" not in card
+    assert not any(map(departure, cluster.history))
 
 
 @pytest.mark.slow

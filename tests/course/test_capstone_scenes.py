@@ -17,7 +17,7 @@ from raft_lab.course.exercises.feedback.card import card_of
 from raft_lab.course.exercises.feedback.lines import CodeLine
 from raft_lab.course.exercises.feedback.listing import listing_as_html
 from raft_lab.course.progress.answers import remember
-from raft_lab.course.progress.directing import catch_up, elect, sell
+from raft_lab.course.progress.directing import elect, sell
 from raft_lab.course.scenes import capstone
 
 
@@ -93,7 +93,6 @@ def test_every_right_design_gets_through_the_night(design):
         move.run(cluster)
 
     assert len(cluster.world.customers.tickets()) == 3
-    assert capstone.noors_list(cluster).solved
 
 
 @pytest.mark.slow
@@ -115,12 +114,3 @@ def test_a_mistake_that_the_check_has_missed_gets_no_happy_ending():
     checked(page, passed=True)
 
     assert "The night stops here" in words_of(capstone.the_longest_night())
-
-
-def test_an_ordinary_sale_does_nothing_on_noors_list():
-    cluster = Cluster(3, server=as_server(page_of(PLAIN), Shop))
-    elect(cluster, "S1")
-    sell(cluster, "Ben", 14, "S1")
-    catch_up(cluster, "S3", "S1")
-
-    assert not any(is_reached for _, is_reached in capstone.noors_list(cluster).milestones)

@@ -5,12 +5,11 @@ import pytest
 from raft_lab import explore
 from raft_lab.course import question, review
 from raft_lab.course.claims import CLAIMS
-from raft_lab.course.scenes import design
 from raft_lab.view.lab import requests
 from raft_lab.view.lab.client_requests.client_record import record_of
 
 TRUE = [name for name in CLAIMS if question(name).options[0].right]
-VICTIMS = {"09-backup": "Ben", "09-again": "Mia", "09-cities": "Ben", "09-health": "Ben", "09-refund": "Ben"}
+VICTIMS = {"09-backup": "Ben", "09-again": "Mia", "09-cities": "Ben", "09-refund": "Ben"}
 
 
 def summary(name, cluster):
@@ -25,8 +24,8 @@ def attacked(name):
     return cluster
 
 
-def test_half_of_the_claims_are_true():
-    assert (len(TRUE), len(CLAIMS)) == (5, 10)
+def test_one_of_the_claims_is_true():
+    assert (len(TRUE), len(CLAIMS)) == (1, 5)
     assert {*TRUE, *VICTIMS} == set(CLAIMS)
 
 
@@ -51,7 +50,7 @@ def test_a_search_breaks_no_true_claim_but_a_false_one(name):
     cluster = CLAIMS[name].begin()
     for down in cluster.world.crashed:
         cluster.restart(down)
-    faults = {"crashes": 1, "duplicates": 1} if name in TRUE[:3] else {}
+    faults = {"crashes": 1, "duplicates": 1} if name in TRUE else {}
     report = explore(cluster, until=CLAIMS[name].is_broken, term=3, commands=0, states=8000, **faults)
     assert (report.found is None) == (name in TRUE)
 
@@ -90,61 +89,18 @@ def test_frankfurt_sells_without_london():
     assert summary("09-cities", cluster) == "Not refuted so far."
 
 
-def test_a_leader_that_was_voted_out_refutes_the_alarm_too():
-    cluster = CLAIMS["09-health"].begin()
-    cluster.timeout("S2")
-    cluster.deliver("S2", "S3")
-    cluster.order("Ben", server="S1")
-    assert summary("09-health", cluster) == "Refuted at step 3."
-
-
-def test_a_reply_that_is_on_its_way_keeps_the_alarm_claim_alive():
-    cluster = CLAIMS["09-health"].begin()
-    cluster.order("Ben")
-    cluster.deliver("S1", "S2")
-    cluster.cut("S1", "S2")
-    cluster.cut("S1", "S3")
-    assert summary("09-health", cluster) == "Not refuted so far."
-
-
-@pytest.mark.parametrize("name", ["09-refund", "09-settled"])
-def test_two_clicks_and_play_decide_the_last_two_claims(name):
-    cluster = CLAIMS[name].begin()
+def test_two_clicks_and_play_refute_the_claim_about_refunds():
+    cluster = CLAIMS["09-refund"].begin()
     cluster.crash("S2")
     cluster.restart("S1")
     cluster.run(2000)
-    assert CLAIMS[name].progress(cluster).solved == (name == "09-refund")
+    assert CLAIMS["09-refund"].progress(cluster).solved
 
 
 def test_a_reader_who_has_waited_too_long_for_claim_9_is_sent_back():
     cluster = CLAIMS["09-refund"].begin()
     cluster.run(100)
     assert "too late" in summary("09-refund", cluster)
-
-
-def test_an_order_that_is_still_on_its_way_is_not_covered_by_claim_10():
-    cluster = CLAIMS["09-settled"].begin()
-    cluster.order("Ben", server="S2")
-    cluster.run(100)
-    assert cluster.world.customers.tickets("Ben")
-    assert summary("09-settled", cluster) == "Not refuted so far."
-
-
-@pytest.mark.slow
-def test_the_search_speaks_about_the_claim():
-    assert CLAIMS["09-refund"].is_broken(design.search_for_a_refutation(claim=9).cluster.world)
-    assert repr(design.search_for_a_refutation(claim=10)).endswith("states. None of them refutes claim 10.")
-    with pytest.raises(ValueError, match="claim 9 or claim 10"):
-        design.search_for_a_refutation(claim=3)
-
-
-@pytest.mark.slow
-def test_the_picture_of_the_searches_shows_one_refutation_and_one_search_that_left_nothing_out():
-    at_once, after_the_no_op = design.search_for_attacks().searches
-    assert (at_once["is_refuted"], after_the_no_op["is_refuted"]) == (True, False)
-    claim = CLAIMS["09-settled"]
-    report = explore(claim.begin(), until=claim.is_broken, term=3, commands=0, heartbeats=0)
-    assert (report.states, report.hit) == (after_the_no_op["states"], {"term"})
 
 
 def find_out(guess):

@@ -1,10 +1,10 @@
-"""Pods that elect by somebody's own decision, and what slow clocks do (lesson 07)."""
+"""Pods that elect by somebody's own decision (lesson 07)."""
 
 from __future__ import annotations
 
 import pytest
 
-from raft_lab.course import MAY_TAKE_OVER, MAY_WRITE, elector_with, overlap_by_clock
+from raft_lab.course import MAY_TAKE_OVER, MAY_WRITE, elector_with
 from raft_lab.kube import scenarios
 
 SECOND = 1_000_000
@@ -24,16 +24,6 @@ def test_a_decision_can_be_put_to_work():
     electors = scenarios.three_pods(elector=elector_with(lambda record, observed_at, now: True))
     electors.run(10)
     assert electors.overlaps("believes")
-
-
-@pytest.mark.slow
-def test_clocks_that_are_slow_enough_make_two_workers():
-    table = overlap_by_clock((1.0, 0.5), runs=1)
-    right, slow = table.loc["1×"], table.loc["0.5×"]
-    assert right["old leader stops after (s)"] == pytest.approx(12, abs=0.2)
-    assert right["two work for (s)"] == 0
-    assert slow["old leader stops after (s)"] == pytest.approx(24, abs=0.2)
-    assert slow["two work for (s)"] > 3
 
 
 def test_an_answer_that_raises_is_told_what_it_was_asked_and_in_which_line() -> None:

@@ -1,42 +1,10 @@
-"""The scenes of lesson 01, and the stored runs of its slider."""
-
-import json
-from collections import Counter
+"""The scenes of lesson 01."""
 
 import pytest
 
 from raft_lab import Server, Shop
-from raft_lab.course import timeouts
 from raft_lab.course.scenes import election
 from raft_lab.sim import scenarios
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("position", range(len(timeouts.MAX_TIMEOUTS_MS)))
-def test_the_stored_runs_are_those_of_the_engine(position: int) -> None:
-    longest_ms, seed = timeouts.MAX_TIMEOUTS_MS[position], timeouts.SEEDS[position % len(timeouts.SEEDS)]
-
-    recorded = json.loads(json.dumps({"longest_ms": longest_ms, **timeouts.record(longest_ms, seed)}))
-
-    assert recorded in timeouts.stored_runs(), "run: python -m raft_lab.earlier.timeouts"
-
-
-def test_a_stored_run_is_won_in_term_1_exactly_if_a_candidate_has_three_votes() -> None:
-    for run in timeouts.stored_runs():
-        ((favourite, votes),) = Counter(voted_for for _, _, voted_for, _ in run["votes"]).most_common(1)
-
-        assert (votes >= 3) == (run["leader"] == favourite and len(run["terms_ms"]) == 1), run
-
-
-@pytest.mark.slow
-def test_a_replay_opens_at_the_start_of_the_stored_run() -> None:
-    run = next(run for run in timeouts.stored_runs() if (run["longest_ms"], run["seed"]) == (160, 1))
-    cluster = election.replay(160, seed=1).cluster
-    assert cluster.time_ms == 0
-
-    cluster.run_until(lambda: cluster.leader is not None)
-
-    assert (cluster.leader, round(cluster.time_ms, 1)) == (run["leader"], run["led_ms"])
 
 
 def test_a_majority_has_voted_for_the_leader_that_wrote_the_entry_of_term_2() -> None:

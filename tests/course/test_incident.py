@@ -1,4 +1,4 @@
-"""What all editions of lesson 10 say about broken links holds under any timing, and the logs are real."""
+"""What lesson 10 says about broken links holds under any timing, and the logs are real."""
 
 import pytest
 
@@ -31,32 +31,6 @@ def test_with_pre_vote_a_flapping_member_disturbs_nobody(rules, seed):
     cluster = incident.one_member_cut_off(rules, seed)
     runs.link_returns_three_times(cluster)
     assert facts.keeps_its_leader(cluster)
-
-
-@pytest.mark.slow
-@under_several_seeds
-def test_pre_vote_alone_stops_the_shop_until_a_link_is_mended(seed):
-    cluster = incident.leader_reaches_one(PRE_VOTE, seed)
-    cluster.run(5000)
-    assert facts.stands_still(cluster)
-
-    cluster.mend("S1", "S3")
-    cluster.mend("S3", "S1")
-    cluster.run(200)
-    assert facts.ticket_holders(cluster) == ["Ben"]
-
-
-@pytest.mark.sample(4)
-@pytest.mark.slow
-@under_several_seeds
-@pytest.mark.parametrize("rules", [(), BOTH_RULES], ids=["plain", "both"])
-def test_otherwise_the_server_that_reaches_all_others_takes_over_and_stays(rules, seed):
-    cluster = incident.leader_reaches_one(rules, seed)
-    cluster.run(3000)
-    cluster.order("Ben", seat=14)
-    cluster.run(2000)
-    assert (cluster.leader, facts.ticket_holders(cluster)) == ("S2", ["Ben"])
-    assert facts.leaders(cluster).count("S2") == 1
 
 
 @pytest.mark.parametrize("path", sorted(LOGS.iterdir()), ids=lambda path: path.stem)

@@ -4,30 +4,16 @@ from itertools import islice
 
 import pytest
 
-from raft_lab import Cluster, PaxosShop, Shop
+from raft_lab import PaxosShop, Shop
 from raft_lab.course import CHOOSE
 from raft_lab.course.disputes import disputes
 from raft_lab.course.scenes import relatives
 from raft_lab.sim.scenarios.relatives import one_cut_link
 from raft_lab.sim.switches.switching import switched
-from raft_lab.view.lab.client_requests.client_record import record_of
-from raft_lab.view.lab.encoding.badge import badge_of
 
 
 def ticket_holders(cluster):
     return [ticket.customer for ticket in cluster.world.customers.tickets()]
-
-
-def test_one_seat_is_chosen_in_the_last_move_and_without_s3(monkeypatch):
-    monkeypatch.setattr(Cluster, "lab", lambda cluster, goal, show: (cluster, goal))
-    cluster, tour = relatives.one_seat()
-    for move in tour.moves:
-        assert ticket_holders(cluster) == []
-        move.run(cluster)
-
-    assert ticket_holders(cluster) == ["Ben"]
-    assert str(cluster["S2"].log.entry(2)) == "buy 14 Ben (term 1)"
-    assert cluster["S3"].log.last_index == 1
 
 
 @pytest.mark.nightly
@@ -76,24 +62,6 @@ def test_the_grid_agrees_with_the_reasons_that_it_gives():
     for pair in grid.pairs:
         assert pair["paxos_loses"] == (pair["elect"] + pair["commit"] <= 4)
         assert pair["raft_loses"] == (pair["paxos_loses"] or 2 * pair["elect"] <= 4)
-
-
-@pytest.mark.slow
-def test_an_attack_opens_before_the_harm_and_a_failed_one_claims_no_proof():
-    assert not relatives.attack("Raft", elect=2, commit=3).cluster.violations
-    assert "not a proof" in str(relatives.attack("Paxos", elect=2, commit=3))
-    with pytest.raises(ValueError, match='"Raft" or "Paxos", not \'Zab\''):
-        relatives.attack("Zab", elect=2, commit=3)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(("algorithm", "elect", "commit"), [("Raft", 2, 3), ("Raft", 1, 4), ("Paxos", 2, 2)])
-def test_the_alarm_of_an_attack_waits_until_ben_is_harmed_in_its_last_step(algorithm, elect, commit):
-    *before, last = relatives.attack(algorithm, elect=elect, commit=commit).cluster.tape
-
-    assert not any(record_of(step).disaster for step in before)
-    assert "Ben" in record_of(last).disaster.victims
-    assert badge_of(last) == ""
 
 
 @pytest.mark.slow

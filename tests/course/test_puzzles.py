@@ -24,15 +24,6 @@ def two_leaders(cluster: Cluster) -> None:
         cluster.deliver(voter, "S3")
 
 
-def commit_with_two_down(cluster: Cluster) -> None:
-    cluster.crash("S4")
-    cluster.crash("S5")
-    cluster.propose("set x 1")
-    for follower in ("S2", "S3"):
-        cluster.deliver("S1", follower)
-        cluster.deliver(follower, "S1")
-
-
 def figure_8(cluster: Cluster) -> None:
     first_half_of_figure_8(cluster)
     cluster.timeout("S5")  # term 4 is taken
@@ -81,7 +72,6 @@ def stale_read(cluster: Cluster) -> None:
 
 SOLUTIONS: dict[str, tuple[Puzzle, Callable[[Cluster], None]]] = {
     "two leaders": (tasks.TWO_LEADERS, two_leaders),
-    "commit with two down": (tasks.COMMIT_WITH_TWO_DOWN, commit_with_two_down),
     "Figure 8": (tasks.FIGURE_8, figure_8),
     "left behind": (tasks.LEFT_BEHIND, left_behind),
     "move house": (tasks.MOVE_HOUSE, move_house),

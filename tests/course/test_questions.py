@@ -58,19 +58,15 @@ def test_a_right_answer_is_in_the_place_that_its_author_chose() -> None:
 
 
 def test_the_order_of_the_answers_is_the_same_on_every_machine() -> None:
-    shown = [option.text for option in questions()["02-conflict"].options]
+    shown = [option.text for option in questions()["02-check"].options]
 
-    assert shown == [
-        "S2 keeps them and adds Command 2X after them",
-        "S1 copies them from S2",
-        "S2 deletes them and stores Command 2X",
-    ]
+    assert shown == ["Add it after Command 3", "Refuse it", "Store it in place of Command 3"]
 
 
 def test_answers_that_form_a_scale_keep_their_order() -> None:
-    texts = [option.text for option in questions()["01-first"].options]
+    texts = [option.text for option in questions()["01-stopwatches"].options]
 
-    assert texts == ["1: itself", "At least 2", "At least 3", "All 4"]
+    assert texts == ["S1", "S2", "S3"]
 
 
 def test_every_question_is_asked_in_its_lesson() -> None:
@@ -105,7 +101,7 @@ def test_a_show_can_be_asked_for_on_screen_and_leaves_the_learners_run_as_a_bran
     cluster = scenarios.log_conflict_start()
     cluster.crash("S3")
     mine = cluster.now
-    quiz = ask("02-conflict", cluster)
+    quiz = ask("02-check", cluster)
     keeps = [answer["runs"] for answer in quiz.answers].index(True)
 
     quiz._handle_custom_msg({"do": "run", "answer": keeps}, [])

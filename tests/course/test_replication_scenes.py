@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from raft_lab import AppendEntries, AppendEntriesReply, Cluster, Server, Shop, without
+from raft_lab import AppendEntries, AppendEntriesReply, Cluster, Server, Shop
 from raft_lab.course import APPEND_ENTRIES, BACK_UP, FIGURE_8_RUN
 from raft_lab.course.exercises.feedback.card import card_of
 from raft_lab.course.lessons.lesson_02 import BEN_LOSES_HIS_SEAT
@@ -30,27 +30,6 @@ def test_mo_sends_the_ticket_only_when_the_reply_has_arrived() -> None:
     assert ticket_holders(cluster) == []
     director.deliver("S2", "S1")
     assert ticket_holders(cluster) == ["Ben"]
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("copies", [1, 2, 3, 4, 5])
-def test_the_same_accident_cheats_ben_only_with_fewer_than_three_copies(copies: int) -> None:
-    cluster = after_bens_ticket(copies)
-    assert ticket_holders(cluster) == ["Ben"]
-    assert sum(cluster[name].log.last_index == 2 for name in cluster) == copies
-
-    cluster.crash("S1")
-    cluster.timeout("S5")
-    cluster.run(1000)
-    cluster.order("Cleo", seat=14)
-    cluster.run(200)
-
-    assert ticket_holders(cluster) == (["Ben", "Cleo"] if copies < 3 else ["Ben"])
-    progress = cheating_ben(copies, cluster)
-    assert progress.solved == (copies < 5)
-    assert {3: "No smaller number", 4: "2 of 5 servers down", 5: "Cleo waits"}.get(
-        copies, "not enough"
-    ) in progress.summary
 
 
 def test_with_five_copies_a_customer_waits_until_a_crashed_server_is_back() -> None:
@@ -124,41 +103,6 @@ def test_a_solution_of_the_earlier_puzzle_still_counts() -> None:
 class NeverCommits(Shop):
     def advance_commit_index(self) -> None:
         pass
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    ("server", "holders", "ending"),
-    [
-        (Shop, ["Ben"], "Ben is safe"),
-        (without(Shop, "current-term commit"), ["Ben", "Cleo"], "S5 still erased it"),
-        (NeverCommits, [], "Ben is still waiting"),
-    ],
-)
-def test_the_readers_commit_rule_decides_who_gets_a_ticket(
-    server: type[Shop], holders: list[str], ending: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr("raft_lab.earlier.scenes.replication.my_shop", lambda _: server)
-    cluster = replication.your_commit_rule().cluster
-    assert ticket_holders(cluster) == []
-    tour = attack_on_ben(cluster)
-    for move in tour.moves:
-        move.run(cluster)
-    assert ticket_holders(cluster) == holders
-    assert ending in tour.ending
-    alarms = [violation.invariant for _, violation in cluster.violations]
-    assert alarms == (["One Ticket per Seat"] if len(holders) == 2 else [])
-
-
-@pytest.mark.parametrize(("copies", "advice"), [(2, "Press Order"), (3, "Press Order")])
-def test_mos_shop_always_says_what_to_do_next(copies: int, advice: str) -> None:
-    cluster = after_bens_ticket(copies)
-    assert "Click S1" in cheating_ben(copies, cluster).summary
-    cluster.crash("S1")
-    assert "There is no leader" in cheating_ben(copies, cluster).summary
-    cluster.timeout("S5")
-    cluster.run(1000)
-    assert advice in cheating_ben(copies, cluster).summary
 
 
 def test_two_copies_and_their_replies_get_ben_his_ticket() -> None:

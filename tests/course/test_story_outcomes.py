@@ -6,7 +6,7 @@ import pytest
 
 from raft_lab import Shop
 from raft_lab.course.progress import answers
-from raft_lab.course.scenes import clients, election, incident, membership, outcomes, relatives, start, tour
+from raft_lab.course.scenes import clients, election, incident, outcomes, start, tour
 from raft_lab.sim import scenarios
 
 CUT = ("partition", ["S1"], ["S2"])
@@ -78,17 +78,6 @@ def test_an_ordinary_takeover_is_no_attempt_at_the_trick(ticks):
     assert (lab.cluster.leader, ticks) == ("S2", [])
 
 
-@pytest.mark.slow
-def test_all_servers_still_vote_while_an_order_waits():
-    lab = tour.both_lists()
-    for number in range(3):
-        lab._session.receive({"do": "move", "number": number})
-
-    click(lab, CLEO_AT_S1)
-
-    assert outcomes.all_servers_vote(lab.cluster.world) != ""
-
-
 def test_a_leader_counts_only_while_it_runs_and_no_server_knows_a_later_term():
     cluster = scenarios.led(3, Shop)
     assert outcomes.s1_is_replaced(cluster.world) == ""
@@ -105,8 +94,8 @@ def test_a_leader_counts_only_while_it_runs_and_no_server_knows_a_later_term():
 
 STORIES = (
     *(start.shop, start.three_servers, tour.a_leader_crashes, tour.a_sale, tour.the_old_leader_returns),
-    *(tour.one_new_list, tour.both_lists, tour.a_question, election.choose_a_candidate, clients.dans_app_tries_again),
-    *(membership.jonas_announces_a_new_list, relatives.one_seat, incident.a_restore_from_the_backup),
+    *(tour.a_question, election.choose_a_candidate, clients.dans_app_tries_again),
+    incident.a_restore_from_the_backup,
 )
 
 

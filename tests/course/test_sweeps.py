@@ -7,14 +7,18 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import Cluster, UnknownName
-from raft_lab.course import elections_by_spread, reads_compared, sweep, until_committed, until_led_again
-from raft_lab.kv import KV, KVServer
+from raft_lab.course import sweep, until_committed, until_led_again
 from raft_lab.sim import scenarios
 from raft_lab.sim.timing import Timing
 from raft_lab.view import palette
-from raft_lab.view.charts import commit_latency
 
 pytestmark = pytest.mark.slow
+
+
+def elections_by_spread(extra_ms, trials):
+    return sweep(
+        {f"150 to {150 + ms} ms": Timing(election_timeout_ms=(150, 150 + ms)) for ms in extra_ms}, trials=trials
+    )
 
 
 def test_without_randomness_nobody_is_ever_elected() -> None:
@@ -108,21 +112,6 @@ def test_a_leader_is_crashed_even_if_the_first_one_was_deposed() -> None:
     assert len(results.run("short", seed=0).world.crashed) == 1
 
 
-def test_commit_latency_tells_committed_commands_from_open_ones() -> None:
-    cluster = scenarios.led(3)
-    cluster.propose("set x 1")
-    cluster.run_until(committed="set x 1")
-    took = cluster.schedule.now_us / 1000
-    cluster.partition({"S1"})
-    cluster.propose("set x 2", "S1")
-    cluster.run(20)
-
-    committed, still_open = commit_latency(cluster).data
-
-    assert (list(committed.y), list(still_open.y)) == ([took], [20.0])
-    assert [op for _, op in still_open.customdata] == ["set x 2"]
-
-
 def test_tables_hold_what_the_lab_shows() -> None:
     cluster = Cluster(3, logs={"S1": [(1, "set x 1")]})
     cluster.timeout("S1")
@@ -139,19 +128,10 @@ def test_tables_hold_what_the_lab_shows() -> None:
 
 def test_charts_have_no_ground_of_their_own_so_that_they_suit_dark_pages_too() -> None:
     cluster = scenarios.led(3)
-    figures = [cluster.timeline(), commit_latency(cluster), elections_by_spread([150], trials=1).figure]
+    figures = [cluster.timeline(), elections_by_spread([150], trials=1).figure]
 
     assert {figure.layout.paper_bgcolor for figure in figures} == {"rgba(0,0,0,0)"}
     assert {figure.layout.plot_bgcolor for figure in figures} == {"rgba(0,0,0,0)"}
-
-
-def test_reads_cost_what_they_wait_for() -> None:
-    costs = reads_compared(trials=10)
-
-    log, read_index = costs.loc["through the log"], costs.loc["read-index"]
-    assert list(costs.messages) == [8, 8, 0, 0]  # one round to four followers, and their answers
-    assert log["ms until the answer (median)"] > read_index["ms until the answer (median)"] + 1  # the disks' time
-    assert list(costs["ms until the answer (median)"][2:]) == [0, 0]
 
 
 def test_a_line_ends_below_100_percent_if_some_trials_never_finished() -> None:
@@ -159,12 +139,6 @@ def test_a_line_ends_below_100_percent_if_some_trials_never_finished() -> None:
     unfinished = replace(spreads, trials=(replace(spreads.trials[0], value=None), *spreads.trials[1:]))
 
     assert unfinished.figure.data[0].y[-1] == 75
-
-
-def test_the_chart_of_latencies_can_be_drawn_for_commands_that_are_not_text():
-    cluster = Cluster(3, server=KVServer)
-    KV(cluster).put("seat14", "Ben")
-    assert "seat14" in commit_latency(cluster).to_json()
 
 
 def test_a_term_has_the_same_colour_in_a_chart_as_in_the_lab() -> None:

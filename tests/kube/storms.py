@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import Any
 
+from kube.writes import interleaved
 from raft_lab import Cluster
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.api.requests import Delete
@@ -157,7 +158,7 @@ class Storm:
             seed=self.seed,
             trouble=self.trouble,
             promises=self.promises,
-            interleaved=len(electors.guarded.interleaved),
+            interleaved=len(interleaved(electors.guarded)),
             rejected=len(electors.guarded.rejected),
             writes=len(electors.guarded.writes),
             worked=electors.overlaps(WORKS),

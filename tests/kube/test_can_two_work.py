@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from kube.writes import interleaved
 from raft_lab.base.errors import HandlerError
 from raft_lab.kube import Electors, can_two_work
 from raft_lab.kube.election.elector import BadConfig
@@ -185,7 +186,7 @@ def test_a_run_can_be_saved_shared_and_linked(question, tmp_path):
     ):
         assert opened.overlaps() == electors.overlaps()
         assert opened.guarded.writes == electors.guarded.writes
-        assert opened.overlaps() or opened.guarded.interleaved
+        assert opened.overlaps() or interleaved(opened.guarded)
 
 
 @pytest.mark.slow

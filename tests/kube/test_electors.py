@@ -6,6 +6,7 @@ from typing import get_type_hints
 import pytest
 
 from kube.worlds import QUICK, SECOND, TIGHT, last_renewal, quiet, started, when, with_raft
+from kube.writes import interleaved
 from raft_lab import ActionRefused, Cluster, UnknownName
 from raft_lab.kube import scenarios
 from raft_lab.kube.api.errors import ApiError
@@ -141,10 +142,10 @@ def test_a_pause_leaves_two_at_work_and_the_one_who_was_away_learns_of_it_last()
     assert 5 < when(electors, "b", "OnStartedLeading") - paused < 8.5
     assert a_believed.end_us / SECOND == pytest.approx(paused + 14, abs=0.05)
     assert a_worked.end_us / SECOND == pytest.approx(paused + 14 + 4, abs=0.05)
-    assert [i.lasts_us(electors.now_us) for i in electors.timeline.intervals(PAUSED)] == [14 * SECOND]
+    assert [i.until_us(electors.now_us) - i.begin_us for i in electors.timeline.intervals(PAUSED)] == [14 * SECOND]
     [overlap] = electors.overlaps()
     assert overlap.end_us == a_worked.end_us
-    assert electors.guarded.interleaved
+    assert interleaved(electors.guarded)
 
 
 def test_a_short_pause_costs_nothing():
@@ -219,7 +220,6 @@ def test_of_two_who_create_the_lease_at_once_one_is_refused_and_tries_again():
     electors.start("b")
     electors.run(1)
     refused = [call for call in electors.network.calls if isinstance(call.outcome, ApiError)]
-    assert electors.wires is electors.network  # its earlier name
     assert [call.outcome.reason for call in refused] == ["NotFound", "NotFound", "AlreadyExists"]
     loser = refused[-1].pod
     electors.run(5)
@@ -260,8 +260,8 @@ def test_of_two_locks_each_may_win_one_and_then_nobody_leads_until_both_are_old(
     electors.run(10)
     [a_believed] = electors.timeline.intervals(BELIEVES, "a")
     [a_worked] = electors.timeline.intervals(WORKS, "a")
-    assert a_believed.lasts_us(electors.now_us) < 0.1 * SECOND
-    assert a_worked.lasts_us(electors.now_us) == 4 * SECOND
+    assert a_believed.until_us(electors.now_us) - a_believed.begin_us < 0.1 * SECOND
+    assert a_worked.until_us(electors.now_us) - a_worked.begin_us == 4 * SECOND
     assert when(electors, "a", "OnNewLeader") == when(electors, "a", "OnNewLeader 'leaderelection.k8s.io/unknown'")
     assert 6 < when(electors, "b", "OnStartedLeading") < 8.5
 

@@ -4,6 +4,7 @@ rejects."""
 import pytest
 
 from kube.worlds import QUICK, quiet, started
+from kube.writes import interleaved
 from raft_lab.kube.api.requests import Delete
 from raft_lab.kube.pods.guarded import Guarded, Write
 from raft_lab.kv.protocol.requests import Put
@@ -31,14 +32,14 @@ def writers(electors):
 def test_without_fencing_the_writes_of_two_leaders_interleave():
     electors = paused("none")
     assert writers(electors).startswith("a b a b")
-    assert electors.guarded.interleaved
+    assert interleaved(electors.guarded)
     assert electors.guarded.rejected == []
 
 
 def test_with_fencing_the_older_one_is_refused_from_the_first_write_of_the_newer_one_on():
     electors = paused("resourceVersion")
     assert writers(electors) == "a b"
-    assert electors.guarded.interleaved == []
+    assert interleaved(electors.guarded) == []
     assert [write.who for write in electors.guarded.rejected] == ["a"] * len(electors.guarded.rejected)
     assert len(electors.guarded.rejected) >= 3
 
@@ -71,14 +72,14 @@ def test_the_count_of_transitions_is_no_token_since_it_begins_anew():
     by_count, by_version = recreated("leaseTransitions"), recreated("resourceVersion")
     assert {write.who for write in by_count.rejected} == {"b"}
     assert {write.who for write in by_version.rejected} == {"a"}
-    assert by_version.interleaved == []
+    assert interleaved(by_version) == []
 
 
 def test_two_processes_of_one_identity_are_told_apart():
     electors = started(quiet(fencing="resourceVersion", **QUICK), "a")
     electors.start("a-again", identity="a")
     electors.run(10)
-    assert electors.guarded.interleaved == []
+    assert interleaved(electors.guarded) == []
     assert electors.guarded.rejected
 
 
@@ -96,7 +97,7 @@ def test_a_write_that_was_on_its_way_for_long_is_refused_when_it_comes():
     assert electors.guarded.writes[-1].who == "b"
     electors.run(20)
     assert len(electors.guarded.rejected) > before
-    assert electors.guarded.interleaved == []
+    assert interleaved(electors.guarded) == []
 
 
 @pytest.mark.parametrize(
@@ -131,7 +132,7 @@ def test_every_write_of_an_earlier_turn_after_one_of_a_later_turn_is_interleaved
     guarded = Guarded()
     for revision, turn in enumerate([0, 2, 2, 5, 2, 3, 5, 6]):
         guarded.record_write(guarded.request(0, turn, "me", 1).value, revision)
-    assert [write.revision for write in guarded.interleaved] == [4, 5]
+    assert [write.revision for write in interleaved(guarded)] == [4, 5]
 
 
 def test_without_fencing_a_write_is_a_plain_put():

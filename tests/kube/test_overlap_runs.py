@@ -10,6 +10,7 @@ import pytest
 
 from kube.questions import asked, keeps_the_newest
 from kube.worlds import SECOND
+from kube.writes import interleaved
 from raft_lab import ActionRefused
 from raft_lab.kube import can_two_work
 from raft_lab.kube.search.attacks import attacks
@@ -219,7 +220,7 @@ def test_a_run_goes_from_one_deadline_to_the_next(name):
         assert f"both work for {round(overlap_s, 2):g} s." in result
         assert answer.overlap == (overlap.end_us - overlap.begin_us) / SECOND
         assert answer.electors.now_us - overlap.end_us == answer.electors.settings.retry_period * SECOND
-    assert bool(answer.electors.guarded.interleaved) or "fence" not in arguments
+    assert bool(interleaved(answer.electors.guarded)) or "fence" not in arguments
 
 
 def test_the_shortest_overlap_is_not_rounded_to_nothing():

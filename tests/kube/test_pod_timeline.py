@@ -74,7 +74,6 @@ def test_two_intervals_overlap_from_the_later_start_to_the_earlier_end(pods, fir
 def test_records_show_their_times_in_seconds():
     closed, still_open = Interval("a", "works", 500 * MS, 2 * SECOND), Interval("a", "works", 500 * MS)
     assert (closed.begin_s, closed.end_s, still_open.end_s) == (0.5, 2, None)
-    assert (closed.lasts_us(3 * SECOND), still_open.lasts_us(3 * SECOND)) == (1500 * MS, 2500 * MS)
     assert repr(closed) == "<a works: begin_s=0.50, end_s=2.00>"
     assert repr(Overlap("a", "b", 500 * MS, 2 * SECOND)) == "<a and b from 0.50 s to 2.00 s (1.50 s)>"
     assert [repr(LeaseVersion(500 * MS, 7, record)) for record in (None, LeaderElectionRecord(), RECORD)] == [

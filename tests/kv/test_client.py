@@ -3,7 +3,7 @@
 import pytest
 
 from kv.quiet import quiet_cluster
-from raft_lab import ActionRefused, Cluster, check_linearizable, kv
+from raft_lab import ActionRefused, Cluster, check_linearizable
 from raft_lab.kv import KV, NODELETE, EtcdError, KVServer, Put, Range, Unknown, etcd, value, version
 from raft_lab.kv.clients.clients import Clients, clients_of
 from raft_lab.kv.clients.concurrency import acquire
@@ -363,11 +363,3 @@ def test_raft_with_another_state_machine_is_still_raft(cluster: Cluster) -> None
 def test_a_cluster_with_another_state_machine_is_refused() -> None:
     with pytest.raises(ActionRefused, match=r"Cluster\(3, server=KVServer\)"):
         KV(Cluster(3))
-
-
-def test_both_kinds_of_lease_still_have_their_earlier_name():
-    cluster = Cluster(3, server=KVServer)
-    handle = KV(cluster).lease(10)
-    granted = cluster[cluster.leader].machine.data.leases[handle.id]
-    assert type(handle) is kv.LeaseHandle is kv.Lease
-    assert type(granted) is kv.store.GrantedLease is kv.store.Lease

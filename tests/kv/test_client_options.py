@@ -134,7 +134,7 @@ def test_a_client_of_a_cluster_shows_its_name_and_needs_no_closing():
     store.close()
     store.put("x")
 
-    assert (repr(store), store.line) == (f"<KV: mia of {cluster!r}>", store.connection)
+    assert repr(store) == f"<KV: mia of {cluster!r}>"
     assert {request.client for request in requests_in(cluster)} == {"mia"}
 
 

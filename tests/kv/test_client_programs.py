@@ -7,9 +7,9 @@ import pytest
 from kv.quiet import quiet_cluster, requests_in, settle
 from raft_lab import ActionRefused, Cluster
 from raft_lab.kv import KV, Clients, EtcdError, KVServer, Pause, Put, Range, Unknown, WatchCreate
-from raft_lab.kv.clients.call import Caller, Patience
+from raft_lab.kv.clients.call import Patience
 from raft_lab.kv.clients.forwarding import ForwardingCaller
-from raft_lab.kv.clients.process import Process, Until, one_request
+from raft_lab.kv.clients.process import Until, one_request
 from raft_lab.kv.clients.starters import program_from, starter
 from raft_lab.kv.protocol.errors import LEASE_NOT_FOUND, NO_LEADER
 from raft_lab.kv.protocol.requests import RegisterClient
@@ -126,23 +126,6 @@ def test_the_next_process_is_the_one_that_is_due_first(clients):
     _, _, early, _ = [clients.start(doing(one)) for one in (watch, Pause(900), Pause(500), Pause(700))]
 
     assert clients.next_process() is early
-
-
-def test_a_pause_can_be_restarted_but_never_gets_longer_that_way():
-    process = Process(Caller("mia", ["S1"]), doing())
-    process.wakes(5000)
-    process.wakes_by(4000)  # it has never paused
-    assert process.due_us == 4000
-
-    process.sleep(300, now_us=1000)
-    process.wakes_by(1100)
-    assert process.due_us == 1300
-    process.wakes_by(900)
-    assert process.due_us == 1200
-
-    process.wakes(None)
-    process.wakes_by(900)
-    assert process.due_us is None
 
 
 # Requests

@@ -24,13 +24,6 @@ def test_the_search_misses_a_broken_shop_until_it_gets_the_tools_that_the_manual
     assert solve(level_without("one vote per term", tools=("cut",), pauses=1), within=5)
 
 
-@pytest.mark.parametrize(
-    ("scene", "rule"), [(breaking.patch_1, "one vote per term"), (breaking.patch_2, "durable vote")]
-)
-def test_older_copies_of_lesson_08_get_the_level_with_ravis_patch(scene, rule):
-    assert scene().play.level.missing_rule.name == rule
-
-
 def test_ravis_patch_is_the_same_under_its_older_name():
     title = title_of("durable vote")
     older, newer = breaking.ravis_test("durable vote", title).data["patches"]

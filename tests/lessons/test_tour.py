@@ -61,10 +61,3 @@ def test_the_caption_says_that_a_refusing_follower_lacks_the_order():
 def test_a_line_without_return_gets_a_message():
     with pytest.raises(TypeError, match="must return True or False, but it returned None"):
         tour.try_rule(lambda leader, own: None)
-
-
-@pytest.mark.tools
-def test_the_two_records_have_the_fields_that_kubernetes_writes():
-    shared = ["holderIdentity", "leaseDurationSeconds", "acquireTime", "renewTime"]
-    fields = re.findall(r"(?m)^  (\w+):", repr(tour.the_record()))
-    assert fields == [*shared, "leaderTransitions", *shared, "leaseTransitions"]

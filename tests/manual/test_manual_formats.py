@@ -23,8 +23,8 @@ PAGE = (Path(__file__).parents[2] / "lessons" / "manual" / "reference" / "file-f
 
 def test_the_table_has_the_versions_of_the_code() -> None:
     assert dict(re.findall(r"(?m)^\| \[(.*?)\].*? \| (.*?) \|", PAGE)) == {
-        "run file": f"{trace.WITHOUT_CLIENTS} to {trace.LATEST_VERSION}",
-        "share line": f"{share.VERSION} to {share.LATEST_VERSION}",
+        "run file": str(trace.LATEST_VERSION),
+        "share line": str(share.LATEST_VERSION),
         "link to the game": str(links.VERSION),
         "history": str(own_json.VERSION),
         "data folder": str(journal.VERSION),

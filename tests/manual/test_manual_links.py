@@ -21,7 +21,6 @@ TEMPLATES = (
 OLD_LESSONS = ROOT / "tests" / "browser" / "saved"
 COMPATIBILITY = ROOT / "tests" / "compatibility" / "README.md"
 PLACEHOLDER = re.compile(r"NN|NAME|VERSION|COURSE|SITE|my_raft")
-SIGNPOSTS = [f"lessons/{name}.md" for name in ("for-instructors", "write-your-own-raft", "your-own-raft")]
 NOT_OURS = {"my_raft", ".ipynb_checkpoints", "__pycache__", "node_modules"}
 
 
@@ -76,7 +75,7 @@ def wrong_pages_in(source: Path) -> list[str]:
     from_here = re.findall(r"(?<![\w/])\.\./[\w./-]+\.md(?:#[\w-]+)?", text) if source.is_relative_to(LESSONS) else []
     by_name = re.findall(r"\b[Ss]ee (?:manual/)?([\w-]+\.md)\b", text)
     return [
-        *(path for path in from_root if problem_with(path, ROOT, ROOT) or path.partition("#")[0] in SIGNPOSTS),
+        *(path for path in from_root if problem_with(path, ROOT, ROOT)),
         *(path for path in from_here if problem_with(path, source.parent, ROOT)),
         *(name for name in by_name if name not in [page.name for page in TEXTS]),
     ]

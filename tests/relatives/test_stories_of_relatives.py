@@ -6,14 +6,15 @@ import pytest
 
 from raft_lab import Cluster, Paxos, PaxosShop, Server, Shop, with_quorums
 from raft_lab.sim.scenarios import relatives
+from relatives.stories import ben_loses_his_seat, half_proposed_again
 
 STORIES = [
     relatives.stale_candidate,
     relatives.rivals,
     relatives.figure_8_of_three,
-    relatives.half_proposed_again,
+    half_proposed_again,
     relatives.one_cut_link,
-    relatives.ben_loses_his_seat,
+    ben_loses_his_seat,
 ]
 
 
@@ -59,7 +60,7 @@ def test_who_gets_the_seat_in_figure_8(server, holders):
     ("server", "holders"), [(Shop, ["Ben"]), (PaxosShop, ["Ben"]), (DeletesTheRest, ["Ben", "Cleo"])]
 )
 def test_a_paxos_follower_that_deletes_like_rafts_loses_bens_order(server, holders):
-    assert ticket_holders(relatives.half_proposed_again(server)) == holders
+    assert ticket_holders(half_proposed_again(server)) == holders
 
 
 @pytest.mark.slow
@@ -75,6 +76,6 @@ def test_with_one_cut_link_only_raft_calms_down():
 @pytest.mark.parametrize("servers", [3, 4, 5])
 def test_the_seat_is_sold_twice_with_exactly_the_unsafe_sizes(server, servers):
     for elect, commit in product(range(1, servers + 1), repeat=2):
-        cluster = relatives.ben_loses_his_seat(with_quorums(server, elect=elect, commit=commit), servers)
+        cluster = ben_loses_his_seat(with_quorums(server, elect=elect, commit=commit), servers)
         is_safe = elect + commit > servers and (server is PaxosShop or 2 * elect > servers)
         assert (len(ticket_holders(cluster)), not broken(cluster)) == (1 if is_safe else 2, is_safe), (elect, commit)

@@ -382,14 +382,3 @@ def test_leases_begin_anew_after_an_election_during_which_nobody_could_renew_the
     entries = live.cluster.world.ghosts.committed.after(log.last_index)
     commands = [entry.value.op for entry in entries if isinstance(entry.value, Command)]
     assert LeaseExpire() not in commands[: commands.index(LeaseExtend())]
-
-
-def test_the_clock_and_the_function_that_saves_have_their_older_names_too():
-    saved = []
-    live = Live(three())
-    live.before_answers = lambda world, now_us: saved.append(world)
-    live.pace.speed = 20.0
-    with live:
-        live.run(put("x", "1"), PATIENT)
-    assert (live.speed, live.persist) == (20.0, live.before_answers)
-    assert saved

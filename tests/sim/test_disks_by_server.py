@@ -30,7 +30,6 @@ def test_the_disks_are_in_files_lines_links_and_code(tmp_path):
     shared = map(Cluster.from_share, [cluster.share(), cluster.share(site="https://example.org")])
     for again in (Cluster.load(tmp_path / "run.json"), names["cluster"], *shared):
         assert (again.world, again.schedule) == (cluster.world, cluster.schedule)
-    assert cluster.share().startswith("raft-lab:3;")
 
 
 def test_a_link_limits_the_time_of_each_disk():

@@ -46,13 +46,13 @@ def test_an_ordinary_link_is_short_and_can_be_read_by_people():
     cluster.deliver("S2", "S1")
     cluster.step(12)
     start, end = cluster.share(site=SITE).split(";end=")
-    assert start == "https://ada.github.io/course/play.html#raft-lab:2;3;seed=4;timeout:S2;deliver:S2/S1;step:12"
+    assert start == "https://ada.github.io/course/play.html#raft-lab:4;3;seed=4;timeout:S2;deliver:S2/S1;step:12"
     assert re.fullmatch(r"[0-9a-f]{6}-[0-9a-f]{4}", end)
 
 
 @pytest.mark.parametrize("site", [SITE, SITE[:-1], f" {SITE}index.html", f"{SITE}play.html#five"])
 def test_a_site_can_be_named_by_any_of_its_pages(site):
-    assert Cluster(3).share(site=site).startswith(f"{SITE}play.html#raft-lab:2;3;")
+    assert Cluster(3).share(site=site).startswith(f"{SITE}play.html#raft-lab:4;3;")
 
 
 @pytest.mark.parametrize("site", ["", "ada.github.io", "javascript:alert(1)", True])

@@ -19,6 +19,7 @@ from raft_lab.raft.relatives.paxos import OwnTerms
 from raft_lab.sim.narration.narrator import narrate
 from raft_lab.sim.narration.wording import WORDS, Entries, Fact
 from raft_lab.sim.scenarios import relatives
+from relatives.stories import ben_loses_his_seat, half_proposed_again
 from sim.caption_claims import CLAIMS
 from sim.caption_reading import readings
 from sim.explanation_facts import Step, is_true, untold
@@ -129,11 +130,11 @@ def test_explanations_of_random_runs_are_true_and_complete(server, sizes):
 @cache
 def stories():
     """The steps of the stories that readers watch, with correct and wrong classes."""
-    plays = (relatives.stale_candidate, relatives.figure_8_of_three, relatives.half_proposed_again)
+    plays = (relatives.stale_candidate, relatives.figure_8_of_three, half_proposed_again)
     servers = (Paxos, PaxosShop, PrefersItsOwn, KeepsOldTerms, IgnoresTheVotes, DeletesTheRest)
     clusters = [play(server) for play in plays for server in servers]
     for server, elect, commit in [(Shop, 2, 2), (Shop, 2, 3), (Shop, 3, 1), (PaxosShop, 2, 2)]:
-        clusters.append(relatives.ben_loses_his_seat(with_quorums(server, elect=elect, commit=commit)))
+        clusters.append(ben_loses_his_seat(with_quorums(server, elect=elect, commit=commit)))
         clusters.append(search_pair(server, 4, elect, commit).counterexample.cluster())
     return [step for cluster in clusters for step in moves(cluster)]
 

@@ -11,6 +11,7 @@ from raft_lab.sim.invariants import Invariant, Scope
 from raft_lab.sim.invariants.promised import not_promised_by
 from raft_lab.sim.scenarios import Director, relatives
 from raft_lab.sim.violations import broken_by, broken_in, promised_by
+from relatives.stories import ben_loses_his_seat, half_proposed_again
 
 
 def names(invariants) -> set[str]:
@@ -93,9 +94,7 @@ def test_your_own_invariants_are_checked_whatever_the_class_promises():
 
 
 @pytest.mark.parametrize("server", [Paxos, PaxosShop])
-@pytest.mark.parametrize(
-    "story", [relatives.stale_candidate, relatives.figure_8_of_three, relatives.half_proposed_again]
-)
+@pytest.mark.parametrize("story", [relatives.stale_candidate, relatives.figure_8_of_three, half_proposed_again])
 def test_a_new_term_on_an_old_command_raises_no_alarm(story, server):
     cluster = story(server)
     assert not cluster.violations
@@ -130,7 +129,7 @@ class DeletesTheRest(Paxos):
 
 
 def test_a_follower_that_deletes_a_committed_command_is_caught_at_that_step():
-    _, first = relatives.half_proposed_again(DeletesTheRest).violations[0]
+    _, first = half_proposed_again(DeletesTheRest).violations[0]
     assert first.invariant == "Committed Commands Stay"
     assert "deleted entry 2" in first.reason
 
@@ -174,7 +173,7 @@ def test_an_old_leader_may_overwrite_a_spare_copy_of_a_committed_entry(server):
 @pytest.mark.parametrize("server", [Server, OwnTerms, Paxos])
 @pytest.mark.parametrize(("elect", "commit"), [(4, 1), (3, 2), (2, 3), (1, 4), (2, 2), (3, 1)])
 def test_only_unsafe_quorums_raise_an_alarm(server, elect, commit):
-    broken = reasons(relatives.ben_loses_his_seat(with_quorums(server, elect=elect, commit=commit)))
+    broken = reasons(ben_loses_his_seat(with_quorums(server, elect=elect, commit=commit)))
     can_have_two_leaders = server is Server and 2 * elect <= 4
     if elect + commit <= 4:
         assert {"A Quorum Has It", "A Quorum Has the Commands"} & set(broken)

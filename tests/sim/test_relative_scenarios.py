@@ -6,6 +6,7 @@ from raft_lab import Cluster, Shop, with_quorums, with_rules
 from raft_lab.sim.actions import Drop
 from raft_lab.sim.scenarios import relatives
 from raft_lab.sim.shop.paxos import PaxosShop
+from relatives.stories import ben_loses_his_seat, half_proposed_again
 from sim.summaries import commands, logs, proposed, roles
 
 BEN, CLEO = "buy 14 Ben", "buy 14 Cleo"
@@ -69,7 +70,7 @@ def test_in_figure_8_paxos_commits_that_order_and_keeps_it():
 
 @pytest.mark.parametrize(("server", "after_the_crash"), [(Shop, "11 11 -"), (PaxosShop, "31 31 333")])
 def test_an_order_survives_a_leader_that_proposes_only_half_of_the_log_again(server, after_the_crash):
-    cluster = relatives.half_proposed_again(server)
+    cluster = half_proposed_again(server)
     restarted, crashed, _ = named(cluster)
     assert (roles(restarted), logs(restarted), tickets(restarted)) == ("F1 F1 F0", "11 11 -", ["Ben"])
     assert (restarted["S2"].commit_index, restarted.messages) == (0, [])
@@ -100,27 +101,7 @@ def test_with_one_cut_link_raft_settles_on_the_server_that_reaches_both_others()
     ],
 )
 def test_two_customers_get_one_seat_only_with_unsafe_quorums(server, elect, commit, winners):
-    cluster = relatives.ben_loses_his_seat(with_quorums(server, elect=elect, commit=commit))
+    cluster = ben_loses_his_seat(with_quorums(server, elect=elect, commit=commit))
     assert (len(cluster.servers), tickets(cluster), set(proposed(cluster))) == (4, winners, {BEN, CLEO})
     assert cluster.messages == []
     assert cluster[cluster.leader].commit_index == cluster[cluster.leader].log.last_index
-
-
-@pytest.mark.parametrize(("servers", "elect", "commit"), [(4, 2, 2), (5, 2, 3), (5, 3, 2)])
-def test_the_quorums_of_ben_and_his_rival_are_no_larger_than_they_must_be(servers, elect, commit):
-    cluster = relatives.ben_loses_his_seat(with_quorums(Shop, elect=elect, commit=commit), servers)
-    rival = cluster.servers[-1]
-    victory = Cluster.at(next(step.world for step in cluster.history if step.world.servers[rival].is_leader))
-    assert [name for name in victory if commands(victory, name) == [BEN]] == list(cluster.servers[:commit])
-    assert [name for name in victory if victory[name].voted_for == rival] == list(cluster.servers[-elect:])
-
-
-def test_with_safe_quorums_the_rival_fails_once_and_s1_sells_to_both_in_turn():
-    cluster = relatives.ben_loses_his_seat(with_quorums(Shop, elect=3, commit=3))
-    assert (cluster.world.ghosts.leader_of, roles(cluster)) == ({1: "S1", 3: "S1"}, "L3 F3 F3 F3")
-    assert commands(cluster, "S4") == [BEN, CLEO]
-
-
-def test_a_raft_rival_that_followed_s1_in_their_common_term_leads_again_and_sells_the_seat():
-    cluster = relatives.ben_loses_his_seat(with_quorums(Shop, elect=2, commit=4))
-    assert (cluster.leader, proposed(cluster), tickets(cluster)) == ("S4", [CLEO, BEN, CLEO], ["Ben", "Cleo"])

@@ -44,7 +44,7 @@ def test_a_share_string_can_be_read_by_people():
     cluster.step(12)
     cluster.propose("set x 1", "S2")
     start, end = cluster.share().split(";end=")
-    assert start == "raft-lab:2;3;seed=4;timeout:S2;deliver:S2>S1;step:12;propose:S2:set+x+1"
+    assert start == "raft-lab:4;3;seed=4;timeout:S2;deliver:S2>S1;step:12;propose:S2:set+x+1"
     assert len(end) == 6
 
 
@@ -119,7 +119,7 @@ def test_every_cut_of_a_share_line_is_refused():
 
 
 def test_every_shortened_line_of_version_1_is_read_or_refused_and_never_fails_otherwise():
-    text = busy().share().split(";end=")[0].replace("raft-lab:2", "raft-lab:1")
+    text = busy().share().split(";end=")[0].replace("raft-lab:4", "raft-lab:1")
     read = 0
     for length in range(len(text)):
         try:

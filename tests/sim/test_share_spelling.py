@@ -114,7 +114,7 @@ SETTINGS = {
 @pytest.mark.parametrize("text", SETTINGS)
 def test_a_line_has_the_settings_that_are_not_the_usual_ones(text):
     cluster = SETTINGS[text]()
-    assert share.part(cluster.now) == f"raft-lab:2;{text}"
+    assert share.part(cluster.now) == f"raft-lab:4;{text}"
     again = Cluster.from_share(f"raft-lab:1;{text}")
     assert (again.world, again.schedule, again.origin) == (cluster.world, cluster.schedule, cluster.origin)
 
@@ -127,7 +127,7 @@ def test_rules_that_belong_to_a_class_are_not_settings():
     class Mine(with_rules(Server, "pre-vote")):
         pass
 
-    assert share.part(Cluster(1, server=Mine).now) == "raft-lab:2;1;seed=0;server=Mine"
+    assert share.part(Cluster(1, server=Mine).now) == "raft-lab:4;1;seed=0;server=Mine"
 
 
 @pytest.mark.parametrize(
@@ -184,7 +184,7 @@ def test_a_line_with_clients_notices_a_change_that_ends_in_the_same_terms_and_in
             Cluster.from_share(line.replace("x+1", f"x+{other}"))
     with pytest.raises(TraceError, match="lost or changed"):
         Cluster.from_share(line[:-1])
-    old = Cluster.from_share(line.replace("raft-lab:2", "raft-lab:1"))  # version 1 has no hash of the line
+    old = Cluster.from_share(line.replace("raft-lab:4", "raft-lab:1"))  # version 1 has no hash of the line
     assert (old.now.action, old.differs) == (Propose("S1", "set x 1"), "")
 
 
@@ -266,7 +266,7 @@ def test_a_link_can_say_how_to_show_the_run():
     text = links.write(Cluster(3).now, view=["puzzle=p", "claim=c", "printer=yes"])
     line, view = links.read(text, OF_LINKS)
     assert (line.partition(";end=")[0], view) == (
-        "raft-lab:2;3;seed=0",
+        "raft-lab:4;3;seed=0",
         {"puzzle": "p", "claim": "c", "printer": "yes"},
     )
 
@@ -276,8 +276,8 @@ def test_a_link_can_say_how_to_show_the_run():
     [
         ("play.html#raft-lab:1;3", True),
         ("play.html%23RAFT-LAB%3a1", True),
-        ("raft-lab:2;3;end=abcdef-1234", True),
-        ("raft-lab:2;3;end=abcdef", False),
+        ("raft-lab:4;3;end=abcdef-1234", True),
+        ("raft-lab:4;3;end=abcdef", False),
         (3, False),
     ],
 )
@@ -287,7 +287,7 @@ def test_a_link_is_known_by_its_address_or_its_checksum(text, is_link):
 
 def test_a_broken_link_is_called_a_link_and_keeps_its_reason():
     with pytest.raises(share.BadLink) as caught:
-        Cluster.from_share("play.html#raft-lab:2;3")
+        Cluster.from_share("play.html#raft-lab:4;3")
     assert caught.value.why == "it was cut short. Copy the whole link again"
 
 

@@ -226,13 +226,12 @@ def test_a_file_keeps_branches_names_violations_and_the_present_step(tmp_path):
     loaded = Cluster.load(tmp_path / "run.json")
     assert (outline(loaded), loaded.differs, loaded.clients, loaded.was_live) == (outline(cluster), "", None, False)
     assert "S2" in loaded.tape[broken.id].violations[0].servers
-    assert json.loads((tmp_path / "run.json").read_bytes())["version"] == 2
+    assert json.loads((tmp_path / "run.json").read_bytes())["version"] == 5
 
 
-def test_a_file_with_clients_has_version_3_and_brings_them_back(tmp_path):
+def test_a_file_with_clients_brings_them_back(tmp_path):
     Cluster(1).save(tmp_path / "run.json", with_clients=True)
     loaded = Cluster.load(tmp_path / "run.json")
-    assert json.loads((tmp_path / "run.json").read_bytes())["version"] == 3
     assert (loaded.clients is not None, loaded.was_live) == (True, True)
     loaded.clients.patience = Patience(7)
     other = copy.copy(loaded)

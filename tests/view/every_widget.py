@@ -27,8 +27,10 @@ from raft_lab.course.scenes.breaking import pictures
 from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
 from raft_lab.course.scenes.breaking.search_chart import chart
 from raft_lab.game.personal.puzzle import PersonalPuzzle
+from raft_lab.kv import KV, KVServer
 from raft_lab.view.assets import STATIC
 from raft_lab.view.pair import side_by_side
+from raft_lab.view.site import Site
 from raft_lab.view.widget import Picture, Widget
 
 
@@ -44,9 +46,8 @@ def widget_classes() -> set[type[Widget]]:
 def picture_scripts() -> set[str]:
     """Return the scripts that a `Picture` can have."""
     scripts = {
-        path.relative_to(folder).as_posix()
-        for folder in (STATIC,)
-        for path in folder.glob("pictures/**/*.js")
+        path.relative_to(STATIC).as_posix()
+        for path in STATIC.glob("pictures/**/*.js")
         if b"\nexport default" in path.read_bytes()
     }
     return scripts - {kind._esm.entry for kind in widget_classes()}
@@ -54,14 +55,14 @@ def picture_scripts() -> set[str]:
 
 def every_widget() -> list[Widget]:
     quiz_code = PuzzleCode(1, "quiz", "ada", "seal", content_of(PersonalPuzzle.read("old-leader||ticket:Ben:S2")))
-    _, store, shop_page = etcd.shop_page()
+    store = KV(Cluster(3, server=KVServer))
     widgets = [
         Cluster(3).lab(),
         side_by_side({"one": Cluster(3), "other": Cluster(3)}),
         FIGURE_8_RUN.play(),
         play(1),
         quiz_puzzle(code=str(quiz_code)),
-        ask("06-follower"),
+        ask("10-three"),
         design.rent_servers(),
         FuzzChart(),
         lease_picture(),
@@ -73,17 +74,14 @@ def every_widget() -> list[Widget]:
         rule_card(),
         rule("Joint consensus: each list"),
         chart(explore(Cluster(1), term=1)),
-        design.search_for_attacks(),
         two_majorities_picture(),
         compaction.ada_cuts_the_log(),
         membership.ada_adds_a_step(),
         clients.monday(),
         clients.a_reply_reaches_s1(),
-        shop_page,
-        etcd.the_demo_of_the_talk(),
+        Site(store),
         etcd.a_page_on_raft(),
         etcd.the_past_of(store),
-        etcd.follow_one_put(),
         etcd.the_last_rehearsal(),
         incident.checkout_hangs(),
         incident.the_mailer_reconnects(),
@@ -91,7 +89,7 @@ def every_widget() -> list[Widget]:
         kubernetes.three_pods_and_a_printer(),
         kubernetes.a_pause_uses_up_the_gap(),
         pictures.ravis_bugs(),
-        pictures.ravis_test(),
+        pictures.ravis_test("one vote per term", "durable vote", "current-term commit"),
         proof.nine_tricks(),
         proof.five_lines(),
         replication.why_no_leader_loses_the_order(),

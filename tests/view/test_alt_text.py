@@ -3,10 +3,7 @@
 import html
 import re
 
-import pytest
-
 from raft_lab import Cluster
-from raft_lab.course.scenes import kubernetes
 from raft_lab.kube.scenarios import three_pods
 
 
@@ -29,11 +26,3 @@ def test_pods_are_described_in_words_and_not_in_rows_of_signs():
     for alt in (alt_in(electors._repr_mimebundle_()), alt_in(preview)):
         assert "working:" in alt
         assert "|" not in alt
-
-
-@pytest.mark.slow
-def test_the_text_of_a_question_about_pods_leaves_out_how_the_run_ends():
-    lab = kubernetes.the_leader_freezes()
-    preview, _ = lab._repr_mimebundle_()
-    assert alt_in(preview).endswith(lab.question["text"])
-    assert "working:" not in alt_in(preview)

@@ -13,7 +13,6 @@ from browser.key_steps import press_next
 from raft_lab import ActionRefused, Cluster, Server
 from raft_lab.course import question
 from raft_lab.course.claims import CLAIMS
-from raft_lab.course.scenes import clients
 from raft_lab.sim import scenarios
 from raft_lab.view.lab.ask import COMMIT, OVERWRITTEN, WINNER
 from raft_lab.view.lab.session import LabSession
@@ -151,7 +150,7 @@ def test_a_reader_can_ask_for_the_controls_and_none_of_them_invites_to_skip_the_
 @pytest.mark.parametrize("is_example", [False, True], ids=["decisive run", "example"])
 def test_a_remote_goes_by_key_steps_to_the_answer_and_back(lab: LabPage, is_example: bool) -> None:
     if is_example:
-        asking = Asking(lab, clients.ada_adds_a_check().cluster, question("05-confirm"), show="ring")
+        asking = Asking(lab, CLAIMS["09-again"].begin(), question("09-again"), show="ring")
     else:
         asking = about_ben(lab, show="ring")
     lab.button("Full screen").click()

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from kube.writes import interleaved
 from raft_lab import Cluster
 from raft_lab.kube import scenarios
 from raft_lab.kube.pods.electors import Electors
@@ -419,7 +420,7 @@ def test_own_lease_settings_keep_the_fence() -> None:
 
     guarded = shown.lab.electors.guarded
     assert guarded.rejected
-    assert not guarded.interleaved
+    assert not interleaved(guarded)
     assert shown.lab._whole()["code"].endswith('fencing="resourceVersion")')
 
 

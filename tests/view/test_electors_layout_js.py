@@ -6,7 +6,6 @@ import pytest
 
 from browser.driver import expect
 from browser.moments import THEMES
-from raft_lab.course.scenes import kubernetes
 from raft_lab.kube.api.requests import Patch
 from raft_lab.kube.pods.electors import Electors
 from repetitions import pairs
@@ -100,16 +99,6 @@ def test_a_narrow_picture_is_seen_at_once_in_a_higher_window(lab: LabPage) -> No
     """JupyterLab leaves 680 of 800 pixels for a notebook."""
     Picture(lab, paused()[0], width=850)
     assert lab.page.locator(".rl-electors").bounding_box()["height"] < 680
-
-
-def test_a_refusal_below_the_challenge_fits_a_laptop_and_moves_no_button(lab: LabPage) -> None:
-    lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
-    shown = Shown(lab.page, kubernetes.friday())
-    place = lab.button("Next leader").bounding_box()
-    shown.click(lab.button("Next leader"))
-    assert "pod-a still leads" in lab.text(".rl-alert")
-    assert fit_problems(shown.root) == []
-    assert lab.button("Next leader").bounding_box() == place
 
 
 def test_wires_clicks_and_the_remote_work_in_full_screen(lab_apart: LabPage) -> None:

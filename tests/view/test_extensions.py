@@ -10,10 +10,9 @@ import plotly.graph_objects as go
 import plotly.io
 import pytest
 
-from raft_lab import Cluster, RaftLabError
-from raft_lab.course import elections_by_spread
+from raft_lab import Cluster, RaftLabError, Timing
+from raft_lab.course import sweep
 from raft_lab.view import extensions
-from raft_lab.view.charts import commit_latency
 from raft_lab.view.extensions import copy_extensions
 
 NAMES = [
@@ -89,7 +88,7 @@ def test_every_chart_has_a_text_for_pages_that_cannot_draw_it(monkeypatch: pytes
     monkeypatch.setattr(plotly.io.renderers, "default", "plotly_mimetype")
     cluster = Cluster(3)
 
-    for chart in (cluster.timeline(), commit_latency(cluster), elections_by_spread([150], trials=1).figure):
+    for chart in (cluster.timeline(), sweep({"usual": Timing()}, trials=1).figure):
         shown = chart._repr_mimebundle_()
         assert isinstance(chart, go.Figure)
         assert shown.keys() == {"application/vnd.plotly.v1+json", "text/html", "text/plain"}

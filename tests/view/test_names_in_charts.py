@@ -5,7 +5,7 @@ from html import unescape
 import pytest
 
 from raft_lab import Cluster, Electors, KVServer, styled
-from raft_lab.view.charts import bars, commit_latency, timeline
+from raft_lab.view.charts import bars, timeline
 
 px = pytest.importorskip("plotly.express")
 pytestmark = pytest.mark.slow
@@ -30,11 +30,6 @@ def test_the_servers_of_a_timeline(restyle):
     figure = restyle(timeline(run()))
     assert_is_text([name for trace in figure.data for name in trace.y], NAMES)
     assert_is_text(figure.layout.yaxis.categoryarray, NAMES)
-
-
-def test_a_command_in_a_hover_text():
-    [(_, command)] = commit_latency(run()).data[0].customdata
-    assert_is_text([command], [f"set x {''.join(NAMES)}"])
 
 
 def test_the_groups_places_and_titles_of_bars():

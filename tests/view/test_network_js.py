@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from raft_lab.course.claims import CLAIMS
-from raft_lab.course.scenes import incident
+from raft_lab.sim import scenarios
 from view.lab_page import LabPage, Recorded
 
 pytestmark = pytest.mark.browser
@@ -24,7 +24,12 @@ def test_there_are_no_islands_if_a_partition_mixes_the_cities(lab: LabPage) -> N
 
 
 def test_a_partial_partition_shows_its_broken_links_and_the_ways_around_them(lab: LabPage) -> None:
-    lab.show(Recorded(incident.leader_reaches_one()))
+    cluster = scenarios.led(5)
+    cluster.crash("S5")
+    for server in ("S3", "S4"):
+        cluster.cut("S1", server)
+        cluster.cut(server, "S1")
+    lab.show(Recorded(cluster))
 
     def links(selector: str) -> set[str]:
         return set(lab.page.locator(selector).evaluate_all("links => links.map((link) => link.dataset.link)"))

@@ -56,33 +56,9 @@ def test_a_story_has_one_caption_for_each_press(stopped_page, scene):
     assert {stay.text for stay in timed.stays() if stay.ms} <= {move["watch"] for move in timed.widget.moves}
 
 
-def test_the_frozen_leader_is_told_cause_by_cause_and_the_mark_comes_last(stopped_page):
-    timed = Timed(stopped_page, kubernetes.the_leader_freezes())
-    expect(timed.root.get_by_role("group", name="pod-a", exact=True)).to_contain_text("paused")
-    expect(timed.root.locator(".re-record")).to_contain_text("pod-c")
-    timed.click(timed.root.get_by_role("radio").first)
-    timed.click(button(timed, "Find out"))
-    expect(timed.root.locator(".rl-ask-verdict")).to_be_empty()
-
-    assert headlines_until_the_end(timed) == [
-        "pod-a wakes up, and sells seat 14 again.",
-        "pod-a has read pod-c’s name, but keeps printing.",
-        "10 seats are sold twice.",
-    ]
-    expect(timed.root.locator(".rl-ask-verdict")).to_contain_text("Not quite.")
-    assert timed.too_fast() == []
-
-
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(
-    ("scene", "start"),
-    [
-        (etcd.the_last_rehearsal, "Show the answer"),
-        (tour.get_then_put, "Show the answer"),
-        (incident.the_mailer_reconnects, "Find out"),
-        (etcd.follow_one_put, "Find out"),
-        (kubernetes.the_same_pause_with_a_fence, "Find out"),
-    ],
+    ("scene", "start"), [(etcd.the_last_rehearsal, "Show the answer"), (incident.the_mailer_reconnects, "Find out")]
 )
 def test_an_answer_has_a_few_key_steps_and_the_reader_can_go_back(stopped_page, scene, start):
     timed = Timed(stopped_page, scene())

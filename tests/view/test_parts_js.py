@@ -117,7 +117,7 @@ def test_parts_have_names() -> None:
 @pytest.mark.parametrize(("show", "height"), [("ring", 480), (None, 720)])
 def test_a_lab_of_five_servers_is_no_higher_with_a_question(lab: LabPage, show: str | None, height: int) -> None:
     cluster = scenarios.led()
-    for options in ({}, {"ask": asked(cluster, question("02-first"))}):
+    for options in ({}, {"ask": asked(cluster, question("01-stopwatches"))}):
         lab.show(Recorded(cluster), width=1100, options={"show": chosen_parts(show), **options})
         assert lab.page.locator(".raft-lab").last.bounding_box()["height"] <= height
 
@@ -147,7 +147,7 @@ def test_a_goal_says_in_the_lab_how_much_of_it_is_done(lab: LabPage) -> None:
 def test_no_words_overlap(lab: LabPage, width: int, theme: str) -> None:
     cluster = scenarios.led()
     for show in ("ring", None, "everything"):
-        options = {"show": chosen_parts(show), "ask": asked(cluster, question("02-first"))}
+        options = {"show": chosen_parts(show), "ask": asked(cluster, question("01-stopwatches"))}
         lab.show(Recorded(cluster), width=width, css=theme, options=json.loads(json.dumps(options)))
         lab.page.evaluate("views.slice(0, -1).forEach((view) => view.el.remove())")
         assert lab.page.evaluate(OVERLAPS) == [], show

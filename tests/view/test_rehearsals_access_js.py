@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from browser.driver import expect
-from raft_lab.course.scenes import etcd, incident, kubernetes, tour
+from raft_lab.course.scenes import etcd, incident, tour
 from raft_lab.view.elections.widget import ElectorsLab
 from raft_lab.view.widget import Picture
 from view.lab_page import DARK, LIGHT, LabPage
@@ -63,38 +63,6 @@ def test_the_keyboard_freezes_a_pod_and_axe_finds_nothing_on_the_way(lab: LabPag
         expect(lab.page.locator("[data-moving]")).to_have_count(0)
         assert problems(lab, ".raft-lab") == []
     expect(lab.page.locator(".rl-headline")).to_have_text("Two tickets. One seat.")
-
-
-@pytest.mark.nightly  # only earlier editions of lesson 06 have this picture
-@in_both_themes
-def test_the_keyboard_follows_a_put_and_axe_finds_nothing_on_the_way(lab: LabPage, css: str) -> None:
-    rehearsals = etcd.two_rehearsals()
-    show(lab, rehearsals, css)
-    assert problems(lab, ".raft-lab") == []
-
-    lab.page.keyboard.press("Tab")
-    lab.page.keyboard.press("Space")
-    press_with_the_keyboard(lab, "Controls", *["Step"] * (len(rehearsals.frames) - 1))
-    expect(lab.page.locator(".rl-ask-verdict")).to_contain_text("Not quite.")
-    assert problems(lab, ".raft-lab") == []
-
-
-@pytest.mark.sample(1)
-@in_both_themes
-@pytest.mark.parametrize("scene", [kubernetes.the_leader_freezes, kubernetes.the_same_pause_with_a_fence])
-def test_axe_finds_nothing_before_and_after_a_question_about_the_printer(lab: LabPage, scene, css: str) -> None:
-    show(lab, scene(), css)
-    assert problems(lab, ".rl-electors") == []
-
-    lab.page.keyboard.press("Tab")
-    lab.page.keyboard.press("Space")
-    press_with_the_keyboard(lab, "Find out")
-    expect(lab.button("Next")).to_be_focused()
-    assert problems(lab, ".rl-electors") == []
-    press_with_the_keyboard(lab, "Skip to the end")
-    expect(lab.button("Watch again")).to_be_visible(timeout=60_000)
-    expect(lab.page.locator(".rl-headline")).to_contain_text("sold twice.")
-    assert problems(lab, ".rl-electors") == []
 
 
 @in_both_themes

@@ -9,7 +9,7 @@ from raft_lab import Cluster, examine, play
 from raft_lab.course import practice
 from raft_lab.course.examining.examination import picture_for
 from raft_lab.course.quorum_grid import quorum_grid
-from raft_lab.course.scenes import clients, etcd, incident, kubernetes, replication, tour
+from raft_lab.course.scenes import clients, incident, kubernetes, replication, tour
 from raft_lab.view.pair import side_by_side
 from raft_lab.view.widget import Widget
 from view.gallery import Shown
@@ -70,13 +70,9 @@ def projector(blank_page: Page) -> Iterator[Page]:
         (tour.two_majorities, "S3 would have to vote twice."),
         (tour.memory_and_disk, "the same seats as the whole log"),
         (tour.the_same_crash_twice, "Two tickets. One seat."),
-        (tour.get_then_put, "Two tickets. One seat."),
-        (tour.one_transaction, "These workers never sell the seat twice."),
-        (tour.three_pods, "Its lease starts over."),
         (kubernetes.the_leader_is_cut_off, "2 + 10 is less than 15."),
         (kubernetes.a_pause_uses_up_the_gap, "a pause that is too long."),
         (replication.why_one_comparison_is_enough, "identical up to entry 3."),
-        (tour.a_frozen_pod, "is sold twice."),
         (lambda: play(3), "no customer is cheated."),
     ],
 )
@@ -100,11 +96,10 @@ def test_each_press_tells_something_new_and_can_be_taken_back(projector: Page, s
         lambda: practice(seed=1),
         lambda: picture_for(examine("5 6 7 / 5 8 / 5 8")),
         clients.a_reply_reaches_s1,
-        etcd.follow_one_put,
         incident.checkout_hangs,
         incident.the_mailer_reconnects,
         kubernetes.the_demo_of_the_talk,
-        kubernetes.the_leader_freezes,
+        kubernetes.three_pods_and_a_printer,
         lambda: play(16),
         play,
     ],
@@ -116,7 +111,7 @@ def test_the_remote_leaves_a_widget_at_both_ends(projector: Page, scene) -> None
 
 
 @pytest.mark.sample(1)
-@pytest.mark.parametrize("scene", [tour.three_pods, lambda: play(3)])
+@pytest.mark.parametrize("scene", [kubernetes.three_pods_and_a_printer, lambda: play(3)])
 def test_presses_wait_for_a_slow_kernel(projector: Page, scene) -> None:
     talk = Talk(projector, scene())
     assert not any(talk.leaves_with(key) for key in ("PageDown", "PageDown", "PageUp", "PageDown"))

@@ -8,7 +8,7 @@ import pytest
 
 from browser.driver import expect
 from raft_lab import Cluster, Server, Shop, explore, fuzz, without
-from raft_lab.course.scenes import breaking, design
+from raft_lab.course.scenes import breaking
 from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
 from view.gallery import Shown
 
@@ -93,10 +93,3 @@ def test_blaming_a_step_tells_on_which_side_the_bug_is(blank_page: Any) -> None:
     expect(blame(3)).to_contain_text("Nothing has gone wrong yet.")
     expect(blame(4)).to_contain_text("Delete only at a conflict")
     expect(page.locator(".rl-caption-reason")).to_have_text("S2 has received a message from S1 with entry 2.")
-
-
-def test_only_the_search_that_refutes_its_claim_marks_a_pile(blank_page: Any) -> None:
-    page = Shown(blank_page, design.search_for_attacks()).page
-
-    expect(page.locator(".rf-attack")).to_have_count(2)
-    expect(page.locator(".rf-attack:has([data-ending=found])")).to_contain_text("Refuted after")

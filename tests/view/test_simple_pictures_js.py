@@ -38,19 +38,6 @@ def test_a_picture_sends_only_its_data_to_the_browser() -> None:
     assert not hasattr(picture, "solution")
 
 
-def test_a_wrong_guess_cannot_be_turned_into_a_right_one(laptop: Page) -> None:
-    rehearsals = etcd.two_rehearsals()
-    root = Shown(laptop, rehearsals).root
-    root.get_by_role("radio", name="In neither").check()
-    root.get_by_role("button", name="Controls").click()
-    for _ in rehearsals.frames[1:]:
-        root.get_by_role("button", name="Step").click()
-        root.get_by_role("radio", name="Only in B").click(force=True)
-
-    expect(root.locator(".rl-ask-verdict")).to_contain_text("Not quite.")
-    expect(root.get_by_role("radio", name="In neither")).to_be_checked()
-
-
 def test_the_longest_log_fits_a_laptop_together_with_its_marked_question(laptop: Page) -> None:
     root = Shown(laptop, incident.every_write_fails()).root
 
@@ -63,11 +50,7 @@ def test_the_longest_log_fits_a_laptop_together_with_its_marked_question(laptop:
 @pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("scene", "ending"),
-    [
-        (etcd.the_last_rehearsal, "Two tickets. One seat."),
-        (etcd.follow_one_put, "and answers Ben."),
-        (incident.the_mailer_reconnects, "All four new customers"),
-    ],
+    [(etcd.the_last_rehearsal, "Two tickets. One seat."), (incident.the_mailer_reconnects, "All four new customers")],
 )
 def test_a_remote_steps_to_the_end_and_back(laptop: Page, scene, ending: str) -> None:
     root = in_full_screen(laptop, scene()).root

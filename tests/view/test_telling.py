@@ -4,7 +4,7 @@ import pytest
 
 from raft_lab import Cluster, Server, explore, without
 from raft_lab.course import FIGURE_8_RUN
-from raft_lab.course.scenes import clients, membership, replication
+from raft_lab.course.scenes import clients, replication
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.view.lab.session import LabSession
@@ -89,10 +89,3 @@ def test_later_commands_do_not_push_out_the_cause_of_a_disaster():
 
     assert told == causes
     assert rest["after"] == cluster.now.id
-
-
-def test_the_question_about_a_partition_is_asked_during_that_partition():
-    cluster = membership.ada_tries_both_lists().cluster
-
-    assert {("S1", "S2"), ("S1", "S3")} <= cluster.world.cuts
-    assert cluster["S1"].configuration.is_joint

@@ -44,8 +44,7 @@ def test_the_copy_for_the_full_notebook_has_no_dead_link(live_site):
 )
 def test_a_link_to_something_that_the_site_lacks_is_not_dead(tmp_path, monkeypatch, link, repository, expected):
     (tmp_path / "_lessons/manual").mkdir(parents=True)
-    for page in ("manual/README.md", "write-your-own-raft.md", "your-own-raft.md"):
-        (tmp_path / "_lessons" / page).write_text(link)
+    (tmp_path / "_lessons/manual/README.md").write_text(link)
     monkeypatch.setattr(lessons_folder, "PACKAGE", tmp_path)
     (tmp_path / "files").mkdir()
 
@@ -91,15 +90,6 @@ def test_only_a_table_with_sentences_is_rearranged_on_phones():
     assert "wordy" not in ManualProse({}).to_html(table.format("12"))
     wordy = ManualProse({}).to_html(table.format("many words " * 10))
     assert re.findall('(?:class|data-column)="(.*?)"', wordy) == ["table", "wordy", "name", "meaning"]
-
-
-def test_old_addresses_lead_to_their_topics(open_page, server):
-    page = open_page("manual.html#install-raft_lab")
-    expect(page).to_have_url(f"{server.address}manual-installing.html")
-    page.goto(f"{server.address}teach.html#grade-homework")
-    expect(page).to_have_url(f"{server.address}manual-grading.html")
-    page.goto(f"{server.address}your-own-raft.html")
-    expect(page.get_by_role("link", name="in the manual")).to_have_attribute("href", "manual-your-own-raft.html")
 
 
 def test_the_keyboard_alone_searches_and_only_then_is_the_index_loaded(open_page, server):

@@ -5,7 +5,7 @@ import pytest
 from compatibility.test_old_links import OLD_LINKS
 from raft_lab import Cluster, TraceError
 from raft_lab.course import TWO_LEADERS
-from raft_lab.course.claims import CLAIMS, review
+from raft_lab.course.claims import CLAIMS, CLAIMS_OF_SAVED_LINKS, review
 from raft_lab.sim.saved import links
 from raft_lab.sim.scenarios import Director
 from raft_lab.tools.website.content.playground import OFFERED
@@ -68,6 +68,22 @@ def test_a_primary_and_its_backup_get_no_switches_for_rules_that_they_do_not_hav
     assert open_link(OLD_LINKS["a primary and its backup"]["link"]).options["rules"] == ""
 
 
+@pytest.mark.parametrize("name", CLAIMS_OF_SAVED_LINKS)
+def test_a_claim_that_only_links_name_opens_with_its_quotation(name):
+    quotation, claim = CLAIMS_OF_SAVED_LINKS[name]
+    lab = open_link(links.write(claim.begin().now, view=[f"claim={name}"]))
+    assert (lab.title, lab.progress["summary"]) == (quotation, "Not refuted so far.")
+
+
+def test_a_link_can_refute_the_claim_about_the_alarm():
+    _, claim = CLAIMS_OF_SAVED_LINKS["09-health"]
+    cluster = claim.begin()
+    cluster.timeout("S2")
+    cluster.deliver("S2", "S3")
+    cluster.order("Ben", server="S1")
+    assert open_link(links.write(cluster.now, view=["claim=09-health"])).progress["summary"] == "Refuted at step 3."
+
+
 def test_a_claim_opens_with_its_verdict():
     lab = open_link(OLD_LINKS["a claim"]["link"])
     assert (lab.title, lab.progress["summary"]) == ("“Each follower has every confirmed sale.”", "Refuted at step 2.")
@@ -92,7 +108,7 @@ def test_pods_open_with_their_printer_and_have_the_same_link_again():
 )
 def test_a_link_cannot_invent_a_task_or_its_beginning(view, why):
     with pytest.raises(TraceError, match=f"this link cannot be opened: {why}"):
-        open_link(links.write(CLAIMS["09-shown"].begin().now, view=[view]))
+        open_link(links.write(CLAIMS["09-backup"].begin().now, view=[view]))
 
 
 def test_a_run_that_ends_differently_today_says_so():

@@ -35,8 +35,6 @@ _NO_BEHAVIOUR = frozenset({
 _USED_OUTSIDE_HANDLERS = frozenset({"step", "initial", "crashed", "timers", "apply", "configuration", "compact_above"})
 """The simulator and the checks use these themselves, where nothing notes it."""
 
-_is_allowed = True
-
 
 class Baseline:
     """Takes the steps of a changed class, and tells which ones are Raft's. Make one with `of`.
@@ -62,7 +60,7 @@ class Baseline:
         """
         traits = ServerTraits(server)
         runs_elsewhere = traits.is_page or traits.is_sandboxed or traits.program is not None
-        if not _is_allowed or runs_elsewhere or traits.is_relative:
+        if runs_elsewhere or traits.is_relative:
             return None
         if tuple(promised_by(server)) != RAFT_INVARIANTS:  # Raft need not keep other promises
             return None

@@ -1,4 +1,4 @@
-"""Find a reader's work among the originals. Up to version 1.2 we opened those, and plain `jupyter lab` still does."""
+"""Find a reader's work among the original lessons, which plain `jupyter lab` opens in place of the copies."""
 
 from collections.abc import Iterator
 from pathlib import Path

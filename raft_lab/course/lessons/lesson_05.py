@@ -3,7 +3,6 @@
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 from raft_lab import (
     AppendEntries,
@@ -32,9 +31,6 @@ from raft_lab.sim.scenarios.elections import led
 from raft_lab.sim.shop.harms import told_free
 from raft_lab.sim.shop.server import as_shop
 from raft_lab.sim.traits import ServerTraits
-
-if TYPE_CHECKING:
-    pass
 
 LESSON = Lesson("05-client-access")
 
@@ -196,6 +192,3 @@ ANSWER_READS = LessonExercise(
     source="section 6.4 of the dissertation",
 )
 LESSON.exercise("answer-reads", "When a read may be answered", ANSWER_READS, cell="l5-build-answer", defines="Mine")
-
-
-# --- What a read costs ---

@@ -7,6 +7,4 @@
 A scene sets the stage, so that its cell gives no answer away and needs no earlier cell. Each call begins afresh. Most
 scenes return a `Lab`, whose attribute `cluster` lets you continue in code. To read how a scene is made, put `??` after
 its name.
-
-Students keep their notebooks, so a scene keeps its name. If no lesson shows it any more, it moves to `earlier/scenes/`.
 """

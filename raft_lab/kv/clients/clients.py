@@ -234,6 +234,15 @@ class Clients(Replaying):
             due_us, action = turn
             self.cluster._do(action, timed=True, now_us=max(due_us, self.now_us))
 
+    def next_process(self) -> Process | None:
+        """Return the process that is due first, or None if no process will act by itself."""
+        self._catch_up_or_refuse()
+        first = self._first_due()
+        if first is None:
+            return None
+        process, _ = first
+        return process
+
     def advance(self, process: Process) -> None:
         """Let a process take its next turn now, even if it is not due yet. No time passes.
 

@@ -136,7 +136,6 @@ class Process(FoundInCopies):
         self.woken_at: Step | None = None
         self._queue_name: str | bytes | None = None  # the lock or the election that the program wants, if any
         self._renewed_lease: int | None = None  # the id of the lease that the program keeps alive, if any
-        self._pause_us = 0  # the length of its last pause, for `wakes_by`
 
     @property
     def name(self) -> str:
@@ -152,7 +151,6 @@ class Process(FoundInCopies):
 
     def sleep(self, us: int, now_us: int) -> None:
         """Pause the program for `us` microseconds, counted from `now_us`."""
-        self._pause_us = us
         self.wakes_us = now_us + us
 
     def wakes(self, us: int | None) -> None:

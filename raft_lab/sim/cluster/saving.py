@@ -121,7 +121,7 @@ class Saving(Clock, TimeTravel):
 
     @contextlib.contextmanager
     def _as_in_1_7(self) -> Iterator[None]:
-        """Let the steps within this block use the methods of version 1.7; see earlier/engine.py."""
+        """Let the steps within this block use the methods of version 1.7; see sim/saved/engine_of_1_7.py."""
         self._acts_as_in_1_7 = True
         try:
             yield
@@ -201,9 +201,9 @@ class Saving(Clock, TimeTravel):
             >>> cluster = Cluster(3)
             >>> _ = cluster.crash("S1")
             >>> cluster.share()
-            'raft-lab:2;3;seed=0;crash:S1;end=d17bd1'
+            'raft-lab:4;3;seed=0;crash:S1;end=d17bd1'
             >>> cluster.share(site="https://ada.github.io/course")
-            'https://ada.github.io/course/play.html#raft-lab:2;3;seed=0;crash:S1;end=2b8e7a-ce55'
+            'https://ada.github.io/course/play.html#raft-lab:4;3;seed=0;crash:S1;end=2b8e7a-ce55'
         """
         with self.lock:
             last = self.now

@@ -1,4 +1,4 @@
-"""The methods of raft_lab 1.7 that behave differently today.
+"""The methods that share lines from raft_lab 1.7 need, because today's methods behave differently.
 
 A share line contains only actions. If it does not end as its hash says, `Cluster` repeats it with these methods.
 """

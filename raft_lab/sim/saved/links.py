@@ -1,6 +1,6 @@
 """Links: a share line behind the address of a site's playground.
 
-    https://ada.github.io/course/play.html#raft-lab:2;3;seed=4;timeout:S2;deliver:S2/S1;step:12;end=5f1c9a-07d2
+    https://ada.github.io/course/play.html#raft-lab:4;3;seed=4;timeout:S2;deliver:S2/S1;step:12;end=5f1c9a-07d2
 
 Browsers, chat programs and e-mail change or stop at some characters of a line, so a link spells those differently. It
 has no percent sign, so any that arrives was added on the way. The four characters at its end are a checksum.

@@ -1,6 +1,6 @@
 """Share lines: a run as one line of text that people can paste.
 
-    raft-lab:2;5;seed=7;step:23;crash:S1;step:40;propose:S3:set+x+1;deliver:S3>S2;end=5f1c9a
+    raft-lab:4;5;seed=7;step:23;crash:S1;step:40;propose:S3:set+x+1;deliver:S3>S2;end=5f1c9a
 
 `;` separates the parts: the version, the cluster's settings (share_settings.py), the actions (action_text.py), and the
 end. `step:23` stands for 23 steps that the clock chooses. `end` is a hash of the final state, which shows if the
@@ -8,7 +8,7 @@ handlers have changed. In lines with clients, a hash of the line follows it.
 
 A line of version 2 must end with `end`, so it is refused if it was cut short. In version 1, `end` is optional: use that
 version to write a line by hand. Versions 3 and 4 have the same form as version 2. They say which rules etcd's store
-follows (versions.py).
+follows (sim/earlier_rules.py).
 
 A "way" is a line without the settings. Students hand in ways as answers to puzzles.
 """
@@ -24,7 +24,7 @@ from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server
 from raft_lab.sim.actions import Instruct
 from raft_lab.sim.behaviour import behaviour_name
-from raft_lab.sim.earlier_rules import Edition
+from raft_lab.sim.earlier_rules import Edition, edition_in, edition_of
 from raft_lab.sim.saved.action_text import FindAction, action_text, read_action
 from raft_lab.sim.saved.final_state import hashed_forms, to_hash
 from raft_lab.sim.saved.limits import OF_LINES, Limits
@@ -34,14 +34,13 @@ from raft_lab.sim.saved.prepared_start import PreparedStart
 from raft_lab.sim.saved.server_classes import ServerClasses, server_classes_in
 from raft_lab.sim.saved.share_settings import escape, is_new_cluster, read_start, write_start
 from raft_lab.sim.saved.values import Unsavable
-from raft_lab.sim.saved.versions import edition_in, edition_needed
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 
 BY_HAND = 1  # the versions
-VERSION = 2  # that of most lines, and of all ways
+WAY_VERSION = 2
 LATEST_VERSION = 4
-VERSIONS = {Edition.V1_0: VERSION, Edition.V1_6: 3, Edition.V1_8: LATEST_VERSION}  # those that are written
+VERSIONS = {Edition.V1_0: 2, Edition.V1_6: 3, Edition.V1_8: LATEST_VERSION}
 OF_WAYS = replace(OF_LINES, max_steps=100_000)  # fewer, because the grader repeats every way that students hand in
 
 _RUN = "raft-lab"  # how the line of a whole run begins
@@ -101,7 +100,7 @@ def write(now: Step, with_clients: bool = False) -> str:
 
 def write_way(now: Step) -> str:
     """Return the line for the steps up to `now`, without the settings. If it is too long, raise a `TraceError`."""
-    return _join([f"{_WAY}:{VERSION}", *write_moves(now), f"end={_hash(to_hash(now.world))}"])
+    return _join([f"{_WAY}:{WAY_VERSION}", *write_moves(now), f"end={_hash(to_hash(now.world))}"])
 
 
 def part(step: Step) -> str | None:
@@ -130,7 +129,7 @@ def beginning(start: Step) -> str:
     """Return the version and the settings of a line that begins at this step, or raise a `TraceError`."""
     if start.deleted_before:
         raise TraceError("the beginning of this run was deleted, and a line would hide that: save it as a file")
-    version = VERSIONS[edition_needed(start)]
+    version = VERSIONS[edition_of(start.world.behaviour)]
     return ";".join([f"{_RUN}:{version}", *write_start(start)])
 
 
@@ -196,7 +195,7 @@ def read(text: str, known: ServerClasses, limits: Limits) -> tuple[dict[str, Any
 def read_way(text: str) -> tuple[list[Part], str]:
     """Return the moves and the hash of the final state from a line of `write_way`, or raise a `TraceError`."""
     with explained(text):
-        _, parts, end = _split(text, _WAY, VERSION)
+        _, parts, end = _split(text, _WAY, WAY_VERSION)
         return _read_moves(parts, {"Server": Server}, OF_WAYS), end
 
 

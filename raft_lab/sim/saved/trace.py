@@ -5,8 +5,8 @@ handler has changed. Version 3 adds what users asked of pods and other clients. 
 are repeated with today's handlers. If these act differently from the ones of that time, the run opens as far as it can
 be repeated, and `Cluster.differs` says so.
 
-Versions 4 and 5 say which rules etcd's store follows (versions.py). Their key `with_clients` says whether they have
-clients.
+Versions 4 and 5 say which rules etcd's store follows (sim/earlier_rules.py). Their key `with_clients` says whether
+they have clients.
 """
 
 import contextlib
@@ -26,7 +26,7 @@ from raft_lab.base.values import Value
 from raft_lab.raft import Server
 from raft_lab.sim.actions import Instruct, Swap
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
-from raft_lab.sim.earlier_rules import Edition, with_edition
+from raft_lab.sim.earlier_rules import Edition, edition_in, edition_of, with_edition
 from raft_lab.sim.fitting import why_unfit
 from raft_lab.sim.saved.action_text import BY_VERB, FindAction, action_text, read_action
 from raft_lab.sim.saved.final_state import hashed_forms, to_hash
@@ -34,7 +34,6 @@ from raft_lab.sim.saved.own_values import run_fingerprint
 from raft_lab.sim.saved.recorded import Writer, pack
 from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_classes_in, server_named
 from raft_lab.sim.saved.values import decode, encode
-from raft_lab.sim.saved.versions import edition_in, edition_needed
 from raft_lab.sim.saved.violations import encode_violations
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.switches.switching import switched
@@ -44,7 +43,7 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 FORMAT = "raft_lab trace"
-WITHOUT_CLIENTS = 2  # the versions that are written
+WITHOUT_CLIENTS = 2  # the versions of the first edition
 WITH_CLIENTS = 3
 LATEST_VERSION = 5
 _LATER_VERSIONS = {Edition.V1_6: 4, Edition.V1_8: LATEST_VERSION}
@@ -119,7 +118,7 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
 
 
 def _version_fields(start: Step, with_clients: bool) -> dict[str, Any]:
-    if version := _LATER_VERSIONS.get(edition_needed(start)):
+    if version := _LATER_VERSIONS.get(edition_of(start.world.behaviour)):
         return {"version": version, "with_clients": with_clients}
     return {"version": WITH_CLIENTS if with_clients else WITHOUT_CLIENTS}
 

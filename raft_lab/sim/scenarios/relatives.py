@@ -114,14 +114,6 @@ def one_cut_link(server: type[Server] = Shop, *, orders: int = 20, seed: int = 1
     return _named(director, "The customers have stopped ordering")
 
 
-def _sell_to_ben(director: Director, copies: int) -> None:
-    """Let Ben order from S1, and let only the first servers store his order."""
-    director.order("Ben", 14, "S1")
-    for follower in director.cluster.servers[1:copies]:
-        director.ask("S1", follower, "AppendEntries")
-    director.lose_all()
-
-
 def _all_follow_s1(servers: int, server: type[Server]) -> Director:
     """Return a director of servers that have elected S1, and know that its no-op is committed."""
     return Director(led_by_s1(servers, server)).heartbeat("S1")

@@ -299,6 +299,15 @@ class Live:
         """
         return self._thread.call(coroutine)
 
+    def forget(self, look: Observer) -> None:
+        """Stop calling a function after changes. You may do this more than once, or after `close`.
+
+        Args:
+            look: a function that was given to `follow`.
+        """
+        with contextlib.suppress(RuntimeError):  # the loop is closed already
+            self.loop.call_soon_threadsafe(self._observers.pop, look, None)
+
     # --- Only for the live loop ---
 
     async def ask(self, program: Program, member: str | None = None, client: str = "") -> Any:

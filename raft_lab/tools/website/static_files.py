@@ -47,12 +47,7 @@ def _without_parts_for_notebooks(module: str) -> str:
 
 def widget_entries() -> list[str]:
     """Return the entry of each widget that a reader's code may show, such as "lab/lab.js"."""
-    return sorted(
-        path.relative_to(folder).as_posix()
-        for folder in (STATIC,)
-        for path in folder.rglob("*.js")
-        if has_default_export(path)
-    )
+    return sorted(path.relative_to(STATIC).as_posix() for path in STATIC.rglob("*.js") if has_default_export(path))
 
 
 def entries_that_talk() -> Iterator[str]:

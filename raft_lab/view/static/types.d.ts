@@ -793,13 +793,7 @@ interface Picture {
   /** Whether the resource is shown as a ticket printer. */
   sells_tickets?: boolean;
   /** What a lesson shows until the user presses "More"; see view/elections/focus.py. */
-  focus?: {
-    controls: string[];
-    measures: Measure[];
-    pause_seconds: number;
-    wanted_workers: number;
-    key_steps?: import("./elections/key_steps.js").KeyMoment[];
-  };
+  focus?: { controls: string[] };
   /** What follows the "#" in the run's link, or else why the run has no link. */
   link?: string;
   noLink?: string;
@@ -810,7 +804,6 @@ interface Picture {
 }
 
 /** A labelled arrow above a pod's row in the timeline. */
-type Measure = { pod: string; from_us: number; to_us: number; text: string };
 
 /** A write to the resource as a ticket. `owner` is the customer who already had the seat, or "". */
 type PrintedTicket = { seat: number; customer: string; owner: string };

@@ -8,19 +8,14 @@ SHOWS_THE_ANSWER = {
     "02-check": lambda c: (
         c["S2"].log == before(c).server("S2").log and [m.success for m in c.messages if m.src == "S2"] == [False]
     ),
-    "02-figure-7": lambda c: before(c).server("d").log.last_term == 7 and c["d"].log.last_term == 8,
     "02-second-try": lambda c: c["S5"].current_term > 4 and votes(c, "S5") == 2 and not c.leader,
 }
 
 WHAT_IT_LEADS_TO = {
-    "lost_with_the_leader": (
-        scenarios.led,
-        lambda c: c.leader != "S1" and all("set x 1" not in str(c[s].log) for s in ("S2", "S3", "S4", "S5")),
-    ),
     "no_consistency_check": (
         scenarios.log_conflict_start,
         lambda c: [broken.invariant for _, broken in c.violations] == ["Log Matching"],
-    ),
+    )
 }
 
 WITHOUT_A_RUN = set()

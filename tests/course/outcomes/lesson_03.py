@@ -1,13 +1,11 @@
 """What the runs of lesson 03 must show."""
 
-from course.outcomes.facts import before, ever_led
+from course.outcomes.facts import before
 from raft_lab.sim import scenarios
 
 SHOWS_THE_ANSWER = {
     "03-mo": lambda c: {broken.invariant for _, broken in c.violations} == {"Tickets Stay Valid"},
-    "03-how-much": lambda c: c["S1"].log.first_index == c["S1"].log.last_index == 5,
     "03-tail": lambda c: before(c).server("S3").log.last_index == 5 and c["S3"].log.last_index == 3,
-    "03-power": lambda c: c["S3"].last_applied >= 2 and "Ben" in str(c["S3"].log.entry(2)) and not ever_led(c, "S3"),
     "03-spare": lambda c: "One Ticket per Seat" in {broken.invariant for broken in c.now.violations},
 }
 
@@ -20,11 +18,7 @@ WHAT_IT_LEADS_TO = {
     "a_tail_that_does_not_fit": (
         scenarios.stray_tail_start,
         lambda c: [broken.invariant for _, broken in c.violations] == ["Log Terms"],
-    ),
-    "a_snapshot_without_sessions": (
-        scenarios.with_a_session,
-        lambda c: "Snapshot Is the Prefix" in {broken.invariant for _, broken in c.violations},
-    ),
+    )
 }
 
 WITHOUT_A_RUN = set()

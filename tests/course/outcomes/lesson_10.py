@@ -23,24 +23,10 @@ def keeps_its_leader(cluster):
     return terms == {1} and ticket_holders(cluster) == ["Ben", "Cleo", "Dan"]
 
 
-def stands_still(cluster):
-    terms = {cluster[server].current_term for server in cluster}
-    return terms == {1} and cluster.leader == "S1" and not ticket_holders(cluster)
-
-
-def sells_through_s2(cluster):
-    return leaders(cluster) == ["S1", "S2"] and ticket_holders(cluster) == ["Ben"] and len(cluster.world.cuts) == 4
-
-
 def saves_bens_seat(cluster):
     return answers(cluster, "Eva") == ["sold out"] and not cluster.violations
 
 
-SHOWS_THE_ANSWER = {
-    "10-flapping": is_deposed_three_times,
-    "10-one-of-four": stands_still,
-    "10-check-quorum": sells_through_s2,
-    "10-lost-sales": saves_bens_seat,
-}
+SHOWS_THE_ANSWER = {"10-flapping": is_deposed_three_times, "10-lost-sales": saves_bens_seat}
 WHAT_IT_LEADS_TO = {}
 WITHOUT_A_RUN = {}

@@ -1,15 +1,10 @@
 """What the runs of lesson 11 must show."""
 
 
-def refuses_cleo(cluster):
-    [visit] = cluster.world.customers.visits["Cleo"]
-    return cluster.leader == "S3" and str(visit.answer) == "sold out" and not cluster.violations
-
-
 def elects_s3_at_once(cluster):
     return cluster.leader == "S3" and cluster["S3"].current_term == 3
 
 
-SHOWS_THE_ANSWER = {"11-stale": refuses_cleo, "11-split": elects_s3_at_once}
+SHOWS_THE_ANSWER = {"11-split": elects_s3_at_once}
 WHAT_IT_LEADS_TO = {}
 WITHOUT_A_RUN = {}

@@ -2,6 +2,7 @@
 
 import pytest
 
+from kube.writes import interleaved
 from lessons.cells import changed, run_alone, source_of
 from raft_lab import Electors
 from raft_lab.course.scenes import kubernetes
@@ -153,7 +154,7 @@ def test_a_leader_that_wakes_up_works_for_10_s_but_the_fence_refuses_it():
 
     assert round(overlap.end_s - overlap.begin_s) == 10
     assert electors.guarded.rejected
-    assert not electors.guarded.interleaved
+    assert not interleaved(electors.guarded)
 
 
 def test_leaders_that_count_by_themselves_sell_the_same_seats():

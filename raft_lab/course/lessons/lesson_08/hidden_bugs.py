@@ -1,4 +1,4 @@
-"""Check whether a bug is well hidden, and whether a step is the one at which a server departs from Raft."""
+"""Check whether a bug is well hidden."""
 
 from raft_lab import ActionRefused, Bounds, Cluster, Counterexample, HandlerError, Server
 from raft_lab.base.words import counted

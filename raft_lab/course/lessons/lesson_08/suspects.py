@@ -1,4 +1,4 @@
-"""Servers with one mistake each, for `FIND_THE_STEP`. Reading this file spoils the puzzle."""
+"""Servers with one mistake each, which readers must find. Reading this file spoils the puzzle."""
 
 from raft_lab.raft import Server
 from raft_lab.sim.shop.server import Shop

@@ -17,16 +17,15 @@ _PATCHES = {
     "election restriction": "Vote without comparing logs",
 }
 """The titles of Ravi's patches, by the switch that each turns off."""
-_IN_OLDER_LESSONS = ("one vote per term", "durable vote", "current-term commit")
 
 
 def ravis_test(*rules: str) -> Picture:
     """Sell seats with each of Ravi's patches on a day without faults, and show the tickets.
 
     Args:
-        *rules: the rule that each patch removes. Older copies of the lesson name none, and get their three patches.
+        *rules: the rule that each patch removes.
     """
-    patches = [_sell_seats_without(rule) for rule in rules or _IN_OLDER_LESSONS]
+    patches = [_sell_seats_without(rule) for rule in rules]
     lines = ("{title}: {sold} seats sold, {problems} problems".format(**patch) for patch in patches)
     return Picture("pictures/searches/patches.js", {"patches": patches}, "\n".join(lines))
 

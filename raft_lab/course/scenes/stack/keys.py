@@ -13,7 +13,7 @@ from raft_lab.view.stack.film import Film
 
 # All messages take equally long, so none overtakes another. The timeouts are etcd's.
 _TIMING = Timing(latency_us=(5_000, 5_000), heartbeat_us=100_000, election_timeout_us=(1_000_000, 2_000_000))
-_ETCDS_RULES = ["pre-vote", "check-quorum", "commit notice"]  # see `etcd.three_members`
+_ETCDS_RULES = ["pre-vote", "check-quorum", "commit notice"]
 _UNTIL_ALL_KNOW_MS = 50
 _UNTIL_TIMEOUT_MS = 7_100
 _PATIENCE_MS = 5_000

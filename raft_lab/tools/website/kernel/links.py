@@ -102,15 +102,18 @@ def _puzzle(cluster: Cluster, name: str) -> Lab:
 
 def _claim(cluster: Cluster, name: str) -> Lab:
     """Show a run as an attempt to refute a claim of lesson 09."""
-    from raft_lab.course.claims import CLAIMS, lab_options
+    from raft_lab.course.claims import CLAIMS, CLAIMS_OF_SAVED_LINKS, lab_options
     from raft_lab.course.questions import question
 
-    if name not in CLAIMS:
+    if name in CLAIMS:
+        words, closing_mark, _ = question(name).text.rpartition("”")  # what follows it asks for a signature
+        quotation, claim = words + closing_mark, CLAIMS[name]
+    elif name in CLAIMS_OF_SAVED_LINKS:
+        quotation, claim = CLAIMS_OF_SAVED_LINKS[name]
+    else:
         raise Unreadable(f"there is no claim {name[:40]!r}")
-    _check_beginning(cluster, CLAIMS[name].begin())
-    quotation, closing_mark, _ = question(name).text.rpartition("”")  # what follows it asks for a signature
-    title = cluster.differs or quotation + closing_mark
-    lab = Lab(cluster, title=title, goal=CLAIMS[name].progress, show=("logs", "network"))
+    _check_beginning(cluster, claim.begin())
+    lab = Lab(cluster, title=cluster.differs or quotation, goal=claim.progress, show=("logs", "network"))
     lab.options = {**lab.options, **lab_options(name)}
     return lab
 

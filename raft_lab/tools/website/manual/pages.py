@@ -5,8 +5,8 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from urllib.parse import quote
 
-from raft_lab.base.instructors_pages import ABOUT_TEACHING, INSTRUCTORS_PAGE
-from raft_lab.base.lessons_folder import CONTENTS, MANUAL
+from raft_lab.base.instructors_pages import ABOUT_TEACHING
+from raft_lab.base.lessons_folder import MANUAL
 from raft_lab.tools.website.content.code_pages import GUIDE_TO_THE_CODE, write_code
 from raft_lab.tools.website.content.prose import words_in
 from raft_lab.tools.website.manual.navigation import entries_of
@@ -15,23 +15,6 @@ from raft_lab.tools.website.manual.rule_cards import PAGE_OF_ALL_RULES, with_car
 from raft_lab.tools.website.site import Site
 
 _BESIDE_THE_LESSONS = ("glossary.md", GUIDE_TO_THE_CODE)
-_MOVED_SECTIONS = {
-    CONTENTS: {
-        "look-something-up": "glossary.md",
-        "test-your-own-raft": "manual/write-your-own-raft.md",
-        "install-raft_lab": "manual/installing.md",
-        "use-it-in-python": "manual/stepping.md",
-        "share-a-run": "manual/clusters.md",
-    },
-    INSTRUCTORS_PAGE: {
-        "plan-your-course": INSTRUCTORS_PAGE,
-        "in-a-lecture": INSTRUCTORS_PAGE,
-        "grade-homework": "manual/grading.md",
-        "publish-your-own-copy": "manual/hosting.md",
-        "the-complete-guide": CONTENTS,
-    },
-}
-"""Anchors that other sites may link to, with the page that has their topic."""
 _HEADING = re.compile(r'<h\d id="([^"]*)">(.*?)</h\d>', re.DOTALL)
 _END_OF_A_CELL = re.compile(r"</t[dh]>")
 
@@ -79,19 +62,8 @@ def write_manual(site: Site, folder: Path, addresses: Mapping[str, str]) -> None
             previous=neighbours[position],
             next=neighbours[position + 2],
             addresses=addresses,
-            moved=_moved_from(entry.file, texts[entry.file], addresses),
             index=index,
         )
-
-
-def _moved_from(file: str, text: str, addresses: Mapping[str, str]) -> dict[str, str]:
-    """Return the address to which a page forwards its reader, for each anchor that its text lacks."""
-    moved = _MOVED_SECTIONS.get(file, {})
-    return {
-        anchor: addresses[target]
-        for anchor, target in moved.items()
-        if target in addresses and f'id="{anchor}"' not in text
-    }
 
 
 # --- The index in which static/manual/search.js looks for words ---

@@ -5,21 +5,18 @@
 
 import { ignoreSecondClicks } from "../common/clicks.js";
 import { fill, markup, setData } from "../common/dom.js";
-import { recall, remember } from "../common/memory.js";
 import { isDisconnected } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
 import { WidgetFrame } from "../frame/frame.js";
 import { Drawer } from "../lab/drawer.js";
-import { AnswerBar } from "../pictures/answer_bar.js";
 import { storagePart } from "./cards.js";
 import { ElectionSession } from "./election_session.js";
-import { challengePart, isChallengeMet, nextButtonAt, Parts } from "./focus.js";
+import { nextButtonAt, Parts } from "./focus.js";
 import { stationHue } from "./hues.js";
-import { arrange } from "./layout.js";
+import { mustSaveHeight } from "./layout.js";
 import { fullRecordPart, recordCard } from "./lease.js";
 import { marksLegend } from "./marks.js";
 import { printerPart } from "./printer.js";
-import { ElectionQuestion } from "./question.js";
 import { ElectionRemote } from "./remote.js";
 import { resourcePart } from "./resource.js";
 import { sharePart } from "./share.js";
@@ -45,7 +42,10 @@ class ElectorsView {
    */
   constructor(model, container) {
     const repaint = () => this.#paint();
-    const session = new ElectionSession(model, { repaint, isDisconnected: () => isDisconnected(container) });
+    const session = new ElectionSession(model, {
+      repaint,
+      isDisconnected: () => isDisconnected(container),
+    });
     this.session = session;
     this.timeBar = new TimeBar(session, repaint);
     this.wires = new Wires(repaint);
@@ -55,10 +55,12 @@ class ElectorsView {
       onResize: repaint,
     });
     this.drawers = createDrawers(session);
-    const asked = model.get("question");
-    this.question = asked?.text ? new ElectionQuestion(asked, session) : undefined;
     /** @type {ElectionRemote} */
-    this.remote = new ElectionRemote(session, this.timeBar, () => this.frame.root.querySelector(".rl-primary"));
+    this.remote = new ElectionRemote(
+      session,
+      this.timeBar,
+      () => this.frame.root.querySelector(".rl-primary"),
+    );
 
     /** @type {WidgetFrame} */
     this.frame = new WidgetFrame(container, {
@@ -67,49 +69,42 @@ class ElectorsView {
       onRoom: () => this.#fit(),
       onKey: ({ key }) => this.timeBar.runShortcut(key),
       remote: {
-        back: () => this.question?.back() || this.remote.back(),
-        forward: () => this.question?.next() || this.remote.forward(),
+        back: () => this.remote.back(),
+        forward: () => this.remote.forward(),
       },
     });
     ignoreSecondClicks(this.frame.picture);
-    this.answerBar = new AnswerBar(this.frame, {
-      next: () => this.question?.next(),
-      back: () => this.question?.back(),
-      skipToEnd: () => session.lookAt(asked.decided_us),
-    });
-    if (this.question?.isOpen) session.lookAt(asked.at_us);
     session.connect();
     this.#paint();
     this.frame.measure();
   }
 
   close() {
-    for (const part of [this.session, this.timeline, this.wires, this.frame]) part.close();
+    for (const part of [this.session, this.timeline, this.wires, this.frame]) {
+      part.close();
+    }
   }
 
   #fit() {
     const { root, height, notice } = this.frame;
-    this.#room = { width: root.clientWidth, height: height - notice.offsetHeight };
+    this.#room = {
+      width: root.clientWidth,
+      height: height - notice.offsetHeight,
+    };
     this.#paint();
   }
 
-  get #isAsking() {
-    return Boolean(this.question?.isOpen || this.question?.progress);
-  }
-
   #paint() {
-    const { session, question, frame, timeBar } = this;
-    const wasAsking = this.#isAsking;
-    question?.update();
+    const { session, frame, timeBar } = this;
     const { history, shownUs } = session;
     const { showsMore } = timeBar;
-    const isAsking = this.#isAsking;
-    const hasQuestion = question !== undefined;
-    const parts = new Parts(history.picture, { showsMore, hasQuestion, isAsking });
+    const parts = new Parts(history.picture, showsMore);
     this.remote.isHandsOn = parts.isHandsOn;
-    this.#nextButton = parts.isHandsOn ? nextButtonAt(history, shownUs, timeBar.hasFollowedRequest) : undefined;
-    const { isBrief, measures } = parts;
-    const { hasAside, isLow } = arrange(this.#room, { isBrief, showsMore, hasQuestion });
+    this.#nextButton = parts.isHandsOn
+      ? nextButtonAt(history, shownUs, timeBar.hasFollowedRequest)
+      : undefined;
+    const { isBrief } = parts;
+    const isLow = mustSaveHeight(this.#room, { isBrief, showsMore });
     setData(frame.root, {
       brief: isBrief,
       low: isLow,
@@ -119,37 +114,35 @@ class ElectorsView {
       now: history.nowUs,
       playing: session.film !== undefined,
     });
-    if (isChallengeMet(history, shownUs) && !recall(session.model, "is_solved")) {
-      remember(session.model, { is_solved: true });
-    }
-    this.#fillPlaces(parts, hasAside);
+    this.#fillPlaces(parts);
     this.#paintCaption(parts);
-    this.answerBar.show(question?.progress, timeBar.describe(isAsking, parts, this.#nextButton?.label));
+    fill(frame.buttons)`${timeBar.describe(parts, this.#nextButton?.label)}`;
     frame.showNotice(session.link.notice);
-    this.timeline.update(history, shownUs, session.windowUs, { isBrief, isLow, measures });
+    this.timeline.update(history, shownUs, session.windowUs, {
+      isBrief,
+      isLow,
+    });
     for (const drawer of this.drawers) drawer.update();
-    // A newly marked question stretches the scene until the frame fits it, and the wires would miss their stations.
-    if (wasAsking && !isAsking) frame.measure();
-    this.#paintWires(parts, [showsMore, isAsking, isLow, hasAside]);
+    this.#paintWires(parts, [showsMore, isLow]);
   }
 
   /**
-   * Put the parts into the frame. A question in the aside needs the height of both the scene and the timeline.
+   * Put the parts into the frame.
    * @param {Parts} parts
-   * @param {boolean} hasAside
    */
-  #fillPlaces(parts, hasAside) {
-    const { session, question, frame, timeBar } = this;
-    const card = question && !question.isGone && question.card.element;
-    const timeline = this.timeline.element;
-    const drawers = this.drawers.filter((drawer) => parts.shows(String(drawer.describeTitle())));
+  #fillPlaces(parts) {
+    const { frame, timeBar } = this;
+    const drawers = this.drawers.filter((drawer) =>
+      parts.shows(String(drawer.describeTitle()))
+    );
     const branches = !parts.isBrief && timeBar.describeBranches();
-    const foot = markup`<div class="re-foot">${drawers.map(({ element }) => element)}${branches}</div>`;
-    const details = !parts.isBrief && [timeBar.describeSettings(), this.#statusPart()];
-    fill(frame.head)`${challengePart(session.history, session.shownUs)}${!hasAside && card}`;
-    fill(frame.aside)`${hasAside && [markup`<div>${card}</div>`, foot]}`;
-    fill(frame.picture)`${this.#scenePart(parts)}${hasAside && timeline}`;
-    fill(frame.below)`${!hasAside && [details, timeline, foot]}`;
+    const foot = markup`<div class="re-foot">${
+      drawers.map(({ element }) => element)
+    }${branches}</div>`;
+    const details = !parts.isBrief &&
+      [timeBar.describeSettings(), this.#statusPart()];
+    fill(frame.picture)`${this.#scenePart(parts)}`;
+    fill(frame.below)`${details}${this.timeline.element}${foot}`;
   }
 
   /** @param {Parts} parts */
@@ -175,7 +168,7 @@ class ElectorsView {
     const { isHurrying, isRunning } = this.session;
     const remark = isBrief ? this.session.remark : "";
     if (isHurrying) return { headline: isRunning ? headline : remark };
-    return this.question?.keyStep ?? { headline, reason: remark || reason };
+    return { headline, reason: remark || reason };
   }
 
   /**
@@ -190,8 +183,13 @@ class ElectorsView {
       history.picture.clocks,
       history.version(shownUs)?.fields.length,
     ];
-    const hueOf = (/** @type {string} */ station) => stationHue(station, history, shownUs);
-    this.wires.update(wiresAt(history, shownUs, showsEtcd), causes, travel && { ...travel, hueOf });
+    const hueOf = (/** @type {string} */ station) =>
+      stationHue(station, history, shownUs);
+    this.wires.update(
+      wiresAt(history, shownUs, showsEtcd),
+      causes,
+      travel && { ...travel, hueOf },
+    );
   }
 
   /**
@@ -213,10 +211,18 @@ class ElectorsView {
     const client = history.otherClient(shownUs);
     return markup`
       <div class="re-scene">
-        ${history.picture.sells_tickets ? printerPart(history, shownUs) : resourcePart(history, shownUs)}
+        ${
+      history.picture.sells_tickets
+        ? printerPart(history, shownUs)
+        : resourcePart(history, shownUs)
+    }
         <div class="re-floor">
           <div class="re-pods">
-            ${history.picture.pods.map((pod) => podCard(pod, history, shownUs, controls))}
+            ${
+      history.picture.pods.map((pod) =>
+        podCard(pod, history, shownUs, controls)
+      )
+    }
             <div class="re-client" data-at="client" hidden=${!client}>${client}</div>
           </div>
           ${storagePart(recordCard(history, shownUs, parts.isBrief), servers)}
@@ -239,7 +245,8 @@ class ElectorsView {
   #statusPart() {
     const { history, shownUs, remark, isHurrying } = this.session;
     const news = remark || history.latestEventText(shownUs);
-    const text = [news, this.#hint()].filter(Boolean).join(" · ") || "Run 1 s, or press Play, and watch.";
+    const text = [news, this.#hint()].filter(Boolean).join(" · ") ||
+      "Run 1 s, or press Play, and watch.";
     return markup`
       <div class="re-said" data-told=${remark !== ""}>
         <p class="re-lately">${isHurrying ? remark : text}</p>
@@ -249,8 +256,10 @@ class ElectorsView {
 
   #hint() {
     const { history, hasNoKernel, showsPast, film } = this.session;
-    if (hasNoKernel || !showsPast || film || this.question?.isOpen) return "";
-    if (history.picture.live) return "You are looking at the past. Press Now to go on.";
+    if (hasNoKernel || !showsPast || film) return "";
+    if (history.picture.live) {
+      return "You are looking at the past. Press Now to go on.";
+    }
     return "A change here begins a new branch.";
   }
 }
@@ -258,13 +267,24 @@ class ElectorsView {
 /** @param {ElectionSession} session */
 function createDrawers(session) {
   const drawers = [
-    new Drawer("", () => "What the marks mean", () => marksLegend(session.history)),
-    new Drawer("", () => "All fields of the record", () => fullRecordPart(session.history, session.shownUs)),
+    new Drawer(
+      "",
+      () => "What the marks mean",
+      () => marksLegend(session.history),
+    ),
+    new Drawer(
+      "",
+      () => "All fields of the record",
+      () => fullRecordPart(session.history, session.shownUs),
+    ),
     new Drawer("", () => "Share", () => sharePart(session)),
   ];
   if (session.history.picture.live || session.link.isRecording) return drawers;
   const form = createTrialForm((request) => session.stopAndSend(request));
-  return [new Drawer("", () => "Try your own lease settings", () => [form]), ...drawers];
+  return [
+    new Drawer("", () => "Try your own lease settings", () => [form]),
+    ...drawers,
+  ];
 }
 
 export default {

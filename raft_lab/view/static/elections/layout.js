@@ -3,14 +3,12 @@
  * one for the API server and one for the servers of etcd. All lengths are in pixels.
  */
 
-/** A narrower frame has no room for a question beside the picture, nor for the wide cards of a low picture. */
+/** A narrower frame has no room for the wide cards of a low picture. */
 const WIDE_FRAME = 960;
 /** How high the frame is with three pods, unless the picture is low. */
 const USUAL_HEIGHTS = { brief: 518, whole: 690 };
 
 const AXIS_AND_FLAGS_HEIGHT = 37;
-/** The room above a row that has measures. */
-export const MEASURES_HEIGHT = 28;
 /** The rows below those of the pods. */
 const OTHER_ROW_HEIGHTS = { api: 43, raft: 21 };
 /** The empty strip at the bottom of each row. */
@@ -30,18 +28,34 @@ export const ROW_GAP = 3;
  */
 const POD_ROWS = {
   brief: {
-    usual: { height: 44, bars: { named: { y: 3, height: 7 }, works: { y: 13, height: 15 } }, writesY: 34.5 },
-    low: { height: 33, bars: { named: { y: 1, height: 4 }, works: { y: 7, height: 14 } }, writesY: 25.5 },
+    usual: {
+      height: 44,
+      bars: { named: { y: 3, height: 7 }, works: { y: 13, height: 15 } },
+      writesY: 34.5,
+    },
+    low: {
+      height: 33,
+      bars: { named: { y: 1, height: 4 }, works: { y: 7, height: 14 } },
+      writesY: 25.5,
+    },
   },
   whole: {
     usual: {
       height: 59,
-      bars: { named: { y: 4, height: 8 }, believes: { y: 16, height: 8 }, works: { y: 27.5, height: 15 } },
+      bars: {
+        named: { y: 4, height: 8 },
+        believes: { y: 16, height: 8 },
+        works: { y: 27.5, height: 15 },
+      },
       writesY: 49.5,
     },
     low: {
       height: 39,
-      bars: { named: { y: 1, height: 4 }, believes: { y: 7.5, height: 4 }, works: { y: 13.5, height: 14 } },
+      bars: {
+        named: { y: 1, height: 4 },
+        believes: { y: 7.5, height: 4 },
+        works: { y: 13.5, height: 14 },
+      },
       writesY: 32,
     },
   },
@@ -54,23 +68,19 @@ const NARROWEST_BAR = 1.5;
 export const BAR_LETTER_WIDTH = 7.3;
 
 /**
- * Decide how to use a frame. With "More", the picture takes all the height that it needs.
+ * Must the scene and the timeline save height? With "More", the picture takes all the height that it needs.
  * @param {Room} room of the whole frame, without its notice
- * @param {{isBrief: boolean, showsMore: boolean, hasQuestion: boolean}} content
- * @returns {{hasAside: boolean, isLow: boolean}} whether the question is beside the scene and the timeline, and whether
- *   these two must save height
+ * @param {{isBrief: boolean, showsMore: boolean}} content
  */
-export function arrange({ width, height }, { isBrief, showsMore, hasQuestion }) {
-  if (showsMore || width < WIDE_FRAME) return { hasAside: false, isLow: false };
-  const usualHeight = isBrief ? USUAL_HEIGHTS.brief : USUAL_HEIGHTS.whole;
-  return { hasAside: hasQuestion && isBrief, isLow: height < usualHeight };
+export function mustSaveHeight({ width, height }, { isBrief, showsMore }) {
+  if (showsMore || width < WIDE_FRAME) return false;
+  return height < (isBrief ? USUAL_HEIGHTS.brief : USUAL_HEIGHTS.whole);
 }
 
 /**
  * @typedef {object} TimelineLook
  * @property {boolean} isBrief whether only the pods have rows
  * @property {boolean} isLow
- * @property {Measure[]} measures
  */
 
 /** Converts times and lanes to pixels. */
@@ -90,18 +100,17 @@ export class Scale {
    * @param {number} width
    * @param {TimelineLook} look
    */
-  constructor(pods, fromUs, windowUs, width, { isBrief, isLow, measures }) {
+  constructor(pods, fromUs, windowUs, width, { isBrief, isLow }) {
     this.fromUs = fromUs;
     this.windowUs = windowUs;
     this.width = width;
     const podRows = isBrief ? POD_ROWS.brief : POD_ROWS.whole;
     this.podRow = isLow ? podRows.low : podRows.usual;
-    for (const pod of pods) {
-      if (measures.some((measure) => measure.pod === pod)) this.height += MEASURES_HEIGHT;
-      this.#addRow(pod, this.podRow.height);
-    }
+    for (const pod of pods) this.#addRow(pod, this.podRow.height);
     if (isBrief) return;
-    for (const [lane, height] of Object.entries(OTHER_ROW_HEIGHTS)) this.#addRow(lane, height);
+    for (const [lane, height] of Object.entries(OTHER_ROW_HEIGHTS)) {
+      this.#addRow(lane, height);
+    }
   }
 
   /** @param {number} timeUs */
@@ -140,10 +149,17 @@ export class Scale {
    */
   bar(span) {
     const row = this.row(rowNameOf(span));
-    const place = this.podRow.bars[span.what] ?? { y: 0, height: row.height - ROW_GAP };
+    const place = this.podRow.bars[span.what] ??
+      { y: 0, height: row.height - ROW_GAP };
     const { left, right } = this.extent(span.from, span.to);
     const y = row.y + place.y;
-    return { left, right, width: Math.max(NARROWEST_BAR, right - left), y, height: place.height };
+    return {
+      left,
+      right,
+      width: Math.max(NARROWEST_BAR, right - left),
+      y,
+      height: place.height,
+    };
   }
 
   /**

@@ -16,12 +16,16 @@ export class TimeBar {
   showsMore = false;
   hasFollowedRequest = false;
   /** What the user has typed as the length of a pause. */
-  #pauseText = "";
+  #pauseText = String(USUAL_PAUSE_SECONDS);
   /** The ways to let time run, with a button and a key for each. */
   #runButtons = [
     { label: "Run 1 s", key: ".", run: () => this.session.runFor(1) },
     { label: "Run 10 s", key: "t", run: () => this.session.runFor(10) },
-    { label: "Next leader", key: "l", run: () => this.session.runToNextLeader() },
+    {
+      label: "Next leader",
+      key: "l",
+      run: () => this.session.runToNextLeader(),
+    },
     { label: "Next request", key: "r", run: () => this.#followRequest() },
   ];
 
@@ -32,7 +36,6 @@ export class TimeBar {
   constructor(session, repaint) {
     this.session = session;
     this.repaint = repaint;
-    this.#pauseText = String(session.history.picture.focus?.pause_seconds ?? USUAL_PAUSE_SECONDS);
   }
 
   #followRequest() {
@@ -54,10 +57,13 @@ export class TimeBar {
     const runButton = this.#runButtons.find((button) => button.key === key);
     if (runButton) runButton.run();
     else if (key === " ") session.playOrPause();
-    else if (key === "u" && this.#undoableAction()) session.stopAndSend({ do: "undo" });
-    else if (key === "ArrowLeft") session.lookAt(history.previousMarkUs(shownUs));
-    else if (key === "ArrowRight") session.lookAt(history.nextMarkUs(shownUs));
-    else if (key === "Home") session.lookAt(0);
+    else if (key === "u" && this.#undoableAction()) {
+      session.stopAndSend({ do: "undo" });
+    } else if (key === "ArrowLeft") {
+      session.lookAt(history.previousMarkUs(shownUs));
+    } else if (key === "ArrowRight") {
+      session.lookAt(history.nextMarkUs(shownUs));
+    } else if (key === "Home") session.lookAt(0);
     else if (key === "End") session.lookAt(history.nowUs);
     else return false;
     return true;
@@ -65,11 +71,10 @@ export class TimeBar {
 
   /**
    * Describe the controls in the band.
-   * @param {boolean} hidesEnd whether the length of the run would give an answer away
    * @param {import("./focus.js").Parts} parts
    * @param {string} [askedFor] the label of the button that a hands-on picture asks for
    */
-  describe(hidesEnd, parts, askedFor) {
+  describe(parts, askedFor) {
     const { session } = this;
     const { history, shownUs } = session;
     const { nowUs } = history;
@@ -81,11 +86,16 @@ export class TimeBar {
       <div class="re-controls" role="group" aria-label="Time">
         <div class="re-acts">
           <span class="re-when">
-            <strong>${secondsText(shownUs)}</strong>${shownUs < nowUs && !hidesEnd && ` of ${secondsText(nowUs)}`}
+            <strong>${secondsText(shownUs)}</strong>${
+      shownUs < nowUs && ` of ${secondsText(nowUs)}`
+    }
           </span>
-          <span hidden=${session.followsNow || hidesEnd}>${buttonPart("Now", () => session.lookAt(nowUs))}</span>
+          <span hidden=${session.followsNow}>${
+      buttonPart("Now", () => session.lookAt(nowUs))
+    }</span>
           ${this.#undoButton(parts)}
-          <button class="rl-button re-open" aria-expanded="${this.showsMore}" hidden=${!parts.offersMore}
+          <button class="rl-button re-open" aria-expanded="${this.showsMore}" hidden=${!parts
+      .offersMore}
             click=${toggleMore}>More</button>
         </div>
         ${this.#runButtonsPart(parts, askedFor)}
@@ -103,10 +113,16 @@ export class TimeBar {
     const { runs, run: currentTip } = session.history.picture;
     const buttons = runs.map(({ tip, title }, index) =>
       markup`
-        <button class="rl-button" title=${title} aria-pressed="${tip === currentTip}"
-          click=${() => session.stopAndSend({ do: "visit", step: tip })}>Branch ${index + 1}</button>`
+        <button class="rl-button" title=${title} aria-pressed="${
+        tip === currentTip
+      }"
+          click=${() =>
+        session.stopAndSend({ do: "visit", step: tip })}>Branch ${
+        index + 1
+      }</button>`
     );
-    const hasChoice = !session.hasNoKernel && runs.some(({ tip }) => tip !== currentTip);
+    const hasChoice = !session.hasNoKernel &&
+      runs.some(({ tip }) => tip !== currentTip);
     return markup`
       <span class="re-acts re-runs" role="group" aria-label="Branches" hidden=${!hasChoice}>${buttons}</span>`;
   }
@@ -121,13 +137,25 @@ export class TimeBar {
     const hasPlay = parts.shows("Play") || isRunning || hasNoKernel;
     const shown = this.#runButtons.filter(({ label }) => parts.shows(label));
     const buttons = shown.map(({ label, key, run }) => {
-      const isPrimary = !hasPlay && (parts.isHandsOn ? label === askedFor : shown.length === 1);
-      return buttonPart(label, run, { isOff: hasNoKernel, isPrimary, hint: `${label} (${key})` });
+      const isPrimary = !hasPlay &&
+        (parts.isHandsOn ? label === askedFor : shown.length === 1);
+      return buttonPart(label, run, {
+        isOff: hasNoKernel,
+        isPrimary,
+        hint: `${label} (${key})`,
+      });
     });
     const playLabel = markup`
-      <span class="re-play">${iconPart(isRunning ? "pause" : "play")}${isRunning ? "Pause" : "Play"}</span>`;
-    const play = buttonPart(playLabel, () => session.playOrPause(), { isPrimary: true, hint: PLAY_HINT });
-    return markup`<div class="re-run-buttons">${hasPlay && play}${buttons}</div>`;
+      <span class="re-play">${iconPart(isRunning ? "pause" : "play")}${
+      isRunning ? "Pause" : "Play"
+    }</span>`;
+    const play = buttonPart(playLabel, () => session.playOrPause(), {
+      isPrimary: true,
+      hint: PLAY_HINT,
+    });
+    return markup`<div class="re-run-buttons">${
+      hasPlay && play
+    }${buttons}</div>`;
   }
 
   /**
@@ -136,7 +164,9 @@ export class TimeBar {
    */
   #undoableAction() {
     const lines = this.session.history.picture.script.split("\n");
-    const action = lines.findLast((line) => line.startsWith("electors.") && !MOVES_IN_TIME.test(line));
+    const action = lines.findLast((line) =>
+      line.startsWith("electors.") && !MOVES_IN_TIME.test(line)
+    );
     return action?.startsWith("electors.start(") ? undefined : action;
   }
 
@@ -144,9 +174,17 @@ export class TimeBar {
   #undoButton({ isBrief }) {
     const { session } = this;
     const action = this.#undoableAction();
-    const isHidden = Boolean(session.history.picture.live) || (isBrief && !action);
-    const look = { isOff: !action || session.hasNoKernel, hint: action && `Take back ${action} (u)` };
-    const button = buttonPart("Undo", () => session.stopAndSend({ do: "undo" }), look);
+    const isHidden = Boolean(session.history.picture.live) ||
+      (isBrief && !action);
+    const look = {
+      isOff: !action || session.hasNoKernel,
+      hint: action && `Take back ${action} (u)`,
+    };
+    const button = buttonPart(
+      "Undo",
+      () => session.stopAndSend({ do: "undo" }),
+      look,
+    );
     return markup`<span class="re-undo" hidden=${isHidden}>${button}</span>`;
   }
 

@@ -1,14 +1,26 @@
 /** The timeline: a row for each pod, and below them rows for the API server and for the leaders of etcd's servers. */
 
-import { create, fill, followWidth, make, markup, setAttribute } from "../common/dom.js";
+import {
+  create,
+  fill,
+  followWidth,
+  make,
+  markup,
+  setAttribute,
+} from "../common/dom.js";
 import { clamp, integersBetween, US_PER_SECOND } from "../common/numbers.js";
 import { hueOf } from "../common/theme.js";
 import { secondsText } from "../common/words.js";
 import { pointerIn } from "../frame/zoom.js";
 import { podHue } from "./hues.js";
-import { centredBaseline, MEASURES_HEIGHT, ROW_GAP, rowNameOf, Scale, textThatFits } from "./layout.js";
+import {
+  centredBaseline,
+  ROW_GAP,
+  rowNameOf,
+  Scale,
+  textThatFits,
+} from "./layout.js";
 import { legendItem, Marks } from "./marks.js";
-import { measurePart } from "./measures.js";
 import { overlapBars, overlapFlags, overlapFrame } from "./overlaps.js";
 import { describeStatus } from "./status.js";
 
@@ -18,7 +30,15 @@ const SHORTEST_WINDOW_US = 20 * US_PER_SECOND;
 /** The fraction of the width that shows the past. The rest stays free. */
 const PAST_FRACTION = 0.94;
 /** The kinds of bars, in the order in which they are drawn over each other. */
-const BAR_ORDER = ["paused", "down", "named", "believes", "works", "leads", "cut"];
+const BAR_ORDER = [
+  "paused",
+  "down",
+  "named",
+  "believes",
+  "works",
+  "leads",
+  "cut",
+];
 /**
  * The names of the rows that are not pods.
  * @type {Record<string, string>}
@@ -27,7 +47,12 @@ const ROW_NAMES = { api: "API server", raft: "Raft" };
 /** The names of the lines in a pod's row, by the kind of their bars or marks. */
 const LINE_NAMES = {
   brief: { named: "holder", works: "works", accepted: "tickets" },
-  whole: { named: "holder", believes: "believes", works: "works", accepted: "writes" },
+  whole: {
+    named: "holder",
+    believes: "believes",
+    works: "works",
+    accepted: "writes",
+  },
 };
 /** The grid uses the first of these distances that leaves enough room for its labels. */
 const GRID_SECONDS = [1, 2, 5, 10, 20];
@@ -40,7 +65,8 @@ const ROOM_FOR_TIME_LABEL = 52;
 export class Timeline {
   element = make("div", { class: "re-timeline" });
   /** @type {HTMLElement} */
-  #chart = create`<div class="re-chart" role="slider" tabindex="0" aria-label="Look back" aria-valuemin="0" />`;
+  #chart =
+    create`<div class="re-chart" role="slider" tabindex="0" aria-label="Look back" aria-valuemin="0" />`;
   #width = 600;
 
   /**
@@ -63,16 +89,43 @@ export class Timeline {
    * @param {TimelineLook} look
    */
   update(history, shownUs, longestWindowUs, look) {
-    const windowUs = clamp(history.nowUs / PAST_FRACTION, SHORTEST_WINDOW_US, longestWindowUs);
-    const fromUs = Math.max(0, Math.min(shownUs, history.nowUs) - windowUs * PAST_FRACTION);
-    const scale = new Scale(history.picture.pods, fromUs, windowUs, this.#width, look);
-    fill(this.element)`${headingsPart(history, shownUs, scale, look)}${this.#chart}`;
+    const windowUs = clamp(
+      history.nowUs / PAST_FRACTION,
+      SHORTEST_WINDOW_US,
+      longestWindowUs,
+    );
+    const fromUs = Math.max(
+      0,
+      Math.min(shownUs, history.nowUs) - windowUs * PAST_FRACTION,
+    );
+    const scale = new Scale(
+      history.picture.pods,
+      fromUs,
+      windowUs,
+      this.#width,
+      look,
+    );
+    fill(this.element)`${
+      headingsPart(history, shownUs, scale, look)
+    }${this.#chart}`;
     this.#paintChart(history, shownUs, scale, look);
 
-    setAttribute(this.#chart, "aria-valuemax", Math.round(history.nowUs / US_PER_SECOND));
-    setAttribute(this.#chart, "aria-valuenow", Math.round(shownUs / US_PER_SECOND));
+    setAttribute(
+      this.#chart,
+      "aria-valuemax",
+      Math.round(history.nowUs / US_PER_SECOND),
+    );
+    setAttribute(
+      this.#chart,
+      "aria-valuenow",
+      Math.round(shownUs / US_PER_SECOND),
+    );
     const { headline, reason } = describeStatus(history, shownUs);
-    setAttribute(this.#chart, "aria-valuetext", `${secondsText(shownUs)}. ${headline} ${reason}`.trim());
+    setAttribute(
+      this.#chart,
+      "aria-valuetext",
+      `${secondsText(shownUs)}. ${headline} ${reason}`.trim(),
+    );
   }
 
   /**
@@ -81,15 +134,16 @@ export class Timeline {
    * @param {Scale} scale
    * @param {TimelineLook} look
    */
-  #paintChart(history, shownUs, scale, { isBrief, measures }) {
+  #paintChart(history, shownUs, scale, { isBrief }) {
     /** @param {{what: string}} item */
     const hasLine = ({ what }) => !isBrief || what !== "believes";
     const overlaps = visibleOverlaps(history, shownUs, scale).filter(hasLine);
     const spans = visibleSpans(history, shownUs, scale).filter(hasLine);
-    const pastMeasures = measures.filter(({ to_us }) => scale.fromUs < to_us && to_us <= shownUs);
     const doubleWork = overlaps.filter(({ what }) => what === "works");
     const floors = [...scale.rows.values()].map(({ y, height }) =>
-      markup`<rect class="re-row" x="-10" y=${y} width=${scale.width + 10} height=${height - ROW_GAP} rx="10" />`
+      markup`<rect class="re-row" x="-10" y=${y} width=${
+        scale.width + 10
+      } height=${height - ROW_GAP} rx="10" />`
     );
     /** @param {PointerEvent} event */
     const seek = (event) => this.#seek(event, scale);
@@ -101,10 +155,13 @@ export class Timeline {
         <g>${gridPart(scale)}</g>
         <g>${overlaps.map((overlap) => overlapFrame(overlap, scale))}</g>
         <g>${spans.map((span) => barPart(span, doubleWork, scale, history))}</g>
-        <g>${doubleWork.map((overlap) => overlapBars(overlap, scale, history))}</g>
-        <path class="re-now" d="M${scale.x(shownUs)} ${TIME_LABELS_Y + 8}V${scale.height - 2}" />
+        <g>${
+      doubleWork.map((overlap) => overlapBars(overlap, scale, history))
+    }</g>
+        <path class="re-now" d="M${scale.x(shownUs)} ${TIME_LABELS_Y + 8}V${
+      scale.height - 2
+    }" />
         ${this.marks.describe(history, shownUs, scale)}
-        <g>${pastMeasures.map((measure) => measurePart(measure, pastMeasures, scale))}</g>
         <g>${overlapFlags(overlaps, scale)}</g>
       </svg>`;
   }
@@ -129,8 +186,12 @@ export class Timeline {
 function idlePods(history, shownUs) {
   const { pods, sells_tickets } = history.picture;
   if (!sells_tickets) return [];
-  const busy = new Set(history.spans.filter(({ from }) => from <= shownUs).map(({ lane }) => lane));
-  return pods.filter((pod) => history.hasStarted(pod, shownUs) && !busy.has(pod));
+  const busy = new Set(
+    history.spans.filter(({ from }) => from <= shownUs).map(({ lane }) => lane),
+  );
+  return pods.filter((pod) =>
+    history.hasStarted(pod, shownUs) && !busy.has(pod)
+  );
 }
 
 /**
@@ -142,12 +203,18 @@ function idlePods(history, shownUs) {
 function barPart(span, doubleWork, scale, history) {
   const { lane, what, text, term } = span;
   const bar = scale.bar(span);
-  const covering = doubleWork.filter((overlap) => overlap.what === what && overlap.lanes.includes(lane));
+  const covering = doubleWork.filter((overlap) =>
+    overlap.what === what && overlap.lanes.includes(lane)
+  );
   const free = firstUncoveredPart(bar, covering, scale);
   return markup`
-    <g class="re-bar" data-what=${what} data-hue=${what === "leads" ? hueOf(term) : podHue(lane, history)}>
+    <g class="re-bar" data-what=${what} data-hue=${
+    what === "leads" ? hueOf(term) : podHue(lane, history)
+  }>
       <rect rx="4" x=${bar.left} y=${bar.y} width=${bar.width} height=${bar.height} />
-      <text class="re-bar-text" x=${free.left + 5} y=${baselineOf(what, bar, scale)}>
+      <text class="re-bar-text" x=${free.left + 5} y=${
+    baselineOf(what, bar, scale)
+  }>
         ${textThatFits(text, free.left, free.right)}
       </text>
     </g>`;
@@ -186,20 +253,26 @@ function visibleSpans(history, shownUs, scale) {
  * @param {Scale} scale
  * @param {TimelineLook} look
  */
-function headingsPart(history, shownUs, scale, { isBrief, isLow, measures }) {
+function headingsPart(history, shownUs, scale, { isBrief, isLow }) {
   const lineNames = isBrief ? LINE_NAMES.brief : LINE_NAMES.whole;
   const idle = idlePods(history, shownUs);
   const headings = [...scale.rows].map(([lane, { height }]) => {
     const isPod = !(lane in ROW_NAMES);
-    const roomAbove = measures.some(({ pod }) => pod === lane) ? MEASURES_HEIGHT : 0;
     const names = idle.includes(lane) ? ["waits"] : Object.values(lineNames);
     return markup`
-      <div class="re-head" style="height:${height - ROW_GAP}px; margin-block:${roomAbove}px ${ROW_GAP}px">
-        <strong class="re-name" data-hue=${isPod && podHue(lane, history)}>${isPod ? lane : ROW_NAMES[lane]}</strong>
-        <span class="re-lines">${isPod && !isLow && names.map((name) => markup`<span>${name}</span>`)}</span>
+      <div class="re-head" style="height:${
+      height - ROW_GAP
+    }px; margin-bottom:${ROW_GAP}px">
+        <strong class="re-name" data-hue=${isPod && podHue(lane, history)}>${
+      isPod ? lane : ROW_NAMES[lane]
+    }</strong>
+        <span class="re-lines">${
+      isPod && !isLow && names.map((name) => markup`<span>${name}</span>`)
+    }</span>
       </div>`;
   });
-  const samples = isLow && Object.entries(lineNames).map(([what, name]) => legendItem(what, name));
+  const samples = isLow &&
+    Object.entries(lineNames).map(([what, name]) => legendItem(what, name));
   const hue = podHue(history.picture.pods[0] ?? "", history);
   return markup`<div class="re-heads"><ul class="re-line-key" data-hue=${hue}>${samples}</ul>${headings}</div>`;
 }
@@ -209,7 +282,9 @@ function headingsPart(history, shownUs, scale, { isBrief, isLow, measures }) {
  * @param {Scale} scale
  */
 function gridPart(scale) {
-  const fitting = GRID_SECONDS.find((seconds) => scale.x(seconds * US_PER_SECOND) - scale.x(0) > ROOM_FOR_TIME_LABEL);
+  const fitting = GRID_SECONDS.find((seconds) =>
+    scale.x(seconds * US_PER_SECOND) - scale.x(0) > ROOM_FOR_TIME_LABEL
+  );
   const gapSeconds = fitting ?? WIDEST_GRID_SECONDS;
   const gapUs = gapSeconds * US_PER_SECOND;
   const firstLine = Math.ceil(scale.fromUs / gapUs);
@@ -217,8 +292,12 @@ function gridPart(scale) {
   return integersBetween(firstLine, lastLine).map((line) => {
     const x = scale.x(line * gapUs);
     return markup`
-      <line class="re-grid" x1=${x} x2=${x} y1=${TIME_LABELS_Y + 4} y2=${scale.height} />
-      <text class="re-time" x=${clamp(x, 11, scale.width - 18)} y=${TIME_LABELS_Y}>${line * gapSeconds} s</text>`;
+      <line class="re-grid" x1=${x} x2=${x} y1=${
+      TIME_LABELS_Y + 4
+    } y2=${scale.height} />
+      <text class="re-time" x=${
+      clamp(x, 11, scale.width - 18)
+    } y=${TIME_LABELS_Y}>${line * gapSeconds} s</text>`;
   });
 }
 
@@ -231,7 +310,9 @@ function gridPart(scale) {
  */
 function baselineOf(what, bar, { podRow }) {
   if (what === "cut") return bar.y + 11;
-  if (what === "paused" || what === "down") return bar.y + centredBaseline(podRow.bars.works);
+  if (what === "paused" || what === "down") {
+    return bar.y + centredBaseline(podRow.bars.works);
+  }
   return centredBaseline(bar);
 }
 

@@ -1,7 +1,6 @@
 /** Bring a widget's style sheet to the page. */
 
 import { make } from "../common/dom.js";
-const SCOPED = "rl-scoped"; // the scripts in old notebooks look for it
 
 /** `assets.py` writes the widget's rules here. They apply only inside elements with the class `scope`. */
 const STYLES = { scope: "rl-unstyled", rules: "" };
@@ -14,7 +13,7 @@ const STYLES = { scope: "rl-unstyled", rules: "" };
  */
 export function applyStyles(container, mustWin = false) {
   const { scope, rules } = STYLES;
-  container.classList.add(SCOPED, scope);
+  container.classList.add(scope);
   const root = container.getRootNode();
   const home = root instanceof ShadowRoot ? root : container.ownerDocument.head;
   const sheet = home.querySelector(`style#${scope}`);

@@ -1,4 +1,4 @@
-/** A page of the manual: its two lists follow the reader, and old anchors lead to the pages that have their topics. */
+/** A page of the manual: its two lists follow the reader. */
 
 import { offerSearch } from "./search_dialog.js";
 
@@ -14,11 +14,6 @@ function elementAt(hash) {
   }
 }
 
-function forwardIfMoved() {
-  const target = elementAt(location.hash.toLowerCase());
-  if (target instanceof HTMLAnchorElement && target.matches(".moved")) location.replace(target.href);
-}
-
 /**
  * Scroll a list, but not the page, until its current link can be seen.
  * @param {Element} list
@@ -27,7 +22,9 @@ function revealCurrent(list) {
   const link = list.querySelector("[aria-current]")?.getBoundingClientRect();
   const box = list.getBoundingClientRect();
   const bottom = Math.min(box.bottom, innerHeight);
-  if (link && (link.top < box.top || link.bottom > bottom)) list.scrollTop += link.top - (box.top + bottom) / 2;
+  if (link && (link.top < box.top || link.bottom > bottom)) {
+    list.scrollTop += link.top - (box.top + bottom) / 2;
+  }
 }
 
 /**
@@ -37,7 +34,8 @@ function revealCurrent(list) {
 function followReader(list) {
   const links = [...list.querySelectorAll("a")];
   const isPassed = (/** @type {HTMLAnchorElement} */ link) =>
-    (elementAt(link.hash)?.getBoundingClientRect().top ?? Infinity) <= READING_LINE_PX;
+    (elementAt(link.hash)?.getBoundingClientRect().top ?? Infinity) <=
+      READING_LINE_PX;
   const mark = () => {
     const current = links.findLast(isPassed);
     if (current?.hasAttribute("aria-current")) return;
@@ -49,12 +47,18 @@ function followReader(list) {
   mark();
 }
 
-forwardIfMoved();
-for (const list of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".manual-list"))) {
+for (
+  const list
+    of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(
+      ".manual-list",
+    ))
+) {
   revealCurrent(list);
   list.addEventListener("toggle", () => revealCurrent(list));
   list.addEventListener("click", ({ target }) => {
-    if (target instanceof HTMLAnchorElement && list.matches(":popover-open")) list.hidePopover();
+    if (target instanceof HTMLAnchorElement && list.matches(":popover-open")) {
+      list.hidePopover();
+    }
   });
   if (list.matches(".manual-headings")) followReader(list);
 }
