@@ -44,16 +44,10 @@ from .lessons.lesson_05 import (
     STALE_READ_RUN as STALE_READ_RUN,
 )
 from .lessons.lesson_06 import CHANGE as CHANGE, INCREMENT as INCREMENT, WEB_PAGE as WEB_PAGE
-from .lessons.lesson_07 import (
-    HANDOVER as HANDOVER,
-    MAY_TAKE_OVER as MAY_TAKE_OVER,
-    MAY_WRITE as MAY_WRITE,
-    elector_with as elector_with,
-)
+from .lessons.lesson_07 import HANDOVER as HANDOVER, MAY_TAKE_OVER as MAY_TAKE_OVER, MAY_WRITE as MAY_WRITE
 from .lessons.lesson_08 import AGREE as AGREE, HIDE_A_BUG as HIDE_A_BUG
 from .lessons.lesson_11 import CHOOSE as CHOOSE
 from .lessons.lesson_14 import YOUR_RAFT as YOUR_RAFT
-from .majorities import two_majorities_picture as two_majorities_picture
 from .missing_cells import needs as needs
 from .practising import practice as practice
 from .progress.answers import my_answer as my_answer

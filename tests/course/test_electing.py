@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from raft_lab.course import MAY_TAKE_OVER, MAY_WRITE, elector_with
+from raft_lab.course import MAY_TAKE_OVER, MAY_WRITE
 from raft_lab.kube import scenarios
+from raft_lab.kube.election.elector import elector_with
 
 SECOND = 1_000_000
 

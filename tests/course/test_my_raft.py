@@ -16,7 +16,8 @@ from raft_lab.course import FIGURE_8_RUN, MAY_WRITE, TALLY, Verdict, course_map,
 from raft_lab.course.exercises.record import records_in
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.missing_cells import EarlierCellNeeded
-from raft_lab.course.progress import answers, passed_answer, remember, tick
+from raft_lab.course.progress import answers, remember, tick
+from raft_lab.course.progress.answers import passed_answer
 
 pytestmark = pytest.mark.slow
 

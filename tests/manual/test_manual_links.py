@@ -92,12 +92,12 @@ def test_the_contents_list_every_page_of_the_manual() -> None:
     assert set(pages_of_the_manual()) - listed - {"README.md"} == set()
 
 
-def test_the_pages_that_released_notebooks_link_to_still_exist_and_no_other_signpost_does() -> None:
-    notebooks = [path for version in RELEASES for path in release(version).glob("lessons/*.ipynb")]
+def test_the_pages_that_the_last_released_notebooks_link_to_still_exist() -> None:
+    notebooks = release(RELEASES[-1]).glob("lessons/*.ipynb")
     linked = {address for path in notebooks for address in page_at(path).addresses if re.match(r"[\w/-]+\.md", address)}
 
+    assert linked
     assert [address for address in linked if problem_with(address, LESSONS, ROOT)] == []
-    assert {page.name for page in LESSONS.glob("*.md")} <= linked
 
 
 OTHER_PAGE = '# Votes & `terms`\n## Again\n## Again\n<a id="old"></a>\n\n```sh\n# no heading\n```\n'

@@ -12,9 +12,9 @@ import raft_lab
 from raft_lab import ActionRefused, Cluster, PrimaryAndBackup
 from raft_lab.kube.scenarios import three_pods
 from raft_lab.sim import scenarios
-from raft_lab.view.elections import ElectionSession
-from raft_lab.view.lab import LabSession
+from raft_lab.view.elections.session import ElectionSession
 from raft_lab.view.lab.encoding import frames
+from raft_lab.view.lab.session import LabSession
 from raft_lab.view.payload import error_text
 
 PYTHON = re.compile(r"\b(cluster|electors)\.\w|\w\(|[a-z]_[a-z]|\w=\S|[a-z]Error\b")

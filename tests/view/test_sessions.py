@@ -14,7 +14,7 @@ HEAVY = {"ipywidgets", "anywidget", "traitlets", "pandas", "plotly"}
 
 A_LAB = """
 from raft_lab import Cluster
-from raft_lab.view.lab import LabSession
+from raft_lab.view.lab.session import LabSession
 
 sent, published = [], {}
 cluster = Cluster(3)
@@ -32,7 +32,7 @@ result = {"opening": opening, "sent": sent, "published": published}
 
 AN_ELECTION = """
 from raft_lab.kube.scenarios import three_pods
-from raft_lab.view.elections import ElectionSession
+from raft_lab.view.elections.session import ElectionSession
 
 sent = []
 electors = three_pods()

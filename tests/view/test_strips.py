@@ -74,17 +74,6 @@ def test_a_rules_name_alone_opens_no_strip(rule):
     assert course.rule(rule.name).data["opens_with"] is None
 
 
-@pytest.mark.parametrize(
-    ("words_of_1_8", "name"),
-    [
-        ("A timeout starts an election: or candidate", "A timeout starts an election: trying again"),
-        ("Releasing: must time out within the gap", "Releasing: a release that hangs"),
-    ],
-)
-def test_a_reworded_clause_still_opens_by_its_earlier_words(words_of_1_8, name):
-    assert course.rule(words_of_1_8).data["opens_with"] == course.rule(name).data["opens_with"]
-
-
 def test_the_dark_theme_exchanges_only_colours_of_the_palette():
     exchanged = re.findall(r'="(#\w+)"\]', (STATIC / "pictures/strip/panels.css").read_text(encoding="utf-8"))
 

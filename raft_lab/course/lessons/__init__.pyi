@@ -1,1 +1,1 @@
-from .catalog import all_declared as all_declared, declared as declared, modules as modules
+from .catalog import declared as declared, modules as modules

@@ -1,1 +1,1 @@
-from .answers import passed_answer as passed_answer, remember as remember, tick as tick
+from .answers import remember as remember, tick as tick

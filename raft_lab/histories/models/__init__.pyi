@@ -1,5 +1,4 @@
 from .catalog import MODELS as MODELS
-from .choosing import model_for as model_for
 from .etcd_store import etcd as etcd
 from .key_value_store import key_value as key_value, register as register
 from .model import ANY as ANY, LONGER as LONGER, SAME as SAME, Model as Model

@@ -142,7 +142,6 @@ CLAUSES = (
     pod_clause(
         name="a release that hangs",
         words="a timeout that is shorter than the gap",
-        earlier_words=("must time out within the gap",),
         struck=Line(
             pods_with(release_on_cancel=True, request_timeout=2),
             _RELEASES,

@@ -1,2 +1,2 @@
-from .clients import Clients as Clients, clients_of as clients_of
+from .clients import Clients as Clients
 from .process import Pause as Pause, Process as Process, Program as Program

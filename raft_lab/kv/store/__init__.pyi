@@ -1,9 +1,2 @@
-from .store import (
-    Change as Change,
-    Contents as Contents,
-    GrantedLease as GrantedLease,
-    Store as Store,
-    compact as compact,
-    store_of as store_of,
-)
+from .store import Change as Change, Store as Store, compact as compact
 from .writing import Writing as Writing

@@ -43,7 +43,6 @@ class ClauseText:
         name: what follows the rule's name in its switch, as in "Joint consensus: each list". Saved runs contain it, so
             it must never change. It has no comma, because a badge lists several switches.
         words: the clause as the rule's text has it.
-        earlier_words: the same in an earlier edition. Users can name a clause by its words, so these must still work.
         struck: how servers behave without it. This is a class whose methods come before those of the servers' own
             class, or the name of a switch in `RULES`. An optional one is left out to strike the clause. A
             clause that is no switch has a `Line` or a `Part`.
@@ -54,7 +53,6 @@ class ClauseText:
 
     name: str
     words: str
-    earlier_words: tuple[str, ...] = ()
     struck: type[Server] | str | Line | Part
     protects: str = ""
     caveat: str = ""

@@ -194,9 +194,7 @@ _TIMEOUTS = (
         struck=NeverCampaigns,
         caveat="With this switch off, a new cluster does not elect its first leader either.",
     ),
-    ClauseText(
-        name="trying again", words="starts another election", earlier_words=("or candidate",), struck=CampaignsOnce
-    ),
+    ClauseText(name="trying again", words="starts another election", struck=CampaignsOnce),
     ClauseText(
         name="the next term",
         words="in the next term",

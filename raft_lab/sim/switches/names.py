@@ -138,7 +138,7 @@ def find(name: str) -> Named | None:
 def is_name_of(name: str, rule: RuleText, clause: ClauseText) -> bool:
     """Return whether a user may call a clause like this: by its name, by its words, or as the engine does."""
     spellings = [rule.name_of(clause)]
-    spellings += [f"{rule.name}: {words}" for words in (clause.name, clause.words, *clause.earlier_words)]
+    spellings += [f"{rule.name}: {words}" for words in (clause.name, clause.words)]
     if isinstance(clause.struck, str) and not _OF_THE_ENGINE[clause.struck].optional:
         spellings.append(clause.struck)
     return _plain(name) in map(_plain, spellings)

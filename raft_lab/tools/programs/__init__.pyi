@@ -1,1 +1,1 @@
-from .starting import command_of as command_of, program as program
+from .starting import program as program

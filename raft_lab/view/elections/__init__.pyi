@@ -1,2 +1,1 @@
-from .session import ElectionSession as ElectionSession
 from .widget import ElectorsLab as ElectorsLab

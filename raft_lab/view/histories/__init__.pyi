@@ -1,1 +1,1 @@
-from .picture import html as html, mimebundle as mimebundle, page as page, svg as svg
+from .picture import html as html, page as page, svg as svg

@@ -7,7 +7,6 @@ from raft_lab.course.scenes.breaking.pictures import ravis_bugs, ravis_test
 from raft_lab.course.scenes.breaking.search_chart import chart
 
 __all__ = [
-    "after_a_partition",
     "chart",
     "figure_8",
     "hiding_places",
@@ -17,4 +16,5 @@ __all__ = [
     "ravis_test",
     "suspect",
     "watch",
+    "after_a_partition",
 ]
