@@ -13,7 +13,7 @@ from compatibility.facts import Counting, facts, history_facts, server, stored
 from raft_lab import RULES, Cluster, History, Operation, Timing
 from raft_lab.game import LEVELS, Play
 from raft_lab.game.links import link_to
-from raft_lab.kube import Electors, Patch, stages
+from raft_lab.kube import Electors, Patch, scenarios as pod_scenarios
 from raft_lab.kv import KV, KVServer, Put, Range, Txn, mod_revision
 from raft_lab.sim import scenarios
 from raft_lab.tools.grading import grade
@@ -140,7 +140,7 @@ def let_go() -> Cluster:
 
 def electors() -> Cluster:
     """The servers below three pods that stand for election in Kubernetes."""
-    pods = stages.three_pods()
+    pods = pod_scenarios.three_pods()
     cluster: Cluster = pods.cluster
     while len(cluster.tape) < 300:
         pods.run(0.1)

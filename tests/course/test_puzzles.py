@@ -9,8 +9,12 @@ from typing import Any
 import pytest
 
 from raft_lab import Cluster, Server
-from raft_lab.course import FIGURE_8_RUN, TWO_LEADERS, tasks
+from raft_lab.course import FIGURE_8_RUN, TWO_LEADERS
 from raft_lab.course.exercises.puzzle import Puzzle, RunExercise
+from raft_lab.course.lessons.lesson_02 import FIGURE_8
+from raft_lab.course.lessons.lesson_03 import LEFT_BEHIND
+from raft_lab.course.lessons.lesson_04 import MOVE_HOUSE
+from raft_lab.course.lessons.lesson_05 import STALE_READ
 from raft_lab.sim.scenarios import Director
 
 pytestmark = pytest.mark.slow
@@ -71,11 +75,11 @@ def stale_read(cluster: Cluster) -> None:
 
 
 SOLUTIONS: dict[str, tuple[Puzzle, Callable[[Cluster], None]]] = {
-    "two leaders": (tasks.TWO_LEADERS, two_leaders),
-    "Figure 8": (tasks.FIGURE_8, figure_8),
-    "left behind": (tasks.LEFT_BEHIND, left_behind),
-    "move house": (tasks.MOVE_HOUSE, move_house),
-    "stale read": (tasks.STALE_READ, stale_read),
+    "two leaders": (TWO_LEADERS, two_leaders),
+    "Figure 8": (FIGURE_8, figure_8),
+    "left behind": (LEFT_BEHIND, left_behind),
+    "move house": (MOVE_HOUSE, move_house),
+    "stale read": (STALE_READ, stale_read),
 }
 
 
@@ -93,67 +97,67 @@ def test_a_puzzle_is_open_at_first_and_solved_by_its_solution(puzzle: Puzzle, so
 
 
 def test_a_solution_goes_on_counting_when_the_learner_plays_on() -> None:
-    cluster = tasks.TWO_LEADERS.begin()
+    cluster = TWO_LEADERS.begin()
     two_leaders(cluster)
     cluster.heal()
     cluster.run(1000)
 
-    assert tasks.TWO_LEADERS.check(cluster).solved
+    assert TWO_LEADERS.check(cluster).solved
 
 
 def test_half_of_figure_8_is_half_of_the_puzzle() -> None:
-    cluster = tasks.FIGURE_8.begin()
+    cluster = FIGURE_8.begin()
     first_half_of_figure_8(cluster)
 
-    assert tasks.FIGURE_8.check(cluster).reached == (True, False, False)
+    assert FIGURE_8.check(cluster).reached == (True, False, False)
 
 
 def test_a_committed_entry_cannot_be_overwritten_so_the_puzzle_stays_open() -> None:
-    cluster = tasks.FIGURE_8.begin()
+    cluster = FIGURE_8.begin()
     cluster.run_until(lambda c: c["S1"].commit_index == 3)  # S1's own entry 3 is committed, and entry 2 with it
     cluster.crash("S1")
     cluster.restart("S5")
     cluster.run(2000)
 
-    assert tasks.FIGURE_8.check(cluster).reached == (True, False, False)
+    assert FIGURE_8.check(cluster).reached == (True, False, False)
 
 
 def test_a_snapshot_in_place_of_the_entry_does_not_count_as_overwriting_it() -> None:
-    cluster = tasks.FIGURE_8.begin()
+    cluster = FIGURE_8.begin()
     cluster.run_until(lambda c: c["S1"].commit_index == 3)
     cluster.compact("S1")
 
-    assert tasks.FIGURE_8.check(cluster).reached == (True, False, False)
+    assert FIGURE_8.check(cluster).reached == (True, False, False)
 
 
 def test_what_took_too_many_actions_is_told_so() -> None:
-    cluster = tasks.TWO_LEADERS.begin()
+    cluster = TWO_LEADERS.begin()
     for _ in range(4):
         cluster.cut("S1", "S2")
         cluster.mend("S1", "S2")
     two_leaders(cluster)
 
-    assert str(tasks.TWO_LEADERS.check(cluster)).startswith("… You did it in 14 actions. Now try it with at most 8.")
+    assert str(TWO_LEADERS.check(cluster)).startswith("… You did it in 14 actions. Now try it with at most 8.")
 
 
 def test_the_rules_of_raft_stay_as_they_are() -> None:
     class Mine(Server):
         pass
 
-    cluster = tasks.TWO_LEADERS.begin()
+    cluster = TWO_LEADERS.begin()
     cluster.swap(Mine)
     two_leaders(cluster)
 
-    assert "changes the rules of Raft" in tasks.TWO_LEADERS.check(cluster).summary
+    assert "changes the rules of Raft" in TWO_LEADERS.check(cluster).summary
 
 
 def test_a_run_from_somewhere_else_does_not_count() -> None:
-    assert "does not begin where the puzzle does" in tasks.TWO_LEADERS.check(Cluster(5)).summary
+    assert "does not begin where the puzzle does" in TWO_LEADERS.check(Cluster(5)).summary
 
 
 def test_the_lab_shows_how_much_is_solved() -> None:
-    cluster = tasks.TWO_LEADERS.begin()
-    lab = tasks.TWO_LEADERS.play(cluster)
+    cluster = TWO_LEADERS.begin()
+    lab = TWO_LEADERS.play(cluster)
     assert not lab.progress["solved"]
 
     two_leaders(cluster)

@@ -48,6 +48,6 @@ def test_the_logs_of_real_runs_have_no_reason_against_them():
 
 def test_a_run_that_was_shared_with_such_logs_still_opens(tmp_path):
     cluster = Cluster.from_share(OLD_LINE)
-    assert (cluster.differs, cluster.share()) == ("", OLD_LINE)
+    assert (cluster.differs, cluster.share()) == ("", OLD_LINE.replace("raft-lab:2", "raft-lab:4"))
     cluster.save(tmp_path / "run.json")
     assert Cluster.load(tmp_path / "run.json").world == cluster.world

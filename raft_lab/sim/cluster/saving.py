@@ -203,7 +203,7 @@ class Saving(Clock, TimeTravel):
             >>> cluster.share()
             'raft-lab:4;3;seed=0;crash:S1;end=d17bd1'
             >>> cluster.share(site="https://ada.github.io/course")
-            'https://ada.github.io/course/play.html#raft-lab:4;3;seed=0;crash:S1;end=2b8e7a-ce55'
+            'https://ada.github.io/course/play.html#raft-lab:4;3;seed=0;crash:S1;end=2b8e7a-7765'
         """
         with self.lock:
             last = self.now
