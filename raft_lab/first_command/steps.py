@@ -27,7 +27,7 @@ def run(*command: str, **variables: str) -> str:
     with subprocess.Popen(command, cwd=CHECKOUT, env=environment, **streams) as process:  # noqa: S603  our own commands
         while True:
             try:
-                printed = process.communicate(timeout=1)[0].decode(errors="replace")
+                printed: str = process.communicate(timeout=1)[0].decode(errors="replace")
                 break
             except subprocess.TimeoutExpired:
                 sys.stderr.write("." if sys.stderr.isatty() else "")

@@ -1,4 +1,4 @@
-"""The commands work if Python would write their output in cp1252, as in a pipe on Windows, and name the encoding of each file."""
+"""The commands write UTF-8 even where cp1252 is the default, as on Windows, and name the encoding of each file."""
 
 from __future__ import annotations
 
