@@ -16,7 +16,7 @@ from raft_lab.kube import Electors
 from raft_lab.kv import KVServer, etcd
 from raft_lab.kv.rebuilding import as_rebuilt, is_rebuilt
 from raft_lab.sim.actions import ACTIONS
-from raft_lab.tools.grading.reporting.reports import write_reports
+from raft_lab.tools.grading.reporting.reports import student_page
 from raft_lab.tools.grading.results import Result, Results
 from raft_lab.tools.serve.journal import Journal
 
@@ -128,18 +128,19 @@ def test_a_history_has_the_same_operations_and_marks(version: Path, name: str) -
 
 
 @each_version_with("grades/*")
-def test_grades_are_the_same_and_make_reports(version: Path, tmp_path: Path) -> None:
+def test_grades_are_the_same_and_make_reports(version: Path) -> None:
     results = Results(tuple(Result.load(saved(version, f"grades/results/{name}.json")) for name in ("alice", "bob")))
     assert results.csv() == saved(version, "grades/grades.csv").read_text(encoding="utf-8")
     for result in results.results:
         text = saved(version, f"grades/results/{result.student}.json").read_text(encoding="utf-8")
         for mark, written in zip(result.marks, json.loads(text)["marks"], strict=True):
             assert json.loads(json.dumps(dataclasses.asdict(mark))).items() >= written.items()
-    assert "alice.html" in write_reports(results, tmp_path).read_text(encoding="utf-8")
+        assert result.student in student_page(result)
 
 
 def test_the_run_in_a_saved_grade_still_plays(browser, tmp_path: Path) -> None:
-    write_reports(Results((Result.load(SAVED / "grades" / "results" / "alice.json"),)), tmp_path)
+    result = Result.load(SAVED / "grades" / "results" / "alice.json")
+    (tmp_path / "alice.html").write_text(student_page(result), encoding="utf-8")
     page, errors = browser.new_page(), []
     page.on("pageerror", lambda error: errors.append(str(error)))
     page.goto((tmp_path / "alice.html").as_uri())
