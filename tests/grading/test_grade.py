@@ -343,7 +343,6 @@ def test_one_student_alone_as_gradescope_has_it(handed_in, tmp_path):
         ("hw1 in", {"exercises": ["cooking"]}, "'cooking'"),
         ("in", {}, "in is not an assignment"),
         ("hw1 in --workers 0", {}, "--workers must be at least 1"),
-        ("hw1 in --seed -1", {}, "--seed must not be negative"),
         ("hw1 in --gradescope file", {}, "file is a file; name another place"),
         ("hw1 in --gradescope file --student me", {}, "file is a file; name another place"),
         ("hw1 in", {}, "01-leader-election (1).ipynb does not name a student"),

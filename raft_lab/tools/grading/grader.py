@@ -120,7 +120,6 @@ def mark_all(
     start: Callable[[], AbstractContextManager[Executor | None]] = nullcontext,
     *,
     progress: bool = False,
-    silence_s: float = SILENCE_S,
     check_again: Collection[str] = (),
 ) -> Marked:
     """Mark each exercise in each hand-in. A student may have several hand-ins.
@@ -133,14 +132,13 @@ def mark_all(
         folder: where marks are saved between runs, or None.
         start: provides the executor, or None for this process. It is called only if a mark is missing.
         progress: whether to show a progress bar.
-        silence_s: how many seconds to wait for a reply from an answer that may never end.
         check_again: the names on the hand-ins whose uncertain marks are made again; see `Marked`.
 
     Raises:
         RaftLabError: this machine has a fault, such as a full disk. The marks so far stay saved.
     """
     with seldom_collecting():
-        collector = _Collector(hand_ins, Grading(course, tuple(exercises), seed, silence_s), SavedMarks(folder))
+        collector = _Collector(hand_ins, Grading(course, tuple(exercises), seed, SILENCE_S), SavedMarks(folder))
     collector.forget_uncertain_marks_of(check_again)
     return collector.mark_the_rest(start, progress)
 
