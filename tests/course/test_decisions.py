@@ -32,15 +32,14 @@ PUZZLES = [task.exercise.puzzle for task in GRADED.values() if isinstance(task.e
 
 @functools.cache
 def asked_in_labs() -> dict[str, Callable[[], Lab]]:
-    """Return the scene that asks each question, by the question's name. Those of earlier editions count, too."""
+    """Return the scene that asks each question, by the question's name."""
     return {name: scene for scene in all_scenes() for name in ASKED_IN_A_LAB.findall(inspect.getsource(scene))}
 
 
 def all_scenes() -> Iterator[Callable[[], Lab]]:
-    for package in (scenes,):
-        for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
-            functions = filter(inspect.isfunction, vars(import_module(module.name)).values())
-            yield from (function for function in functions if function is not question)  # its docstring asks one
+    for module in pkgutil.walk_packages(scenes.__path__, f"{scenes.__name__}."):
+        functions = filter(inspect.isfunction, vars(import_module(module.name)).values())
+        yield from (function for function in functions if function is not question)  # its docstring asks one
 
 
 def cluster_of(name: str) -> Cluster:

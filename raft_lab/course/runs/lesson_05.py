@@ -9,11 +9,6 @@ def mia_asks_the_old_leader(cluster: Cluster) -> None:
     cluster.ask("Mia", seat=14, server="S1")
 
 
-def read_waits_for_the_no_op(cluster: Cluster) -> None:
-    """S2 answers a read only after it has committed its no-op."""
-    _ask_and_wait(cluster, "S2")
-
-
 def read_before_the_no_op(cluster: Cluster) -> None:
     """S2 answers as soon as S3 has confirmed that it leads."""
     cluster.swap(without(Shop, "own-term commit before a read"))

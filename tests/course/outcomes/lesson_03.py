@@ -4,7 +4,6 @@ from course.outcomes.facts import before
 from raft_lab.sim import scenarios
 
 SHOWS_THE_ANSWER = {
-    "03-mo": lambda c: {broken.invariant for _, broken in c.violations} == {"Tickets Stay Valid"},
     "03-tail": lambda c: before(c).server("S3").log.last_index == 5 and c["S3"].log.last_index == 3,
     "03-spare": lambda c: "One Ticket per Seat" in {broken.invariant for broken in c.now.violations},
 }

@@ -37,10 +37,7 @@ LAST_FRAME_ANSWERS = {
     ),
 }
 
-SHOWS_THE_ANSWER = {
-    "05-mia": lambda c: _told(c, "Mia") == "free" and _broken(c) == ["Sold Means Sold"],
-    "05-new-leader": lambda c: _told(c, "Mia") == "sold" and c["S2"].commit_index == c["S2"].log.last_index,
-}
+SHOWS_THE_ANSWER = {"05-mia": lambda c: _told(c, "Mia") == "free" and _broken(c) == ["Sold Means Sold"]}
 
 WHAT_IT_LEADS_TO = {"read_before_the_no_op": (_with_a_new_leader, lambda c: _broken(c) == ["Sold Means Sold"])}
 

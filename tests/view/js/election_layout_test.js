@@ -1,28 +1,22 @@
 import assert from "node:assert/strict";
-import { arrange, MEASURES_HEIGHT, ROW_GAP, Scale } from "../../../raft_lab/view/static/elections/layout.js";
+import { mustSaveHeight, ROW_GAP, Scale } from "../../../raft_lab/view/static/elections/layout.js";
 import { arrowBetween, curveBetween } from "../../../raft_lab/view/static/elections/wire_shapes.js";
 import { LAPTOP } from "../../../raft_lab/view/static/frame/room.js";
 
-const QUESTION = { isBrief: true, showsMore: false, hasQuestion: true };
-const WHOLE = { isBrief: false, showsMore: false, hasQuestion: false };
+const WHOLE = { isBrief: false, showsMore: false };
 
 /**
  * Return a timeline of two pods that shows the seconds from 10 to 30 on 400 pixels.
- * @param {{isBrief?: boolean, isLow?: boolean, measures?: Measure[]}} [look]
+ * @param {{isBrief?: boolean, isLow?: boolean}} [look]
  */
-function scaleOf({ isBrief = false, isLow = false, measures = [] } = {}) {
-  return new Scale(["pod-a", "pod-b"], 10e6, 20e6, 400, { isBrief, isLow, measures });
+function scaleOf({ isBrief = false, isLow = false } = {}) {
+  return new Scale(["pod-a", "pod-b"], 10e6, 20e6, 400, { isBrief, isLow });
 }
 
-Deno.test("a question is beside the picture on a laptop, and above it on a phone", () => {
-  assert.deepEqual(arrange(LAPTOP, QUESTION), { hasAside: true, isLow: false });
-  assert.deepEqual(arrange({ width: 390, height: 652 }, QUESTION), { hasAside: false, isLow: false });
-});
-
 Deno.test("the whole picture is low on a laptop, unless More is open", () => {
-  assert.equal(arrange(LAPTOP, WHOLE).isLow, true);
-  assert.equal(arrange(LAPTOP, { ...WHOLE, showsMore: true }).isLow, false);
-  assert.equal(arrange({ width: 1552, height: 832 }, WHOLE).isLow, false);
+  assert.equal(mustSaveHeight(LAPTOP, WHOLE), true);
+  assert.equal(mustSaveHeight(LAPTOP, { ...WHOLE, showsMore: true }), false);
+  assert.equal(mustSaveHeight({ width: 1552, height: 832 }, WHOLE), false);
 });
 
 Deno.test("times and places convert in both directions", () => {
@@ -33,12 +27,6 @@ Deno.test("times and places convert in both directions", () => {
 Deno.test("only the whole timeline has rows for the API server and for Raft", () => {
   assert.deepEqual([...scaleOf().rows.keys()], ["pod-a", "pod-b", "api", "raft"]);
   assert.deepEqual([...scaleOf({ isBrief: true }).rows.keys()], ["pod-a", "pod-b"]);
-});
-
-Deno.test("a measure gets room above its own row", () => {
-  const measured = scaleOf({ measures: [{ pod: "pod-b", from_us: 0, to_us: 1, text: "" }] });
-  assert.equal(measured.row("pod-a").y, scaleOf().row("pod-a").y);
-  assert.equal(measured.row("pod-b").y, scaleOf().row("pod-b").y + MEASURES_HEIGHT);
 });
 
 Deno.test("the lines of a pod stay apart, and inside its row", () => {

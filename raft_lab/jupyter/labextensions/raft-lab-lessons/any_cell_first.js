@@ -19,35 +19,19 @@ export function noteBatch(_panel, cell) {
 }
 
 /** Just before a cell runs, let the kernel repeat those imports of the cells above that this cell needs. */
-export function importWhatIsMissing(
-  { content: notebook, sessionContext },
-  cell,
-) {
-  const imports = codeCellsAbove(cell, notebook).flatMap((other) =>
-    codeOf(other).match(IMPORT) ?? []
-  );
+export function importWhatIsMissing({ content: notebook, sessionContext }, cell) {
+  const imports = codeCellsAbove(cell, notebook).flatMap((other) => codeOf(other).match(IMPORT) ?? []);
   if (!imports.length) return;
   const words = [...new Set(codeOf(cell).match(/\w+/g))];
-  const helper =
-    '__import__("raft_lab.course.missing_cells").course.missing_cells.import_missing';
-  const code = `${helper}(${JSON.stringify(words)}, ${
-    JSON.stringify(imports)
-  })`; // such JSON is Python, too
-  sessionContext.session?.kernel?.requestExecute({
-    code,
-    silent: true,
-    store_history: false,
-    stop_on_error: false,
-  });
+  const helper = '__import__("raft_lab.course.missing_cells").course.missing_cells.import_missing';
+  const code = `${helper}(${JSON.stringify(words)}, ${JSON.stringify(imports)})`; // such JSON is Python, too
+  sessionContext.session?.kernel?.requestExecute({ code, silent: true, store_history: false, stop_on_error: false });
 }
 
 /** If a cell lacks a variable or an answer from further up in the lesson, run that cell, and this one again. */
 export async function runWhatIsMissing(panel, cell, error, run) {
   const maker = error && makerAmong(codeCellsAbove(cell, panel.content), error);
-  if (
-    !maker || !OUR_CELL.test(maker.model.id) || maker.inputHidden ||
-    retrying.has(cell)
-  ) return;
+  if (!maker || !OUR_CELL.test(maker.model.id) || maker.inputHidden || retrying.has(cell)) return;
   const batch = batches.get(cell) ?? [cell];
   retrying.add(cell);
   try {
@@ -62,11 +46,7 @@ export async function runWhatIsMissing(panel, cell, error, run) {
 
 /** Return the last of some cells that makes what an error has missed. A lab shows the exercise above it. */
 function makerAmong(cells, { errorName, errorValue }) {
-  if (errorName === "EarlierCellNeeded") {
-    return cells.findLast((cell) =>
-      cell.model.getMetadata("nbgrader")?.solution
-    );
-  }
+  if (errorName === "EarlierCellNeeded") return cells.findLast((cell) => cell.model.getMetadata("nbgrader")?.solution);
   const name = errorName === "NameError" && MISSING_NAME.exec(errorValue)?.[1];
   return name ? cells.findLast((cell) => makes(codeOf(cell), name)) : undefined;
 }
@@ -78,8 +58,5 @@ function codeCellsAbove(cell, notebook) {
 
 /** Does this code define or assign a global name? */
 function makes(code, name) {
-  return new RegExp(
-    `^((def|class) ${name}\\b|(\\w+, )*${name}(, \\w+)* = )`,
-    "m",
-  ).test(code);
+  return new RegExp(`^((def|class) ${name}\\b|(\\w+, )*${name}(, \\w+)* = )`, "m").test(code);
 }

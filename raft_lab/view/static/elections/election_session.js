@@ -18,10 +18,7 @@ import { describeStatus, overlapWords } from "./status.js";
 /** While playing, we show or request this much time at once. */
 const PLAY_SLICE_MS = 500;
 /** How long a request takes for each leg of its path: normally, and if the user follows it. */
-const LEG_MS = {
-  passing: () => 240,
-  followed: (/** @type {Leg} */ leg) => readingMs(leg.words),
-};
+const LEG_MS = { passing: () => 240, followed: (/** @type {Leg} */ leg) => readingMs(leg.words) };
 /** How long a film lasts: a fixed part, a part that grows with the time that it shows, and a limit. */
 const FILM = { baseMs: 350, clusterUsPerMs: 6000, longestMs: 1800 };
 /** How long "Next leader" shows the new leader at work, as in `requests.py`. */
@@ -97,8 +94,7 @@ export class ElectionSession {
 
   /** Does time pass too quickly for a whole caption? A live cluster always shows its status, like an instrument. */
   get isHurrying() {
-    return !this.history.picture.live &&
-      (this.#isPlaying || this.film !== undefined);
+    return !this.history.picture.live && (this.#isPlaying || this.film !== undefined);
   }
 
   /** Has the user gone back to an earlier time? */
@@ -108,11 +104,8 @@ export class ElectionSession {
 
   /** Begin to talk to the kernel. The view must be ready to paint. */
   connect() {
-    const showOtherRun = () =>
-      this.#showNews({ ...this.model.get("picture"), replaces: true }, false);
-    this.link.attach(this.model, this.view.isDisconnected, {
-      "change:picture": showOtherRun,
-    });
+    const showOtherRun = () => this.#showNews({ ...this.model.get("picture"), replaces: true }, false);
+    this.link.attach(this.model, this.view.isDisconnected, { "change:picture": showOtherRun });
   }
 
   close() {
@@ -142,17 +135,14 @@ export class ElectionSession {
    */
   act(request) {
     this.#pace.dismiss();
-    const isKernelAhead = this.shownUs < this.history.nowUs ||
-      this.link.isWaiting;
+    const isKernelAhead = this.shownUs < this.history.nowUs || this.link.isWaiting;
     if (this.history.picture.live || !isKernelAhead) return this.send(request);
     this.#endFilm();
     this.send({ ...request, at: Math.round(this.shownUs) });
   }
 
   playOrPause() {
-    if (this.history.picture.live) {
-      return this.send({ do: "live", paused: this.isRunning, quiet: true });
-    }
+    if (this.history.picture.live) return this.send({ do: "live", paused: this.isRunning, quiet: true });
     if (this.#isPlaying) return this.#stop();
     this.#isPlaying = true;
     this.#pace.dismiss();
@@ -166,19 +156,13 @@ export class ElectionSession {
    */
   runFor(seconds) {
     const targetUs = this.shownUs + seconds * US_PER_SECOND;
-    const secondsBeyondHistory = this.followsNow
-      ? seconds
-      : (targetUs - this.history.nowUs) / US_PER_SECOND;
-    this.#replayOrRequest(this.followsNow ? undefined : targetUs, {
-      do: "run",
-      seconds: secondsBeyondHistory,
-    });
+    const secondsBeyondHistory = this.followsNow ? seconds : (targetUs - this.history.nowUs) / US_PER_SECOND;
+    this.#replayOrRequest(this.followsNow ? undefined : targetUs, { do: "run", seconds: secondsBeyondHistory });
   }
 
   runToNextLeader() {
     const takeoverUs = this.history.nextLeaderUs(this.shownUs);
-    const targetUs = takeoverUs &&
-      Math.min(takeoverUs + AFTER_TAKEOVER_US, this.history.nowUs);
+    const targetUs = takeoverUs && Math.min(takeoverUs + AFTER_TAKEOVER_US, this.history.nowUs);
     this.#replayOrRequest(targetUs, { do: "until_leader" });
   }
 
@@ -269,10 +253,7 @@ export class ElectionSession {
    */
   #showNews(news, followsRequest) {
     // Read these first: the old history may share its picture with the model, which gets the new one.
-    const previous = {
-      nowUs: this.history.nowUs,
-      step: this.history.picture.step,
-    };
+    const previous = { nowUs: this.history.nowUs, step: this.history.picture.step };
     this.#addToHistory(news);
     const { nowUs, picture } = this.history;
     const isAtOtherStep = picture.step !== previous.step;
@@ -281,15 +262,11 @@ export class ElectionSession {
     const staysInPast = !this.followsNow && !isAtOtherStep; // nothing has happened that the user would miss
     if (staysInPast) return this.view.repaint();
     // A live cluster sends news all the time. A new film for each would cut off the request that is on its way.
-    if (picture.live && this.film) {
-      return this.film.extend(nowUs, filmLengthMs(previous.nowUs, nowUs));
-    }
+    if (picture.live && this.film) return this.film.extend(nowUs, filmLengthMs(previous.nowUs, nowUs));
 
     this.followsNow = true;
     const fromUs = news.replaces ? nowUs : this.shownUs; // no film leads from one run to another
-    const followed = followsRequest
-      ? this.history.attempts(previous.nowUs, nowUs)[0]
-      : undefined;
+    const followed = followsRequest ? this.history.attempts(previous.nowUs, nowUs)[0] : undefined;
     this.#showStretch(fromUs, nowUs, followed);
   }
 
@@ -311,19 +288,14 @@ export class ElectionSession {
   #announce(result) {
     if (!result) return;
     this.remark = result;
-    this.windowUs =
-      Object.values(WINDOWS_US).find((windowUs) =>
-        windowUs >= this.history.nowUs
-      ) ?? this.windowUs;
+    this.windowUs = Object.values(WINDOWS_US).find((windowUs) => windowUs >= this.history.nowUs) ?? this.windowUs;
   }
 
   /** Describe the first time that several pods worked at once, if that is over and the band does not tell the story. */
   #firstDoubleWork() {
     const { overlaps, nowUs, picture } = this.history;
     if (picture.focus) return undefined;
-    const overlap = overlaps.find(({ what, to }) =>
-      what === "works" && to < nowUs
-    );
+    const overlap = overlaps.find(({ what, to }) => what === "works" && to < nowUs);
     return overlap && overlapWords(overlap);
   }
 
@@ -363,13 +335,8 @@ export class ElectionSession {
     const { nowUs } = this.history;
     const sliceUs = PLAY_SLICE_MS * US_PER_MS;
     if (this.hasNoKernel && this.shownUs >= nowUs) return this.#jumpTo(0);
-    if (this.shownUs < nowUs) {
-      this.#showStretch(this.shownUs, Math.min(nowUs, this.shownUs + sliceUs));
-    } else {this.send({
-        do: "run",
-        seconds: sliceUs / US_PER_SECOND,
-        quiet: true,
-      });}
+    if (this.shownUs < nowUs) this.#showStretch(this.shownUs, Math.min(nowUs, this.shownUs + sliceUs));
+    else this.send({ do: "run", seconds: sliceUs / US_PER_SECOND, quiet: true });
   }
 
   /**
@@ -385,18 +352,11 @@ export class ElectionSession {
     if (document.hidden) return this.#jumpTo(toUs);
 
     // The user has asked to see this request, so it moves even if they prefer reduced motion.
-    if (followed) {
-      return this.#runFilm(
-        this.#filmOf(fromUs, toUs, followed, LEG_MS.followed),
-        { explainsLegs: true },
-      );
-    }
+    if (followed) return this.#runFilm(this.#filmOf(fromUs, toUs, followed, LEG_MS.followed), { explainsLegs: true });
 
     if (!timePasses || prefersReducedMotion()) return this.#jumpTo(toUs);
     const request = mostInteresting(this.history.attempts(fromUs, toUs));
-    this.#runFilm(this.#filmOf(fromUs, toUs, request, LEG_MS.passing), {
-      explainsLegs: false,
-    });
+    this.#runFilm(this.#filmOf(fromUs, toUs, request, LEG_MS.passing), { explainsLegs: false });
   }
 
   /**
@@ -407,17 +367,14 @@ export class ElectionSession {
    * @param {(leg: Leg) => number} legMs returns how long a leg of it takes
    */
   #filmOf(fromUs, toUs, request, legMs) {
-    const lengthMs = this.#isPlaying
-      ? PLAY_SLICE_MS
-      : filmLengthMs(fromUs, toUs);
+    const lengthMs = this.#isPlaying ? PLAY_SLICE_MS : filmLengthMs(fromUs, toUs);
     const route = request && routeOf(request, this.history);
     return new Film(fromUs, toUs, lengthMs, route, legMs);
   }
 
   /** @param {number} timeUs */
   #mayShow(timeUs) {
-    return !this.#isPlaying ||
-      this.#pace.admits(describeStatus(this.history, timeUs).headline);
+    return !this.#isPlaying || this.#pace.admits(describeStatus(this.history, timeUs).headline);
   }
 
   /** @param {number} timeUs */
@@ -474,8 +431,5 @@ function mostInteresting(attempts) {
  * @param {number} toUs
  */
 function filmLengthMs(fromUs, toUs) {
-  return Math.min(
-    FILM.longestMs,
-    FILM.baseMs + (toUs - fromUs) / FILM.clusterUsPerMs,
-  );
+  return Math.min(FILM.longestMs, FILM.baseMs + (toUs - fromUs) / FILM.clusterUsPerMs);
 }

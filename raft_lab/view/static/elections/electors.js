@@ -42,10 +42,7 @@ class ElectorsView {
    */
   constructor(model, container) {
     const repaint = () => this.#paint();
-    const session = new ElectionSession(model, {
-      repaint,
-      isDisconnected: () => isDisconnected(container),
-    });
+    const session = new ElectionSession(model, { repaint, isDisconnected: () => isDisconnected(container) });
     this.session = session;
     this.timeBar = new TimeBar(session, repaint);
     this.wires = new Wires(repaint);
@@ -56,11 +53,7 @@ class ElectorsView {
     });
     this.drawers = createDrawers(session);
     /** @type {ElectionRemote} */
-    this.remote = new ElectionRemote(
-      session,
-      this.timeBar,
-      () => this.frame.root.querySelector(".rl-primary"),
-    );
+    this.remote = new ElectionRemote(session, this.timeBar, () => this.frame.root.querySelector(".rl-primary"));
 
     /** @type {WidgetFrame} */
     this.frame = new WidgetFrame(container, {
@@ -80,17 +73,12 @@ class ElectorsView {
   }
 
   close() {
-    for (const part of [this.session, this.timeline, this.wires, this.frame]) {
-      part.close();
-    }
+    for (const part of [this.session, this.timeline, this.wires, this.frame]) part.close();
   }
 
   #fit() {
     const { root, height, notice } = this.frame;
-    this.#room = {
-      width: root.clientWidth,
-      height: height - notice.offsetHeight,
-    };
+    this.#room = { width: root.clientWidth, height: height - notice.offsetHeight };
     this.#paint();
   }
 
@@ -100,9 +88,7 @@ class ElectorsView {
     const { showsMore } = timeBar;
     const parts = new Parts(history.picture, showsMore);
     this.remote.isHandsOn = parts.isHandsOn;
-    this.#nextButton = parts.isHandsOn
-      ? nextButtonAt(history, shownUs, timeBar.hasFollowedRequest)
-      : undefined;
+    this.#nextButton = parts.isHandsOn ? nextButtonAt(history, shownUs, timeBar.hasFollowedRequest) : undefined;
     const { isBrief } = parts;
     const isLow = mustSaveHeight(this.#room, { isBrief, showsMore });
     setData(frame.root, {
@@ -118,10 +104,7 @@ class ElectorsView {
     this.#paintCaption(parts);
     fill(frame.buttons)`${timeBar.describe(parts, this.#nextButton?.label)}`;
     frame.showNotice(session.link.notice);
-    this.timeline.update(history, shownUs, session.windowUs, {
-      isBrief,
-      isLow,
-    });
+    this.timeline.update(history, shownUs, session.windowUs, { isBrief, isLow });
     for (const drawer of this.drawers) drawer.update();
     this.#paintWires(parts, [showsMore, isLow]);
   }
@@ -132,15 +115,10 @@ class ElectorsView {
    */
   #fillPlaces(parts) {
     const { frame, timeBar } = this;
-    const drawers = this.drawers.filter((drawer) =>
-      parts.shows(String(drawer.describeTitle()))
-    );
+    const drawers = this.drawers.filter((drawer) => parts.shows(String(drawer.describeTitle())));
     const branches = !parts.isBrief && timeBar.describeBranches();
-    const foot = markup`<div class="re-foot">${
-      drawers.map(({ element }) => element)
-    }${branches}</div>`;
-    const details = !parts.isBrief &&
-      [timeBar.describeSettings(), this.#statusPart()];
+    const foot = markup`<div class="re-foot">${drawers.map(({ element }) => element)}${branches}</div>`;
+    const details = !parts.isBrief && [timeBar.describeSettings(), this.#statusPart()];
     fill(frame.picture)`${this.#scenePart(parts)}`;
     fill(frame.below)`${details}${this.timeline.element}${foot}`;
   }
@@ -183,13 +161,8 @@ class ElectorsView {
       history.picture.clocks,
       history.version(shownUs)?.fields.length,
     ];
-    const hueOf = (/** @type {string} */ station) =>
-      stationHue(station, history, shownUs);
-    this.wires.update(
-      wiresAt(history, shownUs, showsEtcd),
-      causes,
-      travel && { ...travel, hueOf },
-    );
+    const hueOf = (/** @type {string} */ station) => stationHue(station, history, shownUs);
+    this.wires.update(wiresAt(history, shownUs, showsEtcd), causes, travel && { ...travel, hueOf });
   }
 
   /**
@@ -211,18 +184,10 @@ class ElectorsView {
     const client = history.otherClient(shownUs);
     return markup`
       <div class="re-scene">
-        ${
-      history.picture.sells_tickets
-        ? printerPart(history, shownUs)
-        : resourcePart(history, shownUs)
-    }
+        ${history.picture.sells_tickets ? printerPart(history, shownUs) : resourcePart(history, shownUs)}
         <div class="re-floor">
           <div class="re-pods">
-            ${
-      history.picture.pods.map((pod) =>
-        podCard(pod, history, shownUs, controls)
-      )
-    }
+            ${history.picture.pods.map((pod) => podCard(pod, history, shownUs, controls))}
             <div class="re-client" data-at="client" hidden=${!client}>${client}</div>
           </div>
           ${storagePart(recordCard(history, shownUs, parts.isBrief), servers)}
@@ -245,8 +210,7 @@ class ElectorsView {
   #statusPart() {
     const { history, shownUs, remark, isHurrying } = this.session;
     const news = remark || history.latestEventText(shownUs);
-    const text = [news, this.#hint()].filter(Boolean).join(" · ") ||
-      "Run 1 s, or press Play, and watch.";
+    const text = [news, this.#hint()].filter(Boolean).join(" · ") || "Run 1 s, or press Play, and watch.";
     return markup`
       <div class="re-said" data-told=${remark !== ""}>
         <p class="re-lately">${isHurrying ? remark : text}</p>
@@ -257,9 +221,7 @@ class ElectorsView {
   #hint() {
     const { history, hasNoKernel, showsPast, film } = this.session;
     if (hasNoKernel || !showsPast || film) return "";
-    if (history.picture.live) {
-      return "You are looking at the past. Press Now to go on.";
-    }
+    if (history.picture.live) return "You are looking at the past. Press Now to go on.";
     return "A change here begins a new branch.";
   }
 }
@@ -267,24 +229,13 @@ class ElectorsView {
 /** @param {ElectionSession} session */
 function createDrawers(session) {
   const drawers = [
-    new Drawer(
-      "",
-      () => "What the marks mean",
-      () => marksLegend(session.history),
-    ),
-    new Drawer(
-      "",
-      () => "All fields of the record",
-      () => fullRecordPart(session.history, session.shownUs),
-    ),
+    new Drawer("", () => "What the marks mean", () => marksLegend(session.history)),
+    new Drawer("", () => "All fields of the record", () => fullRecordPart(session.history, session.shownUs)),
     new Drawer("", () => "Share", () => sharePart(session)),
   ];
   if (session.history.picture.live || session.link.isRecording) return drawers;
   const form = createTrialForm((request) => session.stopAndSend(request));
-  return [
-    new Drawer("", () => "Try your own lease settings", () => [form]),
-    ...drawers,
-  ];
+  return [new Drawer("", () => "Try your own lease settings", () => [form]), ...drawers];
 }
 
 export default {

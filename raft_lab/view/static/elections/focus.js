@@ -31,9 +31,7 @@ export class Parts {
 export function nextButtonAt(history, timeUs, hasFollowedRequest) {
   const [worker] = history.podsWith("works", timeUs);
   if (!worker) return { label: "Next leader" };
-  if (onlyLetsTimePass(history.picture.script)) {
-    return { label: "Crash", pod: worker };
-  }
+  if (onlyLetsTimePass(history.picture.script)) return { label: "Crash", pod: worker };
   return hasFollowedRequest ? undefined : { label: "Next request" };
 }
 
@@ -42,7 +40,5 @@ export function nextButtonAt(history, timeUs, hasFollowedRequest) {
  * @param {string} script
  */
 function onlyLetsTimePass(script) {
-  return script.split("\n").every((line) =>
-    line === "" || line.startsWith("electors.run(")
-  );
+  return script.split("\n").every((line) => line === "" || line.startsWith("electors.run("));
 }

@@ -28,34 +28,18 @@ export const ROW_GAP = 3;
  */
 const POD_ROWS = {
   brief: {
-    usual: {
-      height: 44,
-      bars: { named: { y: 3, height: 7 }, works: { y: 13, height: 15 } },
-      writesY: 34.5,
-    },
-    low: {
-      height: 33,
-      bars: { named: { y: 1, height: 4 }, works: { y: 7, height: 14 } },
-      writesY: 25.5,
-    },
+    usual: { height: 44, bars: { named: { y: 3, height: 7 }, works: { y: 13, height: 15 } }, writesY: 34.5 },
+    low: { height: 33, bars: { named: { y: 1, height: 4 }, works: { y: 7, height: 14 } }, writesY: 25.5 },
   },
   whole: {
     usual: {
       height: 59,
-      bars: {
-        named: { y: 4, height: 8 },
-        believes: { y: 16, height: 8 },
-        works: { y: 27.5, height: 15 },
-      },
+      bars: { named: { y: 4, height: 8 }, believes: { y: 16, height: 8 }, works: { y: 27.5, height: 15 } },
       writesY: 49.5,
     },
     low: {
       height: 39,
-      bars: {
-        named: { y: 1, height: 4 },
-        believes: { y: 7.5, height: 4 },
-        works: { y: 13.5, height: 14 },
-      },
+      bars: { named: { y: 1, height: 4 }, believes: { y: 7.5, height: 4 }, works: { y: 13.5, height: 14 } },
       writesY: 32,
     },
   },
@@ -108,9 +92,7 @@ export class Scale {
     this.podRow = isLow ? podRows.low : podRows.usual;
     for (const pod of pods) this.#addRow(pod, this.podRow.height);
     if (isBrief) return;
-    for (const [lane, height] of Object.entries(OTHER_ROW_HEIGHTS)) {
-      this.#addRow(lane, height);
-    }
+    for (const [lane, height] of Object.entries(OTHER_ROW_HEIGHTS)) this.#addRow(lane, height);
   }
 
   /** @param {number} timeUs */
@@ -149,17 +131,10 @@ export class Scale {
    */
   bar(span) {
     const row = this.row(rowNameOf(span));
-    const place = this.podRow.bars[span.what] ??
-      { y: 0, height: row.height - ROW_GAP };
+    const place = this.podRow.bars[span.what] ?? { y: 0, height: row.height - ROW_GAP };
     const { left, right } = this.extent(span.from, span.to);
     const y = row.y + place.y;
-    return {
-      left,
-      right,
-      width: Math.max(NARROWEST_BAR, right - left),
-      y,
-      height: place.height,
-    };
+    return { left, right, width: Math.max(NARROWEST_BAR, right - left), y, height: place.height };
   }
 
   /**

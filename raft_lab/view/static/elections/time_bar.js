@@ -21,11 +21,7 @@ export class TimeBar {
   #runButtons = [
     { label: "Run 1 s", key: ".", run: () => this.session.runFor(1) },
     { label: "Run 10 s", key: "t", run: () => this.session.runFor(10) },
-    {
-      label: "Next leader",
-      key: "l",
-      run: () => this.session.runToNextLeader(),
-    },
+    { label: "Next leader", key: "l", run: () => this.session.runToNextLeader() },
     { label: "Next request", key: "r", run: () => this.#followRequest() },
   ];
 
@@ -57,13 +53,10 @@ export class TimeBar {
     const runButton = this.#runButtons.find((button) => button.key === key);
     if (runButton) runButton.run();
     else if (key === " ") session.playOrPause();
-    else if (key === "u" && this.#undoableAction()) {
-      session.stopAndSend({ do: "undo" });
-    } else if (key === "ArrowLeft") {
-      session.lookAt(history.previousMarkUs(shownUs));
-    } else if (key === "ArrowRight") {
-      session.lookAt(history.nextMarkUs(shownUs));
-    } else if (key === "Home") session.lookAt(0);
+    else if (key === "u" && this.#undoableAction()) session.stopAndSend({ do: "undo" });
+    else if (key === "ArrowLeft") session.lookAt(history.previousMarkUs(shownUs));
+    else if (key === "ArrowRight") session.lookAt(history.nextMarkUs(shownUs));
+    else if (key === "Home") session.lookAt(0);
     else if (key === "End") session.lookAt(history.nowUs);
     else return false;
     return true;
@@ -86,16 +79,11 @@ export class TimeBar {
       <div class="re-controls" role="group" aria-label="Time">
         <div class="re-acts">
           <span class="re-when">
-            <strong>${secondsText(shownUs)}</strong>${
-      shownUs < nowUs && ` of ${secondsText(nowUs)}`
-    }
+            <strong>${secondsText(shownUs)}</strong>${shownUs < nowUs && ` of ${secondsText(nowUs)}`}
           </span>
-          <span hidden=${session.followsNow}>${
-      buttonPart("Now", () => session.lookAt(nowUs))
-    }</span>
+          <span hidden=${session.followsNow}>${buttonPart("Now", () => session.lookAt(nowUs))}</span>
           ${this.#undoButton(parts)}
-          <button class="rl-button re-open" aria-expanded="${this.showsMore}" hidden=${!parts
-      .offersMore}
+          <button class="rl-button re-open" aria-expanded="${this.showsMore}" hidden=${!parts.offersMore}
             click=${toggleMore}>More</button>
         </div>
         ${this.#runButtonsPart(parts, askedFor)}
@@ -113,16 +101,10 @@ export class TimeBar {
     const { runs, run: currentTip } = session.history.picture;
     const buttons = runs.map(({ tip, title }, index) =>
       markup`
-        <button class="rl-button" title=${title} aria-pressed="${
-        tip === currentTip
-      }"
-          click=${() =>
-        session.stopAndSend({ do: "visit", step: tip })}>Branch ${
-        index + 1
-      }</button>`
+        <button class="rl-button" title=${title} aria-pressed="${tip === currentTip}"
+          click=${() => session.stopAndSend({ do: "visit", step: tip })}>Branch ${index + 1}</button>`
     );
-    const hasChoice = !session.hasNoKernel &&
-      runs.some(({ tip }) => tip !== currentTip);
+    const hasChoice = !session.hasNoKernel && runs.some(({ tip }) => tip !== currentTip);
     return markup`
       <span class="re-acts re-runs" role="group" aria-label="Branches" hidden=${!hasChoice}>${buttons}</span>`;
   }
@@ -137,25 +119,13 @@ export class TimeBar {
     const hasPlay = parts.shows("Play") || isRunning || hasNoKernel;
     const shown = this.#runButtons.filter(({ label }) => parts.shows(label));
     const buttons = shown.map(({ label, key, run }) => {
-      const isPrimary = !hasPlay &&
-        (parts.isHandsOn ? label === askedFor : shown.length === 1);
-      return buttonPart(label, run, {
-        isOff: hasNoKernel,
-        isPrimary,
-        hint: `${label} (${key})`,
-      });
+      const isPrimary = !hasPlay && (parts.isHandsOn ? label === askedFor : shown.length === 1);
+      return buttonPart(label, run, { isOff: hasNoKernel, isPrimary, hint: `${label} (${key})` });
     });
     const playLabel = markup`
-      <span class="re-play">${iconPart(isRunning ? "pause" : "play")}${
-      isRunning ? "Pause" : "Play"
-    }</span>`;
-    const play = buttonPart(playLabel, () => session.playOrPause(), {
-      isPrimary: true,
-      hint: PLAY_HINT,
-    });
-    return markup`<div class="re-run-buttons">${
-      hasPlay && play
-    }${buttons}</div>`;
+      <span class="re-play">${iconPart(isRunning ? "pause" : "play")}${isRunning ? "Pause" : "Play"}</span>`;
+    const play = buttonPart(playLabel, () => session.playOrPause(), { isPrimary: true, hint: PLAY_HINT });
+    return markup`<div class="re-run-buttons">${hasPlay && play}${buttons}</div>`;
   }
 
   /**
@@ -164,9 +134,7 @@ export class TimeBar {
    */
   #undoableAction() {
     const lines = this.session.history.picture.script.split("\n");
-    const action = lines.findLast((line) =>
-      line.startsWith("electors.") && !MOVES_IN_TIME.test(line)
-    );
+    const action = lines.findLast((line) => line.startsWith("electors.") && !MOVES_IN_TIME.test(line));
     return action?.startsWith("electors.start(") ? undefined : action;
   }
 
@@ -174,17 +142,9 @@ export class TimeBar {
   #undoButton({ isBrief }) {
     const { session } = this;
     const action = this.#undoableAction();
-    const isHidden = Boolean(session.history.picture.live) ||
-      (isBrief && !action);
-    const look = {
-      isOff: !action || session.hasNoKernel,
-      hint: action && `Take back ${action} (u)`,
-    };
-    const button = buttonPart(
-      "Undo",
-      () => session.stopAndSend({ do: "undo" }),
-      look,
-    );
+    const isHidden = Boolean(session.history.picture.live) || (isBrief && !action);
+    const look = { isOff: !action || session.hasNoKernel, hint: action && `Take back ${action} (u)` };
+    const button = buttonPart("Undo", () => session.stopAndSend({ do: "undo" }), look);
     return markup`<span class="re-undo" hidden=${isHidden}>${button}</span>`;
   }
 

@@ -1,25 +1,12 @@
 /** The timeline: a row for each pod, and below them rows for the API server and for the leaders of etcd's servers. */
 
-import {
-  create,
-  fill,
-  followWidth,
-  make,
-  markup,
-  setAttribute,
-} from "../common/dom.js";
+import { create, fill, followWidth, make, markup, setAttribute } from "../common/dom.js";
 import { clamp, integersBetween, US_PER_SECOND } from "../common/numbers.js";
 import { hueOf } from "../common/theme.js";
 import { secondsText } from "../common/words.js";
 import { pointerIn } from "../frame/zoom.js";
 import { podHue } from "./hues.js";
-import {
-  centredBaseline,
-  ROW_GAP,
-  rowNameOf,
-  Scale,
-  textThatFits,
-} from "./layout.js";
+import { centredBaseline, ROW_GAP, rowNameOf, Scale, textThatFits } from "./layout.js";
 import { legendItem, Marks } from "./marks.js";
 import { overlapBars, overlapFlags, overlapFrame } from "./overlaps.js";
 import { describeStatus } from "./status.js";
@@ -30,15 +17,7 @@ const SHORTEST_WINDOW_US = 20 * US_PER_SECOND;
 /** The fraction of the width that shows the past. The rest stays free. */
 const PAST_FRACTION = 0.94;
 /** The kinds of bars, in the order in which they are drawn over each other. */
-const BAR_ORDER = [
-  "paused",
-  "down",
-  "named",
-  "believes",
-  "works",
-  "leads",
-  "cut",
-];
+const BAR_ORDER = ["paused", "down", "named", "believes", "works", "leads", "cut"];
 /**
  * The names of the rows that are not pods.
  * @type {Record<string, string>}
@@ -47,12 +26,7 @@ const ROW_NAMES = { api: "API server", raft: "Raft" };
 /** The names of the lines in a pod's row, by the kind of their bars or marks. */
 const LINE_NAMES = {
   brief: { named: "holder", works: "works", accepted: "tickets" },
-  whole: {
-    named: "holder",
-    believes: "believes",
-    works: "works",
-    accepted: "writes",
-  },
+  whole: { named: "holder", believes: "believes", works: "works", accepted: "writes" },
 };
 /** The grid uses the first of these distances that leaves enough room for its labels. */
 const GRID_SECONDS = [1, 2, 5, 10, 20];
@@ -65,8 +39,7 @@ const ROOM_FOR_TIME_LABEL = 52;
 export class Timeline {
   element = make("div", { class: "re-timeline" });
   /** @type {HTMLElement} */
-  #chart =
-    create`<div class="re-chart" role="slider" tabindex="0" aria-label="Look back" aria-valuemin="0" />`;
+  #chart = create`<div class="re-chart" role="slider" tabindex="0" aria-label="Look back" aria-valuemin="0" />`;
   #width = 600;
 
   /**
@@ -89,43 +62,16 @@ export class Timeline {
    * @param {TimelineLook} look
    */
   update(history, shownUs, longestWindowUs, look) {
-    const windowUs = clamp(
-      history.nowUs / PAST_FRACTION,
-      SHORTEST_WINDOW_US,
-      longestWindowUs,
-    );
-    const fromUs = Math.max(
-      0,
-      Math.min(shownUs, history.nowUs) - windowUs * PAST_FRACTION,
-    );
-    const scale = new Scale(
-      history.picture.pods,
-      fromUs,
-      windowUs,
-      this.#width,
-      look,
-    );
-    fill(this.element)`${
-      headingsPart(history, shownUs, scale, look)
-    }${this.#chart}`;
+    const windowUs = clamp(history.nowUs / PAST_FRACTION, SHORTEST_WINDOW_US, longestWindowUs);
+    const fromUs = Math.max(0, Math.min(shownUs, history.nowUs) - windowUs * PAST_FRACTION);
+    const scale = new Scale(history.picture.pods, fromUs, windowUs, this.#width, look);
+    fill(this.element)`${headingsPart(history, shownUs, scale, look)}${this.#chart}`;
     this.#paintChart(history, shownUs, scale, look);
 
-    setAttribute(
-      this.#chart,
-      "aria-valuemax",
-      Math.round(history.nowUs / US_PER_SECOND),
-    );
-    setAttribute(
-      this.#chart,
-      "aria-valuenow",
-      Math.round(shownUs / US_PER_SECOND),
-    );
+    setAttribute(this.#chart, "aria-valuemax", Math.round(history.nowUs / US_PER_SECOND));
+    setAttribute(this.#chart, "aria-valuenow", Math.round(shownUs / US_PER_SECOND));
     const { headline, reason } = describeStatus(history, shownUs);
-    setAttribute(
-      this.#chart,
-      "aria-valuetext",
-      `${secondsText(shownUs)}. ${headline} ${reason}`.trim(),
-    );
+    setAttribute(this.#chart, "aria-valuetext", `${secondsText(shownUs)}. ${headline} ${reason}`.trim());
   }
 
   /**
@@ -141,9 +87,7 @@ export class Timeline {
     const spans = visibleSpans(history, shownUs, scale).filter(hasLine);
     const doubleWork = overlaps.filter(({ what }) => what === "works");
     const floors = [...scale.rows.values()].map(({ y, height }) =>
-      markup`<rect class="re-row" x="-10" y=${y} width=${
-        scale.width + 10
-      } height=${height - ROW_GAP} rx="10" />`
+      markup`<rect class="re-row" x="-10" y=${y} width=${scale.width + 10} height=${height - ROW_GAP} rx="10" />`
     );
     /** @param {PointerEvent} event */
     const seek = (event) => this.#seek(event, scale);
@@ -155,12 +99,8 @@ export class Timeline {
         <g>${gridPart(scale)}</g>
         <g>${overlaps.map((overlap) => overlapFrame(overlap, scale))}</g>
         <g>${spans.map((span) => barPart(span, doubleWork, scale, history))}</g>
-        <g>${
-      doubleWork.map((overlap) => overlapBars(overlap, scale, history))
-    }</g>
-        <path class="re-now" d="M${scale.x(shownUs)} ${TIME_LABELS_Y + 8}V${
-      scale.height - 2
-    }" />
+        <g>${doubleWork.map((overlap) => overlapBars(overlap, scale, history))}</g>
+        <path class="re-now" d="M${scale.x(shownUs)} ${TIME_LABELS_Y + 8}V${scale.height - 2}" />
         ${this.marks.describe(history, shownUs, scale)}
         <g>${overlapFlags(overlaps, scale)}</g>
       </svg>`;
@@ -186,12 +126,8 @@ export class Timeline {
 function idlePods(history, shownUs) {
   const { pods, sells_tickets } = history.picture;
   if (!sells_tickets) return [];
-  const busy = new Set(
-    history.spans.filter(({ from }) => from <= shownUs).map(({ lane }) => lane),
-  );
-  return pods.filter((pod) =>
-    history.hasStarted(pod, shownUs) && !busy.has(pod)
-  );
+  const busy = new Set(history.spans.filter(({ from }) => from <= shownUs).map(({ lane }) => lane));
+  return pods.filter((pod) => history.hasStarted(pod, shownUs) && !busy.has(pod));
 }
 
 /**
@@ -203,18 +139,12 @@ function idlePods(history, shownUs) {
 function barPart(span, doubleWork, scale, history) {
   const { lane, what, text, term } = span;
   const bar = scale.bar(span);
-  const covering = doubleWork.filter((overlap) =>
-    overlap.what === what && overlap.lanes.includes(lane)
-  );
+  const covering = doubleWork.filter((overlap) => overlap.what === what && overlap.lanes.includes(lane));
   const free = firstUncoveredPart(bar, covering, scale);
   return markup`
-    <g class="re-bar" data-what=${what} data-hue=${
-    what === "leads" ? hueOf(term) : podHue(lane, history)
-  }>
+    <g class="re-bar" data-what=${what} data-hue=${what === "leads" ? hueOf(term) : podHue(lane, history)}>
       <rect rx="4" x=${bar.left} y=${bar.y} width=${bar.width} height=${bar.height} />
-      <text class="re-bar-text" x=${free.left + 5} y=${
-    baselineOf(what, bar, scale)
-  }>
+      <text class="re-bar-text" x=${free.left + 5} y=${baselineOf(what, bar, scale)}>
         ${textThatFits(text, free.left, free.right)}
       </text>
     </g>`;
@@ -260,19 +190,12 @@ function headingsPart(history, shownUs, scale, { isBrief, isLow }) {
     const isPod = !(lane in ROW_NAMES);
     const names = idle.includes(lane) ? ["waits"] : Object.values(lineNames);
     return markup`
-      <div class="re-head" style="height:${
-      height - ROW_GAP
-    }px; margin-bottom:${ROW_GAP}px">
-        <strong class="re-name" data-hue=${isPod && podHue(lane, history)}>${
-      isPod ? lane : ROW_NAMES[lane]
-    }</strong>
-        <span class="re-lines">${
-      isPod && !isLow && names.map((name) => markup`<span>${name}</span>`)
-    }</span>
+      <div class="re-head" style="height:${height - ROW_GAP}px; margin-bottom:${ROW_GAP}px">
+        <strong class="re-name" data-hue=${isPod && podHue(lane, history)}>${isPod ? lane : ROW_NAMES[lane]}</strong>
+        <span class="re-lines">${isPod && !isLow && names.map((name) => markup`<span>${name}</span>`)}</span>
       </div>`;
   });
-  const samples = isLow &&
-    Object.entries(lineNames).map(([what, name]) => legendItem(what, name));
+  const samples = isLow && Object.entries(lineNames).map(([what, name]) => legendItem(what, name));
   const hue = podHue(history.picture.pods[0] ?? "", history);
   return markup`<div class="re-heads"><ul class="re-line-key" data-hue=${hue}>${samples}</ul>${headings}</div>`;
 }
@@ -282,9 +205,7 @@ function headingsPart(history, shownUs, scale, { isBrief, isLow }) {
  * @param {Scale} scale
  */
 function gridPart(scale) {
-  const fitting = GRID_SECONDS.find((seconds) =>
-    scale.x(seconds * US_PER_SECOND) - scale.x(0) > ROOM_FOR_TIME_LABEL
-  );
+  const fitting = GRID_SECONDS.find((seconds) => scale.x(seconds * US_PER_SECOND) - scale.x(0) > ROOM_FOR_TIME_LABEL);
   const gapSeconds = fitting ?? WIDEST_GRID_SECONDS;
   const gapUs = gapSeconds * US_PER_SECOND;
   const firstLine = Math.ceil(scale.fromUs / gapUs);
@@ -292,12 +213,8 @@ function gridPart(scale) {
   return integersBetween(firstLine, lastLine).map((line) => {
     const x = scale.x(line * gapUs);
     return markup`
-      <line class="re-grid" x1=${x} x2=${x} y1=${
-      TIME_LABELS_Y + 4
-    } y2=${scale.height} />
-      <text class="re-time" x=${
-      clamp(x, 11, scale.width - 18)
-    } y=${TIME_LABELS_Y}>${line * gapSeconds} s</text>`;
+      <line class="re-grid" x1=${x} x2=${x} y1=${TIME_LABELS_Y + 4} y2=${scale.height} />
+      <text class="re-time" x=${clamp(x, 11, scale.width - 18)} y=${TIME_LABELS_Y}>${line * gapSeconds} s</text>`;
   });
 }
 
@@ -310,9 +227,7 @@ function gridPart(scale) {
  */
 function baselineOf(what, bar, { podRow }) {
   if (what === "cut") return bar.y + 11;
-  if (what === "paused" || what === "down") {
-    return bar.y + centredBaseline(podRow.bars.works);
-  }
+  if (what === "paused" || what === "down") return bar.y + centredBaseline(podRow.bars.works);
   return centredBaseline(bar);
 }
 

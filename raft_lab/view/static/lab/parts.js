@@ -6,11 +6,9 @@
 import { markup } from "../common/dom.js";
 
 const DEFAULT_PARTS = ["logs", "commands", "network"];
-const ABOUT_MORE =
-  "Show the full explanation, logs, faults, rules, branches and everything else.";
+const ABOUT_MORE = "Show the full explanation, logs, faults, rules, branches and everything else.";
 const ABOUT_LARGE_LOGS = "Show the logs at full size, in place of the network.";
-const ABOUT_PLAYBACK =
-  "Show every single step, with the timeline and the buttons Back, Play and Step.";
+const ABOUT_PLAYBACK = "Show every single step, with the timeline and the buttons Back, Play and Step.";
 const ABOUT_LESS = "Show only the parts that were there at first.";
 
 /**
@@ -21,8 +19,7 @@ const ABOUT_LESS = "Show only the parts that were there at first.";
 export function isLed(model) {
   const { tour, ask, show = DEFAULT_PARTS } = model.get("options") ?? {};
   if (tour) return true;
-  return ask?.kind === "answers" && !model.get("progress")?.task &&
-    !show.includes("commands");
+  return ask?.kind === "answers" && !model.get("progress")?.task && !show.includes("commands");
 }
 
 export class Parts {
@@ -83,12 +80,7 @@ export class Parts {
 
   /** Describe the button that does so. */
   playbackButton() {
-    return expanderPart(
-      "Controls",
-      ABOUT_PLAYBACK,
-      false,
-      () => this.showPlayback(),
-    );
+    return expanderPart("Controls", ABOUT_PLAYBACK, false, () => this.showPlayback());
   }
 
   /** Describe the button that shows all parts, or only the chosen ones, if the lab has that button. */
@@ -96,9 +88,7 @@ export class Parts {
     if (!this.offersMore) return null;
     const toggle = () => {
       this.showsAll = !this.showsAll;
-      if (!this.has("logs")) {
-        this.hasLargeLogs = this.#chosen.includes("large-logs"); // their button is gone
-      }
+      if (!this.has("logs")) this.hasLargeLogs = this.#chosen.includes("large-logs"); // their button is gone
       this.onChange();
     };
     return expanderPart(

@@ -22,9 +22,7 @@ function revealCurrent(list) {
   const link = list.querySelector("[aria-current]")?.getBoundingClientRect();
   const box = list.getBoundingClientRect();
   const bottom = Math.min(box.bottom, innerHeight);
-  if (link && (link.top < box.top || link.bottom > bottom)) {
-    list.scrollTop += link.top - (box.top + bottom) / 2;
-  }
+  if (link && (link.top < box.top || link.bottom > bottom)) list.scrollTop += link.top - (box.top + bottom) / 2;
 }
 
 /**
@@ -34,8 +32,7 @@ function revealCurrent(list) {
 function followReader(list) {
   const links = [...list.querySelectorAll("a")];
   const isPassed = (/** @type {HTMLAnchorElement} */ link) =>
-    (elementAt(link.hash)?.getBoundingClientRect().top ?? Infinity) <=
-      READING_LINE_PX;
+    (elementAt(link.hash)?.getBoundingClientRect().top ?? Infinity) <= READING_LINE_PX;
   const mark = () => {
     const current = links.findLast(isPassed);
     if (current?.hasAttribute("aria-current")) return;
@@ -47,18 +44,11 @@ function followReader(list) {
   mark();
 }
 
-for (
-  const list
-    of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(
-      ".manual-list",
-    ))
-) {
+for (const list of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".manual-list"))) {
   revealCurrent(list);
   list.addEventListener("toggle", () => revealCurrent(list));
   list.addEventListener("click", ({ target }) => {
-    if (target instanceof HTMLAnchorElement && list.matches(":popover-open")) {
-      list.hidePopover();
-    }
+    if (target instanceof HTMLAnchorElement && list.matches(":popover-open")) list.hidePopover();
   });
   if (list.matches(".manual-headings")) followReader(list);
 }
