@@ -83,14 +83,13 @@ WRITERS = {  # the kind of file that each writes, and how to call it
 }
 ONLY_READ = {
     *("check-history file", "export file", "replay files", "site --from", "site --pyodide"),
-    *("assign --roster", "assign --tasks", "grade downloads", "grade --roster", "grade --tasks"),
-    *("grade --corrections", "grade --quiz", "replay", "known_names", "Program.__init__"),
+    *("assign --roster", "assign --tasks", "grade downloads", "grade --roster"),
+    *("replay", "known_names", "Program.__init__"),
 }
 FOLDERS = {  # we choose the names of the files in them
     *("lessons dest", "site folder", "assign out", "grade folder", "correct folder", "grade --gradescope"),
     *("serve etcd --data-dir", "Journal.__init__", "grade", "publish", "build_lite"),
 }
-EARLIER_OPTIONS = {f"grade --{name}" for name in ("out", "reports", "failures", "gradebook", "feedback", "keep")}
 
 
 @pytest.fixture(autouse=True)
@@ -140,7 +139,7 @@ def writes(function, annotation):
 
 def test_no_writer_is_missing_here():
     found = {*arguments_with_paths(build_parser()), *calls_that_write()}
-    assert found - ONLY_READ - FOLDERS - EARLIER_OPTIONS == set(WRITERS)
+    assert found - ONLY_READ - FOLDERS == set(WRITERS)
 
 
 @pytest.mark.parametrize("name", WRITERS)

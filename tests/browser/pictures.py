@@ -222,8 +222,9 @@ def grading(studio: Studio) -> Image.Image:
     folder = studio.jupyter.root / "class" / "Dara"
     folder.mkdir(parents=True)
     (folder / "01-leader-election.ipynb").write_text(notebook(cells), encoding="utf-8")
-    studio.command("grade class --lessons 01 --out grades.csv --reports reports")
-    return studio.shoot_page("reports/Dara.html", down_to="em:has-text('One vote per term')")
+    studio.command("assign hw1 --lessons 01 --seed 0")
+    studio.command("grade hw1 class")
+    return studio.shoot_page("hw1/reports/Dara.html", down_to="em:has-text('One vote per term')")
 
 
 def guide(name: str, studio: Studio) -> Image.Image:

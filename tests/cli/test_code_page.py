@@ -75,7 +75,7 @@ def test_a_quiz_is_made_and_graded(folder: Path) -> None:
     (folder / "class.csv").write_text("Name\n?ukasz Núñez\n", encoding="utf-8")
     commands = {
         "assign quiz --quiz --roster class.csv": "1, of which 1 is new",
-        "grade quiz quiz/students": "1 of 1 student",
+        "grade quiz --roster class.csv": "0 of 1 student handed in",
     }
     for command, said in commands.items():
         process = started(COMMAND, *command.split(), folder=folder)

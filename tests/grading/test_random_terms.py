@@ -200,8 +200,6 @@ class Term:
             ("grade", "--student", "bne"),
             ("grade", email, "--student", "bne"),
             ("grade", email, "--student", "ben", "--handed-in", "yesterday"),
-            ("grade", "--seed", 5),
-            ("grade", *self.chance.choice(list(self.arguments.values())), "--deadline", "2026-11-01T12:00"),
             ("grade", self.folder / "missing.zip"),
             ("grade", self.folder.parent),
             ("correct", "bne", task, 1, "Explained"),

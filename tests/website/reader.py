@@ -2,6 +2,7 @@
 
 import csv
 import re
+import tempfile
 from pathlib import Path
 
 import nbformat
@@ -70,9 +71,10 @@ def download(page, folder: Path, student: str) -> Path:
 
 def points_graded(folder: Path, lesson: str, *options: str) -> dict[str, dict[str, float]]:
     """Run `raft-lab grade` on all that was handed in, and return the points by student and task."""
-    table = folder / "grades.csv"
-    command = ["grade", str(folder / "handed-in"), "--out", str(table), "--lessons", lesson, "--workers", "1"]
-    assert main([*command, *options]) == 0
-    rows = csv.DictReader(table.read_text(encoding="utf-8-sig").splitlines())
+    with tempfile.TemporaryDirectory() as assignment:
+        assert main(["assign", assignment, "--lessons", lesson, "--seed", "0", *options]) == 0
+        assert main(["grade", assignment, str(folder / "handed-in"), "--workers", "1"]) == 0
+        table = Path(assignment, "grades.csv").read_text(encoding="utf-8-sig")
+    rows = csv.DictReader(table.splitlines())
     tasks = rows.fieldnames[1 : rows.fieldnames.index("max_points") - 1]  # the total comes between them
     return {row["student"]: {task: float(row[task]) for task in tasks} for row in rows}
