@@ -1,6 +1,6 @@
 """Read a student's own archive into memory, within its limits, and leave out the files that are no homework."""
 
-import importlib
+import gzip
 import io
 import re
 import tarfile
@@ -25,7 +25,6 @@ _PROGRESS = re.compile(r"(?:^|/)my_raft/(?:README\.md|lesson_\d\d_\w+\.py|(?:tic
 # Each file in an archive has one of these marks in its header
 _ZIP_ENTRY = b"PK\1\2"
 _TAR_ENTRY = b"ustar"
-_COMPRESSIONS = {GZIP: "gzip", BZIP2: "bz2", XZ: "lzma"}  # the modules that read them; a Python may lack the last two
 
 _Member = tuple[list[str], Callable[[], bytes] | None]
 """The parts of a path in an archive, and a function that reads the file. A link or a device has none."""
@@ -82,10 +81,21 @@ def _safe_parts(name: str) -> list[str]:
 
 
 def _decompressed(data: bytes) -> bytes:
-    if module := _COMPRESSIONS.get(packing_of(data)):
-        with importlib.import_module(module).open(io.BytesIO(data)) as file:
-            data = file.read(MAX_UNPACKED_BYTES + 1)
-        _refuse_too_large(size=len(data))
+    """Undo a compression, if there is one. Some Pythons lack `bz2` or `lzma`, and must still read other files."""
+    packing, packed = packing_of(data), io.BytesIO(data)
+    if packing == GZIP:
+        data = gzip.GzipFile(fileobj=packed).read(MAX_UNPACKED_BYTES + 1)
+    elif packing == BZIP2:
+        import bz2
+
+        data = bz2.BZ2File(packed).read(MAX_UNPACKED_BYTES + 1)
+    elif packing == XZ:
+        import lzma
+
+        data = lzma.LZMAFile(packed).read(MAX_UNPACKED_BYTES + 1)
+    else:
+        return data
+    _refuse_too_large(size=len(data))
     return data
 
 
