@@ -92,7 +92,7 @@ def _decompressed(data: bytes) -> bytes:
     elif packing == XZ:
         import lzma
 
-        data = lzma.LZMAFile(packed).read(MAX_UNPACKED_BYTES + 1)
+        data = lzma.LZMAFile(packed).read(MAX_UNPACKED_BYTES + 1)  # noqa: SIM115  in memory
     else:
         return data
     _refuse_too_large(size=len(data))
