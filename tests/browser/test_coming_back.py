@@ -14,7 +14,7 @@ from view.fit import await_output_at_lower_edge
 
 pytestmark = pytest.mark.browser
 
-IMPORTS = "from raft_lab.course.scenes import kubernetes, start"
+IMPORTS = "from raft_lab.course.scenes import incident, kubernetes, start"
 
 
 def test_guesses_outlive_a_reload(open_notebook):
