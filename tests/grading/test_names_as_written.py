@@ -42,6 +42,17 @@ def test_another_encoding_must_be_named_once(name, encoding):
     assert graded_students() == [name]
 
 
+def test_utf_16_does_not_pass_as_another_encoding():
+    write_list("Name\tEmail\nJosé\tjose@example.org", "utf-16")
+    assert "list.csv is not in windows-1252" in raft_lab(*GRADE, "--encoding", "windows-1252").text
+
+
+def test_a_second_byte_order_mark_hides_no_column():
+    write_list("\ufeffName,Email\nJosé,jose@example.org", "utf-8-sig")
+    succeed(*GRADE)
+    assert graded_students() == ["José"]
+
+
 def test_assign_takes_the_encoding():
     succeed("assign", "hw2", "--lessons", "07", "--roster", write_list("Name\n王伟", "gbk"), "--encoding", "gbk")
     assert list(ClassList(Path("hw2/class.csv")).people) == ["王伟"]

@@ -152,3 +152,8 @@ HALF_READABLE = {
 def test_a_file_is_refused_if_reading_it_would_lose_an_event_or_its_time(file_with, text):
     with pytest.raises(HistoryError, match=r"looks like an event|same key twice|contradicts"):
         History.load(file_with(text))
+
+
+def test_a_title_is_blamed_instead_of_the_events_below_it(file_with):
+    with pytest.raises(HistoryError, match="line 1"):
+        History.load(file_with(f"My history\n{LOST_WRITE}"))

@@ -42,7 +42,7 @@ def registry(tmp_path, monkeypatch) -> Path:
 def test_the_core_is_downloaded_once_and_repaired_from_the_cache(registry, tmp_path):
     with serving(registry) as server:
         (tmp_path / "npmrc").write_text(
-            f'; registry=x\r\n@other:registry=x\r\nregistry = "{server.address}"\r\n', "utf-16"
+            f'; registry=x\r\n@other:registry=x\r\nregistry = "{server.address}"\r\n', "utf-8-sig"
         )
         folder = pyodide.core(None)
     (folder / "pyodide.mjs").write_text("damaged")

@@ -44,9 +44,12 @@ _EVENT_IN_EDN = "{{:process {process}, :type :{type}, :f {f}, :value {value}}}"
 
 def printed_events_as_edn(text: str) -> str:
     """Return the events of `history.txt` or Jepsen's log in EDN. Other lines become empty, to keep the line numbers."""
+    originals = text.split("\n")
+    events = [_PRINTED_EVENT.fullmatch(line.strip()) for line in originals]
+    if not any(events):
+        return ""
     lines = []
-    for number, line in enumerate(text.split("\n"), start=1):
-        event = _PRINTED_EVENT.fullmatch(line.strip())
+    for number, (line, event) in enumerate(zip(originals, events, strict=True), start=1):
         if event is None and _LOOKS_LIKE_EVENT.search(line):  # without it, a wrong answer could go unnoticed
             raise WrongFile(
                 "this looks like an event, but does not have the form `0 :ok :read 1`. Correct or delete it", number

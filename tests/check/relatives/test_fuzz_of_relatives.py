@@ -109,7 +109,7 @@ def test_progress_is_expected_only_of_servers_that_have_both_quorums(elect, comm
 @pytest.mark.parametrize("mix", MIXES)
 def test_a_mix_for_raft_leaves_out_what_paxos_cannot_do(mix):
     report = fuzz(Paxos, [0], 100, mix=mix, progress=False)
-    assert not report.is_wrong, report
+    assert not report._has_noticed, report  # one short run may commit nothing, and then decides nothing
     assert not {"compact", "boot", "reconfigure"} & set(report.seen)
     assert "snapshot installed" not in report.missing
 

@@ -7,6 +7,7 @@ from raft_lab.course.scenes.breaking.pictures import ravis_bugs, ravis_test
 from raft_lab.course.scenes.breaking.search_chart import chart
 
 __all__ = [
+    "after_a_partition",
     "chart",
     "figure_8",
     "hiding_places",
@@ -16,5 +17,4 @@ __all__ = [
     "ravis_test",
     "suspect",
     "watch",
-    "after_a_partition",
 ]

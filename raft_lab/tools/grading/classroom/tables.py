@@ -67,6 +67,7 @@ def _read_text(path: Path, encoding: str | None) -> str:
     text = "" if _is_workbook(path) else io.TextIOWrapper(io.BytesIO(in_utf_8(path, encoding)), "utf-8-sig").read()
     if not text.strip():
         raise RaftLabError(f"{path} is not a table: save it as CSV")
+    text = text.replace("\ufeff", "")  # joined files have several byte order marks
     return re.sub(r"^sep=.\s*\n", "", text)  # Excel may name the delimiter in the first line
 
 
@@ -104,7 +105,7 @@ def in_utf_8(path: Path, encoding: str | None) -> bytes:
         raise RaftLabError(f"There is no encoding {encoding!r}. Common ones are {_COMMON_ENCODINGS}.") from None
     except UnicodeError:
         converted = data
-    if not is_utf_8(converted):
+    if not is_utf_8(converted) or b"\0" in converted:  # UTF-16 can pass as any encoding with one byte a letter
         raise NotUtf8(f"{path} is not in {encoding or 'UTF-8'}. {advice}")
     return converted
 

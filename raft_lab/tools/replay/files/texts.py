@@ -83,7 +83,9 @@ class Text:
         yield
 
     def _not_text(self) -> Obstacle:
-        return Obstacle(f"it is not text in {self._encoding.upper()}", _NAME_THE_ENCODING)
+        is_named = codecs.lookup(self._encoding).name != "utf-8"
+        advice = "The encoding applies to all logs. If theirs differ, save them all as UTF-8."
+        return Obstacle(f"it is not text in {self._encoding.upper()}", advice if is_named else _NAME_THE_ENCODING)
 
     def _add(self, block: str) -> None:
         block = _with_unix_line_ends(block.replace("\ufeff", ""))  # joined files have several byte order marks
