@@ -39,6 +39,8 @@ def pytest_configure() -> None:
     # The lessons call `practice()` without a seed. Every kernel inherits this one, so that a failure can be repeated.
     os.environ.setdefault("_RAFT_LAB_PRACTICE_SEED", "1")
 
+    _trust_our_answers_without_a_sandbox()
+
     # A worker has threads, such as those of gRPC. A forked copy could wait for ever for a lock that one of them held.
     multiprocessing.set_start_method("spawn", force=True)
 
@@ -47,6 +49,15 @@ def pytest_configure() -> None:
 
     # Runs consist of many small objects that stay in use, so frequent garbage collections find next to nothing.
     gc.set_threshold(50_000, 20, 20)
+
+
+def _trust_our_answers_without_a_sandbox() -> None:
+    """Let the tests grade on macOS or an older Linux, too. With a sandbox, they meet the same check as instructors."""
+    if sys.platform != "win32":
+        from raft_lab.tools.grading.levels.confined import unprotected_programs
+
+        if unprotected_programs():  # programs need more of the kernel than notebooks do
+            os.environ["_RAFT_LAB_ANSWERS_ARE_OURS"] = "1"
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:

@@ -5,8 +5,8 @@ name: Publish the lessons
 on:
   workflow_dispatch:
     inputs:
-      no-answers:
-        description: Never offer our answers to students who are stuck
+      offer-answers:
+        description: Offer our answers to readers who are stuck (not if you grade these tasks)
         type: boolean
         default: false
 
@@ -28,9 +28,7 @@ jobs:
         with:
           python-version: "3.13"
       - run: pip install --constraint binder/requirements.txt ".[site]" axe-playwright-python
-      - run: raft-lab site public --repository "$GITHUB_REPOSITORY"
-        env:
-          RAFT_LAB_NO_ANSWERS: ${{ inputs.no-answers }}
+      - run: raft-lab site public --repository "$GITHUB_REPOSITORY" ${{ inputs.offer-answers && '--offer-answers' || '' }}
       - name: Open a lesson in the runner's Chrome, make a live click, and start the full notebook
         run: python -m website.try_out ../public
         working-directory: tests

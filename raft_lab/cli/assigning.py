@@ -23,6 +23,7 @@ from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, l
 from raft_lab.tools.grading.classroom.dates import in_words, read_deadline
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.own.loading import course_of
+from raft_lab.tools.grading.privacy import kept_private
 from raft_lab.tools.grading.quiz.handing_out import KEY, assign_quiz, sheets_of_others
 from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS
 from raft_lab.tools.grading.quiz.paper import write_papers
@@ -169,7 +170,9 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
     uncounted = [task for task in tasks if task.name not in counting]
     if left_out := [task.name for task in uncounted if task.is_challenge]:
         lines.append(f"Challenges are left out, unless --exercises names them: {', '.join(left_out)}.")
-    if others := [task.name for task in uncounted if not task.is_challenge]:
+    if extra := [task.name for task in uncounted if task.is_extra]:
+        lines.append(f"An extra task earns no points, unless --exercises names it: {', '.join(extra)}.")
+    if others := [task.name for task in uncounted if not (task.is_challenge or task.is_extra)]:
         lines.append(f"Tell students that these tasks in their notebooks do not count: {', '.join(others)}.")
     if weights := [f"{name} = {points:g}" for name, points in counting.items() if points != course.points.get(name)]:
         lines.append(f"Tell students these points, which their notebooks do not show: {', '.join(weights)}.")
@@ -226,7 +229,8 @@ def _hand_out_quiz(plan: Plan, last_lesson_on_paper: int | None) -> list[str]:
     out = plan.folder
     assert plan.class_list is not None
     try:
-        sheets = assign_quiz(plan.class_list, out, progress=True)
+        with kept_private(out):
+            sheets = assign_quiz(plan.class_list, out, progress=True)
     except KeyboardInterrupt:
         raise KeyboardInterrupt("; finished sheets are kept, and the same command continues from there") from None
 

@@ -78,10 +78,14 @@ def _grade_assignment(options: argparse.Namespace) -> None:
             assignment.replace_class_list(options.roster)
         facts = assignment.facts(options.downloads, options.student or "", _handed_in(options))
         student = "" if options.student is None else find_student(options.student, facts.roster, facts.students())
-        update = assignment.grade(facts, Machines(options.workers, options.dask), student, options.gradescope)
+        update = assignment.grade(facts, _machines(options), student, options.gradescope)
         lines += about_student(update, student) if student else about_class(update)
         if options.gradescope:
             lines.append(f"Gradescope's results are in {options.gradescope}.")
+
+
+def _machines(options: argparse.Namespace) -> Machines:
+    return Machines(options.workers, options.dask, without_sandbox=options.without_sandbox)
 
 
 def _is_autograder(options: argparse.Namespace) -> bool:
@@ -97,7 +101,7 @@ def _grade_for_gradescope(options: argparse.Namespace) -> None:
         raise RaftLabError("--student me grades one submission, without --roster and --handed-in")
     course = settings.course(options.folder)
     facts = facts_of_upload(options.downloads[0], settings, course, options.folder)
-    results, remarks = grade_upload(facts, options.gradescope, options.dask)
+    results, remarks = grade_upload(facts, options.gradescope, _machines(options))
     say("\n".join([*about_upload(results), *remarks, f"Gradescope's results are in {options.gradescope}."]))
 
 

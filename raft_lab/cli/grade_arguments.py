@@ -13,12 +13,12 @@ says which grades change, and changes.csv lists them all.
 
 Each answer runs in its own process, one step at a time. The checks run outside that process, so nothing in a notebook
 can reach them. No other cell of a notebook is run. On Linux, the kernel blocks the process from files, the network and
-other processes, and stops it if it uses too much memory or time. On macOS, some of this protection is missing, and the
-command says so. Even so, do not grade as root on a machine that matters: one bug in the kernel is enough to escape from
+other processes, and stops it if it uses too much memory or time. Where that protection is missing, as on macOS, the
+command runs no answer. Do not grade as root on a machine that matters: one bug in the kernel is enough to escape from
 any sandbox.
 
 Programs may also use threads, read their own files, and write in their working directories. Notebooks and programs
-need Linux or macOS; on Windows, use WSL. For a quiz, no code runs, so it also works on Windows.
+need Linux; on Windows, use WSL. For a quiz, no code runs, so it also works on Windows.
 
 You can stop the command at any time. If you start it again, it runs only the answers that it has not yet graded."""
 
@@ -30,7 +30,7 @@ examples:
   raft-lab grade hw1/ submissions.zip --roster worksheet.csv
   raft-lab grade hw1/ from-email.ipynb --student ben --handed-in 2026-10-06T09:30
   raft-lab grade hw1/ submissions.zip --dask tcp://scheduler:8786
-  raft-lab grade hw1/ /autograder/submission --student me --gradescope /autograder/results"""
+  raft-lab grade hw1/ /autograder/submission --student me --gradescope /autograder/results --without-sandbox"""
 
 
 def add_command(commands: Commands) -> None:
@@ -73,6 +73,12 @@ def add_command(commands: Commands) -> None:
     )
     parser.add_argument("--workers", type=int, metavar="N", help="number of processes (default: one per core)")
     parser.add_argument("--dask", metavar="ADDRESS", help="grade on the Dask cluster at this address")
+    parser.add_argument(
+        "--without-sandbox",
+        action="store_true",
+        help="let students' code run even if it can reach your files, network or processes; "
+        "the assignment remembers this for this machine",
+    )
 
 
 def run(options: argparse.Namespace) -> int:

@@ -44,6 +44,9 @@ def add_command(commands: Commands) -> None:
         metavar="YOU/YOUR-FORK",
         help="the repository on GitHub, for links to Binder and for link previews",
     )
+    parser.add_argument(
+        "--offer-answers", action="store_true", help="offer our answers to readers who are stuck, for self-study"
+    )
 
 
 def run(options: argparse.Namespace) -> int:
@@ -53,7 +56,9 @@ def run(options: argparse.Namespace) -> int:
     from raft_lab.tools.website.python.pyodide import version_warning
 
     source = options.notebooks or lessons_to_hand_out(say)
-    notebooks = publish(source, options.folder, options.lessons, options.pyodide, options.repository)
+    notebooks = publish(
+        source, options.folder, options.lessons, options.pyodide, options.repository, options.offer_answers
+    )
     if options.pyodide and (warning := version_warning(options.pyodide)):
         complain(warning)
     lessons = inflected(len(notebooks), "lesson")

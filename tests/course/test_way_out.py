@@ -61,7 +61,7 @@ def test_an_assignment_offers_nothing_and_neither_does_its_site(tmp_path, lesson
 
     assign(LESSONS, tmp_path, lessons)
     students = tmp_path / "students"
-    publishing._copy_lessons(students, [students / "07-kubernetes.ipynb"], tmp_path / "site")
+    publishing._copy_lessons(students, [students / "07-kubernetes.ipynb"], tmp_path / "site", offer_answers=True)
 
     assert offers_in(students, [*MISTAKES, FENCE.solution]) == [""] * 4
     assert is_assigned(students / f"{CAPSTONE.lesson}.ipynb") or lessons
@@ -91,10 +91,18 @@ def test_an_instructor_can_turn_it_off_for_a_hub_and_a_site(home, monkeypatch, v
     monkeypatch.setenv("RAFT_LAB_NO_ANSWERS", value)
     assert bool(offers_in(home, [FENCE.solution])[0]) == is_offered
 
-    publishing._copy_lessons(home, [home / "07-kubernetes.ipynb"], home / "site")
+    publishing._copy_lessons(home, [home / "07-kubernetes.ipynb"], home / "site", offer_answers=True)
     monkeypatch.delenv("RAFT_LAB_NO_ANSWERS")
     assert bool(offers_in(home / "site", [FENCE.solution])[0]) == is_offered  # the site's full notebook
     assert (NO_ANSWERS_FILE not in _home_files(home / "site")) == is_offered  # and its pages
+
+
+@pytest.mark.tools
+def test_a_site_offers_nothing_unless_it_is_asked_to(home):
+    from raft_lab.tools.website import publishing
+
+    publishing._copy_lessons(home, [home / "07-kubernetes.ipynb"], home / "site")
+    assert offers_in(home / "site", [FENCE.solution]) == [""]
 
 
 def test_the_capstone_counts_attempts_for_each_stage(home):

@@ -191,7 +191,7 @@ def test_ctrl_c_leaves_no_temporary_folder_of_a_worker():
 def test_missing_protection_is_named(monkeypatch, capsys):
     monkeypatch.setattr(grading_workers, "unprotected_programs", lambda: ["files"])
     hand_in({"ada/notes.txt": ""})
-    assert grade() == 0
+    assert grade("--without-sandbox") == 0
     assert "without limits on: files" in capsys.readouterr().out
 
 

@@ -3,6 +3,7 @@
 import errno
 import os
 import shutil
+import sys
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -11,6 +12,7 @@ import pytest
 from grading.handed_in import RIGHT, hand_in
 from grading.term_files import write_assignment
 from raft_lab.cli.dispatch import main
+from raft_lab.course.proxies.protocol import ProxyRequest
 from raft_lab.tools.grading.grader import grade
 from raft_lab.tools.grading.sandbox import fork_server
 from raft_lab.tools.grading.sandbox.sandbox import Sandbox
@@ -21,6 +23,17 @@ from systems import needs_a_sandbox
 pytestmark = needs_a_sandbox
 
 RAFT = Path(__file__).parents[1] / "programs" / "raft.py"
+BROKEN_WORKER = """
+import os, socket, sys
+from raft_lab.tools.grading.sandbox import confinement, worker
+
+def fail(**_):
+    raise OSError("the real cause")
+
+{} = fail
+worker._load_everything = lambda judges: None
+worker.serve(socket.socket(fileno=int(sys.argv[1])), judges=False)
+"""
 
 
 @pytest.fixture
@@ -91,3 +104,17 @@ def test_a_worker_that_cannot_start_shows_its_own_error(tmp_path, monkeypatch):
     monkeypatch.setattr(fork_server, "PACKAGE", tmp_path / "raft_lab")
     with pytest.raises(MachineFault, match="a stale name"):
         fork_server.ForkServer()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("broken", ["os.fork", "confinement.confine"])
+def test_a_worker_that_fails_later_shows_its_own_error(tmp_path, monkeypatch, broken):
+    python = tmp_path / "python"
+    (tmp_path / "broken.py").write_text(BROKEN_WORKER.format(broken), encoding="utf-8")
+    python.write_text(f'#!/bin/sh\nexec "{sys.executable}" "{tmp_path}/broken.py" "$4"\n', encoding="utf-8")
+    python.chmod(0o700)
+    monkeypatch.setattr(sys, "executable", str(python))
+    monkeypatch.setattr(fork_server, "_idle", {})
+    with pytest.raises(MachineFault, match="the real cause"), Sandbox() as box:
+        box.ask(ProxyRequest.PROTECTIONS)
+    fork_server.close_fork_servers()

@@ -31,7 +31,8 @@ def build(folder: Path, numbers=(), lessons: Path = LESSONS, repository: str = "
     """Write a site with some lessons, or with all, into a folder."""
     folder.mkdir(parents=True, exist_ok=True)
     shutil.rmtree(folder / "files", ignore_errors=True)
-    publishing._copy_lessons(lessons, publishing._chosen_notebooks(lessons, numbers), folder / "files", repository)
+    notebooks = publishing._chosen_notebooks(lessons, numbers)
+    publishing._copy_lessons(lessons, notebooks, folder / "files", repository, offer_answers=True)
     publishing.write_live_pages(folder, folder / "files", pyodide.core(), repository, CACHE)
     return folder
 

@@ -47,7 +47,7 @@ _EVENINGS_FOR_FAULTS = ("sell | | sell | return | move |", "sell | | return sell
 _CUSTOMERS = ("Ben", "Mia", "Dan", "Cleo", "Noor", "Zoë")
 _DRAWN_RUNS = 40
 _OUTAGE = 12  # requests fail in a row
-_MIN_PAUSES_US = 10_000  # during a whole outage
+_MIN_PAUSE_US = 100_000  # after each failure, as the task's text demands
 _TIMEOUT_US = 5_000_000
 _REVISIONS_AT_ONCE = 2  # for a watch that catches up; etcd sends 1,000
 _MAX_YIELDS = 200  # without a new event
@@ -92,7 +92,7 @@ class WebPageRun(ChallengeRun):
         self._unfinished_read = 0  # the revision of a read that may have further parts, until the page watches
         self._member_lags = False
         self._now_us = 0  # only the page's pauses take time
-        self._paused_us = 0  # since the last fault
+        self._failed_at_us: float | None = None  # when the page last got an error from a fault
         self._yields = 0
         resume = self.start_a_copy()
         outcome = None
@@ -126,7 +126,6 @@ class WebPageRun(ChallengeRun):
                 self._connected = []
                 self._errors = [event] * (_OUTAGE if event in _OUTAGES else 1)
                 self._member_lags = True
-                self._paused_us = 0
 
     def _change(self, kind: str) -> None:
         seats = _seats_in(self._store)
@@ -155,6 +154,7 @@ class WebPageRun(ChallengeRun):
         if not self._errors:
             return None
         fault = self._errors.pop()
+        self._failed_at_us = self._now_us
         error = Unknown(request, _TIMEOUT_US) if fault in ("timeout", "silence") else replace(_LOST)
         name = type(error).__name__
         if fault not in _OUTAGES:
@@ -162,11 +162,14 @@ class WebPageRun(ChallengeRun):
             self.transcript.tell(f"{cause}, so your {what} raises {name}.")
         elif len(self._errors) == _OUTAGE - 1:
             self.transcript.tell(f"etcd cannot be reached, so your next {_OUTAGE} requests raise {name}.")
-        elif not self._errors and self._paused_us < _MIN_PAUSES_US:
-            raise HarmDone(
-                f"Your page floods etcd: between {_OUTAGE} errors, it pauses for {self._paused_us:.0f} µs in all."
-            )
         return error
+
+    def _check_that_it_has_paused(self) -> None:
+        if self._failed_at_us is not None and (paused_us := round(self._now_us - self._failed_at_us)) < _MIN_PAUSE_US:
+            raise HarmDone(
+                f"Your page floods etcd: after an exception, it pauses for {paused_us} µs before its next request. "
+                f"It must pause for at least 0.1 s, which is `Pause({_MIN_PAUSE_US:_})`."
+            )
 
     # What the page does
 
@@ -181,16 +184,17 @@ class WebPageRun(ChallengeRun):
                 return outcome
             case SleepFor(us):
                 self._now_us += max(us, 0)
-                self._paused_us += max(us, 0)
                 return None
             case SendRequest(request):
                 if not all(map(only_reads, _operations_in(request))):
                     raise HarmDone(
                         f"You send “{request!s:.60}”. A page may only read, because the store is the shop's."
                     )
+                self._check_that_it_has_paused()
                 self._go_on()
                 return self._error_for("read", request) or self._read(request)
             case WatchCreate() as request:
+                self._check_that_it_has_paused()
                 self._known_revision = max(self._known_revision, self._unfinished_read)
                 self._unfinished_read = 0
                 self._go_on()

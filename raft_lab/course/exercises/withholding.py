@@ -10,7 +10,7 @@ from raft_lab.course.copies.notebook_files import DamagedNotebook, versions_in
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress import folder
 
-NO_ANSWERS_VARIABLE = "RAFT_LAB_NO_ANSWERS"  # an instructor sets it for a hub, or while the site is built
+NO_ANSWERS_VARIABLE = "RAFT_LAB_NO_ANSWERS"  # an instructor sets it for a hub
 NO_ANSWERS_FILE = "no-answers.txt"  # a browser has no such variables, so the site has this file beside its lessons
 _UNSET = ("", "0", "false", "no")
 

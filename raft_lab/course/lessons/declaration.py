@@ -75,6 +75,11 @@ class Task(Value):
         return self.is_ours and self.cell.endswith("-challenge-answer")
 
     @property
+    def is_extra(self) -> bool:
+        """Whether its lesson calls it an "Extra task". Students get it, but it counts only if it is named."""
+        return self.is_ours and self.name == "back-up"
+
+    @property
     def also_defines(self) -> tuple[str, ...]:
         """The global names that belong to an answer even if its code never mentions them."""
         return _TUPLES_OF_A_PAGE if self.is_capstone else ()

@@ -39,6 +39,7 @@ from raft_lab.tools.grading.own.loading import OwnCourse, read_tasks
 from raft_lab.tools.grading.own.solutions import files_for, files_for_own
 from raft_lab.tools.grading.own.trial import try_out
 from raft_lab.tools.grading.own.used_files import UsedFiles
+from raft_lab.tools.grading.privacy import kept_private
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.seeds import warnings_about
 from raft_lab.tools.grading.students_pages import OUR_PAGES, pages_for_students
@@ -70,7 +71,7 @@ def assign(
 
     Only missing files are written. So one folder can serve for a whole term, no edit is ever lost, and repeating an
     interrupted call completes it. Students also get the modules and pictures that the notebooks use, except for
-    modules with solutions.
+    modules with solutions. Git ignores the folder, and only you can read the instructors' copies.
 
         assign(Path("lessons"), Path("course"), ["01"], seed=20260901)
 
@@ -125,9 +126,10 @@ def assign(
     _warn_about_seed(seed, [task for lesson in graded for task in handed_out.tasks_of(lesson)], out, say)
 
     kept = [str(path) for path, text in texts.items() if _differs(path, text)]
-    for path, text in texts.items():
-        _write_if_missing(path, text)
-    _write_if_missing(out / "nbgrader_config.py", CONFIG)
+    with kept_private(out):
+        for path, text in texts.items():
+            _write_if_missing(path, text)
+        _write_if_missing(out / "nbgrader_config.py", CONFIG)
     add_editor_settings(out / "students")
     if kept:
         say(

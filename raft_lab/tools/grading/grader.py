@@ -48,6 +48,7 @@ def grade(
     student: str | None = None,
     silence_s: float = SILENCE_S,
     partial_credit: bool = False,
+    without_sandbox: bool = False,
 ) -> Results:
     """Grade all submissions, and return the results in the order of the students' names.
 
@@ -58,7 +59,7 @@ def grade(
     Args:
         handed_in: a folder or zip file with the work of each student; or what `submissions` has read there.
         exercises: names of tasks, or levels such as "level-1". None means all tasks in notebooks except the
-            capstone, "your-raft", and the challenges.
+            capstone, "your-raft", the challenges, and the extra task, "back-up".
         tasks: a Python file with your own tasks, and with other points for ours; see `raft_lab.course.Homework`. A
             task in a submission that is neither ours nor in this file is named in the student's remarks.
         seed: chooses the random cases. Students who do not know it cannot try them at home.
@@ -69,13 +70,15 @@ def grade(
         silence_s: how many seconds to wait for a reply from an answer that may never end.
         partial_credit: whether a program that fails a level earns up to half of its points, for the scenarios that it
             passes. Results in `keep` are valid with and without this.
+        without_sandbox: whether students' code may run where the system cannot protect your files, network or
+            processes from it, as on macOS. Use it only on a machine on which you have nothing to lose.
 
     Returns:
         The marks of each student, with methods that turn them into tables.
 
     Raises:
         RaftLabError: there is nothing to grade, there is no exercise of that name, `tasks` has a mistake, or this
-            machine has a fault, such as a full disk. Such a fault never becomes a grade.
+            machine has no sandbox, or a fault, such as a full disk. Such a fault never becomes a grade.
     """
     course = course_of(tasks)
     names = known_names(exercises, course)
@@ -83,7 +86,7 @@ def grade(
     everyone = _submissions(handed_in, student, course)
     if progress and exercises is None:
         sys.stderr.writelines(f"{remark}\n" for remark in remarks_on_uncounted(everyone, names, course))
-    collector = _Collector(everyone, Grading(course, names, seed, silence_s), SavedMarks(None))
+    collector = _Collector(everyone, Grading(course, names, seed, silence_s, without_sandbox), SavedMarks(None))
     if keep is not None:
         collector.keep_results_in(Path(keep))
     results = collector.mark_the_rest(lambda: nullcontext(executor), progress).results
@@ -121,6 +124,7 @@ def mark_all(
     *,
     progress: bool = False,
     check_again: Collection[str] = (),
+    without_sandbox: bool = False,
 ) -> Marked:
     """Mark each exercise in each hand-in. A student may have several hand-ins.
 
@@ -133,12 +137,14 @@ def mark_all(
         start: provides the executor, or None for this process. It is called only if a mark is missing.
         progress: whether to show a progress bar.
         check_again: the names on the hand-ins whose uncertain marks are made again; see `Marked`.
+        without_sandbox: as for `grade`.
 
     Raises:
         RaftLabError: this machine has a fault, such as a full disk. The marks so far stay saved.
     """
     with seldom_collecting():
-        collector = _Collector(hand_ins, Grading(course, tuple(exercises), seed, SILENCE_S), SavedMarks(folder))
+        grading = Grading(course, tuple(exercises), seed, SILENCE_S, without_sandbox)
+        collector = _Collector(hand_ins, grading, SavedMarks(folder))
     collector.forget_uncertain_marks_of(check_again)
     return collector.mark_the_rest(start, progress)
 
@@ -260,8 +266,8 @@ def known_names(
     """Check the names of exercises, and return them in the order of the lessons.
 
     Args:
-        exercises: names of exercises or levels, or None for all exercises in notebooks except the capstone and
-            the challenges.
+        exercises: names of exercises or levels, or None for all exercises in notebooks except the capstone,
+            the challenges and the extra task.
         tasks: a Python file with your own tasks, as for `grade`.
 
     Raises:

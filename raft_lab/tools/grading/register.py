@@ -73,8 +73,14 @@ class Course:
 
     @property
     def default_tasks(self) -> dict[str, Task]:
-        """The tasks that count if an instructor names none. The others would change the totals of older courses."""
-        return {name: task for name, task in self.tasks.items() if not (task.is_capstone or task.is_challenge)}
+        """The tasks that count if an instructor names none."""
+        tasks = self.tasks.values()
+        return {task.name: task for task in tasks if not (task.is_capstone or task.is_challenge or task.is_extra)}
+
+    @property
+    def extra_tasks(self) -> dict[str, Task]:
+        """The tasks that the lessons call extra."""
+        return {name: task for name, task in self.tasks.items() if task.is_extra}
 
     @property
     def lessons(self) -> list[str]:

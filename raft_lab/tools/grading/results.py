@@ -375,7 +375,8 @@ class Results(Value):
 
     def handed_in(self) -> "Results":
         """If all lessons were graded, leave out those that nobody handed in, and say so. Otherwise return `self`."""
-        tasks = self.course.default_tasks
+        extra = {name: task for name, task in self.course.extra_tasks.items() if name in self.exercises}
+        tasks = self.course.default_tasks | extra
         if set(self.exercises) != set(tasks):  # the instructor has chosen the exercises
             return self
         lessons = {tasks[mark.exercise].lesson for mark in self._all_marks() if _is_for_work_handed_in(mark)}

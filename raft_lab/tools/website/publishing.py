@@ -34,7 +34,12 @@ _KERNEL = {"display_name": "Python (Pyodide)", "language": "python", "name": "py
 
 
 def publish(
-    lessons: Path, out: Path, wanted: Collection[str] = (), pyodide: Path | None = None, repository: str = ""
+    lessons: Path,
+    out: Path,
+    wanted: Collection[str] = (),
+    pyodide: Path | None = None,
+    repository: str = "",
+    offer_answers: bool = False,
 ) -> list[Path]:
     """Write the site into a new or empty folder.
 
@@ -47,6 +52,8 @@ def publish(
             downloaded for the pages, and the full notebook loads Pyodide from its CDN.
         repository: its name on GitHub, such as "ada/raft", for links to Binder and to its files, and for the picture in
             link previews.
+        offer_answers: whether an exercise offers our answer to a reader who is stuck. A site with an assigned notebook
+            never does.
 
     Returns:
         The notebooks in `lessons` that were published.
@@ -62,7 +69,7 @@ def publish(
     pyodide_core = core(pyodide)
     with tempfile.TemporaryDirectory(prefix="raft-lab-site-") as folder:
         work = Path(folder)
-        _copy_lessons(lessons, notebooks, work / "files", repository)
+        _copy_lessons(lessons, notebooks, work / "files", repository, offer_answers)
         packages = {
             "wheels": [str(build_wheel(work / "wheel"))],
             "specs": ["nbformat", "plotly"],  # Pyodide itself has the others
@@ -135,7 +142,9 @@ def _copy_modules(notebook: Json, lessons: Path, target: Path) -> None:
             _remark(f"The site does not get {name}, because {reason}.")
 
 
-def _copy_lessons(lessons: Path, notebooks: list[Path], target: Path, repository: str = "") -> None:
+def _copy_lessons(
+    lessons: Path, notebooks: list[Path], target: Path, repository: str = "", offer_answers: bool = False
+) -> None:
     """Copy what readers may see into a new folder: the chosen notebooks, their checks, all pages and skeletons."""
     target.mkdir()
     for path in lessons.glob("checks_*.py"):
@@ -156,7 +165,7 @@ def _copy_lessons(lessons: Path, notebooks: list[Path], target: Path, repository
         _copy_modules(notebook, lessons, target)
         notebook["metadata"]["kernelspec"] = _KERNEL
         (target / names[path.name]).write_text(_with_public_links(text_of(notebook), names), encoding="utf-8")
-    if are_turned_off(lessons) or any(is_assigned(path) for path in notebooks):
+    if not offer_answers or are_turned_off(lessons) or any(is_assigned(path) for path in notebooks):
         (target / NO_ANSWERS_FILE).write_text("On this site, verdicts do not offer our answers.\n", encoding="utf-8")
     copy_manual(target, repository)
 

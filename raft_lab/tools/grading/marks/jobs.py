@@ -23,12 +23,14 @@ class Grading(NamedTuple):
         exercises: the names of the tasks or levels that are graded.
         seed: chooses the random cases.
         silence_s: how long to wait for each reply of an answer.
+        without_sandbox: whether answers may run where the sandbox is incomplete.
     """
 
     course: Course
     exercises: tuple[str, ...]
     seed: int
     silence_s: float
+    without_sandbox: bool = False
 
 
 class FindAnswers(Value):

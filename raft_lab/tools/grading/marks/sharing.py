@@ -10,11 +10,14 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.tools.grading.marks.jobs import Checked, FindAnswers, Grading, Job, JobOutcome, Work
+from raft_lab.tools.grading.levels.confined import unprotected_programs
+from raft_lab.tools.grading.marks.jobs import Checked, FindAnswers, Grading, Job, JobOutcome, JudgeProgram, Work
 from raft_lab.tools.grading.marks.marking import run_job
 from raft_lab.tools.grading.marks.saved import SavedMarks
 from raft_lab.tools.grading.result_keys import check_key
 from raft_lab.tools.grading.results import Mark
+from raft_lab.tools.grading.sandbox.consent import refuse_unprotected
+from raft_lab.tools.grading.sandbox.sandbox import unprotected
 
 AHEAD = 64  # the number of jobs that are handed to an executor in advance
 
@@ -38,6 +41,13 @@ class Unmarked:
     is_repeatable: bool = True
 
 
+def _run_if_protected(job: Job, grading: Grading, name: str) -> JobOutcome:
+    """Check the sandbox on the machine that does the job, because a cluster may get new workers at any time."""
+    if not grading.without_sandbox:
+        refuse_unprotected(unprotected_programs() if isinstance(job, JudgeProgram) else unprotected())
+    return run_job(job, grading, name)
+
+
 class SharedJobs:
     """Runs jobs in an executor, or in this process if that is None, and gives each outcome to all that need it."""
 
@@ -59,8 +69,8 @@ class SharedJobs:
             yield from self._work_until(running=0)
         except BrokenExecutor as error:
             raise RaftLabError(
-                f"a grading process was killed ({error}). Start grading again: saved results are not graded twice. If "
-                "the machine ran out of memory, use fewer workers"
+                f"a grading process was killed or has failed ({error.__cause__ or error}). Start grading again: saved "
+                "results are not graded twice. If it has printed no error, try fewer workers, which need less memory"
             ) from error
         finally:
             for future in self._running:
@@ -94,7 +104,7 @@ class SharedJobs:
 
     def _start(self, job: Job, waiting: list[Unmarked]) -> None:
         self._waiting[job] = waiting
-        run = partial(run_job, job, self._grading, waiting[0].name)
+        run = partial(_run_if_protected, job, self._grading, waiting[0].name)
         if self._executor is None:
             self._finish(job, run())
         else:

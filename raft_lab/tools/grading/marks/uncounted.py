@@ -15,7 +15,7 @@ def remarks_on_uncounted(handed_in: Sequence[Submission], graded: Collection[str
     It does not belong in a student's result, where it would add a column to the table of an earlier assignment.
     """
     for task in course.tasks.values():
-        if task.name in course.default_tasks or task.name in graded:
+        if task.name in course.default_tasks or task.is_extra or task.name in graded:
             continue
         if count := sum(_has_started(submission, task, course) for submission in handed_in):
             lesson = course.short_name(task.lesson)

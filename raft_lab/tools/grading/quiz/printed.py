@@ -12,6 +12,7 @@ from raft_lab.course.problems.dice import Dice
 from raft_lab.course.problems.kinds import KINDS, make_problem
 from raft_lab.course.problems.problem import Problem
 from raft_lab.course.problems.still import slide_svg
+from raft_lab.tools.grading.privacy import make_private
 from raft_lab.tools.grading.quiz.owners import SHEETS
 
 TEMPLATES = jinja2.Environment(
@@ -59,6 +60,7 @@ def write_sheet(out: Path, count: int, seed: int) -> Printed:
         files.key: template.render(shared, is_key=True, seed=seed, version=__version__),
     }
     write_pages(pages)
+    make_private(out)
     return files
 
 

@@ -6,6 +6,7 @@ The proxies, requests and replies are in `course/proxies/`, because a notebook's
 In the grader:
 
     sandbox.py           one answer in a process of its own; start here
+    consent.py           refuses a machine whose sandbox is incomplete
     fork_server.py       starts and reuses the processes that fork a child for each answer
 
 On both sides:

@@ -61,7 +61,8 @@ def _confine_answer_on_linux() -> list[Protection]:
     linux.forbid_new_privileges()
     landlock_version = landlock.restrict(allowed=())
     calls_are_filtered = seccomp.install(seccomp.system_call_filter(for_program=False))
-    protections = []
+    # Containers often forbid a network of one's own, but the filter refuses sockets and new processes anyway.
+    protections = [Protection.NETWORK, Protection.PROCESSES] if calls_are_filtered else []
     if landlock_version and calls_are_filtered:  # Landlock alone lets a process change a file's mode, or even empty it
         protections.append(Protection.FILES)
     if calls_are_filtered or landlock_version >= landlock.VERSION_WITH_SCOPES:

@@ -47,7 +47,7 @@ class ForkServer:
             "LANG": "C.UTF-8",
             "OPENBLAS_NUM_THREADS": "1",
         }
-        errors = tempfile.TemporaryFile()  # noqa: SIM115  closed below
+        self._errors = tempfile.TemporaryFile()  # noqa: SIM115  `close` closes it
         self.process = subprocess.Popen(  # noqa: S603  our own interpreter
             [
                 sys.executable,
@@ -59,21 +59,18 @@ class ForkServer:
             ],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
-            stderr=errors,
+            stderr=self._errors,
             cwd=self.folder,
             env=environment,
             pass_fds=(its_end.fileno(),),
             start_new_session=True,
         )
         its_end.close()
-        with errors:
-            if self.control.recv(MAX_MESSAGE_BYTES) != READY:
-                self.close()
-                errors.seek(0)
-                cause = (
-                    errors.read().decode(errors="replace").strip() or f"Its exit code was {self.process.returncode}."
-                )
-                raise MachineFault(f"the process in which answers run did not start:\n{cause}")
+        if self.control.recv(MAX_MESSAGE_BYTES) != READY:
+            cause = self.close() or f"Its exit code was {self.process.returncode}."
+            raise MachineFault(f"the process in which answers run did not start:\n{cause}")
+        self._errors.seek(0)  # forget the warnings of the libraries that it has loaded
+        self._errors.truncate()
 
     def begin(self) -> socket.socket:
         """Fork a child, and return a connection to it."""
@@ -84,18 +81,24 @@ class ForkServer:
         return our_end
 
     def end(self, hung_up: bool = False) -> str:
-        """Kill the child. Return how it had ended before: "alive", "exit 0", "SIGKILL", or "" if that is unknown."""
+        """Kill the child. Return how it had ended before: "alive", "exit 0", "SIGKILL", or "" if that is unknown.
+
+        Raises:
+            MachineFault: the fork server itself has failed with an error.
+        """
         try:
             self.control.send(HUNG_UP if hung_up else END)
             ending = self.control.recv(MAX_MESSAGE_BYTES).decode()
         except OSError:
             ending = ""
-        if not ending:  # the fork server itself has ended
-            self.close()
+        if not ending and (cause := self.close()):  # the fork server itself has ended
+            raise MachineFault(f"the process in which answers run has failed:\n{cause}")
         return ending
 
-    def close(self) -> None:
-        """End the process and delete its folder."""
+    def close(self) -> str:
+        """End the process and delete its folder. Return the errors that it has printed."""
+        if self._errors.closed:
+            return ""
         self.control.close()
         try:
             self.process.wait(5)
@@ -103,6 +106,9 @@ class ForkServer:
             self.process.kill()
             self.process.wait()
         shutil.rmtree(self.folder, ignore_errors=True)
+        with self._errors:
+            self._errors.seek(0)
+            return self._errors.read().decode(errors="replace").strip()
 
 
 _idle: dict[tuple[int, int], list[ForkServer]] = {}  # those without a child, by their parent's process id and hash seed

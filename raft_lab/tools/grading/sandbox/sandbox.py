@@ -4,6 +4,7 @@
 """
 
 import copyreg
+import functools
 import hashlib
 import pickle
 import sys
@@ -18,6 +19,7 @@ from raft_lab.course.proxies.asking import NO_ANSWER, SAMPLED as SAMPLED, Answer
 from raft_lab.course.proxies.protocol import NEW_PICKLER, REPLY_LENGTH, ProxyRequest
 from raft_lab.tools.grading.sandbox.fork_server import JUDGES, give_back, take
 from raft_lab.tools.grading.sandbox.limits import PROCESSOR_S, missing_protections
+from raft_lab.tools.programs.processes.machine import MachineFault, refuse_shortage
 
 SILENCE_S = 60.0  # how long to wait for a reply; this is a safety net, since instructions are counted first
 LARGEST = 16 << 20  # the most bytes in one reply
@@ -59,6 +61,7 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
         self._requests = pickle.Pickler(SimpleNamespace(write=self._unsent.extend), protocol=5)
         self._requests.dispatch_table = _reducers_without_libraries()
         self._received = bytearray()
+        self._is_confined = False
 
     def __exit__(self, *_: object) -> None:
         self.close()
@@ -103,6 +106,8 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
             raise Ended(*self.trouble)
         deadline = time.monotonic() + self.silence_s
         try:
+            if not self._is_confined:
+                self._wait_until_confined(deadline)
             self.line.settimeout(self.silence_s)
             self.line.sendall(request)
             [size] = REPLY_LENGTH.unpack(self._receive(REPLY_LENGTH.size, deadline))
@@ -116,6 +121,12 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
             raise self.give_up(_HUNG_UP) from None
         self.transcript.append(Exchange(request, hashlib.sha256(reply).digest()))
         return reply
+
+    def _wait_until_confined(self, deadline: float) -> None:
+        [size] = REPLY_LENGTH.unpack(self._receive(REPLY_LENGTH.size, deadline))
+        if error := self._receive(size, deadline):
+            raise MachineFault(f"the process for an answer could not give up its rights: {error.decode()}")
+        self._is_confined = True
 
     def _no_answer(self, why: str) -> Ended:
         return self.give_up(f"{NO_ANSWER.removesuffix('.')}: {why}"[:300])
@@ -139,10 +150,17 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
         return data
 
 
+@functools.cache
 def unprotected() -> list[str]:
     """Return what this machine's system does not protect from an answer; see `confinement.py`."""
-    with Sandbox() as box:
-        return missing_protections(box.ask(ProxyRequest.PROTECTIONS))
+    try:
+        with Sandbox() as box:
+            return missing_protections(box.ask(ProxyRequest.PROTECTIONS))
+    except Ended as ended:  # no answer has run, so it is not to blame
+        raise MachineFault(str(ended)) from None
+    except (MemoryError, OSError) as error:
+        refuse_shortage(error)
+        raise
 
 
 def _reducers_without_libraries() -> dict[type, Any]:

@@ -21,6 +21,7 @@ from raft_lab.check.compare.situations.drawn import sample_runs
 from raft_lab.check.compare.situations.small import KINDS, small_situations
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.proxies.protocol import REPLY_LENGTH
 from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.tools.grading.sandbox import confinement
 from raft_lab.tools.grading.sandbox.answer_process import AnswerProcess
@@ -43,7 +44,6 @@ def serve(control: socket.socket, judges: bool) -> None:
         judges: whether the children check answers. If not, they only repeat steps, and need less preparation.
     """
     _load_everything(judges)
-    os.dup2(sys.stdout.fileno(), sys.stderr.fileno())  # the grader reads errors only during the start
     control.send(READY)
     child: int | None = None  # the process id of the running child; there is at most one
     while True:
@@ -142,6 +142,18 @@ def _wait_for(child: int, patience_s: float) -> int | None:
         time.sleep(0.005)
 
 
+def _prepared(line: socket.socket) -> AnswerProcess:
+    """Give up all rights. Then send the error that has prevented that, or an empty one, before any answer can."""
+    error = b""
+    try:
+        return AnswerProcess(line, confinement.confine(keep=line.fileno()))
+    except Exception as cause:
+        error = repr(cause).encode()  # a traceback would need files
+        raise
+    finally:
+        line.sendall(REPLY_LENGTH.pack(len(error)) + error)
+
+
 def _be_a_child(control: socket.socket, descriptor: int) -> None:
     """Give up all rights, and serve the grader on the socket `descriptor`. This never returns."""
     status = os.EX_SOFTWARE
@@ -149,8 +161,7 @@ def _be_a_child(control: socket.socket, descriptor: int) -> None:
         os.setsid()
         control.close()
         line = socket.socket(fileno=descriptor)
-        protections = confinement.confine(keep=descriptor)
-        AnswerProcess(line, protections).serve()
+        _prepared(line).serve()
         status = 0
     except (EOFError, OSError):
         status = 0  # the grader hung up

@@ -30,11 +30,11 @@ def facts_of_upload(upload: Path, settings: Settings, course: Course, folder: Pa
     return Facts(anonymous, course, work, folder)
 
 
-def grade_upload(facts: Facts, results_folder: Path, dask: str | None) -> tuple[ScoredResults, list[str]]:
+def grade_upload(facts: Facts, results_folder: Path, machines: Machines) -> tuple[ScoredResults, list[str]]:
     """Write Gradescope's results.json. Return the grade, and remarks for the instructor."""
     refuse_unwritable(results_folder, folder=True)
     remarks = [*remarks_on(facts), *remarks_on_seed(facts.settings)]
-    marked, about_marking = marks_for(facts, None, Machines(workers=1, dask=dask, shows_progress=False))
+    marked, about_marking = marks_for(facts, None, machines._replace(workers=1, shows_progress=False))
     results = facts.scored(marked.results)
     with tempfile.TemporaryDirectory(prefix="raft-lab-") as staging, Transaction(Path(staging)) as transaction:
         stage_gradescope(transaction, results_folder, results, ME)

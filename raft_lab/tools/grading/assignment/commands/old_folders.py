@@ -82,6 +82,8 @@ def convert_old_files(folder: Path, encoding: str) -> list[str]:
                 text = with_setting(text, "class_list", target.name)
             if path != file:
                 transaction.write(target, as_version_1_read_it(path.read_bytes()).encode("utf-8-sig"))
+        if not {"quiz", "program"} & tomllib.loads(text).keys():
+            text = with_setting(text, "extra_tasks", True)
         transaction.write(file, with_setting(text, "version", THIS_VERSION))
         transaction.commit()
     return [

@@ -33,6 +33,7 @@ from raft_lab.tools.grading.quiz.owners import Owners
 from raft_lab.tools.grading.quiz.secret import read_secret
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import Result
+from raft_lab.tools.grading.sandbox.consent import has_consent, refuse_unprotected, remember_consent
 from raft_lab.tools.grading.sandbox.fork_server import NOT_HERE
 from raft_lab.tools.grading.scores import ScoredResults
 from raft_lab.tools.grading.seeds import failed_tasks, warnings_about
@@ -134,11 +135,13 @@ class Machines(NamedTuple):
         workers: the number of processes, or None for one on each core.
         dask: the address of a Dask cluster that runs them instead.
         shows_progress: whether to show a progress bar.
+        without_sandbox: whether the instructor now accepts that the sandbox may be incomplete there.
     """
 
     workers: int | None = None
     dask: str | None = None
     shows_progress: bool = True
+    without_sandbox: bool = False
 
 
 def name_in_table(asked: str, roster: Roster | None, known: Collection[str], paths: Sequence[Path]) -> str:
@@ -192,6 +195,9 @@ def marks_for(
         return _marks_for_quiz(facts, machines)
     exercises = [name for name in settings.max_points(facts.course) if name not in settings.written]
     remarks = []
+    if saved and machines.without_sandbox:
+        remember_consent(saved, machines.dask)
+    without_sandbox = has_consent(saved, machines.dask) if saved else machines.without_sandbox
 
     @contextmanager
     def start() -> Iterator[Executor | None]:
@@ -200,12 +206,12 @@ def marks_for(
         if settings.own_tasks:
             try_before_grading(facts.home / settings.own_tasks, exercises, settings.seed)
         with start_workers(machines.workers, machines.dask, for_programs=bool(settings.program)) as workers:
+            where = "the cluster's workers" if machines.dask else "this machine"
+            if missing := workers.missing_limits():
+                if not without_sandbox:
+                    refuse_unprotected(missing, where)
+                remarks.append(f"On {where}, students' code runs without limits on: {', '.join(missing)}.")
             yield workers.pool
-            if missing := ", ".join(workers.missing_limits()):
-                where = "the cluster's workers" if machines.dask else "this machine"
-                remarks.append(
-                    f"On {where}, students' code runs without limits on: {missing}. Use Linux 6.2+ if you can."
-                )
 
     check_again = [name for name, owners in facts.owners().items() if any(owner in students for owner in owners)]
     try:
@@ -218,6 +224,7 @@ def marks_for(
             start,
             progress=machines.shows_progress,
             check_again=check_again,
+            without_sandbox=without_sandbox,
         )
     except KeyboardInterrupt:
         advice = f"; finished results are in {saved}, and the same command continues from there" if saved else ""

@@ -28,6 +28,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import relative_path, replace_patiently, why_not_written, write_whole
 from raft_lab.base.words import printable
 from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
+from raft_lab.tools.grading.privacy import make_private
 
 FORMAT = JsonFormat("raft_lab transaction", version=1)
 
@@ -79,7 +80,7 @@ class Transaction:
     Args:
         saved: the folder for the lock and the staged files. It is created if necessary.
         home: if given, an earlier command's plan may change only files in this folder. The folder may be a copy, or
-            come from another person, so its plan's other paths cannot be trusted.
+            come from another person, so its plan's other paths cannot be trusted. A commit makes it private.
 
     Attributes:
         remarks: sentences for the instructor about an earlier command that was interrupted.
@@ -162,6 +163,9 @@ class Transaction:
         for path, digest in self._watched.items():
             if _digest(path) != digest:
                 raise RaftLabError(f"{path} was edited while this command ran, so run it again. Nothing was changed.")
+        if self._home:
+            with _explaining_failure(self._home):
+                make_private(self._home)  # now, so that the drafts are private before they get their names
         self._at_exit.enter_context(_signals_deferred())
         replace_patiently(self._staging / _PLANNED, self._staging / _COMMITTED)
         self._finish(plan)

@@ -64,7 +64,8 @@ class Settings(Value):
         title: names the assignment on its pages, and its column in Canvas.
         lessons: the numbers or names of the lessons that count. Without lessons and exercises, all but the capstone do.
         exercises: single tasks that count. If it has some tasks of one of the `lessons`, only those count.
-            A challenge counts only if it is named here, and adds to its lesson's other tasks.
+            A challenge or an extra task counts only if it is named here, and adds to its lesson's other tasks.
+        extra_tasks: whether extra tasks count like their lessons' other tasks. In version 1, they always do.
         version: the version of raft_lab that the assignment was made with, such as 1.2.
         seed: chooses the random cases of the checks. 0 is the public seed, which students' notebooks use.
         deadline: the last minute that is on time, with its time zone.
@@ -86,6 +87,7 @@ class Settings(Value):
     title: str = ""
     lessons: tuple[str, ...] = ()
     exercises: tuple[str, ...] = ()
+    extra_tasks: bool = False
     version: str = THIS_VERSION
     seed: int = 0
     deadline: datetime | None = None
@@ -133,11 +135,14 @@ class Settings(Value):
             raise RaftLabError("--levels is for programs: name the file to run, as in --program raft.py")
         if self.partial_credit:
             raise RaftLabError("--partial-credit is for programs: name the file to run, as in --program raft.py")
+        usual = set(course.default_tasks)
+        if self.extra_tasks or self.version.startswith("1."):
+            usual |= set(course.extra_tasks)
         if not self.lessons:
-            return known_names(self.exercises or None, course)
+            return known_names(self.exercises or usual, course)
         names = list(self.exercises)
         for lesson in course.chosen(self.lessons):
-            of_lesson = [task.name for task in course.tasks_of(lesson) if not task.is_challenge]
+            of_lesson = [task.name for task in course.tasks_of(lesson) if task.name in usual or task.is_capstone]
             if set(self.exercises).isdisjoint(of_lesson):  # otherwise, `exercises` has chosen among them
                 names += of_lesson
         return known_names(names, course)

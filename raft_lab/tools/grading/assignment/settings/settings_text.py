@@ -17,7 +17,8 @@ _INTRODUCTION = """\
 _COMMENT_COLUMN = 28
 _COMMENTS = {
     "title": "also names the column in Canvas",
-    "exercises": "if it names some tasks of a lesson, only those count; a challenge only adds to `lessons`",
+    "exercises": "if it names some tasks of a lesson, only those count; a challenge or an extra task only adds",
+    "extra_tasks": "they count without being named, as in version 1",
     "program": "the file to run; of several, the first that is there",
     "partial_credit": "up to half of the points at a level that fails",
     "version": "another version of raft_lab stops and asks",

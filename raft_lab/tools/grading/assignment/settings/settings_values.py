@@ -106,6 +106,7 @@ TOP_LEVEL: dict[str, Reader] = {
     "title": _text,
     "lessons": _lessons,
     "exercises": _names,
+    "extra_tasks": _switch,
     "own_tasks": _path,
     "program": _texts,
     "levels": _levels,

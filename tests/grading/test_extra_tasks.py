@@ -1,0 +1,35 @@
+"""An extra task counts only if it is named, but assignments of version 1 keep their tasks."""
+
+import pytest
+
+from grading.term_files import read_settings, write_assignment
+from raft_lab.tools.grading import known_names
+from raft_lab.tools.grading.assignment.commands.old_folders import convert_old_files
+from raft_lab.tools.grading.register import OURS
+
+USUAL = {"commit-rule", "figure-8", "append-entries"}
+
+
+@pytest.mark.parametrize(
+    ("settings", "tasks"),
+    [
+        ({"lessons": ["02"]}, USUAL),
+        ({"lessons": ["02"], "exercises": ["back-up"]}, {*USUAL, "back-up"}),
+        ({"exercises": ["back-up"]}, {"back-up"}),
+        ({"lessons": ["02"], "version": "1.9"}, {*USUAL, "back-up"}),
+        ({"lessons": ["02"], "exercises": ["back-up"], "version": "1.9"}, {"back-up"}),
+        ({"version": "1.1"}, {*OURS.default_tasks, "back-up"}),
+    ],
+)
+def test_which_tasks_count(tmp_path, settings, tasks):
+    assert set(read_settings(write_assignment(tmp_path, **settings)).max_points(OURS)) == tasks
+
+
+def test_no_extra_task_counts_by_default():
+    assert "back-up" not in known_names(None)
+
+
+def test_a_folder_keeps_its_tasks_when_it_is_converted(tmp_path):
+    (tmp_path / "assignment.toml").write_bytes('title = "Übung"\nversion = "1.9"\nseed = 0\n'.encode("cp1252"))
+    assert convert_old_files(tmp_path, encoding="")
+    assert "back-up" in read_settings(tmp_path).max_points(OURS)
