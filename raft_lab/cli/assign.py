@@ -42,7 +42,7 @@ def add_command(commands: Commands) -> None:
     parser.add_argument(
         "--exercises",
         metavar="A,B",
-        help="the tasks that count, by name (default: all of the lessons, except their challenges)",
+        help="the tasks that count, by name (default: all of the lessons, except challenges and extra tasks)",
     )
     parser.add_argument(
         "--written",
@@ -75,7 +75,7 @@ def add_command(commands: Commands) -> None:
         type=int,
         default=NO_SEED,
         metavar="N",
-        help="the secret seed for graded checks (default: a random one), or for --sheet",
+        help="the secret seed for graded checks or for --sheet (default: a random one)",
     )
     parser.add_argument(
         "--program",

@@ -2,6 +2,7 @@
 
 import argparse
 import os
+import secrets
 from collections.abc import Collection, Iterator, Mapping
 from datetime import UTC, datetime
 from pathlib import Path
@@ -254,10 +255,12 @@ def _hand_out_quiz(plan: Plan, last_lesson_on_paper: int | None) -> list[str]:
 
 def _assign_sheet(options: argparse.Namespace) -> None:
     _refuse(options, ("lessons", "tasks", *_FOR_GRADING), "--sheet makes its own questions")
-    files = write_sheet(options.out, options.sheet, int(options.seed))
+    seed = secrets.randbits(64) if options.seed is NO_SEED else options.seed
+    files = write_sheet(options.out, options.sheet, seed)
     say(f"The sheet with {counted(options.sheet, 'question')} is {files.sheet}. Open it in a browser, and print it.")
     say(f"Its key is {files.key}. Keep it private.")
-    say("Anyone who guesses the seed can make the key. For an exam, use a long random number as --seed.")
+    if options.seed is not NO_SEED:
+        say("Anyone who guesses your seed can make the key. For an exam, leave out --seed, to get a random one.")
 
 
 # --- What the instructor reads ---

@@ -37,6 +37,16 @@ def test_sheets_share_a_folder_and_an_edited_one_is_kept(tmp_path: Path, capsys:
     assert first.sheet.read_text(encoding="utf-8") == "edited"
 
 
+@pytest.mark.slow
+def test_by_default_no_student_can_make_the_key(tmp_path: Path) -> None:
+    seeds = set()
+    for folder in (tmp_path / "mine", tmp_path / "a student's"):
+        assert main(["assign", str(folder), "--sheet", "1"]) == 0
+        (key,) = folder.glob("key-*")
+        seeds.update(re.findall(r"Seed (\d+)", key.read_text(encoding="utf-8")))
+    assert len(seeds) == 2
+
+
 @pytest.mark.parametrize("other", ["--quiz", "--lessons=01"])
 def test_a_sheet_refuses_the_options_of_other_assignments(tmp_path: Path, other: str) -> None:
     assert main(["assign", str(tmp_path), "--sheet", "5", other]) == 1
