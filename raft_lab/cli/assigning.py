@@ -153,7 +153,7 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
     counting = settings.max_points(course)
     tasks = [task for lesson in lessons for task in course.tasks_of(lesson)]
     challenges = [task.name for task in tasks if task.is_challenge and task.name in counting]
-    _write_notebooks(plan.folder, wanted, plan.tasks, seed, written, challenges)
+    _write_notebooks(plan.folder, wanted, plan.tasks, seed, written, challenges, next(iter(settings.stamps), ""))
 
     lines = [_what_to_give(plan)]
     for lesson, questions in written.items():
@@ -190,9 +190,12 @@ def _write_notebooks(
     seed: int = 0,
     written: Mapping[str, Mapping[str, str]] | None = None,
     challenges: Collection[str] = (),
+    stamp: str = "",
 ) -> None:
     originals = lessons_to_hand_out(say)
-    files = assign(originals, out, wanted, seed, tasks=tasks, say=say, written=written, challenges=challenges)
+    files = assign(
+        originals, out, wanted, seed, tasks=tasks, say=say, written=written, challenges=challenges, stamp=stamp
+    )
     notebooks = sorted({file.name for file in files if file.suffix == ".ipynb"})
     for remark in about_rewording_in_the_copy(originals, notebooks):
         say(remark)

@@ -10,6 +10,7 @@ from raft_lab.base.files import refuse_unwritable
 from raft_lab.base.terminal import own_command, own_name
 from raft_lab.cli.grade_news import about_class, about_student, about_upload
 from raft_lab.cli.output import say
+from raft_lab.tools.grading.assignment.arithmetic.doubts import Decisions
 from raft_lab.tools.grading.assignment.commands.autograder import facts_of_upload, grade_upload
 from raft_lab.tools.grading.assignment.commands.file_names import GRADES
 from raft_lab.tools.grading.assignment.commands.folder import Assignment
@@ -39,6 +40,8 @@ def run(options: argparse.Namespace) -> int:
     """Grade the submissions, write the results, and say what has changed."""
     if options.workers is not None and options.workers < 1:
         raise RaftLabError("--workers must be at least 1")
+    if both := set(options.import_anyway).intersection(options.leave_out):
+        raise RaftLabError(f"--import-anyway and --leave-out both name {min(both)}. Choose one of them.")
     if is_quiz_without_settings(options.folder):
         say(add_settings_to_quiz(options.folder, options.roster, options.encoding or ""))
     _refuse_wrong_paths(options)
@@ -78,6 +81,7 @@ def _grade_assignment(options: argparse.Namespace) -> None:
             assignment.replace_class_list(options.roster)
         facts = assignment.facts(options.downloads, options.student or "", _handed_in(options))
         student = "" if options.student is None else find_student(options.student, facts.roster, facts.students())
+        assignment.decide(Decisions(options.import_anyway, options.leave_out, student))
         update = assignment.grade(facts, _machines(options), student, options.gradescope)
         lines += about_student(update, student) if student else about_class(update)
         if options.gradescope:

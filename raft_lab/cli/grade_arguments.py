@@ -9,7 +9,8 @@ _DESCRIPTION = """\
 Grade an assignment. FOLDER is the folder that `raft-lab assign` has made, and DOWNLOAD is the zip file from your
 learning platform, or a folder with the students' work. The assignment keeps its settings, a copy of each download, and
 all results. Run the command again after a new download, or after you have edited assignment.toml or written.csv. It
-says which grades change, and changes.csv lists them all.
+says which grades change, and changes.csv lists them all. A grade that is in doubt stays out of the import, and the
+last lines say how to settle it.
 
 Each answer runs in its own process, one step at a time. The checks run outside that process, so nothing in a notebook
 can reach them. No other cell of a notebook is run. On Linux, the kernel blocks the process from files, the network and
@@ -22,6 +23,8 @@ need Linux; on Windows, use WSL. For a quiz, no code runs, so it also works on W
 
 You can stop the command at any time. If you start it again, it runs only the answers that it has not yet graded."""
 
+
+_DOUBTS = ("time", "untested", "notebook", "typed", "platform")  # a written answer can only be marked
 
 _EXAMPLES = """\
 examples:
@@ -67,6 +70,20 @@ def add_command(commands: Commands) -> None:
         metavar="CLASS.csv",
         help="a newer class list; for Moodle, the grading worksheet that you exported with the download",
     )
+    decisions = {
+        "--import-anyway": "import the points in grades.csv for those who now wait for these reasons",
+        "--leave-out": "let the platform keep what it has for those who now wait for these reasons",
+    }
+    for option, effect in decisions.items():
+        parser.add_argument(
+            option,
+            nargs="+",
+            action="extend",
+            default=[],
+            choices=_DOUBTS,
+            metavar="REASON",
+            help=f"{effect}: %(choices)s",
+        )
     add_encoding_option(parser)
     parser.add_argument(
         "--gradescope", type=Path, metavar="FOLDER", help="write Gradescope's results.json for each student"

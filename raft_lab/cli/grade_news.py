@@ -10,6 +10,7 @@ from pathlib import Path
 
 from raft_lab.base.terminal import own_command
 from raft_lab.base.words import counted, in_points, inflected
+from raft_lab.cli.grade_waiting import about_waiting
 from raft_lab.tools.grading.assignment.commands.file_names import REMARKS, REPORTS
 from raft_lab.tools.grading.assignment.commands.folder import Update
 from raft_lab.tools.grading.assignment.commands.updating import CHANGES, SKIPPED
@@ -26,7 +27,6 @@ from raft_lab.tools.grading.reporting.moodle_feedback import without_page_in_moo
 from raft_lab.tools.grading.reporting.reports import page_name
 from raft_lab.tools.grading.results import Doubt, Mark, Result
 from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, reasons_to_look
-from raft_lab.tools.grading.written.table import WRITTEN
 
 _MAX_LINES = 14  # besides the progress bar
 _MIN_LINES_OF_A_LIST = 2
@@ -45,7 +45,7 @@ def about_class(update: Update) -> list[str]:
 
     result = [_who_handed_in(update) if changes.is_first else _what_arrived(update), *_overview(update)]
     rest = [*_remarks(update), *(_about_returning(update) if update.has_new_tables else ())]
-    if update.has_new_tables:
+    if update.has_new_tables or update.waiting:
         rest += ["", *_next_step(update)]
     looks = list(_looks(update.results.results))
     if not changes.is_first:
@@ -122,9 +122,9 @@ def _side_effects(update: Update, others: Sequence[StudentChange]) -> Iterator[s
     yield from update.news
     yield from update.results.remarks
     changed = {change.student for change in update.changes.students}
-    if kept := [one.student for one in update.results.results if one.is_changed_on_platform and one.student in changed]:
-        yield f"The import leaves out {listed(kept, _MAX_NAMES)}, whose grade you have changed on the platform."
-    if update.waiting or update.changes.students or update.facts.settings.written:
+    if kept := [one.student for one in update.results.results if one.is_left_out and one.student in changed]:
+        yield f"As you have decided, the import leaves out {listed(kept, _MAX_NAMES)}."
+    if update.waiting or update.has_new_tables:
         yield from _about_feedback(update)
         yield from _next_step(update)
 
@@ -192,7 +192,7 @@ def _overview(update: Update) -> Iterator[str]:
         sentences.append(f"{counted(update.new_marks, 'written answer has', 'written answers have')} got your points.")
     if graded:
         median = f"{statistics.median(result.points for result in graded):g} of {in_points(graded[0].max_points)}"
-        sentences.append(f"The median is {median}{' so far' if update.waiting else ''}.")
+        sentences.append(f"The median is {median}{' so far' if update.unmarked else ''}.")
     corrected = [mark for result in results.results for mark in result.marks if mark.corrected]
     if corrected:
         sentences.append(f"{counted(len(corrected), 'correction still applies', 'corrections still apply')}.")
@@ -258,14 +258,14 @@ def _how_to_count_late_files(update: Update) -> str:
 
 def _about_returning(update: Update) -> Iterator[str]:
     """Yield what to know about the gradebook and the feedback, once it is time to return them."""
-    if not update.waiting:
+    if not update.unmarked:
         yield from update.about_gradebook
     yield from _about_feedback(update)
 
 
 def _about_feedback(update: Update) -> Iterator[str]:
     outputs, roster, results = update.outputs, update.facts.roster, update.results
-    if update.waiting or not (outputs.feedback_zip and roster):
+    if update.unmarked or not (outputs.feedback_zip and roster):
         return
     if roster.platform is Platform.CANVAS:
         answered = uploads_to_answer(results)
@@ -284,8 +284,7 @@ def _about_feedback(update: Update) -> Iterator[str]:
 def _next_step(update: Update) -> Iterator[str]:
     folder, outputs, roster = update.facts.home, update.outputs, update.facts.roster
     if update.waiting:
-        answers = counted(update.waiting, "written answer")
-        yield f"Next, fill in the points for {answers} in {folder / WRITTEN}, and run: {own_command('grade', folder)}"
+        yield from about_waiting(update)
         return
     if not (roster and outputs.gradebook):
         yield f"Next, return the points in {outputs.table}, and the students' reports in {outputs.reports}."

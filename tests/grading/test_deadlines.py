@@ -9,8 +9,9 @@ import pytest
 
 from grading.handed_in import cell, notebook
 from grading.scored_files import due_at, scored_folder
-from grading.term_files import DEADLINE, succeed, write_assignment
+from grading.term_files import DEADLINE, RIGHT, succeed, write_assignment
 from raft_lab import RaftLabError
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assignment.arithmetic.choosing import THE_LATEST
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
 from raft_lab.tools.grading.classroom.dates import read_deadline
@@ -180,13 +181,13 @@ def test_the_command_names_the_students_whose_time_is_not_known(
     Path("work").mkdir()
     for name in ("Ada Lee_7", "Bo Li_8", "Cy Wu_9"):
         Path("work", f"{name}_assignsubmission_file_a.ipynb").write_text(
-            notebook([cell("a", "x = 1")]), encoding="utf-8"
+            notebook([cell(GRADED["may-write"].cell, RIGHT["may-write"])]), encoding="utf-8"
         )
-    write_assignment(exercises=["tally"])
+    write_assignment(exercises=["may-write"])
     assert "not known" not in succeed("grade", "hw1", "work", "--roster", "class.csv")
-    said = succeed("grade", write_assignment(exercises=["tally"], class_list="class.csv", deadline=DEADLINE))
-    assert "is not known, so it counts even if it was late: Bo Li, Cy Wu.\n" in said
-    assert "A time such as '10/6/2026 9:30' cannot be read, or can mean two days." in said
+    said = succeed("grade", write_assignment(exercises=["may-write"], class_list="class.csv", deadline=DEADLINE))
+    assert "Bo Li, Cy Wu: the time of a file decides the points" in said
+    assert "The time “10/6/2026 9:30” cannot be read" in said
 
 
 def test_the_instructor_is_told_that_canvas_decides_what_is_late(tmp_path: Path) -> None:

@@ -127,14 +127,14 @@ def test_a_worksheet_dates_only_the_download_that_it_came_with():
     add("old.zip", worksheet=worksheet(MONDAY))
     forgotten = add("new.zip")
     assert dict(answers(forgotten)) == {"first": MONDAY, "second": ""}
-    assert "No worksheet from Moodle tells when these students handed in: Ben Ott" in forgotten.remarks[0]
+    assert [path.name for path in forgotten.without_worksheet] == ["new.zip"]
 
     stale = add("new.zip", worksheet=worksheet(MONDAY))
     assert "one time is wrong: Ben Ott" in stale.remarks[0]
 
     repaired = add("new.zip", worksheet=worksheet(FRIDAY))
     assert sorted(answers(repaired)) == [("first", MONDAY), ("second", FRIDAY)]
-    assert repaired.remarks == []
+    assert repaired.remarks == repaired.doubtful_times == []
 
 
 def test_a_worksheet_tells_of_a_resubmission_that_was_not_downloaded():

@@ -105,8 +105,9 @@ def test_a_group_is_found_under_the_name_that_moodle_gives_its_folder():
 EXPORTS_AND_GRADES = {  # each step has the grade in the export, or None before the student hands in, and ours
     "our own grade is replaced": ([("", "50"), ("50.00", "70")], False),
     "so is one that Moodle rounds": ([("", "72.22"), ("", "80"), ("72", "80")], False),
-    "and one from before the first import": ([("30.00", "50"), ("30.00", "50")], False),
     "and a zero for missing work": ([None, ("", "90"), ("0.00", "90")], False),
+    "one from before the first import stays": ([("30.00", "50"), ("30.00", "50")], True),
+    "so does one in words": ([("complete", "50")], True),
     "a zero for cheating stays": ([("", "90"), ("0.00", "90")], True),
     "a raised grade outlasts an appeal": ([("", "80"), ("95.00", "80"), ("95.00", "85")], True),
     "a restored grade stays": ([("", "100"), ("100.00", "0"), ("0.00", "0"), ("100.00", "0")], True),
@@ -166,10 +167,11 @@ class TestTheCommand:
         said = succeed("grade", "hw", "--roster", newer)
 
         assert uploaded_grades() == {"6": "50", "4": "100", "10": "100"}
-        assert "changed in Moodle: Is Late (86.00, not 0)" in said
+        assert "Is Late (86.00): the platform has a grade that we did not give" in said
+        succeed("grade", "hw", "--leave-out", "platform")
         assert succeed("grade", "hw") == "Nothing has changed.\n"
 
-        assert "The import leaves out Is Late" in succeed("correct", "hw", "Is Late", "may-write", 1)
+        assert "the import leaves out Is Late" in succeed("correct", "hw", "Is Late", "may-write", 1)
         assert "11" not in uploaded_grades()
 
     def test_an_unreadable_extension_needs_a_look_until_the_instructor_gives_the_date(self):

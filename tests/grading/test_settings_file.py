@@ -153,7 +153,7 @@ def test_each_example_works_without_its_comment_signs(tmp_path):
     for example in re.findall(r"(?m)^# \[.*\n(?:#.*\n)+|^# \w+ = .*\n", text):
         read = settings_in(text.replace(example, re.sub("(?m)^#", "", example)), tmp_path / FILE)
         changed += [key for key in Settings.__slots__ if getattr(read, key) != getattr(settings, key)]
-    assert changed == ["counts", "group_work", "points", "late", "extensions"]
+    assert changed == ["counts", "group_work", "unknown_times_are_on_time", "points", "late", "extensions"]
 
 
 def test_a_new_correction_is_added_below_the_instructors_text():

@@ -166,6 +166,31 @@ def test_the_copies_of_two_markers_add_up_and_a_lost_table_comes_back():
     assert points() == MARKS
 
 
+@pytest.mark.parametrize(("in_older_copy", "waits"), [("1", False), ("", False), ("0.5", True)])
+def test_an_older_copy_undoes_no_newer_mark(in_older_copy, waits):
+    """Points that the answer never had may be a second marker's, so the instructor must choose."""
+    older_copy = with_points(MARKS | {"ben": in_older_copy})
+    mark(MARKS)
+    save([line | {"points": "2"} if line["student"] == "ben" else line for line in lines_of(TABLE)])
+    succeed("grade", "hw")
+
+    save(older_copy)
+    assert ("ben (why 0.5)" in succeed("grade", "hw")) == waits
+    assert points()["ben"] == "2"
+
+    save([line | {"points": "0.5"} if line["student"] == "ben" else line for line in lines_of(TABLE)])
+    assert "ben (why" not in succeed("grade", "hw")
+    assert points()["ben"] == "0.5"
+
+
+def test_a_second_marker_does_not_replace_the_first_one_unasked():
+    second = with_points({"ben": "0.5", "cleo": "1.5"})
+    mark({"ada": "3", "ben": "2"})
+    save(second)
+    assert "ben (why 0.5)" in succeed("grade", "hw")
+    assert (points()["ben"], points()["cleo"]) == ("2", "1.5")
+
+
 def test_the_penalty_applies_to_the_table_but_not_to_a_correction():
     hand_in({"dan": "A fence.", "eve": "A fence."}, "2026-10-07T09:00")
     assert lines_of(TABLE)[-1]["note"] == "2 days late. grade takes off 20%."

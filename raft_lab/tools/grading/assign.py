@@ -42,6 +42,7 @@ from raft_lab.tools.grading.own.used_files import UsedFiles
 from raft_lab.tools.grading.privacy import kept_private
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.seeds import warnings_about
+from raft_lab.tools.grading.stamps import add_stamp
 from raft_lab.tools.grading.students_pages import OUR_PAGES, pages_for_students
 from raft_lab.tools.grading.written.questions import with_questions
 
@@ -66,6 +67,7 @@ def assign(
     say: Callable[[str], object] = lambda _: None,
     written: Mapping[str, Mapping[str, str]] | None = None,
     challenges: Collection[str] = (),
+    stamp: str = "",
 ) -> list[Path]:
     """Write the students' and the instructors' copies of lessons into a course folder.
 
@@ -89,6 +91,7 @@ def assign(
         written: questions that students answer in words, such as `{"01-leader-election": {"why": "Why vote only
             once?"}}`. Only the students' copies get them. To grade them, name them in the settings' `[written]`.
         challenges: the names of the challenges that count, such as `["chunks"]`. The copies lack all others.
+        stamp: eight hexadecimal digits that mark the students' notebooks as those of one assignment.
 
     Returns:
         All files of the assignment, including those that were there already.
@@ -115,6 +118,11 @@ def assign(
         if copy not in texts:
             raise RaftLabError(f"`written` has questions for {lesson!r}, but no assigned notebook has that name")
         texts[copy] = text_of(with_questions(json.loads(texts[copy]), questions))
+    for copy in texts:
+        if stamp and copy.parent == out / "students" and copy.suffix == ".ipynb" and copy.stem in course.lessons:
+            notebook = json.loads(texts[copy])
+            add_stamp(notebook, stamp)
+            texts[copy] = text_of(notebook)
     for path in texts:  # check all files before the first one is written
         if not path.is_file():
             refuse_unwritable(path)

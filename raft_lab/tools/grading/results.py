@@ -197,6 +197,16 @@ class Result(Value):
         return bool(self.key)
 
     @property
+    def has_a_grade(self) -> bool:
+        """Whether there is a correction or readable work. Without either, a 0 in the gradebook would look final."""
+        if any(mark.corrected for mark in self.marks):
+            return True
+        if not self.unread:
+            return self.has_submission
+        # Saved marks have no flag for an unreadable file, but their summary is then one of the complaints.
+        return any(mark.started and mark.summary not in self.unread for mark in self.marks)
+
+    @property
     def points(self) -> float:
         """The sum of the student's points."""
         return round(sum(mark.points for mark in self.marks), _DIGITS_OF_A_SUM)

@@ -4,11 +4,13 @@ Students read these facts as sentences in the fields of `Mark` and `Result`. The
 decide something, such as why a grade has changed. `Result.text` does not save them.
 """
 
-from dataclasses import field
+from collections.abc import Iterable
+from dataclasses import field, replace
 
 from raft_lab.base.values import Value
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.waiting import Wait
 
 NO_ANSWERS = "none"  # saved with a correction, so never reword it
 _MAX_FILES_NAMED = 5
@@ -87,7 +89,8 @@ class ScoredResult(Result):
         is_empty: whether these files could be read, but answer no task, and the instructor has given no points either.
         is_excused: whether the platform says that the student is excused from the assignment.
         on_platform: the grade as the gradebook gets it, such as "3.33 of 20 points in Canvas", or ''.
-        is_changed_on_platform: whether the instructor has changed the grade there, so that the import leaves it out.
+        waits: the doubts that keep the grade out of the import.
+        is_left_out: whether the instructor has decided that the platform keeps what it has for this student.
     """
 
     marks: tuple[ScoredMark, ...]
@@ -100,7 +103,13 @@ class ScoredResult(Result):
     is_empty: bool = False
     is_excused: bool = False
     on_platform: str = ""
-    is_changed_on_platform: bool = False
+    waits: tuple[Wait, ...] = ()
+    is_left_out: bool = False
+
+
+def is_held_back(result: Result) -> bool:
+    """Return whether no export may have a student's grade or feedback. Every export asks this."""
+    return isinstance(result, ScoredResult) and (bool(result.waits) or result.is_left_out)
 
 
 def about_empty_hand_in(result: Result) -> str:
@@ -137,6 +146,13 @@ class ScoredResults(Results):
     def handed_in(self) -> Results:
         """Leave out the lessons that nobody handed in, unless the instructor has assigned them."""
         return self if self.has_chosen_tasks else Results.handed_in(self)
+
+    def with_waits(self, waits: Iterable[tuple[str, Wait]]) -> "ScoredResults":
+        """Return the results with more doubts, each of which follows its student's name."""
+        by_name = {result.student: result for result in self.results}
+        for student, wait in waits:
+            by_name[student] = replace(by_name[student], waits=(*by_name[student].waits, wait))
+        return replace(self, results=tuple(by_name.values()))
 
 
 def assignment_title(results: Results) -> str:

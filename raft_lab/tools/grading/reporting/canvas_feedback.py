@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from raft_lab.course.copies.notebook_files import markdown_cell, new_notebook
 from raft_lab.tools.grading.reporting.reports import report_without_runs
 from raft_lab.tools.grading.results import Results
-from raft_lab.tools.grading.scores import ScoredResult, assignment_title
+from raft_lab.tools.grading.scores import ScoredResult, assignment_title, is_held_back
 from raft_lab.tools.grading.submissions.names import upload_number
 
 _NOTEBOOK = ".ipynb"
@@ -39,7 +39,7 @@ def files_for_canvas(results: Results, pages: Mapping[str, str]) -> dict[str, st
     uploads = uploads_to_answer(results)
     files = {}
     for result in results.results:
-        name = uploads.get(result.student, "")
+        name = "" if is_held_back(result) else uploads.get(result.student, "")
         if name.lower().endswith(_NOTEBOOK):
             files[name] = _as_notebook(report_without_runs(result, results.course, assignment_title(results)))
         elif name:

@@ -4,16 +4,15 @@ A platform imports every column that it knows. So the file has only the points, 
 a comment or another grade from an older export would overwrite the newer one.
 """
 
-from collections.abc import Collection
 from dataclasses import replace
 
-from raft_lab.base.words import counted, in_points
+from raft_lab.base.words import in_points
 from raft_lab.tools.grading.classroom.class_list import POINTS_POSSIBLE, ClassList, Platform, Row
 from raft_lab.tools.grading.classroom.tables import as_csv, never_a_formula, number
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.gradebook_column import Column, about_the_column, column_for
-from raft_lab.tools.grading.results import Mark, Result, Results, waits_for_points
-from raft_lab.tools.grading.scores import ScoredResult, ScoredResults
+from raft_lab.tools.grading.results import Result, Results
+from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, is_held_back
 
 _EXCUSED = "Excused in Canvas, so these points do not go to the gradebook."
 
@@ -23,7 +22,7 @@ _MOODLES_COLUMNS = ("identifier", "grade", "last modified (grade)")  # with the 
 
 
 def as_table(class_list: ClassList, results: Results, title: str) -> str:
-    """Return a line of CSV for each student on the list who has a grade and is not excused.
+    """Return a line of CSV for each student on the list who has a grade that does not wait, and is not excused.
 
     Args:
         class_list: gives the other columns.
@@ -51,30 +50,19 @@ def remarks(class_list: ClassList, results: Results, title: str) -> list[str]:
     """Return what the instructor should know before importing `as_table`."""
     column = column_for(class_list, title)
     lines = about_the_column(class_list, title, results.results[0].max_points)
-    if excused := _excused(class_list, column):
+    if excused := excused_in(class_list, column):
         lines.append(f"These students are excused in Canvas, and the import leaves them so: {', '.join(excused)}.")
 
     imported = _points_to_import(class_list, results, column)
-    changed_there = [result for result in results.results if _is_changed_on_platform(result)]
-    if kept := [
-        f"{one.student} ({_present_grade(class_list, one.student, column)}, not {_scaled_points(one, column)})"
-        for one in changed_there
-    ]:
-        lines.append(
-            f"The import keeps these grades, which were changed in {class_list.platform}: {listed(kept, _MAX_NAMES)}. "
-            "To take our points, enter them there."
-        )
-    explained = {*imported, *excused, *(result.student for result in changed_there)}
-    left_out = [student for student in class_list.rows if student not in explained]
-    incomplete = {result.student for result in results.results if any(map(waits_for_points, result.marks))}
-    if count := len(incomplete.intersection(left_out)):
-        lines.append(f"The import leaves out {counted(count, 'student')} whose written answers have no points yet.")
+    if kept := [one.student for one in results.results if isinstance(one, ScoredResult) and one.is_left_out]:
+        lines.append(f"As you have decided, the import and the feedback leave out {listed(kept, _MAX_NAMES)}.")
+    explained = {*imported, *excused, *(result.student for result in results.results if is_held_back(result))}
     if zeros := [one.student for one in results.results if _is_an_unchecked_zero(one) and one.student in imported]:
         lines.append(
             "The import gives 0 to these students, whose files answer no task or came too late: "
             f"{listed(zeros, _MAX_NAMES)}."
         )
-    if left_out := [student for student in left_out if student not in incomplete]:
+    if left_out := [student for student in class_list.rows if student not in explained]:
         lines.append(
             "No readable submission matches these students, so the import gives them no grade, not even 0: "
             f"{listed(left_out, _MAX_NAMES)}."
@@ -91,35 +79,28 @@ def remarks(class_list: ClassList, results: Results, title: str) -> list[str]:
     if locked:
         lines.append(f"Moodle will skip these grades, which are locked or overridden: {listed(locked, _MAX_NAMES)}.")
     if replaced:
-        lines.append(
-            f"The import replaces these points, so check that they are not your own: {listed(replaced, _MAX_NAMES)}."
-        )
+        lines.append(f"The import replaces these points: {listed(replaced, _MAX_NAMES)}.")
     return lines
 
 
 def present_and_new_grades(class_list: ClassList, results: Results, title: str) -> dict[str, tuple[str, str]]:
-    """Return each student's grade in the class list, which may be '', and the one that the import would give."""
+    """Return each student's grade in the class list, which may be '', and ours, even if it waits."""
     column = column_for(class_list, title)
-    imported = _points_to_import(class_list, results.handed_in(), column)
-    return {student: (_present_grade(class_list, student, column), new) for student, new in imported.items()}
+    return {
+        result.student: (_present_grade(class_list, result.student, column), _scaled_points(result, column))
+        for result in _graded(class_list, results.handed_in(), column)
+    }
 
 
-def as_on_platform(
-    class_list: ClassList, results: ScoredResults, title: str, changed_there: Collection[str] = ()
-) -> ScoredResults:
-    """Return the results with who is excused from the assignment with this title, and with what the others import.
-
-    The students in `changed_there` keep the grades that they have on the platform.
-    """
+def as_on_platform(class_list: ClassList, results: ScoredResults, title: str) -> ScoredResults:
+    """Return the results with who is excused from the assignment with this title, and with what the others import."""
     column = column_for(class_list, title)
-    excused = _excused(class_list, column)
+    excused = excused_in(class_list, column)
     imported = _points_to_import(class_list, results.handed_in(), column)
 
     def of_student(result: ScoredResult) -> ScoredResult:
         if result.student in excused:
             return replace(result, remarks=(*result.remarks, _EXCUSED), is_excused=True)
-        if result.student in changed_there:
-            return replace(result, is_changed_on_platform=True)
         if result.student in imported and column.maximum and class_list.platform:
             grade = f"{imported[result.student]} of {in_points(column.maximum)} in {class_list.platform}"
             return replace(result, on_platform=grade)
@@ -132,50 +113,26 @@ def _present_grade(class_list: ClassList, student: str, column: Column) -> str:
     return "" if column.position is None else class_list.rows[student][column.position]
 
 
-def _is_changed_on_platform(result: Result) -> bool:
-    return isinstance(result, ScoredResult) and result.is_changed_on_platform
-
-
-def _excused(class_list: ClassList, column: Column) -> list[str]:
+def excused_in(class_list: ClassList, column: Column) -> list[str]:
+    """Return the students whom Canvas excuses from the assignment in this column."""
     if class_list.platform is not Platform.CANVAS or column.position is None:
         return []
     return [student for student, row in class_list.rows.items() if row[column.position].upper() == "EX"]
 
 
+def _graded(class_list: ClassList, results: Results, column: Column) -> list[Result]:
+    """Return the listed students' grades. Excused students get none, because points would replace the excuse."""
+    students = class_list.rows.keys() - excused_in(class_list, column)
+    return [result for result in results.results if result.student in students and result.has_a_grade]
+
+
 def _points_to_import(class_list: ClassList, results: Results, column: Column) -> dict[str, str]:
-    """Return the points by student. Excused students get none, because points would replace the excuse."""
-    students = class_list.rows.keys() - _excused(class_list, column)
-    return {
-        result.student: _scaled_points(result, column)
-        for result in results.results
-        if result.student in students and _has_a_grade(result) and not _is_changed_on_platform(result)
-    }
+    graded = _graded(class_list, results, column)
+    return {result.student: _scaled_points(result, column) for result in graded if not is_held_back(result)}
 
 
 def _is_an_unchecked_zero(result: Result) -> bool:
     return isinstance(result, ScoredResult) and not result.points and (result.is_empty or result.has_uncounted_files)
-
-
-def _has_a_grade(result: Result) -> bool:
-    """Return whether the gradebook gets points for this student, rather than no line at all.
-
-    A student without a submission, or with only unreadable answers, gets none, because a 0 would look final. So would a
-    total that is incomplete. Otherwise, points that the instructor has corrected always count.
-    """
-    if any(map(waits_for_points, result.marks)):
-        return False
-    if any(mark.corrected for mark in result.marks):
-        return True
-    if not result.has_submission:
-        return False
-    if not result.unread:
-        return True
-    return any(mark.started and not _is_for_an_unreadable_file(mark, result) for mark in result.marks)
-
-
-def _is_for_an_unreadable_file(mark: Mark, result: Result) -> bool:
-    """Saved results have no flag for this. But such a mark's summary is one of the complaints in `result.unread`."""
-    return mark.summary in result.unread
 
 
 def _scaled_points(result: Result, column: Column) -> str:

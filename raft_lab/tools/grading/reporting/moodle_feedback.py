@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.results import Result, Results
-from raft_lab.tools.grading.scores import ScoredResult
+from raft_lab.tools.grading.scores import ScoredResult, is_held_back
 from raft_lab.tools.grading.submissions.names import allowed_on_windows
 
 
@@ -17,9 +17,11 @@ def pages_for_moodle(results: Results, roster: Roster) -> dict[str, Result]:
     """Return the result that each folder gets. A group's has the name of the group."""
     graded = _graded(results, roster)
     if not _is_for_groups(graded, roster):
-        return {roster.moodle_folder(result.student): result for result in graded}
+        return {roster.moodle_folder(result.student): result for result in graded if not is_held_back(result)}
     pages: dict[str, Result] = {}
     for group, members in _groups_with_one_page(graded, roster).items():
+        if any(map(is_held_back, members)):
+            continue
         first = members[0]
         on_platform = first.on_platform if all(one.on_platform == first.on_platform for one in members) else ""
         name = re.sub(r"_\d+$", "", group)

@@ -67,7 +67,7 @@ def _report(result: Result, course: Course, assignment: str, run_numbers: Mappin
         is_excused=_is_excused(result),
         on_platform=result.on_platform if isinstance(result, ScoredResult) else "",
         about_empty_hand_in=about_empty_hand_in(result),
-        is_incomplete=any(map(waits_for_points, result.marks)),
+        is_incomplete=isinstance(result, ScoredResult) and bool(result.waits),
         title_of=course.title_of,
         is_quiz=course.is_quiz,
         levels=LEVEL_OF,
@@ -120,6 +120,7 @@ def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool 
         passed_by=Counter(mark.exercise for result in graded for mark in result.marks if mark.passed),
         misconceptions=misconceptions(not_excused),
         has_lecture=has_lecture,
+        is_any_waiting=any(isinstance(result, ScoredResult) and result.waits for result in results.results),
         to_check=[result for result in not_excused.results if _needs_a_look(result)],
         too_late=[one.student for one in graded if isinstance(one, ScoredResult) and one.has_uncounted_files],
         reasons_to_look=reasons_to_look,
@@ -176,6 +177,8 @@ def _notes_on(result: Result) -> list[str]:
         notes.append("corrected")
     if any(map(waits_for_points, result.marks)):
         notes.append("incomplete")
+    elif isinstance(result, ScoredResult) and result.waits:
+        notes.append("waiting")
     return notes
 
 

@@ -105,7 +105,8 @@ def _decoded(content: dict[str, Any]) -> dict[str, Read]:
         cells.append(Cell(**cell | {"names": tuple(cell["names"]), "records": records}))
 
     def notebook(saved: dict[str, Any]) -> Notebook:
-        return Notebook(**saved | {"cells": tuple(cells[number] for number in saved["cells"]), "files": ()})
+        own_cells = tuple(cells[number] for number in saved["cells"])
+        return Notebook(**saved | {"cells": own_cells, "files": (), "other_stamps": ()})
 
     known = {}
     for key, (student, notebooks, skipped, left_out) in content["students"].items():

@@ -4,7 +4,9 @@ A spreadsheet may sort this table, and change its delimiter and its numbers. So 
 its id, and only its points and its comment count. All other cells are there to be read, and are written again.
 
 An empty cell never takes a mark or a comment back, because the file may be an older copy, or that of a second marker.
-They then come from a copy of the last table.
+They then come from a copy of the last table. If a mark is changed, its id gets the earlier points as a suffix, such as
+r1.5. A line with fewer suffixes than in the last table is from an older copy, and so is a table that lacks marks.
+Then the newer mark stays.
 """
 
 import re
@@ -23,7 +25,7 @@ from raft_lab.tools.grading.written.sheet import Line, as_text_cell, read_sheet
 
 WRITTEN = "written.csv"
 
-_ID = re.compile(r"w([0-9a-f]{8})x([0-9a-f]{8})")  # the letters keep a spreadsheet from taking it for a number
+_ID = re.compile(r"w([0-9a-f]{8})x([0-9a-f]{8})(?:r[\d.]+)*")  # with letters, no spreadsheet takes it for a number
 _SPREADSHEETS_ERROR = re.compile(r"#(NAME\?|VALUE!|WERT!|REF!|DIV/0!|N/A)|Err:\d{3}")
 _MAX_NAMES = 5
 _NO_COMMENT = "-"
@@ -45,6 +47,7 @@ class WrittenTable:
         given: the points and comments of all answers, including those that are no longer in the downloads.
         new_marks: how many answers have points for the first time.
         remarks: sentences for the instructor about the file.
+        disputed: points from an older copy that an answer has never had. They do not count, but may be meant to.
 
     Raises:
         RaftLabError: the file is no such table, or it is not clear which points it gives to which answer.
@@ -65,7 +68,10 @@ class WrittenTable:
         earlier = self._by_id(read_sheet(last_copy).lines, is_ours=True)
         newly_marked = [one for one, line in self._lines.items() if line["points"] and not _has_points(earlier, one)]
         self.new_marks = len(answers.keys() & newly_marked)
+        self.disputed: dict[AnswerId, float] = {}
+        lacks_marks = any(old["points"] and not _has_points(self._lines, one) for one, old in earlier.items())
         self.remarks = [*self._sheet.remarks, *self._restore_marks(earlier)]
+        self.remarks += self._keep_newer_marks(earlier, is_older_copy=lacks_marks)
         if foreign := sum(one not in answers and one not in earlier for one in newly_marked):
             self.remarks.append(f"{file} has points for {counted(foreign, 'answer')} that no download has.")
         self._follow_renamed_students(earlier)
@@ -106,6 +112,30 @@ class WrittenTable:
             yield (
                 f"{self._file} lacked your earlier points or comments for {listed(restored, _MAX_NAMES)}. "
                 f"They still count, and are back in it. To remove a comment, replace it with {_NO_COMMENT}"
+            )
+
+    def _keep_newer_marks(self, earlier: Mapping[AnswerId, Line], is_older_copy: bool) -> Iterator[str]:
+        kept = []
+        for answer, old in earlier.items():
+            if not old["points"]:
+                continue
+            line, history = self._lines[answer], _history_in(old)
+            points = number(line["points"])
+            has_other_points = points != number(old["points"])
+            has_changed = has_other_points or old["comment"] not in ("", line["comment"])
+            if is_older_copy or len(_history_in(line)) < len(history):
+                self._lines[answer] = line | {"id": old["id"]}
+                if has_changed:
+                    self._lines[answer] |= {"points": old["points"], "comment": old["comment"]}
+                    kept.append(old["student"])
+                if has_other_points and points is not None and points not in map(number, history):
+                    self.disputed[answer] = points
+            elif has_changed:
+                self._lines[answer] = line | {"id": f"{line['id']}r{number(old['points']):g}"}
+        if kept:
+            yield (
+                f"{self._file} was an older copy, so your newer marks stay for {listed(kept, _MAX_NAMES)}. "
+                "To change them, open that file again."
             )
 
     def _follow_renamed_students(self, earlier: Mapping[AnswerId, Line]) -> None:
@@ -153,7 +183,7 @@ class WrittenTable:
         for answer, cells in new_lines.items():
             lines[answer] = self._lines.get(answer, {}) | cells
         in_order = [answer for answer in dict.fromkeys([*self._lines, *new_lines]) if answer in lines]
-        return self._sheet.text_with(lines[one] | {"id": f"w{one.of_sender}x{one.of_text}"} for one in in_order)
+        return self._sheet.text_with(lines[one] | {"id": _id_of(one, lines[one])} for one in in_order)
 
     def is_up_to_date(self, text: str) -> bool:
         """Return whether the file already has the cells of this `text`. It may still be open in a spreadsheet."""
@@ -165,6 +195,14 @@ class WrittenTable:
             answer not in self.given and not all(mark.corrected for _, mark in uses)
             for answer, uses in _uses_of_answers(results).items()
         )
+
+    def disputed_points(self, results: ScoredResults) -> Iterator[tuple[str, str, float]]:
+        """Yield the student, the question and the points for all that is `disputed`."""
+        for result in results.results:
+            for mark in result.marks:
+                answers = (AnswerId.of(mark.exercise, one.sender, one.text) for one in mark.written_answers)
+                for answer in self.disputed.keys() & answers:
+                    yield result.student, mark.exercise, self.disputed[answer]
 
     def overruled(self, results: ScoredResults) -> Iterator[str]:
         """Yield a remark if the table has points that do not count, because a correction gives others."""
@@ -211,6 +249,15 @@ def _uses_of_answers(results: ScoredResults) -> dict[AnswerId, list[tuple[Writte
             for written in mark.written_answers:
                 uses[AnswerId.of(question, written.sender, written.text)].append((written, mark))
     return uses
+
+
+def _history_in(line: Line) -> list[str]:
+    """Return the points that a line's answer had before each change of its mark."""
+    return line.get("id", "").lower().split("r")[1:]
+
+
+def _id_of(answer: AnswerId, line: Line) -> str:
+    return "r".join([f"w{answer.of_sender}x{answer.of_text}", *_history_in(line)])
 
 
 def _has_points(lines: Mapping[AnswerId, Line], answer: AnswerId) -> bool:

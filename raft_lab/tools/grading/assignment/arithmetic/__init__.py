@@ -7,5 +7,6 @@ The files:
     choosing.py          which answer counts, and its points after the penalty for late work
     correcting.py        the instructor's own points
     surprises.py         missing notebooks, empty answers and skipped files, which need a look
+    doubts.py            which grades wait, and the instructor's decisions about them
     remarks.py           what is checked and said before grading
 """

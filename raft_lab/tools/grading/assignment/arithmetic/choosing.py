@@ -37,6 +37,7 @@ class Dated(NamedTuple):
         sender: the student or group that handed them in, as named in the table.
         lateness: when they came, and how they count.
         result: their marks, before any weight or penalty.
+        possibilities: how else they might count, if their time is in doubt. The worst case comes last.
     """
 
     files: Submission
@@ -44,6 +45,7 @@ class Dated(NamedTuple):
     sender: str
     lateness: Lateness
     result: Result
+    possibilities: Sequence[Lateness] = ()
 
     def is_after(self, other: "Dated") -> bool:
         """Return whether this hand-in is known to have come after the other one."""

@@ -26,6 +26,7 @@ from raft_lab.tools.grading.submissions.names import LATE, ON_TIME
 from raft_lab.tools.grading.submissions.submission import Submission
 
 _SUMMER_TIME = timedelta(hours=1)
+_VERY_LATE_DAYS = 10**7  # more than any setting allows
 
 
 class Lateness(NamedTuple):
@@ -63,11 +64,6 @@ class Lateness(NamedTuple):
         if self.percent_off:
             return f"{remark}, with a penalty of {self.percent_off:g}% for {counted(self.days_late, 'day')}"
         return remark
-
-
-def days_if_marked_late(late: Late) -> int:
-    """Return how many days late a file is if Canvas has only marked it. By default, that is the least it can be."""
-    return 1 if late.if_time_unknown is None else late.if_time_unknown
 
 
 class Deadlines:
@@ -129,6 +125,25 @@ class Deadlines:
         """Return how a hand-in counts."""
         return self._lateness(hand_in.student, reported_time(hand_in))
 
+    def other_possibilities(self, hand_in: Submission, is_time_in_doubt: bool) -> list[Lateness]:
+        """Return how else a hand-in might count if we knew more. The worst case for its student comes last."""
+        settings, lateness, reported = self._settings, self.lateness(hand_in), reported_time(hand_in)
+        if settings.unknown_times_are_on_time or settings.deadline is None:
+            return []
+        on_time = Lateness(due=lateness.due)
+        very_late = self._late_by(_VERY_LATE_DAYS, on_time._replace(is_late_for_class=True))
+        day = read_time(reported)
+        if day and not isinstance(day, datetime) and not lateness.unclear_date:
+            return [self._lateness(hand_in.student, as_text(datetime.combine(day, time(23, 59))))]
+        if lateness.is_unknown or is_time_in_doubt:
+            return [on_time._replace(time=as_text(datetime.max)), very_late]
+        if self.depends_on_clock_change(hand_in):
+            return [self._lateness(hand_in.student, as_text(datetime.fromisoformat(reported)))]
+        late = settings.late or Late()
+        if reported == LATE and late.if_time_unknown is None:
+            return [on_time, very_late] if late.grace_minutes else [very_late]
+        return []
+
     def _lateness(self, filed_as: str, reported: str) -> Lateness:
         lateness = self._lateness_with(self._extension_for(filed_as), reported)
         if lateness.is_late and (unclear := self._unclear_deadline_for(filed_as)):
@@ -141,7 +156,8 @@ class Deadlines:
         due = extension or self._settings.deadline
         lateness = Lateness(due=as_text(due) if due else "", has_extension=bool(extension))
         if reported == LATE and not extension:  # Canvas's mark is about the deadline of the class
-            return self._late_by(days_if_marked_late(self._settings.late or Late()), lateness)
+            days = (self._settings.late or Late()).if_time_unknown
+            return self._late_by(1 if days is None else days, lateness)
         when = read_time(reported, due.tzinfo if due else UTC)
         if when is None:
             return lateness._replace(is_unknown=reported != ON_TIME)

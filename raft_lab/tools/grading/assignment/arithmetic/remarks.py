@@ -3,19 +3,11 @@
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 
-from raft_lab.base.words import counted
 from raft_lab.tools.grading.assignment.arithmetic.correcting import corrections_by_mark
-from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines, days_if_marked_late
+from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines
 from raft_lab.tools.grading.assignment.arithmetic.scoring import owners_of, students_in_table
 from raft_lab.tools.grading.assignment.settings.settings import Settings
-from raft_lab.tools.grading.classroom.deadlines import (
-    MOODLES_TIME,
-    as_text,
-    columns_without_effect,
-    files_with_work,
-    is_unreadable_time,
-    reported_time,
-)
+from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME, as_text, columns_without_effect, reported_time
 from raft_lab.tools.grading.classroom.moodle_dates import on_time_in_moodle
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.long_lists import listed
@@ -29,7 +21,7 @@ _MAX_NAMES = 20  # in one remark; the table of grades has a remark for each stud
 def remarks_before_grading(
     hand_ins: Sequence[Submission], settings: Settings, roster: Roster | None, course: Course
 ) -> list[str]:
-    """Return sentences about extensions, unknown times, and settings without effect. The arguments are as for `scored`.
+    """Return sentences about extensions, times, and settings without effect. The arguments are as for `scored`.
 
     Raises:
         RaftLabError: in all cases in which `scored` would.
@@ -40,9 +32,8 @@ def remarks_before_grading(
     remarks = list(columns_without_effect(roster, has_deadline=bool(settings.deadline))) if roster else []
     if settings.deadline:
         remarks += _about_extensions(deadlines, settings.deadline)
-        remarks += _about_unknown_times(hand_ins, deadlines, roster)
         remarks += _about_clock_changes(hand_ins, deadlines)
-        remarks += _about_canvas(hand_ins, settings)
+        remarks += _about_canvas(hand_ins)
         if roster:
             remarks += _about_moodle(hand_ins, deadlines, roster)
         if roster and settings.group_work:
@@ -77,17 +68,6 @@ def _about_extensions(deadlines: Deadlines, deadline: datetime) -> Iterator[str]
 
 def _with_dates(dates: Mapping[str, datetime]) -> str:
     return listed([f"{student} ({as_text(due)})" for student, due in dates.items()], _MAX_NAMES)
-
-
-def _about_unknown_times(hand_ins: Sequence[Submission], deadlines: Deadlines, roster: Roster | None) -> Iterator[str]:
-    with_work = [(hand_in, deadlines.lateness(hand_in)) for hand_in in hand_ins if files_with_work(hand_in)]
-    unknown = [hand_in for hand_in, lateness in with_work if lateness.is_unknown and not lateness.time]
-    students = dict.fromkeys(roster.listed_as(one.student) if roster else one.student for one in unknown)
-    if students:
-        names = listed(list(students), _MAX_NAMES)
-        yield f"The time of these students' work is not known, so it counts even if it was late: {names}."
-    if unread := list(filter(is_unreadable_time, map(reported_time, unknown))):
-        yield f"A time such as {unread[0]!r} cannot be read, or can mean two days. Use the platform in English."
 
 
 def _about_clock_changes(hand_ins: Sequence[Submission], deadlines: Deadlines) -> Iterator[str]:
@@ -131,13 +111,6 @@ def _about_moodle(hand_ins: Sequence[Submission], deadlines: Deadlines, roster: 
         )
 
 
-def _about_canvas(hand_ins: Sequence[Submission], settings: Settings) -> Iterator[str]:
-    reported = set(map(reported_time, hand_ins))
-    if reported.isdisjoint((LATE, ON_TIME)):
-        return
-    remark = "Canvas's file names have no times. Its mark LATE decides, so check that Canvas has the same due date."
-    late = settings.late
-    if LATE in reported and late:
-        remark += f" A file with that mark counts as {counted(days_if_marked_late(late), 'day')} late (if_time_unknown)"
-        remark += ", even if it came within grace_minutes." if late.grace_minutes else "."
-    yield remark
+def _about_canvas(hand_ins: Sequence[Submission]) -> Iterator[str]:
+    if {LATE, ON_TIME}.intersection(map(reported_time, hand_ins)):
+        yield "Canvas's file names have no times. Its mark LATE decides, so check that Canvas has the same due date."

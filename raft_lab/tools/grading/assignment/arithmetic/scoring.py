@@ -6,7 +6,7 @@ the instructor's points.
 
 import hashlib
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from raft_lab import __version__
@@ -14,6 +14,7 @@ from raft_lab.base.values import FrozenMap
 from raft_lab.base.words import names
 from raft_lab.tools.grading.assignment.arithmetic.choosing import Dated, counting_mark
 from raft_lab.tools.grading.assignment.arithmetic.correcting import corrected
+from raft_lab.tools.grading.assignment.arithmetic.doubts import doubts_about
 from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines
 from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.classroom.deadlines import files_with_work, order_of_arrival, reported_time
@@ -37,6 +38,7 @@ def scored(
     course: Course,
     given: Mapping[AnswerId, Given] = FrozenMap(),
     wording: Mapping[str, Sequence[str]] = FrozenMap(),
+    doubtful_times: Collection[Submission] = (),
 ) -> ScoredResults:
     """Return the grade of each student on the class list, followed by those of unknown students.
 
@@ -48,6 +50,7 @@ def scored(
         course: the tasks, with their usual points.
         given: the instructor's points for written answers.
         wording: the instructor's words in the written questions that students got.
+        doubtful_times: the hand-ins whose reported time may be that of other files.
 
     Raises:
         RaftLabError: an extension or a correction names no single student, or a correction has too many points.
@@ -66,7 +69,8 @@ def scored(
             for name, text in questions.items()
         )
         result = replace(result, marks=(*result.marks, *written))
-        dated.append(Dated(hand_in, hand_in.digest(), sender, deadlines.lateness(hand_in), result))
+        possibilities = deadlines.other_possibilities(hand_in, hand_in in doubtful_times)
+        dated.append(Dated(hand_in, hand_in.digest(), sender, deadlines.lateness(hand_in), result, possibilities))
     for one in sorted(dated, key=lambda one: (order_of_arrival(one.files), one.digest)):
         for student in owners[one.files.student]:
             by_student[student].append(one)
@@ -78,7 +82,34 @@ def scored(
     )
     results = corrected(results, settings, roster)
     final = (with_own_words(_with_what_is_missing(result), wording) for result in results.results)
-    return replace(results, results=tuple(final))
+    results = replace(results, results=tuple(final))
+    waits = []
+    for grade in results.results:
+        own = by_student[grade.student]
+        stamps = {stamp for one in own for file in one.files.notebooks for stamp in file.other_stamps}
+        depend_on_time = _tasks_that_depend_on_time(own, weights, settings, course)
+        waits += [(grade.student, wait) for wait in doubts_about(grade, depend_on_time, stamps)]
+    return results.with_waits(waits)
+
+
+def _tasks_that_depend_on_time(
+    hand_ins: list[Dated], weights: dict[str, float], settings: Settings, course: Course
+) -> list[str]:
+    """Return the tasks whose points change if one hand-in came at another possible time, or all at their worst."""
+    if not any(one.possibilities for one in hand_ins):
+        return []
+    cases = [[one._replace(lateness=one.possibilities[-1]) if one.possibilities else one for one in hand_ins]]
+    cases += (
+        [one._replace(lateness=lateness) if one is moved else one for one in hand_ins]
+        for moved in hand_ins
+        for lateness in moved.possibilities
+    )
+
+    def outcome(case: list[Dated], name: str) -> tuple[float, bool]:
+        mark = counting_mark(case, name, course, weights[name], settings.counts == "latest")
+        return mark.points, waits_for_points(mark)
+
+    return [name for name in weights if len({outcome(case, name) for case in (hand_ins, *cases)}) > 1]
 
 
 def _with_what_is_missing(result: ScoredResult) -> ScoredResult:
@@ -129,7 +160,9 @@ def _result_of(
         was_late=any(one.lateness.is_late for one in hand_ins),
         has_uncounted_files=not all(one.lateness.counts for one in hand_ins),
         hand_ins=tuple((one.digest, reported_time(one.files)) for one in hand_ins),
-        files=tuple(dict.fromkeys(file.name for one in hand_ins for file in one.files.notebooks)),
+        files=tuple(
+            dict.fromkeys(file.name for one in hand_ins for file in one.files.notebooks if not file.other_stamps)
+        ),
         filed_as=tuple(dict.fromkeys(one.files.student for one in hand_ins)),
         surprises=tuple(dict.fromkeys(f"{sentence}, so the work counts as on time." for sentence in unclear_dates)),
     )

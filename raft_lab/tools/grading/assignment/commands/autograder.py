@@ -1,7 +1,7 @@
 """Grade one upload in Gradescope's autograder.
 
 Only Gradescope knows whose work it is, and when it came. So the class list, the deadlines and the corrections do not
-apply. The assignment's folder is only read.
+apply. No grade waits either, since Gradescope needs a result at once. The assignment's folder is only read.
 """
 
 import tempfile
@@ -26,7 +26,9 @@ def facts_of_upload(upload: Path, settings: Settings, course: Course, folder: Pa
     anonymous = replace(
         settings, class_list="", group_work=False, deadline=None, late=None, extensions=FrozenMap(), corrections=()
     )
-    work = hand_ins([Download(upload, ME)], course, settings.assigned(course), settings.program, roster=None)
+    work = hand_ins(
+        [Download(upload, ME)], course, settings.assigned(course), settings.program, roster=None, stamps=settings.stamps
+    )
     return Facts(anonymous, course, work, folder)
 
 
@@ -36,6 +38,7 @@ def grade_upload(facts: Facts, results_folder: Path, machines: Machines) -> tupl
     remarks = [*remarks_on(facts), *remarks_on_seed(facts.settings)]
     marked, about_marking = marks_for(facts, None, machines._replace(workers=1, shows_progress=False))
     results = facts.scored(marked.results)
+    results = replace(results, results=tuple(replace(result, waits=()) for result in results.results))
     with tempfile.TemporaryDirectory(prefix="raft-lab-") as staging, Transaction(Path(staging)) as transaction:
         stage_gradescope(transaction, results_folder, results, ME)
         transaction.commit()

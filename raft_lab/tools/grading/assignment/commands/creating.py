@@ -18,7 +18,7 @@ from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.assign import seed_in_sources
 from raft_lab.tools.grading.assignment.commands.own_copy import copied_tasks
 from raft_lab.tools.grading.assignment.commands.updating import SAVED
-from raft_lab.tools.grading.assignment.commands.wrong_folder import refuse_part_of_assignment
+from raft_lab.tools.grading.assignment.commands.wrong_folder import STUDENTS, refuse_part_of_assignment
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Settings, free_name_for_class_list
 from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, read_text, settings_in
@@ -31,6 +31,7 @@ from raft_lab.tools.grading.classroom.tables import in_utf_8
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.seeds import drawn_seed
+from raft_lab.tools.grading.stamps import stamps_for
 from raft_lab.tools.grading.written.questions import named_questions
 
 _OF_HANDOUTS = {"lessons", "own_tasks", "seed"}  # these may differ between the notebooks of one folder
@@ -172,6 +173,8 @@ def _add_new_settings(plan: Plan, has_seed: bool) -> None:
         if seed is None:
             seed = drawn_seed(_tasks_in_notebooks(plan), plan.course, plan.remarks.append)
         plan.settings = replace(plan.settings, seed=seed)
+    if not (plan.settings.quiz or plan.settings.program):
+        plan.settings = replace(plan.settings, stamps=stamps_for(plan.folder / STUDENTS))
     student = next(iter(plan.class_list.people)) if plan.class_list else ""
     plan.files[plan.folder / SETTINGS_FILE] = text_of(plan.settings, plan.settings.max_points(plan.course), student)
 

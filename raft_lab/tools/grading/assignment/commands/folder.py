@@ -13,6 +13,7 @@ from typing import NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.terminal import own_command, own_name
 from raft_lab.tools.grading.assignment.arithmetic.correcting import corrections_by_mark
+from raft_lab.tools.grading.assignment.arithmetic.doubts import Decisions, names_of, settled
 from raft_lab.tools.grading.assignment.commands.file_names import (
     FEEDBACK,
     GRADEBOOK,
@@ -37,11 +38,17 @@ from raft_lab.tools.grading.assignment.commands.updating import (
     remarks_on_uncertain_marks,
 )
 from raft_lab.tools.grading.assignment.publishing.changed_on_platform import changed_on_platform
-from raft_lab.tools.grading.assignment.publishing.changes import Changes, keep_edits_of_gradebook, record_changes
+from raft_lab.tools.grading.assignment.publishing.changes import (
+    Changes,
+    keep_edits_of_gradebook,
+    record_changes,
+    typed_points,
+)
 from raft_lab.tools.grading.assignment.publishing.last_table import SAVED_TABLE, Table, last_table, rows_of
 from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK, Outputs, stage
 from raft_lab.tools.grading.assignment.publishing.renaming import new_names, under_new_names
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.assignment.publishing.typed_points import Typed, with_typed_points
 from raft_lab.tools.grading.assignment.received.downloads import all_downloads
 from raft_lab.tools.grading.assignment.received.hand_ins import hand_ins
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Correction, free_name_for_class_list
@@ -59,7 +66,8 @@ from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.own.pitfalls import advice_on
 from raft_lab.tools.grading.reporting import gradebook
 from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, column_for
-from raft_lab.tools.grading.scores import ScoredResults
+from raft_lab.tools.grading.scores import ScoredResults, is_held_back
+from raft_lab.tools.grading.waiting import Kind, Wait
 from raft_lab.tools.grading.written.table import WRITTEN, WrittenTable
 
 _OUR_COPY = re.compile(r"class(-\d+)?\.csv")  # as `free_name_for_class_list` names it
@@ -82,7 +90,7 @@ class Update(NamedTuple):
         about_gradebook: what to know before importing the gradebook, or why there is none.
         has_new_class_list: whether this command has brought a class list.
         new_marks: how many written answers have just got their points.
-        waiting: how many still need them.
+        unmarked: how many still need them.
     """
 
     facts: Facts
@@ -97,7 +105,12 @@ class Update(NamedTuple):
     about_gradebook: list[str]
     has_new_class_list: bool
     new_marks: int
-    waiting: int
+    unmarked: int
+
+    @property
+    def waiting(self) -> int:
+        """How many students' grades wait."""
+        return sum(bool(result.waits) for result in self.results.results)
 
 
 class Assignment:
@@ -120,6 +133,8 @@ class Assignment:
         self._has_other_class_list = False
         self._renamed: dict[str, str] = {}
         self._written: WrittenTable | None = None
+        self._decisions = Decisions()
+        self._corrected: tuple[str, str] | None = None
         transaction.watch(folder / SETTINGS_FILE)
         self._text = read_text(folder)
         self.settings = settings_in(self._text, folder / SETTINGS_FILE)
@@ -172,7 +187,11 @@ class Assignment:
             command = own_command("grade", folder, "submissions.zip")
             raise RaftLabError(f"{folder} has no submissions yet. Name their zip file or folder, as in: {command}")
         tasks = settings.assigned(self.course)
-        work = hand_ins(downloads, self.course, tasks, settings.program, roster, cache=folder / SAVED / "read")
+        work = hand_ins(
+            downloads, self.course, tasks, settings.program, roster, folder / SAVED / "read", settings.stamps
+        )
+        if work.without_worksheet and self._new_class_list and not new_downloads:  # the list may have their times
+            return self.facts(work.without_worksheet)
         facts = Facts(settings, self.course, work, folder)
         if not settings.written:
             return facts
@@ -183,6 +202,10 @@ class Assignment:
         )
         self._news += self._written.remarks
         return facts._replace(given=self._written.given)
+
+    def decide(self, decisions: Decisions) -> None:
+        """Have `grade` settle the doubts that it finds, and save that in the settings."""
+        self._decisions = decisions
 
     def grade(self, facts: Facts, machines: Machines, student: str = "", gradescope: Path | None = None) -> Update:
         """Stage the grades that follow from the facts.
@@ -214,6 +237,7 @@ class Assignment:
         mark = next(mark for one in results if one.student == student for mark in one.marks if mark.exercise == task)
         lasting = replace(correction, student=lasting_name(student, roster), answers=mark.account.all_answers)
         self._edit_settings(with_correction(self._text, lasting, replaced))
+        self._corrected = student, task
         if replaced:
             self._news.append("This replaces your earlier correction.")
         facts = facts._replace(settings=self.settings)
@@ -239,11 +263,15 @@ class Assignment:
         before, renamed = self._with_new_names(last_table(saved, log, outputs.table), results, roster)
         if roster:
             transaction.write(self._names.file, self._names.text())
+        typed = typed_points(outputs.table, last_table(saved, log, outputs.table).rows, rows_of(results, self.settings))
+        if self._written:
+            typed += map(Typed._make, self._written.disputed_points(results))
+        results = with_typed_points(transaction, saved, results, typed, self._corrected, renamed)
         if roster and outputs.gradebook:
-            grades = gradebook.present_and_new_grades(roster, results, outputs.title)
-            without_work = [result.student for result in results.results if not result.has_submission]
-            changed_there = changed_on_platform(transaction, saved, grades, without_work, renamed)
-            results = gradebook.as_on_platform(roster, results, outputs.title, changed_there)
+            results = self._with_grades_on_platform(results, roster, renamed)
+        results = self._settled(results)
+        if roster and outputs.gradebook:
+            results = gradebook.as_on_platform(roster, results, outputs.title)
             about_gradebook = gradebook.remarks(roster, results.handed_in(), outputs.title)
         remarks = [*remarks, *remarks_on_uncertain_marks(facts, marked)]
         has_new_input = self._has_other_class_list
@@ -283,8 +311,43 @@ class Assignment:
             about_gradebook,
             has_new_class_list=bool(self._new_class_list),
             new_marks=self._written.new_marks if self._written else 0,
-            waiting=self._written.waiting(results) if self._written else 0,
+            unmarked=self._written.waiting(results) if self._written else 0,
         )
+
+    def _with_grades_on_platform(
+        self, results: ScoredResults, roster: Roster, renamed: dict[str, str]
+    ) -> ScoredResults:
+        """Add a doubt for each grade on the platform that is not ours. Excused students have no doubts."""
+        title = self.settings.title
+        excused = gradebook.excused_in(roster, column_for(roster, title))
+        without_excused = (replace(one, waits=()) if one.student in excused else one for one in results.results)
+        results = replace(results, results=tuple(without_excused))
+        grades = gradebook.present_and_new_grades(roster, results, title)
+        without_work = [result.student for result in results.results if not result.has_submission]
+        held_back = [one.student for one in settled(results, *self._decided(results)).results if is_held_back(one)]
+        changed = changed_on_platform(self._transaction, self.folder / SAVED, grades, without_work, renamed, held_back)
+        return results.with_waits((student, Wait(Kind.PLATFORM, (grades[student][0],))) for student in changed)
+
+    def _decided(self, results: ScoredResults) -> tuple[tuple[str, ...], tuple[str, ...]]:
+        """Return the present doubts to import anyway, and those to leave out. The latest decision counts."""
+        settings, new = self.settings, self._decisions
+        anyway = names_of(results, new.import_anyway, new.student)
+        left_out = names_of(results, new.leave_out, new.student)
+        if not new.student:  # a decision for the whole class is about those who still wait
+            anyway = [name for name in anyway if name not in settings.leave_out]
+            left_out = [name for name in left_out if name not in settings.import_anyway]
+        anyway += [name for name in settings.import_anyway if name not in left_out]
+        left_out += [name for name in settings.leave_out if name not in anyway]
+        present = names_of(results, list(Kind))
+        return tuple(name for name in present if name in anyway), tuple(name for name in present if name in left_out)
+
+    def _settled(self, results: ScoredResults) -> ScoredResults:
+        """Apply the instructor's decisions, and stage them. One whose doubt has gone is forgotten."""
+        anyway, left_out = self._decided(results)
+        for key, names in (("import_anyway", anyway), ("leave_out", left_out)):
+            if names != getattr(self.settings, key):
+                self._edit_settings(with_setting(self._text, key, names))
+        return settled(results, anyway, left_out)
 
     def _with_new_names(
         self, last: Table, results: ScoredResults, roster: Roster | None

@@ -98,7 +98,8 @@ class Facts(NamedTuple):
     def scored(self, marked: Sequence[Result]) -> ScoredResults:
         """Return the grades that follow from the result of each hand-in."""
         wording = wording_in(self.home / STUDENTS, self.settings.written) if self.settings.written else {}
-        results = scored(self.hand_ins, marked, self.settings, self.roster, self.course, self.given, wording)
+        doubtful = self.handed_in.doubtful_times
+        results = scored(self.hand_ins, marked, self.settings, self.roster, self.course, self.given, wording, doubtful)
         return with_surprises(results, self._skipped_by_student(), self._unchanged_by_student())
 
     def _unchanged_by_student(self) -> dict[str, set[str]]:

@@ -6,6 +6,7 @@ The files:
     changes.py              which points have changed since then
     causes.py               why they have changed
     changed_on_platform.py  which grades an import must leave alone
+    typed_points.py         points that were typed where they do not count
     outputs.py              the tables and pages
     transaction.py          change all files together, or none
 """

@@ -32,6 +32,7 @@ from raft_lab.tools.grading.assignment.publishing.last_table import (
 from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK
 from raft_lab.tools.grading.assignment.publishing.renaming import under_new_names
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.assignment.publishing.typed_points import Typed
 from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.classroom.tables import as_csv, number, read_table
 from raft_lab.tools.grading.long_lists import listed
@@ -254,20 +255,30 @@ def _as_cell(points: float | None) -> str:
     return "" if points is None else f"{points:g}"
 
 
+def typed_points(table: Path, old_rows: dict[str, StudentRow], new_rows: dict[str, StudentRow]) -> list[Typed]:
+    """Return the numbers that the instructor has typed into `grades.csv`."""
+    numbers = ((student, column, number(text)) for student, column, text in _edits_in(table, old_rows, new_rows))
+    return [Typed(student, column, points) for student, column, points in numbers if points is not None]
+
+
+def _edits_in(
+    table: Path, old_rows: dict[str, StudentRow], new_rows: dict[str, StudentRow]
+) -> Iterator[tuple[str, str, str]]:
+    """Yield the student, the column and the text of each cell that neither the old table nor the new one has."""
+    for line in read_grades(table):
+        student = line["student"]
+        rows = [old_rows.get(student, _NO_ROW), new_rows.get(student, _NO_ROW)]
+        for column, text in line.items():
+            if text and not any(_could_be_ours(text, column, row) for row in rows):
+                yield student, column, text
+
+
 def _keep_edits(
     transaction: Transaction, table: Path, old_rows: dict[str, StudentRow], new_rows: dict[str, StudentRow]
 ) -> list[str]:
     """If the new table would overwrite what the instructor has typed, stage a copy and return a remark."""
-    edits = []
-    for line in read_grades(table):
-        student = line["student"]
-        rows = [old_rows.get(student, _NO_ROW), new_rows.get(student, _NO_ROW)]
-        edits += [
-            printable(f"{student} ({column}: {text:.20})")
-            for column, text in line.items()
-            if text and not any(_could_be_ours(text, column, row) for row in rows)
-        ]
-    return _keep_copy(transaction, table, edits)
+    edits = _edits_in(table, old_rows, new_rows)
+    return _keep_copy(transaction, table, [printable(f"{name} ({column}: {text:.20})") for name, column, text in edits])
 
 
 def keep_edits_of_gradebook(transaction: Transaction, gradebook: Path, new_text: str, saved: Path) -> list[str]:

@@ -20,7 +20,7 @@ from raft_lab.tools.grading.reporting.moodle_feedback import pages_for_moodle
 from raft_lab.tools.grading.reporting.outdated import find_outdated, sealed
 from raft_lab.tools.grading.reporting.reports import class_page, page_name, student_page
 from raft_lab.tools.grading.results import OWN_GRADESCOPE, Results
-from raft_lab.tools.grading.scores import assignment_title
+from raft_lab.tools.grading.scores import assignment_title, is_held_back
 from raft_lab.tools.grading.submissions.names import folder_name
 
 BYTE_ORDER_MARK = "\ufeff"  # Excel needs it to read accents
@@ -110,7 +110,10 @@ def stage_gradescope(transaction: Transaction, folder: Path, results: Results, s
             files[name] = result
     for name, result in files.items():
         refuse_to_replace(folder / name, OWN_GRADESCOPE)
-        transaction.write(folder / name, result.gradescope(results.course))
+        if not is_held_back(result):
+            transaction.write(folder / name, result.gradescope(results.course))
+        elif (folder / name).exists():
+            transaction.remove(folder / name)
     return [] if student else list(find_outdated(folder, f"*/{_GRADESCOPE_FILE}", files).remarks())
 
 

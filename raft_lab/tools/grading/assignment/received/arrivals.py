@@ -1,9 +1,11 @@
 """Decide when each file came, from what all downloads say about it. Deadlines play no part here.
 
 Moodle's file names have no times. Its worksheet has one time for each student: that of the latest change. So a
-worksheet dates only the download that it came with.
+worksheet dates only the download that it came with, or one that still lacks a worksheet that fits. If a student has
+files but no time, the worksheet is older than the download, and any of its times may be out of date.
 """
 
+import re
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import replace
@@ -11,7 +13,7 @@ from typing import NamedTuple
 
 from raft_lab.tools.grading.assignment.received.downloads import Download
 from raft_lab.tools.grading.classroom.dates import read_date
-from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME, is_unreadable_time, upload_of
+from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME, is_unreadable_time, reported_time, upload_of
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.submissions.names import LATE, ON_TIME
 from raft_lab.tools.grading.submissions.notebooks import Notebook
@@ -26,22 +28,37 @@ class Arrival(NamedTuple):
         time: when they came, in the words of the platform or the instructor; LATE or ON_TIME; or '' if unknown.
         download: where they are.
         is_from_worksheet: whether Moodle's worksheet has given the time.
+        is_stale: whether that worksheet is older than the download.
     """
 
     submission: Submission
     time: str
     download: Download
     is_from_worksheet: bool = False
+    is_stale: bool = False
 
 
-def arrivals(submission: Submission, download: Download, worksheets: Sequence[Roster]) -> Iterator[Arrival]:
+def is_from_moodle(submission: Submission) -> bool:
+    """Return whether files are named as Moodle does it: with a number for their student, and without a time."""
+    return bool(re.search(r"_\d+$", submission.student)) and not reported_time(submission)
+
+
+def is_stale(worksheet: Roster, submissions: Sequence[Submission]) -> bool:
+    """Return whether a worksheet was exported before some files of a download came."""
+    students = [submission.student for submission in submissions if is_from_moodle(submission)]
+    return any(worksheet.owners(student) and not _time_on(worksheet, student) for student in students)
+
+
+def arrivals(
+    submission: Submission, download: Download, worksheets: Sequence[Roster], are_stale: bool
+) -> Iterator[Arrival]:
     """Divide a student's files in one download by their times. Each worksheet may give them another time."""
     if download.handed_in and download.student:
         yield Arrival(_dated(submission, download.handed_in), download.handed_in, download)
         return
     if times := {_time_on(worksheet, submission.student) for worksheet in worksheets} - {""}:
         for time in {time for time in times if not is_unreadable_time(time)} or times:
-            yield Arrival(_dated(submission, time), time, download, is_from_worksheet=True)
+            yield Arrival(_dated(submission, time), time, download, is_from_worksheet=True, is_stale=are_stale)
         return
     for in_name in {file.handed_in for file in (*submission.notebooks, *submission.skipped)}:
         notebooks = tuple(file for file in submission.notebooks if file.handed_in == in_name)
@@ -76,13 +93,14 @@ def has_newer_work(worksheet: Roster, student: str, own: Sequence[Arrival]) -> b
 def reconciled(own: Sequence[Arrival]) -> list[Arrival]:
     """Return one student's different hand-ins, in an order that does not depend on that of the downloads.
 
-    The same file may be in several downloads. A copy is dropped if its time is in conflict while another copy's is
+    The same file may be in several downloads. A copy is dropped if its time is in doubt while another copy's is
     not, or if another download knows its time more exactly.
     """
     if len(own) == 1:
         return list(own)
-    doubtful = in_conflict(own)
-    well_dated = {_works(arrival) for arrival in own if arrival.is_from_worksheet and arrival not in doubtful}
+    doubtful = in_conflict(own) + [arrival for arrival in own if arrival.is_stale]
+    exact = [arrival for arrival in own if arrival.is_from_worksheet or arrival.download.handed_in]
+    well_dated = {_works(arrival) for arrival in exact if arrival not in doubtful}
     believed = [arrival for arrival in own if arrival not in doubtful or _works(arrival) not in well_dated]
     different: dict[Submission, Arrival] = {}
     for arrival in believed:
@@ -92,6 +110,16 @@ def reconciled(own: Sequence[Arrival]) -> list[Arrival]:
             submission = replace(arrival.submission, notebooks=notebooks)
             different.setdefault(submission, arrival._replace(submission=submission))
     return sorted(different.values(), key=_order)
+
+
+def with_doubtful_time(own: Sequence[Arrival]) -> list[Arrival]:
+    """Return those of a student's hand-ins whose time from a worksheet may be that of other files."""
+    dated = [arrival for arrival in own if arrival.is_from_worksheet]
+
+    def has_another_time(one: Arrival) -> bool:
+        return any(other.download is one.download and _sortable(other.time) != _sortable(one.time) for other in dated)
+
+    return in_conflict(own) + [arrival for arrival in dated if arrival.is_stale or has_another_time(arrival)]
 
 
 def in_conflict(own: Sequence[Arrival]) -> list[Arrival]:

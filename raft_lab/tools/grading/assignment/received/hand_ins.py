@@ -1,6 +1,5 @@
 """Collect each student's hand-ins from all downloads. A hand-in has the files that came at the same time."""
 
-import shlex
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -15,20 +14,24 @@ from raft_lab.tools.grading.assignment.received.arrivals import (
     arrivals,
     has_newer_work,
     in_conflict,
+    is_from_moodle,
+    is_stale,
     reconciled,
+    with_doubtful_time,
 )
 from raft_lab.tools.grading.assignment.received.downloads import Download
-from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import as_csv
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.result_keys import grader_version
+from raft_lab.tools.grading.stamps import stamps_in
 from raft_lab.tools.grading.submissions.cache import CachedReader
 from raft_lab.tools.grading.submissions.folders import File, Folders
 from raft_lab.tools.grading.submissions.inventory import cache_key, have_same_files
 from raft_lab.tools.grading.submissions.left_out import LeftOut, Reason, never_listed
 from raft_lab.tools.grading.submissions.listing import is_single_file
+from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.one_student import files_of, names_of_work
 from raft_lab.tools.grading.submissions.submission import Submission, refuse_packed_class
 
@@ -52,12 +55,16 @@ class HandIns(NamedTuple):
         roster: the class list, on which no student gets the work of a namesake.
         remarks: sentences for the instructor. They name the first few skipped files of each kind.
         skipped: all files that are not graded.
+        doubtful_times: the hand-ins whose time comes from a worksheet that does not fit them.
+        without_worksheet: the downloads from Moodle that have no worksheet, or only stale ones.
     """
 
     by_student: dict[str, list[Submission]]
     roster: Roster | None
     remarks: list[str]
     skipped: list[Skipped]
+    doubtful_times: list[Submission]
+    without_worksheet: list[Path]
 
     def skipped_table(self) -> str:
         """Return the skipped files as CSV."""
@@ -80,6 +87,7 @@ def hand_ins(
     programs: Sequence[str],
     roster: Roster | None,
     cache: Path | None = None,
+    stamps: Collection[str] = (),
 ) -> HandIns:
     """Read all downloads. Their order does not matter.
 
@@ -90,6 +98,7 @@ def hand_ins(
         programs: the names of programs to read instead of notebooks.
         roster: the class list.
         cache: a folder in which to remember what was read.
+        stamps: those of this assignment. A notebook that has only others is set aside.
 
     Raises:
         RaftLabError: a download cannot be read or names no student, or a new one belongs to another assignment.
@@ -98,6 +107,7 @@ def hand_ins(
     skipped: list[Skipped] = []
     remarks: list[str] = []
     cache_files = set()
+    without_worksheet = []
     for download in sorted(downloads, key=lambda download: download.name):
         with download.naming_errors():
             contents = _read(download, course, programs, roster, cache)
@@ -106,8 +116,13 @@ def hand_ins(
             _refuse_other_class(download.new_from, contents.submissions, roster)
         names = [submission.student for submission in contents.submissions]
         worksheets = [Roster(path).among(names) for path in download.worksheets]
+        fitting = [worksheet for worksheet in worksheets if not is_stale(worksheet, contents.submissions)]
+        if not (fitting or download.handed_in) and any(map(is_from_moodle, contents.submissions)):
+            without_worksheet.append(download.path)
         for submission in contents.submissions:
-            everything += arrivals(submission, download, worksheets)
+            notebooks = tuple(_unless_foreign(file, stamps, course, exercises) for file in submission.notebooks)
+            own = replace(submission, notebooks=notebooks)
+            everything += arrivals(own, download, fitting or worksheets, are_stale=not fitting)
         skipped += contents.skipped
         remarks += contents.remarks
         cache_files.add(contents.cache_file)
@@ -124,7 +139,23 @@ def hand_ins(
     remarks += _about_double_owners(downloads)
     remarks += _about_skipped(skipped)
     submissions = {student: [arrival.submission for arrival in own] for student, own in by_student.items()}
-    return HandIns(submissions, roster, list(dict.fromkeys(remarks)), skipped)
+    doubtful = [
+        arrival.submission
+        for student, own in by_student.items()
+        for arrival in (own if roster and has_newer_work(roster, student, own) else with_doubtful_time(own))
+    ]
+    return HandIns(submissions, roster, list(dict.fromkeys(remarks)), skipped, doubtful, without_worksheet)
+
+
+def _unless_foreign(file: Notebook, stamps: Collection[str], course: Course, exercises: Collection[str]) -> Notebook:
+    """Return a file, but without its code if it has tasks of this assignment and the stamp of another."""
+    found = stamps_in(cell.source for cell in file.cells)
+    if not found or set(found).intersection(stamps):
+        return file
+    alone = Submission("", (file,))
+    if not any(alone.notebooks_with(course.tasks[name], course) for name in exercises if name in course.tasks):
+        return file
+    return replace(file, cells=(), trouble="it is from another assignment", other_stamps=found)
 
 
 def _read(
@@ -224,7 +255,7 @@ def _about_names(names: Sequence[str], roster: Roster) -> Iterator[str]:
 
 
 def _about_worksheets(by_student: Mapping[str, Sequence[Arrival]], roster: Roster) -> Iterator[str]:
-    """Yield remarks about kept downloads for which Moodle's worksheet is missing, or is from another moment."""
+    """Yield remarks about kept downloads for which Moodle's worksheet is from another moment."""
     conflicts = {student: found for student, own in by_student.items() if (found := in_conflict(own))}
     if conflicts:
         places = sorted({str(arrival.download.kept_at) for found in conflicts.values() for arrival in found})
@@ -233,23 +264,7 @@ def _about_worksheets(by_student: Mapping[str, Sequence[Arrival]], roster: Roste
             f"one time is wrong: {listed(list(conflicts), MAX_NAMED)}. The files are in {' and '.join(places)}. "
             "Grade each download with --roster and the worksheet that was exported with it."
         )
-    if MOODLES_TIME not in roster.titles:
-        return
-    undated = defaultdict(list)
-    for student, own in by_student.items():
-        for arrival in own:
-            download = arrival.download
-            needs_a_worksheet = not (arrival.time or download.student)
-            if needs_a_worksheet and download.kept_at and roster.owners(student):
-                undated[download.kept_at].append(student)
-    for path, students in sorted(undated.items()):
-        yield (
-            f"No worksheet from Moodle tells when these students handed in: {listed(students, MAX_NAMED)}. "
-            f"If they did so in Moodle, export the grading worksheet now, and grade {shlex.quote(str(path))} "
-            "with --roster and that file."
-        )
-    changed = [student for student, own in by_student.items() if has_newer_work(roster, student, own)]
-    if changed and not undated:
+    if changed := [student for student, own in by_student.items() if has_newer_work(roster, student, own)]:
         yield (
             "Moodle's worksheet shows that these students have changed their submissions since your download: "
             f"{listed(changed, MAX_NAMED)}. Download the files and the worksheet again, and grade them together."

@@ -30,7 +30,8 @@ class Late(Value):
         grace_minutes: a file that is at most this late counts as on time.
         percent_per_day: how much of the earned points is taken off for each day that has begun.
         last_day: a file that is more days late does not count. None means that there is no such day.
-        if_time_unknown: how many days late a file counts as, if Canvas has only marked it as LATE.
+        if_time_unknown: how many days late a file counts as, if Canvas has only marked it as LATE. With None,
+            such a grade waits.
     """
 
     grace_minutes: int = 0
@@ -77,6 +78,10 @@ class Settings(Value):
         levels: the levels at which programs are graded. Without any, these are 1 to 4.
         partial_credit: whether a program earns some points at a level that it fails.
         quiz: whether this is a quiz with personal puzzles. Its secret is in the assignment's folder.
+        stamps: the stamps of the notebooks that count. `assign` puts the first into those that it hands out.
+        unknown_times_are_on_time: whether a file whose time is in doubt counts as early as it can be, without waiting.
+        import_anyway: the doubts in spite of which the instructor imports our grades.
+        leave_out: the doubts because of which the platform keeps what it has.
         written: the questions that students answer in words, by name. Their points are in written.csv.
         points: other weights, by task. 0 leaves a task out.
         late: how late files count. None means that they do not count.
@@ -99,6 +104,10 @@ class Settings(Value):
     levels: tuple[int, ...] = ()
     partial_credit: bool = False
     quiz: bool = False
+    stamps: tuple[str, ...] = ()
+    unknown_times_are_on_time: bool = False
+    import_anyway: tuple[str, ...] = ()
+    leave_out: tuple[str, ...] = ()
     written: FrozenMap[str, str] = FrozenMap()
     points: FrozenMap[str, float] = FrozenMap()
     late: Late | None = None

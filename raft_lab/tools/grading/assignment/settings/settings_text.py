@@ -26,6 +26,8 @@ _COMMENTS = {
     "deadline": "with its time zone, so that every computer agrees",
     "counts": 'which answer to a task counts: "best" (the default) or "latest"',
     "group_work": "needs a column Group in the class list",
+    "unknown_times_are_on_time": "otherwise, a grade waits if such a time decides it",
+    "stamps": "a notebook with another stamp is from another assignment",
     "[written]": "the questions in the notebooks; `raft-lab grade` puts the answers into written.csv",
     "[points]": "0 leaves a task out. Tell students: their notebooks still show the usual points",
     "[late]": "without this table, files after the deadline do not count",
@@ -113,6 +115,7 @@ def statement(key: str, value: object) -> str:
 def _top_level(settings: Settings, deadline: datetime) -> str:
     required = ["title", "version"]
     examples: dict[str, object] = {"deadline": deadline, "class_list": CLASS_LIST, "counts": "latest"}
+    examples["unknown_times_are_on_time"] = True
     if not settings.quiz:
         required.append("seed")
         examples["group_work"] = True

@@ -118,6 +118,10 @@ TOP_LEVEL: dict[str, Reader] = {
     "class_list": _path,
     "counts": _counts,
     "group_work": _switch,
+    "unknown_times_are_on_time": _switch,
+    "stamps": _names,
+    "import_anyway": _texts,
+    "leave_out": _texts,
 }
 LATE: dict[str, Reader] = {
     "grace_minutes": _count,

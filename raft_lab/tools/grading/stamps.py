@@ -1,0 +1,33 @@
+"""Tell the notebooks of one assignment from those of another that has the same tasks.
+
+A stamp is random, so it reveals nothing. It is a comment in the locked cell above each answer, because code outlasts
+every editor and every export, while metadata and the ids of cells do not.
+"""
+
+import re
+import secrets
+from collections.abc import Iterable
+from pathlib import Path
+
+from raft_lab.course.copies.notebook_files import Json, source_of
+
+_COMMENT = "# raft_lab assignment "
+_STAMP = re.compile(rf"{_COMMENT}([0-9a-f]{{8}})\b")
+
+
+def stamps_for(students: Path) -> tuple[str, ...]:
+    """Return a new stamp, unless an interrupted command has already left notebooks in the folder for `students`."""
+    texts = (file.read_text(encoding="utf-8", errors="replace") for file in students.glob("*.ipynb"))
+    return stamps_in(texts) or (secrets.token_hex(4),)
+
+
+def stamps_in(texts: Iterable[str]) -> tuple[str, ...]:
+    """Return the different stamps in these texts."""
+    return tuple(sorted({stamp for text in texts for stamp in _STAMP.findall(text)}))
+
+
+def add_stamp(notebook: Json, stamp: str) -> None:
+    """Stamp a notebook that has the cells for grading."""
+    for cell in notebook["cells"]:
+        if cell["metadata"].get("nbgrader", {}).get("grade_id", "").endswith("-setup"):
+            cell["source"] = f"{source_of(cell)}\n{_COMMENT}{stamp}".splitlines(keepends=True)
