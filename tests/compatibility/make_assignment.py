@@ -20,7 +20,7 @@ ANSWERS = {
     "Cleo": "The old leader does not know that it was replaced.",
     "Dan": "A write can be late.",
 }
-MADE_AGAIN = ("reports", "students", "source", "read", "*.html", "feedback*")
+MADE_AGAIN = ("reports", "students", "source", "read", "*.html", "feedback*", ".gitignore")
 
 
 def filled_in(handout: Path, answer: str) -> str:

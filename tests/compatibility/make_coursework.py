@@ -44,6 +44,7 @@ def save_quiz(folder: Path) -> None:
     folder.mkdir()
     (folder / "class.csv").write_text("Name,Email\nAda,ada@example.org\n", encoding="utf-8")
     command(folder, "assign", ".", "--quiz", "--roster", "class.csv")
+    (folder / ".gitignore").unlink()  # these files belong in Git
     (sheet,) = folder.glob("students/*.ipynb")
     first, second, third = (row["a solution"] for row in rows_in(folder / "key.csv"))
     file = quizzes.filled_in(sheet, folder / "submissions/Ada", [first, second, third.split(",")[0]], typed=True)
