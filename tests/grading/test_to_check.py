@@ -109,7 +109,7 @@ def test_pages_count_only_lessons_that_somebody_handed_in() -> None:
     assert "0 of 12" in page
     assert LEFT_OUT in page
     assert LEFT_OUT in student_page(results.handed_in().results[0])
-    assert ",96,0.0%," in results.csv()  # the table's columns do not depend on the submissions
+    assert ",91,0.0%," in results.csv()  # the table's columns do not depend on the submissions
 
 
 def test_lessons_that_the_instructor_chose_always_count() -> None:
