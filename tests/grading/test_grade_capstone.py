@@ -257,13 +257,13 @@ def handed_in(tmp_path):
 
 def test_unless_it_is_named_the_total_stays_and_the_instructor_is_told(handed_in, capsys):
     results = grade(handed_in)
-    assert (len(results.exercises), results.results[0].max_points, results.results[0].remarks) == (24, 96, ())
+    assert (len(results.exercises), results.results[0].max_points, results.results[0].remarks) == (23, 91, ())
     assert "The capstone was started in 1 of 2 submissions" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize(
     ("settings", "points", "most"),
-    [({}, None, "96"), ({"lessons": ["01", "14"]}, "4", "32"), ({"exercises": ["your-raft"]}, "4", "20")],
+    [({}, None, "91"), ({"lessons": ["01", "14"]}, "4", "32"), ({"exercises": ["your-raft"]}, "4", "20")],
 )
 @pytest.mark.usefixtures("_few_runs")
 def test_the_command_counts_it_or_says_how(handed_in, tmp_path, settings, points, most):
