@@ -103,7 +103,9 @@ def test_all_work_and_points_come_along_and_nothing_is_deleted(checkout, update)
 
     assert work_in(checkout / "my-lessons") == work
     assert news.damaged == news.without_original == []
-    assert (checkout / "my-lessons" / UNTOUCHED).read_bytes() == (checkout / "lessons" / UNTOUCHED).read_bytes()
+    is_known_to_be_untouched = update is not copy_by_hand  # only Git can tell, because that version kept no ledger
+    expected = checkout / "lessons" if is_known_to_be_untouched else OLD / "originals"
+    assert (checkout / "my-lessons" / UNTOUCHED).read_bytes() == (expected / UNTOUCHED).read_bytes()
     assert files_in(checkout / "lessons") == originals
 
     for advised in re.findall("`git (.+?)`", how_to_restore(checkout / "lessons")):

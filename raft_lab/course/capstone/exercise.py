@@ -73,7 +73,7 @@ class Capstone:
         if written == len(STAGES) and page.own_fields():
             directed_runs += further_runs()
         search = MistakeSearch(page, directed_runs[:1] if is_brief() else directed_runs)
-        if is_at_once and (slip := _slip(page, search, written, obstacle)):
+        if is_at_once and (slip := _slip(page, search, written, obstacle)) is not None:
             return replace(slip, points=0.0, stages_passed=0, looked=_UNCHECKED if slip.stages_passed else "")
         if finding := search.first_mistake(written):
             verdict = _explained(page, search, finding)
