@@ -126,6 +126,8 @@ def test_two_homeworks_one_after_the_other_give_the_same_notebooks_as_both_at_on
     assert main(["assign", str(tmp_path / "both"), "--lessons", "01,02", "--seed", "7"]) == 0
     for folder in ("term", "both"):
         (tmp_path / folder / "assignment.toml").unlink()  # it describes a folder's first assignment
+        for file in (tmp_path / folder / "students").glob("*.ipynb"):
+            file.write_bytes(re.sub(rb'\\n",\s*"# raft_lab assignment \w+', b"", file.read_bytes()))  # its own stamp
     assert contents(tmp_path / "term") == contents(tmp_path / "both")
 
 

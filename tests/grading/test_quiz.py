@@ -344,7 +344,7 @@ def test_the_sheet_of_another_student_earns_nothing_and_is_named(quiz, tmp_path)
 
 def test_only_the_instructor_learns_whose_sheet_it_is(quiz, tmp_path):
     filled_in(quiz.kim.file, tmp_path / "in", solutions(quiz.kim), name=quiz.ada.file.name)
-    assert grade(quiz, tmp_path, "--gradescope", tmp_path) == 0
+    assert grade(quiz, tmp_path, "--gradescope", tmp_path, "--import-anyway", "untested") == 0
     assert "made for Kim Lee" in (tmp_path / "reports/index.html").read_text(encoding="utf-8")
     for name in ("reports/Ada Lovelace.html", "Ada Lovelace/results.json"):
         text = (tmp_path / name).read_text(encoding="utf-8")
@@ -464,7 +464,7 @@ def test_the_results_reach_the_table_the_reports_and_the_gradebook(quiz, tmp_pat
     assert re.search(r"Kim Lee \(lee@uni.edu\) +0 of 9 .*could not be read", said)
     assert "does not know" not in said
     assert [row["points"] for row in table(tmp_path / "grades.csv")] == ["7", "9", "0"]
-    assert [row["Quiz"] for row in table(tmp_path / "gradebook.csv")] == ["7", "9"]
+    assert [row["Quiz"] for row in table(tmp_path / "gradebook.csv")] == ["7"]  # Kim's changed sheet waits
     report = (tmp_path / "reports" / "Ada Lovelace.html").read_text(encoding="utf-8")
     assert all(text in report for text in ["Puzzle 2. Cheat one customer", "Your moves:", "“&lt;script&gt;”"])
     assert SECRET.split("-")[4] not in report

@@ -143,6 +143,9 @@ def test_nobody_gets_a_silent_zero_and_canvas_gets_all_pages(homework):
     assert "<h1>Dan: excused</h1>" in page(homework, "Dan")
 
     with zipfile.ZipFile(homework / "feedback.zip") as feedback:
+        assert f"ada_101_9001_{LESSON}" not in feedback.namelist()  # it waits with her grade
+    succeed("correct", homework, "ada", "why-07", 3)
+    with zipfile.ZipFile(homework / "feedback.zip") as feedback:
         assert feedback.namelist() == [
             f"{start}_{LESSON}" for start in ("ada_101_9001", "ben_102_9002", "cleo_103_9003")
         ]

@@ -8,6 +8,7 @@ The parts, in the order in which homework passes through them:
     quiz/              personal puzzles: handing them out, and replaying the students' moves
     written/           questions that students answer in words, and the instructor grades
     assign.py          copies of the lessons for students and for nbgrader
+    stamps.py          which assignment a notebook is from
     privacy.py         keeps an assignment's folder from Git and from other users
     students_pages.py  the pages that students get with these copies
     submissions/       reading what was handed in
@@ -20,6 +21,7 @@ The parts, in the order in which homework passes through them:
     levels/            the mark for a program
     results.py         marks and results, and their tables and files
     scores.py          the values that `assignment/` computes: marks with their final points
+    waiting.py         why a grade stays out of the import
     plain_text.py      names, titles and options in a Markdown cell, as they were written
     json_format.py     the name and version in each file that a command leaves for the next
     long_lists.py      how a remark names many files or tasks

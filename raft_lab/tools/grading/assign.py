@@ -42,7 +42,7 @@ from raft_lab.tools.grading.own.used_files import UsedFiles
 from raft_lab.tools.grading.privacy import kept_private
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.seeds import warnings_about
-from raft_lab.tools.grading.stamps import add_stamp
+from raft_lab.tools.grading.stamps import stamped, stamps_in
 from raft_lab.tools.grading.students_pages import OUR_PAGES, pages_for_students
 from raft_lab.tools.grading.written.questions import with_questions
 
@@ -118,11 +118,8 @@ def assign(
         if copy not in texts:
             raise RaftLabError(f"`written` has questions for {lesson!r}, but no assigned notebook has that name")
         texts[copy] = text_of(with_questions(json.loads(texts[copy]), questions))
-    for copy in texts:
-        if stamp and copy.parent == out / "students" and copy.suffix == ".ipynb" and copy.stem in course.lessons:
-            notebook = json.loads(texts[copy])
-            add_stamp(notebook, stamp)
-            texts[copy] = text_of(notebook)
+    for copy in texts.keys() & {out / "students" / f"{lesson}.ipynb" for lesson in course.lessons}:
+        texts[copy] = _with_stamp(texts[copy], copy, stamp)
     for path in texts:  # check all files before the first one is written
         if not path.is_file():
             refuse_unwritable(path)
@@ -163,6 +160,13 @@ def seed_in_sources(out: Path, names: Collection[str], course: Course) -> int | 
             hidden = _HIDDEN_SEED.search(_present_text(source))
             return int(hidden[1]) if hidden else 0
     return None
+
+
+def _with_stamp(text: str | bytes, copy: Path, stamp: str) -> str | bytes:
+    """Return the text for a students' notebook. A `copy` that is there already keeps its own stamp, or has none."""
+    if copy.is_file():
+        stamp = min(stamps_in([_present_text(copy)]), default="")
+    return text_of(stamped(json.loads(text), stamp)) if stamp else text
 
 
 def _source_of(lesson: str, out: Path) -> Path:

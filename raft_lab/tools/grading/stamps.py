@@ -4,6 +4,7 @@ A stamp is random, so it reveals nothing. It is a comment in the locked cell abo
 every editor and every export, while metadata and the ids of cells do not.
 """
 
+import copy
 import re
 import secrets
 from collections.abc import Iterable
@@ -26,8 +27,10 @@ def stamps_in(texts: Iterable[str]) -> tuple[str, ...]:
     return tuple(sorted({stamp for text in texts for stamp in _STAMP.findall(text)}))
 
 
-def add_stamp(notebook: Json, stamp: str) -> None:
-    """Stamp a notebook that has the cells for grading."""
+def stamped(notebook: Json, stamp: str) -> Json:
+    """Return a stamped copy of a notebook that has the cells for grading."""
+    notebook = copy.deepcopy(notebook)
     for cell in notebook["cells"]:
         if cell["metadata"].get("nbgrader", {}).get("grade_id", "").endswith("-setup"):
             cell["source"] = f"{source_of(cell)}\n{_COMMENT}{stamp}".splitlines(keepends=True)
+    return notebook
