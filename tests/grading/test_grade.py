@@ -321,7 +321,7 @@ def test_killed_half_way_nothing_is_lost_and_nothing_is_graded_twice(tmp_path):
 
 def test_the_command_writes_its_tables_and_pages_and_says_how_it_went(handed_in, graded, tmp_path):
     hw1 = write_assignment(tmp_path / "hw1", exercises=THESE)
-    assert "4 students handed in." in succeed("grade", hw1, handed_in)
+    assert "4 students handed in." in succeed("grade", hw1, handed_in, "--import-anyway", "untested")
     assert (hw1 / "grades.csv").read_text(encoding="utf-8-sig") == graded.csv()
     assert (hw1 / "reports" / "index.html").is_file()
     assert (hw1 / "mistakes.csv").is_file()

@@ -18,7 +18,7 @@ import pytest
 import needs
 from course.answer_cells import solved
 from grading.own_tasks import EXAMPLE, LESSONS, filled_in, hand_in, kernel_in, write_example
-from grading.term_files import succeed, write_assignment
+from grading.term_files import read_settings, succeed, write_assignment
 from grading.test_nbgrader import GENERATE, nbgrader, run
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
@@ -198,7 +198,12 @@ def test_the_instructors_copy_earns_all_points_and_is_counted(term, tmp_path):
 
 def test_corrections_and_the_gradebook_know_own_tasks(term, tmp_path):
     (tmp_path / "class.csv").write_text("Name\nada\nben\ncleo\ndan\n", encoding="utf-8")
-    hw1 = write_assignment(tmp_path / "hw1", own_tasks=str(term / "my_tasks.py"), exercises=["on-disk"])
+    hw1 = write_assignment(
+        tmp_path / "hw1",
+        own_tasks=str(term / "my_tasks.py"),
+        exercises=["on-disk"],
+        stamps=list(read_settings(term / "course").stamps),
+    )
     command(term, f"raft-lab grade {hw1} submissions --roster {tmp_path}/class.csv --workers 2")
     succeed("correct", hw1, "ben", "on-disk", 1, "half right")
     assert (hw1 / "gradebook.csv").read_text(encoding="utf-8").splitlines()[1:] == ["ada,2", "ben,1", "cleo,0", "dan,2"]
