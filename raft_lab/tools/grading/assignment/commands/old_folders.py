@@ -24,7 +24,7 @@ from raft_lab.tools.grading.assignment.settings.settings import (
 )
 from raft_lab.tools.grading.assignment.settings.settings_file import MAX_SETTINGS_BYTES, has_settings, read_text
 from raft_lab.tools.grading.assignment.settings.settings_text import with_setting
-from raft_lab.tools.grading.classroom.tables import is_utf_8
+from raft_lab.tools.grading.classroom.tables import in_utf_8, is_utf_8
 from raft_lab.tools.grading.quiz.secret import FILE_NAME, read_secret
 from raft_lab.tools.grading.submissions.forms import as_version_1_read_it
 from raft_lab.tools.grading.written.table import WRITTEN
@@ -55,7 +55,7 @@ def converted_settings(folder: Path) -> str:
 def convert_old_files(folder: Path, encoding: str) -> list[str]:
     """If a folder of version 1 needs it, convert all its files together, and give it today's version. Return remarks.
 
-    If the instructor names an `encoding`, written.csv is left to its reader.
+    If the instructor names an `encoding`, it applies to the class list, and written.csv is left to its reader.
     """
     if not (text := _settings_of_version_1(folder)):
         return []
@@ -80,7 +80,9 @@ def convert_old_files(folder: Path, encoding: str) -> list[str]:
             if path == class_list and not _is_within(path, folder):  # others may share it
                 target = folder / free_name_for_class_list(path, folder)
                 text = with_setting(text, "class_list", target.name)
-            if path != file:
+            if path == class_list and encoding:
+                transaction.write(target, in_utf_8(path, encoding))
+            elif path != file:
                 transaction.write(target, as_version_1_read_it(path.read_bytes()).encode("utf-8-sig"))
         if not {"quiz", "program"} & tomllib.loads(text).keys():
             text = with_setting(text, "extra_tasks", True)
