@@ -2,7 +2,7 @@
 
 import argparse
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
@@ -31,6 +31,7 @@ from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, settings_in
 from raft_lab.tools.grading.classroom.dates import read_deadline
 from raft_lab.tools.grading.classroom.finding import find_student
+from raft_lab.tools.grading.privacy import kept_private
 from raft_lab.tools.grading.submissions.one_student import ME
 
 _NOTHING_CHANGED = "Nothing was changed."
@@ -74,7 +75,7 @@ def opened(folder: Path, encoding: str) -> Iterator[tuple[Assignment, list[str]]
 
 
 def _grade_assignment(options: argparse.Namespace) -> None:
-    with opened(options.folder, options.encoding or "") as (assignment, lines):
+    with ExitStack() as after_commit, opened(options.folder, options.encoding or "") as (assignment, lines):
         if options.gradescope:
             refuse_unwritable(options.gradescope, folder=True)
         if options.roster:
@@ -85,6 +86,7 @@ def _grade_assignment(options: argparse.Namespace) -> None:
         update = assignment.grade(facts, _machines(options), student, options.gradescope)
         lines += about_student(update, student) if student else about_class(update)
         if options.gradescope:
+            after_commit.enter_context(kept_private(options.gradescope))
             lines.append(f"Gradescope's results are in {options.gradescope}.")
 
 

@@ -26,7 +26,7 @@ from raft_lab.tools.grading.reporting.canvas_feedback import uploads_to_answer
 from raft_lab.tools.grading.reporting.moodle_feedback import without_page_in_moodle
 from raft_lab.tools.grading.reporting.reports import page_name
 from raft_lab.tools.grading.results import Doubt, Mark, Result
-from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, reasons_to_look
+from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, is_held_back, reasons_to_look
 
 _MAX_LINES = 14  # besides the progress bar
 _MIN_LINES_OF_A_LIST = 2
@@ -41,10 +41,10 @@ def about_class(update: Update) -> list[str]:
     new, changed, gone, _ = _submissions(update)
     has_new_files = bool(new or changed or gone)
     if not (changes.students or has_new_files or update.has_new_tables or update.news):
-        return ["Nothing has changed.", *(_next_step(update) if update.waiting else ())]
+        return ["Nothing has changed.", *_left_out(update), *(_next_step(update) if update.waiting else ())]
 
     result = [_who_handed_in(update) if changes.is_first else _what_arrived(update), *_overview(update)]
-    rest = [*_remarks(update), *(_about_returning(update) if update.has_new_tables else ())]
+    rest = [*_remarks(update), *(_about_returning(update) if update.has_new_tables else ()), *_left_out(update)]
     if update.has_new_tables or update.waiting:
         rest += ["", *_next_step(update)]
     looks = list(_looks(update.results.results))
@@ -121,12 +121,16 @@ def _side_effects(update: Update, others: Sequence[StudentChange]) -> Iterator[s
         yield from changed_grades(others, update.facts.home / CHANGES)
     yield from update.news
     yield from update.results.remarks
-    changed = {change.student for change in update.changes.students}
-    if kept := [one.student for one in update.results.results if one.is_left_out and one.student in changed]:
-        yield f"As you have decided, the import leaves out {listed(kept, _MAX_NAMES)}."
+    yield from _left_out(update)
     if update.waiting or update.has_new_tables:
         yield from _about_feedback(update)
         yield from _next_step(update)
+
+
+def _left_out(update: Update) -> Iterator[str]:
+    if kept := [one.student for one in update.results.results if one.is_left_out]:
+        undo = own_command("grade", update.facts.home, "--import-anyway", "REASON", "--student", "NAME")
+        yield f"As you have decided, the import leaves out {listed(kept, _MAX_NAMES)}. To change that: {undo}"
 
 
 def _is_only_a_first_mark(change: StudentChange) -> bool:
@@ -269,8 +273,12 @@ def _about_feedback(update: Update) -> Iterator[str]:
         return
     if roster.platform is Platform.CANVAS:
         answered = uploads_to_answer(results)
-        lacking = [one.student for one in results.results if one.has_submission and one.student not in answered]
-        reason = "have no .ipynb or .html file of their own in Canvas"
+        lacking = [
+            one.student
+            for one in results.results
+            if one.has_submission and one.student not in answered and not is_held_back(one)
+        ]
+        reason = "have no .ipynb or .html file of their own for this assignment in Canvas"
     else:
         lacking = without_page_in_moodle(results, roster)
         reason = "cannot share a report with their group. Delete any older report of theirs in Moodle"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from grading.term_files import read_settings, write_assignment
+from grading.term_files import read_settings, succeed, write_assignment
 from raft_lab.tools.grading import known_names
 from raft_lab.tools.grading.assignment.commands.old_folders import convert_old_files
 from raft_lab.tools.grading.register import OURS
@@ -13,8 +13,9 @@ USUAL = {"commit-rule", "figure-8", "append-entries"}
 @pytest.mark.parametrize(
     ("settings", "tasks"),
     [
-        ({"lessons": ["02"]}, USUAL),
-        ({"lessons": ["02"], "exercises": ["back-up"]}, {*USUAL, "back-up"}),
+        ({"lessons": ["02"], "extra_tasks": False}, USUAL),
+        ({"lessons": ["02"]}, {*USUAL, "back-up"}),
+        ({"lessons": ["02"], "exercises": ["back-up"], "extra_tasks": False}, {*USUAL, "back-up"}),
         ({"exercises": ["back-up"]}, {"back-up"}),
         ({"lessons": ["02"], "version": "1.9"}, {*USUAL, "back-up"}),
         ({"lessons": ["02"], "exercises": ["back-up"], "version": "1.9"}, {"back-up"}),
@@ -27,6 +28,12 @@ def test_which_tasks_count(tmp_path, settings, tasks):
 
 def test_no_extra_task_counts_by_default():
     assert "back-up" not in known_names(None)
+
+
+@pytest.mark.slow
+def test_a_new_assignment_has_no_extra_task(tmp_path):
+    succeed("assign", tmp_path / "hw", "--lessons", "02", "--seed", 0)
+    assert set(read_settings(tmp_path / "hw").max_points(OURS)) == USUAL
 
 
 def test_a_folder_keeps_its_tasks_when_it_is_converted(tmp_path):

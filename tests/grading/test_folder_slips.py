@@ -60,7 +60,7 @@ def test_points_typed_into_the_gradebook_are_named_and_kept(typed):
     write("hw1/gradebook.csv", edited)
     assert f'{typed}". They do not count' in run("correct hw1 ada may-write 1")
     assert Path("hw1/gradebook-edited-1.csv").read_text(encoding="utf-8") == edited
-    assert run("grade hw1") == "Nothing has changed.\n"
+    assert run("grade hw1").startswith("Nothing has changed.\n1 grade waits")
 
 
 def test_saving_the_gradebook_in_a_spreadsheet_is_no_edit():

@@ -13,8 +13,7 @@ from grading.term_files import NOTEBOOK, RIGHT, lines_of, raft_lab, succeed
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
-from raft_lab.tools.grading.assignment.publishing.changed_on_platform import changed_on_platform
-from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.assignment.publishing.changed_on_platform import PlatformGrades
 from raft_lab.tools.grading.assignment.settings.settings import Late, Settings
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.classroom.roster import Roster
@@ -111,15 +110,22 @@ EXPORTS_AND_GRADES = {  # each step has the grade in the export, or None before 
     "a zero for cheating stays": ([("", "90"), ("0.00", "90")], True),
     "a raised grade outlasts an appeal": ([("", "80"), ("95.00", "80"), ("95.00", "85")], True),
     "a restored grade stays": ([("", "100"), ("100.00", "0"), ("0.00", "0"), ("100.00", "0")], True),
+    "an older export hides nothing": ([("75.00", "0"), ("", "0")], True),
+    "even if it has our grade": ([("", "50"), ("86.00", "50"), ("50.00", "50")], True),
+    "a grade that equalled ours stays": ([("0.00", "0"), ("0.00", "50")], True),
+    "a known grade is no rounding of ours": ([("7", "7"), ("7", "7.4")], True),
+    "halves are rounded up": ([("", "7.5"), ("7", "7.5")], True),
 }
 
 
 @pytest.mark.parametrize(("steps", "is_kept"), EXPORTS_AND_GRADES.values(), ids=EXPORTS_AND_GRADES)
 def test_an_import_replaces_only_grades_that_the_instructor_has_not_changed(tmp_path, steps, is_kept):
     for step in steps:
-        with Transaction(tmp_path) as transaction:
-            kept = changed_on_platform(transaction, tmp_path, {"Ada": step} if step else {}, [] if step else ["Ada"])
-            transaction.commit()
+        shown, ours = step or ("", "")
+        platform = PlatformGrades(tmp_path, renamed={})
+        platform.see({"Ada": shown}, without_work=[] if step else ["Ada"])
+        kept = platform.endangered_by("Ada", ours)
+        platform.file.write_text(platform.text_after({"Ada": ours} if step and not kept else {}), encoding="utf-8")
     assert bool(kept) == is_kept
 
 
@@ -169,7 +175,9 @@ class TestTheCommand:
         assert uploaded_grades() == {"6": "50", "4": "100", "10": "100"}
         assert "Is Late (86.00): the platform has a grade that we did not give" in said
         succeed("grade", "hw", "--leave-out", "platform")
-        assert succeed("grade", "hw") == "Nothing has changed.\n"
+        assert succeed("grade", "hw").startswith(
+            "Nothing has changed.\nAs you have decided, the import leaves out Is Late"
+        )
 
         assert "the import leaves out Is Late" in succeed("correct", "hw", "Is Late", "may-write", 1)
         assert "11" not in uploaded_grades()

@@ -70,8 +70,10 @@ def test_an_old_folder_becomes_private_when_it_is_graded():
     write_assignment(exercises=["may-write"], version="1.9")
     Path("hw1/students/README.md").write_text("Homework 1", encoding="utf-8")
     hand_in(Path("submissions"), "ada", {"may-write": RIGHT["may-write"]})
-    succeed("grade", "hw1", "submissions", "--roster", "class.csv")
+    succeed("grade", "hw1", "submissions", "--roster", "class.csv", "--gradescope", "scope")
     check_that_only_the_students_copies_are_public()
+    assert Path("scope/Ada/results.json").exists()
+    assert not readable_by_others(Path("scope"))
 
 
 def test_the_instructors_own_rules_for_git_stay():

@@ -107,6 +107,18 @@ class Term:
         self.grade()
         assert student not in self.imported()
 
+    def type_into_gradebook(self) -> None:
+        table = self.folder / "gradebook.csv"
+        if first := next(iter(self.imported()), ""):
+            table.write_text(re.sub(r",[\d.]+\n", ",1.23\n", table.read_text("utf-8"), count=1), "utf-8")
+            self.grade()
+            assert first not in self.imported()
+
+    def give_list_without_grades(self) -> None:
+        older = self.folder.with_name("older.csv")
+        older.write_text((self.folder / "class.csv").read_text("utf-8").replace(BY_HAND, ""), "utf-8")
+        self.grade("--roster", older)
+
     def decide(self) -> None:
         student = self.chance.choice(STUDENTS)
         self.decided.add(student)
@@ -125,6 +137,7 @@ def test_no_import_has_a_grade_that_a_later_fact_would_change(seed: int, tmp_pat
     use_prepared_marks(monkeypatch)
     term = Term(seed, tmp_path)
     steps = [term.give_download, term.give_worksheet, term.give_email, term.give_resit, term.type_points, term.decide]
+    steps += [term.give_list_without_grades, term.type_into_gradebook]
     term.chance.shuffle(steps)
     for step in (term.give_download, *steps):
         step()

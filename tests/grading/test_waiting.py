@@ -45,10 +45,10 @@ def assign(monkeypatch):
     return with_list
 
 
-def download(files: dict[str, str], name: str = "all.zip", notebook_name: str = NOTEBOOK) -> str:
+def download(files: dict[str, str], name: str = "all.zip", notebook_name: str = NOTEBOOK, day: int = 20) -> str:
     with zipfile.ZipFile(name, "w") as archive:
         for start, text in files.items():
-            archive.writestr(start + notebook_name, text)
+            archive.writestr(zipfile.ZipInfo(start + notebook_name, (2026, 10, day, 12, 0, 0)), text)
     return name
 
 
@@ -144,10 +144,81 @@ def test_grades_that_were_given_by_hand_outlast_the_first_import(assign, decisio
     assert imported() == grades
 
 
+def test_a_grade_that_version_1_listed_as_replaceable_waits(assign):
+    assign("canvas-graded-by-hand.csv")
+    old = {"format": "raft_lab replaceable grades", "version": 1, "grades": {"Ben Brandt": ["75.00", "0"]}}
+    Path("hw1/.saved").mkdir()
+    Path("hw1/.saved/replaceable.json").write_text(json.dumps(old), encoding="utf-8")
+    assert "Ben Brandt (75.00)" in grade(download({ADA: GOOD, BEN: BAD}))
+
+
+def test_a_grade_that_was_held_back_never_becomes_ours(assign):
+    assign("canvas-graded-by-hand.csv")
+    grade(download({ADA: GOOD, BEN: BAD}), "--leave-out", "platform")
+    succeed("correct", "hw1", "Ben Brandt", TASK, 1)
+    Path("new.csv").write_text(Path("hw1/class.csv").read_text("utf-8").replace("75.00", "0.00"), "utf-8")
+    grade("--roster", "new.csv")
+    assert imported() == {"0": "100"}
+
+
+def test_a_student_stays_left_out_until_the_instructor_names_them(assign):
+    assign("canvas-graded-by-hand.csv")
+    grade(download({ADA: GOOD, BEN: BAD}), "--leave-out", "platform")
+    assert "leaves out Ben Brandt" in grade("--roster", LISTS / "canvas.csv")
+    assert "still counts for Ben Brandt. To change it, add --student" in grade("--import-anyway", "platform")
+    assert imported() == {"0": "100"}
+    grade("--import-anyway", "platform", "--student", "Ben Brandt")
+    assert imported() == {"0": "100", "1": "0"}
+    assert "still counts for Ben Brandt" in grade("--leave-out", "platform")
+
+
+def test_points_typed_into_the_gradebook_wait_and_name_their_student_once(assign):
+    assign("canvas.csv")
+    grade(download({ADA: GOOD, BEN: BAD}))
+    table = Path("hw1/gradebook.csv")
+    table.write_text(table.read_text("utf-8").replace(",0\n", ",50\n"), "utf-8")
+    type_into_grades("Ben Brandt,0,0,", "Ben Brandt,0,1,")
+    type_into_grades("Ada Adler,3,3,", "Ada Adler,2,2,")
+    said = grade()
+    assert (said.splitlines()[-2].count("Ada"), imported()) == (1, {})
+    assert "points 1.5" in said
+
+
+def test_a_worksheet_does_not_date_a_download_from_before_its_times(assign):
+    assign("moodle-before.csv")
+    grade(download(dict.fromkeys(IN_MOODLE[:2], GOOD), day=6))
+    assert "Ben Brandt: the time" in grade("--roster", LISTS / "moodle-fresh.csv")
+    assert imported() == {"1": "10"}
+
+
+def test_accepting_a_time_accepts_only_the_present_points(assign):
+    assign("canvas.csv", late=PENALTY)
+    assert "a LATE file counts as 1 day late" in grade(download({LATE_CLEO: GOOD}))
+    grade("--import-anyway", "time")
+    assert imported() == {"2": "90"}
+    with Path("hw1/assignment.toml").open("a", encoding="utf-8") as settings:
+        settings.write('[extensions]\n"Cleo Costa" = 2026-10-06T23:59:00\n')
+    grade()
+    assert imported() == {}
+
+
+def test_an_answer_waits_if_our_own_solution_fails_with_the_seed(assign, monkeypatch):
+    assign("canvas.csv", seed=7)
+    monkeypatch.setattr("raft_lab.tools.grading.seeds._our_solution_passes", lambda *_: False)
+    for new in ([download({ADA: GOOD, BEN: BAD})], []):
+        assert f'correct hw1 "Ben Brandt" {TASK} POINTS' in grade(*new)
+        assert imported() == {"0": "100"}
+
+
 def test_a_decision_covers_neither_other_students_nor_later_files(assign):
     assign("canvas.csv")
     grade(download({BEN: BROKEN, CLEO: BROKEN}), "--gradescope", "scope")
-    assert sorted(folder.name for folder in Path("scope").iterdir()) == ["Ada Adler", "Dan Diaz", "Eva Evans"]
+    assert sorted(folder.name for folder in Path("scope").iterdir()) == [
+        ".gitignore",
+        "Ada Adler",
+        "Dan Diaz",
+        "Eva Evans",
+    ]
     grade("--import-anyway", "untested", "--student", "Ben Brandt")
     assert imported() == {"1": "0"}
     succeed("correct", "hw1", "Cleo Costa", TASK, 3)

@@ -12,6 +12,7 @@ from pathlib import Path
 _IGNORE_ALL = b"# raft_lab: this folder has solutions, secrets and students' data.\n*\n"
 _OURS = ("source", "downloads", "reports", "__pycache__", ".saved", ".draft-*")
 _NBGRADERS = ("submitted", "autograded", "feedback")
+_GRADESCOPES = "results.json"  # in a folder for each student
 
 
 def make_private(folder: Path) -> None:
@@ -23,7 +24,7 @@ def make_private(folder: Path) -> None:
         if b"*" not in present.splitlines():
             rules.write(b"\n" + _IGNORE_ALL if present else _IGNORE_ALL)
     for path in folder.iterdir():
-        is_secret = path.is_file() or any(map(path.match, (*_OURS, *_NBGRADERS)))
+        is_secret = path.is_file() or any(map(path.match, (*_OURS, *_NBGRADERS))) or any(path.glob(_GRADESCOPES))
         if is_secret and not path.is_symlink():  # others may share a link's target
             with suppress(OSError):  # some disks have no permissions, and only a file's owner may change them
                 path.chmod(path.stat().st_mode & stat.S_IRWXU)

@@ -3,6 +3,7 @@
 A seed chooses a check's cases, and nobody can have tested them all. Similar answers fail together, so one unfair case
 can hit most of a class. Therefore we try the model solutions with an assignment's seed. A new seed is simply drawn
 again. Any other seed stays, because grades and notebooks may already depend on it, and the instructor gets a warning.
+The answers that fail with such a seed count as untested.
 
 The warnings are about our tasks. If an instructor's own solution fails, `own/trial.py` stops the command instead,
 because the instructor can repair that check.
@@ -10,17 +11,22 @@ because the instructor can repair that check.
 
 import secrets
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import replace
 from functools import lru_cache
+from pathlib import Path
 
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.own.trial import solution_passes
 from raft_lab.tools.grading.register import OURS, Course
+from raft_lab.tools.grading.result_keys import grader_version, hash_of
 from raft_lab.tools.grading.results import Result
 
 _DIGITS = 12
 _MAX_DRAWS = 5
+_MAY_BE_RIGHT = "Our own solution fails this check, too, so the answer may be right."
 
 
 def drawn_seed(tasks: Iterable[Task], course: Course, say: Callable[[str], object]) -> int:
@@ -41,14 +47,34 @@ def drawn_seed(tasks: Iterable[Task], course: Course, say: Callable[[str], objec
 
 def warnings_about(seed: int, tasks: Iterable[Task], advice: str) -> Iterator[str]:
     """Warn about each of our tasks whose solution fails with this seed. The seed is secret, so it is not named."""
+    for task in unfair_tasks(seed, tasks):
+        yield (
+            f"Warning: our own solution of {task.name} fails with your seed, so right answers may lose points. {advice}"
+        )
+
+
+def unfair_tasks(seed: int, tasks: Iterable[Task], cache: Path | None = None) -> Iterator[Task]:
+    """Yield our tasks whose solution fails with this seed. An empty file in `cache` remembers each one that passes."""
     if not seed:  # our own tests try the students' seed
         return
     for task in tasks:
-        if task.is_ours and _uses_the_seed(task) and not _our_solution_passes(task.name, seed):
-            yield (
-                f"Warning: our own solution of {task.name} fails with your seed, so right answers may lose points. "
-                f"{advice}"
-            )
+        passed = cache / hash_of(task.name, seed, grader_version()) if cache else None
+        if not (task.is_ours and _uses_the_seed(task)) or (passed and passed.exists()):
+            continue
+        if not _our_solution_passes(task.name, seed):
+            yield task
+        elif passed:
+            with suppress(OSError):
+                passed.parent.mkdir(exist_ok=True)
+                passed.touch()
+
+
+def with_doubted_failures(result: Result, unfair: Iterable[Task]) -> Result:
+    """Ask the instructor to look at each answer that has failed in one of these tasks."""
+    names = {task.name for task in unfair}
+    failed = [mark for mark in result.marks if mark.exercise in names and mark.started and not mark.passed]
+    marks = (replace(mark, shown=mark.shown or _MAY_BE_RIGHT) if mark in failed else mark for mark in result.marks)
+    return replace(result, marks=tuple(marks))
 
 
 def failed_tasks(results: Iterable[Result], course: Course) -> list[Task]:

@@ -4,11 +4,12 @@ A platform imports every column that it knows. So the file has only the points, 
 a comment or another grade from an older export would overwrite the newer one.
 """
 
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from raft_lab.base.words import in_points
 from raft_lab.tools.grading.classroom.class_list import POINTS_POSSIBLE, ClassList, Platform, Row
-from raft_lab.tools.grading.classroom.tables import as_csv, never_a_formula, number
+from raft_lab.tools.grading.classroom.tables import as_csv, never_a_formula, number, unescaped
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.gradebook_column import Column, about_the_column, column_for
 from raft_lab.tools.grading.results import Result, Results
@@ -54,8 +55,6 @@ def remarks(class_list: ClassList, results: Results, title: str) -> list[str]:
         lines.append(f"These students are excused in Canvas, and the import leaves them so: {', '.join(excused)}.")
 
     imported = _points_to_import(class_list, results, column)
-    if kept := [one.student for one in results.results if isinstance(one, ScoredResult) and one.is_left_out]:
-        lines.append(f"As you have decided, the import and the feedback leave out {listed(kept, _MAX_NAMES)}.")
     explained = {*imported, *excused, *(result.student for result in results.results if is_held_back(result))}
     if zeros := [one.student for one in results.results if _is_an_unchecked_zero(one) and one.student in imported]:
         lines.append(
@@ -83,13 +82,33 @@ def remarks(class_list: ClassList, results: Results, title: str) -> list[str]:
     return lines
 
 
-def present_and_new_grades(class_list: ClassList, results: Results, title: str) -> dict[str, tuple[str, str]]:
-    """Return each student's grade in the class list, which may be '', and ours, even if it waits."""
+def present_grades(class_list: ClassList, title: str) -> dict[str, str]:
+    """Return the grade in the class list, which may be '', of each student who is not excused."""
     column = column_for(class_list, title)
-    return {
-        result.student: (_present_grade(class_list, result.student, column), _scaled_points(result, column))
-        for result in _graded(class_list, results.handed_in(), column)
-    }
+    excused = excused_in(class_list, column)
+    return {one: _present_grade(class_list, one, column) for one in class_list.rows if one not in excused}
+
+
+def new_grades(class_list: ClassList, results: Results, title: str) -> dict[str, str]:
+    """Return our grades as the platform would get them, including those that wait."""
+    column = column_for(class_list, title)
+    return {one.student: _scaled_points(one, column) for one in _graded(class_list, results.handed_in(), column)}
+
+
+def totals_in(
+    lines: Iterable[Mapping[str, str]], class_list: ClassList, results: Results, title: str
+) -> Iterator[tuple[str, float]]:
+    """Yield the student in each of these lines of `as_table`, and the total that its grade stands for."""
+    column, max_points = column_for(class_list, title), results.handed_in().results[0].max_points
+    identifying = {class_list.header[place]: place for place in (*class_list.name_columns, *class_list.id_columns)}
+    for line in lines:
+        grade = number(line.get(column.header, [*line.values()][-1]))
+        cells = {place: unescaped(line[name]) for name, place in identifying.items() if line.get(name)}
+        for student, row in class_list.rows.items():
+            # A spreadsheet drops the zeros in front of an ID.
+            is_meant = cells and all(row[place].lstrip("0") == cell.lstrip("0") for place, cell in cells.items())
+            if is_meant and grade is not None:
+                yield student, round(grade * max_points / (column.maximum or max_points), 2)
 
 
 def as_on_platform(class_list: ClassList, results: ScoredResults, title: str) -> ScoredResults:

@@ -6,6 +6,7 @@ import stat
 import zipfile
 from collections.abc import Iterator
 from contextlib import suppress
+from datetime import datetime
 from pathlib import Path
 from typing import NamedTuple
 
@@ -44,6 +45,14 @@ def inventory(root: Path) -> Iterator[Item]:
                 yield Item(parts, is_link=entry.is_symlink())
             else:
                 yield Item(parts, entry)
+
+
+def newest_date_in(root: Path) -> datetime | None:
+    """Return the newest date of a file in a zip file. Those without a date have 1980, the format's first year."""
+    dates = [item.content.header.date_time for item in inventory(root) if isinstance(item.content, Zipped)]
+    with suppress(ValueError):  # there is no date, or an impossible one
+        return datetime(*max(date for date in dates if date[0] > 1980))
+    return None
 
 
 def _in_folder(folder: Path, parents: Parts) -> Iterator[Item]:

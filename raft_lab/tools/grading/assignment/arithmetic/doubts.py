@@ -43,7 +43,7 @@ def doubts_about(
         untested += in_unreadable_files
     found = {
         Kind.WRITTEN: unmarked,
-        Kind.TIME: [mark.exercise for mark in marks if mark.exercise in depend_on_time],
+        Kind.TIME: [f"{mark.exercise} {mark.points:g}" for mark in marks if mark.exercise in depend_on_time],
         Kind.UNTESTED: list(dict.fromkeys(untested)),
         Kind.NOTEBOOK: sorted(other_stamps) if any(mark.points < mark.max_points for mark in marks) else [],
     }

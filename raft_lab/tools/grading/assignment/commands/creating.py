@@ -167,14 +167,14 @@ def _place_for_class_list(roster: Path, encoding: str, folder: Path, earlier: Se
 
 
 def _add_new_settings(plan: Plan, has_seed: bool) -> None:
+    if not (plan.settings.quiz or plan.settings.program):
+        plan.settings = replace(plan.settings, extra_tasks=False, stamps=stamps_for(plan.folder / STUDENTS))
     if not (has_seed or plan.settings.quiz):
         # If nbgrader's notebooks are there already, both graders must use their seed.
         seed = seed_in_sources(plan.folder, lessons_of(plan.settings, plan.course), plan.course)
         if seed is None:
             seed = drawn_seed(_tasks_in_notebooks(plan), plan.course, plan.remarks.append)
         plan.settings = replace(plan.settings, seed=seed)
-    if not (plan.settings.quiz or plan.settings.program):
-        plan.settings = replace(plan.settings, stamps=stamps_for(plan.folder / STUDENTS))
     student = next(iter(plan.class_list.people)) if plan.class_list else ""
     plan.files[plan.folder / SETTINGS_FILE] = text_of(plan.settings, plan.settings.max_points(plan.course), student)
 

@@ -37,10 +37,11 @@ from raft_lab.tools.grading.assignment.commands.updating import (
     remarks_on_seed,
     remarks_on_uncertain_marks,
 )
-from raft_lab.tools.grading.assignment.publishing.changed_on_platform import changed_on_platform
+from raft_lab.tools.grading.assignment.publishing.changed_on_platform import PlatformGrades
 from raft_lab.tools.grading.assignment.publishing.changes import (
     Changes,
     keep_edits_of_gradebook,
+    lines_only_in,
     record_changes,
     typed_points,
 )
@@ -48,7 +49,7 @@ from raft_lab.tools.grading.assignment.publishing.last_table import SAVED_TABLE,
 from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK, Outputs, stage
 from raft_lab.tools.grading.assignment.publishing.renaming import new_names, under_new_names
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
-from raft_lab.tools.grading.assignment.publishing.typed_points import Typed, with_typed_points
+from raft_lab.tools.grading.assignment.publishing.typed_points import TOTAL, Typed, with_typed_points
 from raft_lab.tools.grading.assignment.received.downloads import all_downloads
 from raft_lab.tools.grading.assignment.received.hand_ins import hand_ins
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Correction, free_name_for_class_list
@@ -266,13 +267,15 @@ class Assignment:
         typed = typed_points(outputs.table, last_table(saved, log, outputs.table).rows, rows_of(results, self.settings))
         if self._written:
             typed += map(Typed._make, self._written.disputed_points(results))
+        if roster and outputs.gradebook:
+            typed += self._typed_into_gradebook(results, roster)
         results = with_typed_points(transaction, saved, results, typed, self._corrected, renamed)
         if roster and outputs.gradebook:
-            results = self._with_grades_on_platform(results, roster, renamed)
-        results = self._settled(results)
-        if roster and outputs.gradebook:
+            results = self._settled_with_platform(results, roster, renamed)
             results = gradebook.as_on_platform(roster, results, outputs.title)
             about_gradebook = gradebook.remarks(roster, results.handed_in(), outputs.title)
+        else:
+            results = self._settled(results)
         remarks = [*remarks, *remarks_on_uncertain_marks(facts, marked)]
         has_new_input = self._has_other_class_list
         if self._written:
@@ -314,28 +317,49 @@ class Assignment:
             unmarked=self._written.waiting(results) if self._written else 0,
         )
 
-    def _with_grades_on_platform(
-        self, results: ScoredResults, roster: Roster, renamed: dict[str, str]
-    ) -> ScoredResults:
-        """Add a doubt for each grade on the platform that is not ours. Excused students have no doubts."""
+    def _typed_into_gradebook(self, results: ScoredResults, roster: Roster) -> list[Typed]:
+        """Return the grades that differ from those that we wrote. A spreadsheet may also have changed other cells."""
+        file, ours, title = self.folder / GRADEBOOK, self.folder / SAVED / GRADEBOOK, self.settings.title
+        written = set(gradebook.totals_in(lines_only_in(ours, file), roster, results, title))
+        present = gradebook.totals_in(lines_only_in(file, ours), roster, results, title)
+        return [Typed(student, TOTAL, total) for student, total in present if (student, total) not in written]
+
+    def _settled_with_platform(self, results: ScoredResults, roster: Roster, renamed: dict[str, str]) -> ScoredResults:
+        """Add a doubt for each foreign grade on the platform, and apply the decisions. Excused students never wait."""
         title = self.settings.title
         excused = gradebook.excused_in(roster, column_for(roster, title))
         without_excused = (replace(one, waits=()) if one.student in excused else one for one in results.results)
         results = replace(results, results=tuple(without_excused))
-        grades = gradebook.present_and_new_grades(roster, results, title)
+        platform = PlatformGrades(self.folder / SAVED, renamed)
         without_work = [result.student for result in results.results if not result.has_submission]
-        held_back = [one.student for one in settled(results, *self._decided(results)).results if is_held_back(one)]
-        changed = changed_on_platform(self._transaction, self.folder / SAVED, grades, without_work, renamed, held_back)
-        return results.with_waits((student, Wait(Kind.PLATFORM, (grades[student][0],))) for student in changed)
+        platform.see(gradebook.present_grades(roster, title), without_work)
+        ours = gradebook.new_grades(roster, results, title)
+        foreign = {student: platform.endangered_by(student, grade) for student, grade in ours.items()}
+        waits = [(student, Wait(Kind.PLATFORM, grades)) for student, grades in foreign.items() if grades]
+        results = self._settled(results.with_waits(waits))
+        imported = {
+            one.student: ours[one.student] for one in results.results if one.student in ours and not is_held_back(one)
+        }
+        self._transaction.write(platform.file, platform.text_after(imported))
+        return results
 
     def _decided(self, results: ScoredResults) -> tuple[tuple[str, ...], tuple[str, ...]]:
-        """Return the present doubts to import anyway, and those to leave out. The latest decision counts."""
+        """Return the present doubts to import anyway, and those to leave out."""
         settings, new = self.settings, self._decisions
         anyway = names_of(results, new.import_anyway, new.student)
         left_out = names_of(results, new.leave_out, new.student)
         if not new.student:  # a decision for the whole class is about those who still wait
-            anyway = [name for name in anyway if name not in settings.leave_out]
-            left_out = [name for name in left_out if name not in settings.import_anyway]
+            opposed = {
+                *set(anyway).intersection(settings.leave_out),
+                *set(left_out).intersection(settings.import_anyway),
+            }
+            anyway, left_out = ([name for name in names if name not in opposed] for names in (anyway, left_out))
+            if students := sorted({name.rpartition(": ")[0] for name in opposed}):
+                self._news.append(
+                    f"Your earlier decision still counts for {listed(students, _MAX_NAMES)}. "
+                    "To change it, add --student NAME. "
+                    f"For all of them, first delete import_anyway or leave_out in {self.folder / SETTINGS_FILE}."
+                )
         anyway += [name for name in settings.import_anyway if name not in left_out]
         left_out += [name for name in settings.leave_out if name not in anyway]
         present = names_of(results, list(Kind))

@@ -84,8 +84,6 @@ def convert_old_files(folder: Path, encoding: str) -> list[str]:
                 transaction.write(target, in_utf_8(path, encoding))
             elif path != file:
                 transaction.write(target, as_version_1_read_it(path.read_bytes()).encode("utf-8-sig"))
-        if not {"quiz", "program"} & tomllib.loads(text).keys():
-            text = with_setting(text, "extra_tasks", True)
         transaction.write(file, with_setting(text, "version", THIS_VERSION))
         transaction.commit()
     return [

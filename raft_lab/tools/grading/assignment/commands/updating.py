@@ -36,7 +36,7 @@ from raft_lab.tools.grading.results import Result
 from raft_lab.tools.grading.sandbox.consent import has_consent, refuse_unprotected, remember_consent
 from raft_lab.tools.grading.sandbox.fork_server import NOT_HERE
 from raft_lab.tools.grading.scores import ScoredResults
-from raft_lab.tools.grading.seeds import failed_tasks, warnings_about
+from raft_lab.tools.grading.seeds import failed_tasks, unfair_tasks, warnings_about, with_doubted_failures
 from raft_lab.tools.grading.submissions.forms import code_cells
 from raft_lab.tools.grading.submissions.left_out import Reason
 from raft_lab.tools.grading.submissions.names import plain
@@ -230,8 +230,10 @@ def marks_for(
     except KeyboardInterrupt:
         advice = f"; finished results are in {saved}, and the same command continues from there" if saved else ""
         raise KeyboardInterrupt(advice) from None  # the command prints this after the word "interrupted"
-    if marked.answers:  # a command that runs no answer stays quick
-        remarks += warnings_about(settings.seed, failed_tasks(marked.results, facts.course), CHANGE_THE_SEED)
+    failed = failed_tasks(marked.results, facts.course)
+    if unfair := list(unfair_tasks(settings.seed, failed, saved / "fair-seeds" if saved else None)):
+        remarks += warnings_about(settings.seed, unfair, CHANGE_THE_SEED)
+        marked = marked._replace(results=[with_doubted_failures(result, unfair) for result in marked.results])
     return marked, remarks
 
 

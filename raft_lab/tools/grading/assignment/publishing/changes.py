@@ -281,6 +281,15 @@ def _keep_edits(
     return _keep_copy(transaction, table, [printable(f"{name} ({column}: {text:.20})") for name, column, text in edits])
 
 
+def lines_only_in(table: Path, other: Path) -> list[Line]:
+    """Return the lines of one copy of the gradebook that another lacks. If either is missing, return none."""
+    copies = [[row if len(row) > 1 else next(csv.reader(row), []) for row in _rows_in(file)] for file in (table, other)]
+    if not all(copies):
+        return []
+    (header, *rows), known = copies[0], set(map(_values_in, copies[1]))
+    return [dict(zip(header, row, strict=False)) for row in rows if header and row and _values_in(row) not in known]
+
+
 def keep_edits_of_gradebook(transaction: Transaction, gradebook: Path, new_text: str, saved: Path) -> list[str]:
     """If the gradebook has rows that we did not write, stage a copy and return a remark. Remember the `new_text`.
 

@@ -2,22 +2,32 @@
 
 Moodle's file names have no times. Its worksheet has one time for each student: that of the latest change. So a
 worksheet dates only the download that it came with, or one that still lacks a worksheet that fits. If a student has
-files but no time, the worksheet is older than the download, and any of its times may be out of date.
+files but no time, the worksheet is older than the download, and any of its times may be out of date. A time
+long after the newest date in a zip file is that of an upload which the download lacks.
 """
 
 import re
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import replace
+from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from raft_lab.tools.grading.assignment.received.downloads import Download
 from raft_lab.tools.grading.classroom.dates import read_date
-from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME, is_unreadable_time, reported_time, upload_of
+from raft_lab.tools.grading.classroom.deadlines import (
+    MOODLES_TIME,
+    is_unreadable_time,
+    read_time,
+    reported_time,
+    upload_of,
+)
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.submissions.names import LATE, ON_TIME
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
+
+_BETWEEN_ZONES = timedelta(hours=14)  # a zip file names no time zone
 
 
 class Arrival(NamedTuple):
@@ -50,13 +60,17 @@ def is_stale(worksheet: Roster, submissions: Sequence[Submission]) -> bool:
 
 
 def arrivals(
-    submission: Submission, download: Download, worksheets: Sequence[Roster], are_stale: bool
+    submission: Submission, download: Download, worksheets: Sequence[Roster], are_stale: bool, packed: datetime | None
 ) -> Iterator[Arrival]:
-    """Divide a student's files in one download by their times. Each worksheet may give them another time."""
+    """Divide a student's files in one download by their times. Each worksheet may give them another time.
+
+    `packed` is the newest date in the download, if it has any.
+    """
     if download.handed_in and download.student:
         yield Arrival(_dated(submission, download.handed_in), download.handed_in, download)
         return
-    if times := {_time_on(worksheet, submission.student) for worksheet in worksheets} - {""}:
+    on_worksheets = {_time_on(worksheet, submission.student) for worksheet in worksheets}
+    if times := {time for time in on_worksheets if time and not _is_after(time, packed)}:
         for time in {time for time in times if not is_unreadable_time(time)} or times:
             yield Arrival(_dated(submission, time), time, download, is_from_worksheet=True, is_stale=are_stale)
         return
@@ -66,6 +80,11 @@ def arrivals(
         # One time for a whole class must not make files late that the platform knows to be on time.
         time = download.handed_in if download.handed_in and in_name in ("", LATE) else in_name
         yield Arrival(_dated(replace(submission, notebooks=notebooks, skipped=skipped), time), time, download)
+
+
+def _is_after(time: str, packed: datetime | None) -> bool:
+    when = read_time(time)
+    return packed is not None and isinstance(when, datetime) and when > packed + _BETWEEN_ZONES
 
 
 def _dated(submission: Submission, time: str) -> Submission:

@@ -28,7 +28,7 @@ from raft_lab.tools.grading.result_keys import grader_version
 from raft_lab.tools.grading.stamps import stamps_in
 from raft_lab.tools.grading.submissions.cache import CachedReader
 from raft_lab.tools.grading.submissions.folders import File, Folders
-from raft_lab.tools.grading.submissions.inventory import cache_key, have_same_files
+from raft_lab.tools.grading.submissions.inventory import cache_key, have_same_files, newest_date_in
 from raft_lab.tools.grading.submissions.left_out import LeftOut, Reason, never_listed
 from raft_lab.tools.grading.submissions.listing import is_single_file
 from raft_lab.tools.grading.submissions.notebooks import Notebook
@@ -119,10 +119,11 @@ def hand_ins(
         fitting = [worksheet for worksheet in worksheets if not is_stale(worksheet, contents.submissions)]
         if not (fitting or download.handed_in) and any(map(is_from_moodle, contents.submissions)):
             without_worksheet.append(download.path)
+        packed = newest_date_in(download.path) if worksheets else None
         for submission in contents.submissions:
             notebooks = tuple(_unless_foreign(file, stamps, course, exercises) for file in submission.notebooks)
             own = replace(submission, notebooks=notebooks)
-            everything += arrivals(own, download, fitting or worksheets, are_stale=not fitting)
+            everything += arrivals(own, download, fitting or worksheets, are_stale=not fitting, packed=packed)
         skipped += contents.skipped
         remarks += contents.remarks
         cache_files.add(contents.cache_file)

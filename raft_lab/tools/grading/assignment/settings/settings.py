@@ -66,7 +66,8 @@ class Settings(Value):
         lessons: the numbers or names of the lessons that count. Without lessons and exercises, all but the capstone do.
         exercises: single tasks that count. If it has some tasks of one of the `lessons`, only those count.
             A challenge or an extra task counts only if it is named here, and adds to its lesson's other tasks.
-        extra_tasks: whether extra tasks count like their lessons' other tasks. In version 1, they always do.
+        extra_tasks: whether extra tasks count like their lessons' other tasks. Settings from version 1 lack this
+            key, and keep these tasks. `assign` turns it off.
         version: the version of raft_lab that the assignment was made with, such as 1.2.
         seed: chooses the random cases of the checks. 0 is the public seed, which students' notebooks use.
         deadline: the last minute that is on time, with its time zone.
@@ -92,7 +93,7 @@ class Settings(Value):
     title: str = ""
     lessons: tuple[str, ...] = ()
     exercises: tuple[str, ...] = ()
-    extra_tasks: bool = False
+    extra_tasks: bool = True
     version: str = THIS_VERSION
     seed: int = 0
     deadline: datetime | None = None
@@ -145,7 +146,7 @@ class Settings(Value):
         if self.partial_credit:
             raise RaftLabError("--partial-credit is for programs: name the file to run, as in --program raft.py")
         usual = set(course.default_tasks)
-        if self.extra_tasks or self.version.startswith("1."):
+        if self.extra_tasks:
             usual |= set(course.extra_tasks)
         if not self.lessons:
             return known_names(self.exercises or usual, course)

@@ -18,7 +18,7 @@ _COMMENT_COLUMN = 28
 _COMMENTS = {
     "title": "also names the column in Canvas",
     "exercises": "if it names some tasks of a lesson, only those count; a challenge or an extra task only adds",
-    "extra_tasks": "they count without being named, as in version 1",
+    "extra_tasks": "an extra task counts only if exercises names it",
     "program": "the file to run; of several, the first that is there",
     "partial_credit": "up to half of the points at a level that fails",
     "version": "another version of raft_lab stops and asks",
