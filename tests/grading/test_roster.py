@@ -453,7 +453,7 @@ def test_no_name_stops_the_class(homework: Path) -> None:
         Path("handed-in", name).mkdir()
     assert grade("--gradescope", "results") == 0
     assert len([*Path("hw1/reports").iterdir()]) == 5
-    assert len([*Path("results").iterdir()]) == 4
+    assert len([*Path("results").glob("*/results.json")]) == 4
 
 
 @pytest.mark.parametrize(
