@@ -31,7 +31,7 @@ from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, settings_in
 from raft_lab.tools.grading.classroom.dates import read_deadline
 from raft_lab.tools.grading.classroom.finding import find_student
-from raft_lab.tools.grading.privacy import kept_private
+from raft_lab.tools.grading.privacy import kept_private, refuse_shared_folder
 from raft_lab.tools.grading.submissions.one_student import ME
 
 _NOTHING_CHANGED = "Nothing was changed."
@@ -78,6 +78,7 @@ def _grade_assignment(options: argparse.Namespace) -> None:
     with ExitStack() as after_commit, opened(options.folder, options.encoding or "") as (assignment, lines):
         if options.gradescope:
             refuse_unwritable(options.gradescope, folder=True)
+            refuse_shared_folder(options.gradescope)
         if options.roster:
             assignment.replace_class_list(options.roster)
         facts = assignment.facts(options.downloads, options.student or "", _handed_in(options))

@@ -184,11 +184,11 @@ def test_the_instructors_copy_earns_all_points_and_is_counted(term, tmp_path):
     trial = write_assignment(
         tmp_path / "trial", own_tasks=str(term / "my_tasks.py"), exercises=["majority", "rivals", "on-disk"]
     )
-    succeed("grade", trial, term / "course/source/homework-1", "--student", "Noor", "--gradescope", tmp_path)
+    succeed("grade", trial, term / "course/source/homework-1", "--student", "Noor", "--gradescope", tmp_path / "scope")
     page = (trial / "reports/index.html").read_text(encoding="utf-8")
     assert "your model solution" in page
     assert ">1 of 1</td>" in page.partition("Answers that equal")[2].partition("</table>")[0]
-    tests = json.loads((tmp_path / "results.json").read_text(encoding="utf-8"))["tests"]
+    tests = json.loads((tmp_path / "scope/results.json").read_text(encoding="utf-8"))["tests"]
     assert [(test["name"], test["score"], test["visibility"]) for test in tests] == [
         ("The last entry on a majority (majority)", 3, "visible"),
         ("Two leaders (rivals)", 2, "visible"),

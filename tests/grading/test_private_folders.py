@@ -10,7 +10,7 @@ import pytest
 
 import needs
 from grading.handed_in import hand_in
-from grading.term_files import RIGHT, succeed, write_assignment
+from grading.term_files import RIGHT, raft_lab, succeed, write_assignment
 from raft_lab.tools.grading.privacy import make_private
 from systems import ON_WINDOWS, needs_a_sandbox
 
@@ -74,6 +74,12 @@ def test_an_old_folder_becomes_private_when_it_is_graded():
     check_that_only_the_students_copies_are_public()
     assert Path("scope/Ada/results.json").exists()
     assert not readable_by_others(Path("scope"))
+
+
+def test_a_folder_with_other_files_is_not_hidden_for_gradescope():
+    write_assignment(exercises=["may-write"])
+    assert "a folder of its own" in raft_lab("grade", "hw1", "--gradescope", ".").text
+    assert not Path(".gitignore").exists()
 
 
 def test_the_instructors_own_rules_for_git_stay():

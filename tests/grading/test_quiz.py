@@ -344,9 +344,9 @@ def test_the_sheet_of_another_student_earns_nothing_and_is_named(quiz, tmp_path)
 
 def test_only_the_instructor_learns_whose_sheet_it_is(quiz, tmp_path):
     filled_in(quiz.kim.file, tmp_path / "in", solutions(quiz.kim), name=quiz.ada.file.name)
-    assert grade(quiz, tmp_path, "--gradescope", tmp_path, "--import-anyway", "untested") == 0
+    assert grade(quiz, tmp_path, "--gradescope", tmp_path / "scope", "--import-anyway", "untested") == 0
     assert "made for Kim Lee" in (tmp_path / "reports/index.html").read_text(encoding="utf-8")
-    for name in ("reports/Ada Lovelace.html", "Ada Lovelace/results.json"):
+    for name in ("reports/Ada Lovelace.html", "scope/Ada Lovelace/results.json"):
         text = (tmp_path / name).read_text(encoding="utf-8")
         assert "from another sheet" in text
         assert "kim@uni.edu" not in text

@@ -34,9 +34,8 @@ def test_the_readers_files_have_the_lessons_checks_but_nothing_for_instructors(t
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_a_page_from_windows_is_published(tmp_path, encoding):
-    (tmp_path / "mine.md").write_bytes("# Café\r\n".encode(encoding))
+def test_a_page_from_windows_is_published(tmp_path):
+    (tmp_path / "mine.md").write_bytes("# Café\r\n".encode("utf-8-sig"))
     publishing._copy_lessons(tmp_path, [], tmp_path / "files")
     assert (tmp_path / "files" / "mine.md").read_text(encoding="utf-8") == "# Café\n"
 

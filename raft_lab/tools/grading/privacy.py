@@ -9,6 +9,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+from raft_lab.base.errors import RaftLabError
+
 _IGNORE_ALL = b"# raft_lab: this folder has solutions, secrets and students' data.\n*\n"
 _OURS = ("source", "downloads", "reports", "__pycache__", ".saved", ".draft-*")
 _NBGRADERS = ("submitted", "autograded", "feedback")
@@ -28,6 +30,13 @@ def make_private(folder: Path) -> None:
         if is_secret and not path.is_symlink():  # others may share a link's target
             with suppress(OSError):  # some disks have no permissions, and only a file's owner may change them
                 path.chmod(path.stat().st_mode & stat.S_IRWXU)
+
+
+def refuse_shared_folder(folder: Path) -> None:
+    """Refuse a folder for Gradescope's results that has other files, because `make_private` would hide those, too."""
+    for path in folder.glob("*"):
+        if path.name not in (".gitignore", ".DS_Store", _GRADESCOPES) and not (path / _GRADESCOPES).is_file():
+            raise RaftLabError(f"{folder} has other files, such as {path.name}. Give --gradescope a folder of its own.")
 
 
 @contextmanager

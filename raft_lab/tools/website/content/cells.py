@@ -21,12 +21,7 @@ from raft_lab.tools.website.errors import CannotPublish
 from raft_lab.tools.website.recording import CANNOT_RUN, NEEDS_NOTEBOOK, needs_notebook
 from raft_lab.view.payload import Json
 
-RUN_AN_ANSWER = {
-    "noors_last_try": "REQUEST_VOTE",
-    "your_commit_rule": "ADVANCE_COMMIT_INDEX",
-    "your_follower": "APPEND_ENTRIES",
-    "your_shop": "YOUR_RAFT",
-}
+RUN_AN_ANSWER = {"noors_last_try": "REQUEST_VOTE", "your_follower": "APPEND_ENTRIES", "your_shop": "YOUR_RAFT"}
 """The scenes that run the answer that was checked last, each with its exercise."""
 
 READ_PROGRESS: dict[str, Literal["answers", "ticks"]] = {
