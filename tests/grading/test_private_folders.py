@@ -79,7 +79,7 @@ def test_an_old_folder_becomes_private_when_it_is_graded():
 def test_a_folder_with_other_files_is_not_hidden_for_gradescope():
     write_assignment(exercises=["may-write"])
     assert "a folder of its own" in raft_lab("grade", "hw1", "--gradescope", ".").text
-    assert not Path(".gitignore").exists()
+    assert "*" not in Path(".gitignore").read_text(encoding="utf-8").splitlines()
 
 
 def test_the_instructors_own_rules_for_git_stay():

@@ -28,7 +28,6 @@ READ_PROGRESS: dict[str, Literal["answers", "ticks"]] = {
     "course_map": "ticks",
     "rule_card": "ticks",
     "opening_night": "answers",
-    "friday": "answers",
     "the_longest_night": "answers",
     "both_pages": "answers",
 }
