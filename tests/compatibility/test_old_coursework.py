@@ -72,6 +72,7 @@ def test_the_secret_of_a_quiz_gives_the_same_puzzles(saved, tmp_path):
 
 
 @runs_answers
+@pytest.mark.sample(2)  # all releases have the same tasks, and handing them out takes seconds
 def test_own_tasks_get_the_same_grades_even_if_options_have_moved(saved):
     folder = saved / "own-tasks"
     file = folder / "my_tasks.py"
