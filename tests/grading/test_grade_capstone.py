@@ -269,7 +269,7 @@ def test_unless_it_is_named_the_total_stays_and_the_instructor_is_told(handed_in
 def test_the_command_counts_it_or_says_how(handed_in, tmp_path, settings, points, most):
     for student in ("cleo", "dan"):  # a download with mostly capstones would be taken for another assignment's
         (handed_in / student).mkdir()
-    said = succeed("grade", write_assignment(tmp_path / "hw1", **settings), handed_in)
+    said = succeed("grade", write_assignment(tmp_path / "hw1", extra_tasks=False, **settings), handed_in)
     ada, *_ = lines_of(tmp_path / "hw1/grades.csv")
     assert (ada.get(TASK.name), ada["max_points"]) == (points, most)
     assert ("name 14 among" in said) == (points is None)
