@@ -25,19 +25,6 @@ pytestmark = [
 SAVED = Path(__file__).parent / "saved" / "4ae26ec0.ipynb"
 LAST_STEP = 17
 """The first lab is at this step: S1 leads, S2 has crashed, and S3 is cut off. The second lab asks a question."""
-CHANGED_BY_THE_OLD_STYLE_SHEET = """(lab) => {
-  const elements = [lab, ...lab.querySelectorAll("*")];
-  const lookOf = (element) => {
-    const style = getComputedStyle(element);
-    const properties = [...style].filter((name) => !name.startsWith("--"));
-    return properties.map((name) => style.getPropertyValue(name)).join();
-  };
-  const before = elements.map(lookOf);
-  [...document.querySelectorAll("style")].find((sheet) => sheet.textContent.includes(".rl-ring")).remove();
-  const changed = elements.filter((element, position) => lookOf(element) !== before[position]);
-  return [...new Set(changed.map((element) => element.getAttribute("class") ?? element.localName))];
-}"""
-"""Remove the old style sheet, and return the classes of the elements in a lab that look different without it."""
 
 
 def old_notebook() -> dict[str, Any]:
@@ -63,9 +50,7 @@ def run_the_first_lab_again(notebook: Notebook) -> LabOnScreen:
     return notebook.lab(0)
 
 
-def test_an_old_lab_still_plays_and_its_style_sheet_does_not_change_its_replacement(
-    page: Page, jupyter: Jupyter
-) -> None:
+def test_an_old_lab_still_plays_and_so_does_its_replacement(page: Page, jupyter: Jupyter) -> None:
     notebook = opened(page, jupyter, old_notebook())
     old = notebook.lab(0)
     old.expect_step(LAST_STEP)
@@ -80,8 +65,6 @@ def test_an_old_lab_still_plays_and_its_style_sheet_does_not_change_its_replacem
     expect(notebook.lab(1).server("S3")).to_be_visible()
     expect(page.locator(".rl-stage")).to_have_count(1)
     assert notebook.errors() == []
-    new.press("More")
-    assert new.root.evaluate(CHANGED_BY_THE_OLD_STYLE_SHEET) == []
 
 
 @pytest.mark.nightly

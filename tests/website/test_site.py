@@ -29,7 +29,7 @@ def test_the_readers_files_have_the_lessons_checks_but_nothing_for_instructors(t
         (tmp_path / name).touch()
     publishing._copy_lessons(tmp_path, [tmp_path / "homework.ipynb"], tmp_path / "files")
     copied = {path.name for path in (tmp_path / "files").glob("*.*")}
-    assert copied == {"checks_homework.py", "homework.ipynb"}
+    assert copied == {"checks_homework.py", "homework.ipynb", "no-answers.txt"}
     assert "for-instructors" not in (tmp_path / "files" / "homework.ipynb").read_text(encoding="utf-8")
 
 
