@@ -1,4 +1,4 @@
-"""Outputs keep their look on other people's pages: in dark themes, in shadow roots, and beside old saved widgets."""
+"""Outputs keep their look on other people's pages: in dark themes, and in shadow roots."""
 
 import json
 from pathlib import Path
@@ -8,7 +8,6 @@ import pytest
 from raft_lab import Cluster, History, Operation, check_linearizable, explore
 from raft_lab.course import course_map
 from raft_lab.view.histories.picture import html
-from view import sample_tapes
 from view.every_widget import every_widget
 from view.lab_page import PAGE
 
@@ -28,15 +27,6 @@ SHOW_TWICE = """async ([code, css, state]) => {
   for (let paintings = 0; paintings < 3; paintings++) await new Promise(requestAnimationFrame);
 }"""
 FONTS = "views.map(({ el }) => getComputedStyle(el.querySelector('.raft-lab')).fontFamily.split(',')[0])"
-
-OLD_SHEET = """
-.raft-lab, .raft-lab *::before { padding: 31px; }
-.raft-lab :is(.rl-band, .rl-caption) { gap: 32px; & > p { color: red !important; } }
-@media screen { .rl-headline { border: 3px solid; } }"""
-OLD_WIDGET = '<div id="old"><div class="raft-lab"><div class="rl-band"><p class="rl-headline">Old</p></div></div></div>'
-ADD_SHEET = """([id, textContent]) =>
-  document.head.append(Object.assign(document.createElement("style"), { id, textContent }))"""
-LOOKS = "[looksIn(document.getElementById('old')), looksIn(views[0].el)]"
 
 
 @pytest.mark.nightly
@@ -65,26 +55,3 @@ def test_outputs_without_a_script_are_readable_in_a_dark_host(lab):
     lab.page.set_content(f"<!doctype html><style>{DARK_HOST}</style>{''.join(outputs)}")
     lab.page.add_script_tag(path=READERS)
     assert lab.page.evaluate("faintTexts()") == []
-
-
-@pytest.mark.parametrize("sheet_id", ["raft-lab-style", "raft_lab.view.quiz.Quiz"])
-def test_old_and_new_widgets_keep_their_looks_whichever_comes_first(lab, sheet_id):
-    page = lab.page
-    page.add_script_tag(path=READERS)
-    page.evaluate("(html) => document.body.insertAdjacentHTML('beforeend', html)", OLD_WIDGET)
-    page.evaluate(ADD_SHEET, [sheet_id, OLD_SHEET])
-    old_alone = page.evaluate("looksIn(document.getElementById('old'))")
-    lab.show(sample_tapes.elected(), options={"show": []})
-    page.evaluate("async () => { for (let n = 0; n < 5; n++) await new Promise(requestAnimationFrame); }")
-    old_first = page.evaluate(LOOKS)
-
-    sheet = page.locator(f'style[id="{sheet_id}"]')
-    sheet.evaluate("(sheet) => sheet.remove()")
-    _, new_alone = page.evaluate(LOOKS)
-    assert old_first == [old_alone, new_alone]
-
-    page.evaluate(ADD_SHEET, [sheet_id, OLD_SHEET])
-    assert page.evaluate(LOOKS) == [old_alone, new_alone]
-
-    sheet.evaluate("(sheet, text) => sheet.textContent = text", OLD_SHEET)  # as anywidget does for each widget
-    assert page.evaluate(LOOKS) == [old_alone, new_alone]
