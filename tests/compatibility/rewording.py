@@ -19,8 +19,9 @@ WORD = re.compile(r"(?<!\S)[A-Za-z][a-z]*(?=[.,:;?]?(?:\s|$))")
 GRAMMAR = re.compile(r"[.,:?']|\b(?:an?|the|is|it|its|not?|of|for|has|with|be)\b")  # a list of field names has none
 CODE = re.compile(r"[=<|\\]|^\s*(?:from \S+ import|def|class) ", re.MULTILINE)  # Python, HTML or a regular expression
 TOML_TEXT = re.compile(r'"""(?s:.*?)"""|"(?:[^"\\\n]|\\.)*"')
-NOT_OUR_SENTENCES = {"readers", "solutions.toml", "cells.toml"}  # other programs' logs, and Python
+NOT_OUR_SENTENCES = {"readers", "solutions.toml", "earlier_cells.toml"}  # other programs' logs, and Python
 RULE_NAMES = {rule.name for rule in RULES}
+RULE_NAMES |= {name for rule in course_rules() for c in rule.clauses for name in (rule.name, c.name, rule.name_of(c))}
 RULE_TEXTS = "\n".join(rule.text for rule in course_rules())  # their words are also the names of their clauses
 
 

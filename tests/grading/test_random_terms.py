@@ -217,6 +217,7 @@ class Term:
         table.write_bytes(edited)
         self.run("grade", cause=None)
         assert [copy.read_bytes() for copy in self.folder.glob("grades-edited-*")] == [edited]
+        self.run("grade", "--import-anyway", "typed", cause=None)
 
     def lose_saved_files(self) -> None:
         shutil.rmtree(self.folder / ".saved")

@@ -1,15 +1,5 @@
 // For test_host_pages.py: read how the elements of a page look.
 
-/** Return the styles of each element inside another, with those of its ::before. */
-function looksIn(container) {
-  const properties = ["display", "position", "color", "background-color", "fill", "font", "padding", "border", "gap"];
-  return [...container.querySelectorAll("*")].map((element) => {
-    const styles = [getComputedStyle(element), getComputedStyle(element, "::before")];
-    const values = styles.flatMap((style) => properties.map((name) => style.getPropertyValue(name)));
-    return `${element.getAttribute("class")}: ${values}`;
-  });
-}
-
 /** Return the visible texts outside drawings whose contrast with their ground is below 4.5 to 1. */
 function faintTexts() {
   const canvas = new OffscreenCanvas(1, 1).getContext("2d", { willReadFrequently: true });
