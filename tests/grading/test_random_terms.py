@@ -217,7 +217,6 @@ class Term:
         table.write_bytes(edited)
         self.run("grade", cause=None)
         assert [copy.read_bytes() for copy in self.folder.glob("grades-edited-*")] == [edited]
-        self.run("grade", "--import-anyway", "typed", cause=None)
 
     def lose_saved_files(self) -> None:
         shutil.rmtree(self.folder / ".saved")
@@ -242,6 +241,7 @@ class Term:
 def test_a_random_term_ends_like_a_clean_run(seed: int, assigned: Path, tmp_path: Path) -> None:
     term = Term(seed, assigned, tmp_path)
     term.play()
+    succeed("grade", term.folder, "--import-anyway", "typed")  # typed points wait again after each new file
     clean = shutil.copytree(assigned, tmp_path / "clean")
     term.grade_in_new_folder(clean)
     for name in ("grades.csv", "mistakes.csv"):
