@@ -117,7 +117,13 @@ class Report(Value):
 
     @property
     def is_clear(self) -> bool:
-        """Whether the search ran to its bounds, saw a leader or a commit, and found no mistake, even in one step."""
+        """Whether the search ran to its bounds, saw a leader or a commit, and found no mistake, even in one step.
+
+        Example:
+            >>> from raft_lab import Cluster, explore
+            >>> explore(Cluster(3), term=1).is_clear
+            True
+        """
         has_found_a_mistake = bool(self.counterexample or self.failure or self.difference)
         has_tested_too_little = self.is_empty or self.interrupted or bool(self.found or self._untested)
         return not (has_found_a_mistake or has_tested_too_little)
