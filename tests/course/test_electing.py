@@ -1,4 +1,4 @@
-"""Pods that elect by somebody's own decision (lesson 07)."""
+"""Pods that use a student's own rule for taking over (lesson 07)."""
 
 from __future__ import annotations
 

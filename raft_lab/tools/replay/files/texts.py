@@ -17,7 +17,7 @@ from raft_lab.tools.replay.files.logs import RawLine
 from raft_lab.tools.replay.files.obstacles import Gap, Obstacle, Place
 
 _LINE_END = re.compile(r"\r{1,3}\n")  # each copy in text mode on Windows adds a carriage return
-_HOLE = "\0" * 8  # so many NUL bytes stand for data that a crash has lost
+_HOLE = "\0" * 8  # a run of at least eight NUL bytes means that a crash has lost data
 _CONTROL = re.compile(r"[\0-\x06\x0e-\x1a\x1c-\x1f]")  # without those that programs send to terminals
 _CONTROL_BYTES = bytes(byte for byte in range(32) if _CONTROL.match(chr(byte)))
 _INVALID = re.compile(r"[\udc80-\udcff]")
