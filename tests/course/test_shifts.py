@@ -84,8 +84,8 @@ def test_no_fixed_answer_passes_every_trap(name):
 def test_a_trap_that_cannot_be_tested_names_its_rival(monkeypatch):
     monkeypatch.setattr("raft_lab.course.shifts.dealing._MOST_RUNS", 50)
     role = role_named("voter")
-    twin = replace(role.traps[0], name="a twin", belief="The same mistake, for another reason.")
-    with pytest.raises(AssertionError, match=f"'a twin': the believers of .*{role.traps[0].name}.* its `overlaps`"):
+    twin = replace(role.traps[0], id="twin", name="a twin", belief="The same mistake, for another reason.")
+    with pytest.raises(AssertionError, match=f"'a twin': the believers of .*{role.traps[0].id}.* its `overlaps`"):
         random_decision(role, twin, Dice(1))
 
 

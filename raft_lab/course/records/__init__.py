@@ -11,6 +11,8 @@ may come from other files. So `check` starts from the answer itself:
     dry_run.py      lets the grader's own code judge that program, inside the kernel
     old_paths.py    knows where the modules are now that older programs import
 
+`old_trap_names.py` does the same for the traps in older progress.
+
 All this also runs in a browser tab, so it must not import the modules that start or confine processes.
 
 `course/exercises/record.py` puts the program into the cell's output, and finds it there again.

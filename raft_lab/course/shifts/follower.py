@@ -52,6 +52,7 @@ _cuts_at_the_end = lacking("Delete only at a conflict: no other reason", _log_af
 
 _TRAPS = (
     Trap(
+        id="old-leader",
         name="an old leader",
         belief="Entries that fit my log are welcome, whatever their message’s term.",
         believer=lacking("Older terms are refused: old requests", _log_after),
@@ -59,6 +60,7 @@ _TRAPS = (
         clause="Older terms are refused: old requests",
     ),
     Trap(
+        id="new-leader",
         name="a new leader",
         belief="I take entries only from the leader of my own term.",
         believer=_refuses_a_new_leader,
@@ -66,12 +68,14 @@ _TRAPS = (
         fits=lambda append: append.message.prev_log_index == append.state.log.last_index,
     ),
     Trap(
+        id="gap",
         name="a missing entry",
         belief="I can store entries now, and fill the gap later.",
         believer=_accepts_a_gap,
         lesson="Accept entries only if you have the one before them. The leader then goes back, and sends that, too.",
     ),
     Trap(
+        id="other-previous-term",
         name="another term before the entries",
         belief="Any entry in the place before the new ones will do.",
         believer=lacking("The consistency check: the same term", _log_after),
@@ -79,6 +83,7 @@ _TRAPS = (
         clause="The consistency check: the same term",
     ),
     Trap(
+        id="late-message",
         name="a late message",
         belief=_CUTS_AT_THE_END,
         believer=_cuts_at_the_end,
@@ -87,6 +92,7 @@ _TRAPS = (
         clause="Delete only at a conflict: no other reason",
     ),
     Trap(
+        id="matching-older-entries",
         name="matching entries of an older term",
         belief=_CUTS_AT_THE_END,
         believer=_cuts_at_the_end,
@@ -94,6 +100,7 @@ _TRAPS = (
         fits=lambda append: append.state.log.last_term < append.message.term,
     ),
     Trap(
+        id="conflict",
         name="a conflict",
         belief="I replace only the entries for which the message has new ones.",
         believer=lacking("Delete only at a conflict: all later entries", _log_after),

@@ -55,6 +55,7 @@ _counts_as_one_list = lacking("Joint consensus: each list", _commits)
 
 _TRAPS: tuple[Trap[Reply], ...] = (
     Trap(
+        id="only-old-list",
         name="only the old list",
         belief="Until the change is over, only the old list counts.",
         believer=_counts(lambda old, _new: old),
@@ -62,36 +63,41 @@ _TRAPS: tuple[Trap[Reply], ...] = (
         fits=lambda reply: len(reply.state.configuration.voters) == 5,
     ),
     Trap(
+        id="list-without-you",
         name="a list without you",
         belief="As the leader, I count myself on both lists.",
         believer=_counts_itself_twice,
         lesson="Count your copy only on the lists that name you. The other list’s elections will not ask you.",
-        overlaps=("only the old list", "most of both lists merged"),
+        overlaps=("only-old-list", "merged-lists"),
     ),
     Trap(
+        id="only-new-list",
         name="only the new list",
         belief="As soon as I have the new list, only that one counts.",
         believer=_counts(lambda _old, new: new),
         lesson="Servers without the joint entry use the old list. A majority of that list can elect a leader.",
     ),
     Trap(
+        id="merged-lists",
         name="most of both lists merged",
         belief=_AS_ONE_LIST,
         believer=_counts_as_one_list,
         lesson="Count each list by itself. A majority of all servers can be a minority of one list.",
         fits=lambda reply: not _commits(reply),
         clause="Joint consensus: each list",
-        overlaps=("only the old list", "only the new list", "a list without you"),
+        overlaps=("only-old-list", "only-new-list", "list-without-you"),
     ),
     Trap(
+        id="on-both-lists",
         name="servers on both lists",
         belief=_AS_ONE_LIST,
         believer=_counts_as_one_list,
         lesson="A server on both lists counts on each of them. So even half of all servers can be enough.",
         fits=_commits,
-        overlaps=("a majority of each list",),
+        overlaps=("majority-of-each",),
     ),
     Trap(
+        id="majority-of-each",
         name="a majority of each list",
         belief="During a change, a whole list must agree.",
         believer=_needs_all_of_a_list,

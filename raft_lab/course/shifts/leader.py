@@ -76,6 +76,7 @@ def _could_be_erased(reply: Reply) -> bool:
 
 _TRAPS = (
     Trap(
+        id="too-few-copies",
         name="too few copies",
         belief="Almost a majority is enough.",
         believer=lacking("The commit rule: a majority", commit_index_after),
@@ -84,6 +85,7 @@ _TRAPS = (
         clause="The commit rule: a majority",
     ),
     Trap(
+        id="own-copy",
         name="your own copy",
         belief="My own copy does not count.",
         believer=_leaves_itself_out,
@@ -91,12 +93,14 @@ _TRAPS = (
         fits=lambda reply: commit_index_after(reply) == reply.state.log.last_index,
     ),
     Trap(
+        id="unconfirmed-entries",
         name="unconfirmed entries",
         belief="When a majority has replied, my whole log is committed.",
         believer=_commits_all_or_nothing,
         lesson="Commit only as far as a majority has confirmed. A message with later entries may have been lost.",
     ),
     Trap(
+        id="older-entry",
         name="an entry of an older term",
         belief="A majority commits an entry of any term.",
         believer=lacking("The commit rule: its own term", commit_index_after),
@@ -105,11 +109,12 @@ _TRAPS = (
         clause="The commit rule: its own term",
     ),
     Trap(
+        id="older-before-own",
         name="older entries before one of your term",
         belief="I can never commit an entry of an older term.",
         believer=_never_commits_older_entries,
         lesson="When you commit an entry of your own term, that commits all earlier entries, too.",
-        overlaps=("your own copy",),
+        overlaps=("own-copy",),
     ),
 )
 

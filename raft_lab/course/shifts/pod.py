@@ -52,6 +52,7 @@ _TWO_CLOCKS = "I compare renewTime with my own clock."
 
 _TRAPS: tuple[Trap[Reads], ...] = (
     Trap(
+        id="clock-behind",
         name="a leader whose clock is behind",
         belief=_TWO_CLOCKS,
         believer=_compares_two_clocks,
@@ -60,14 +61,16 @@ _TRAPS: tuple[Trap[Reads], ...] = (
         clause="Taking over: its own clock",
     ),
     Trap(
+        id="clock-ahead",
         name="a leader whose clock is ahead",
         belief=_TWO_CLOCKS,
         believer=_compares_two_clocks,
         lesson="If a leader’s clock was ahead, its last renewTime looks fresh. Only your own stopwatch counts.",
         fits=lambda reads: reads[-1].takes,
-        overlaps=("a long silence",),
+        overlaps=("long-silence",),
     ),
     Trap(
+        id="changed-record",
         name="a record that has just changed",
         belief="The Lease runs out when one pod has held it for its duration.",
         believer=_watches_only_the_name,
@@ -75,14 +78,16 @@ _TRAPS: tuple[Trap[Reads], ...] = (
         fits=lambda reads: not reads[-1].is_like(reads[-2]),
     ),
     Trap(
+        id="short-silence",
         name="a short silence",
         belief="If the Lease has not changed since my last read, its holder is dead.",
         believer=lambda reads: reads[-1].takes or reads[-1].is_like(reads[-2]),
         lesson="The holder may be slow, and still at work. Wait for the whole duration that the Lease names.",
         fits=lambda reads: _silence_s(reads) >= 10 and _watches_only_the_name(reads),
-        overlaps=("a record that has just changed",),
+        overlaps=("changed-record",),
     ),
     Trap(
+        id="long-silence",
         name="a long silence",
         belief="I must wait until the holder’s name is gone.",
         believer=lambda reads: not reads[-1].holder,
@@ -90,6 +95,7 @@ _TRAPS: tuple[Trap[Reads], ...] = (
         clause="Taking over: after a silence",
     ),
     Trap(
+        id="no-holder",
         name="no holder",
         belief="I must always see a silence before I take the Lease.",
         believer=lambda reads: reads[-1].takes and _silence_s(reads) > 0,

@@ -34,6 +34,7 @@ def _is_fresh(state: State, reply: AppendEntriesReply) -> bool:
 
 _TRAPS: tuple[Trap[News], ...] = (
     Trap(
+        id="no-round",
         name="no round of heartbeats",
         belief="I am the leader, so my table is up to date.",
         believer=lacking("ReadIndex: a round of heartbeats", _answers),
@@ -42,14 +43,16 @@ _TRAPS: tuple[Trap[News], ...] = (
         clause="ReadIndex: a round of heartbeats",
     ),
     Trap(
+        id="earlier-round",
         name="a reply to an earlier round",
         belief="Any reply that arrives now shows that I still lead.",
         believer=lacking("ReadIndex: a new round", _answers),
         lesson="A reply can be slow. Count only replies to heartbeats that you sent after Mia asked.",
         clause="ReadIndex: a new round",
-        overlaps=("no round of heartbeats",),
+        overlaps=("no-round",),
     ),
     Trap(
+        id="no-own-commit",
         name="no commit in your term",
         belief="If a majority confirms that I lead, my table is up to date.",
         believer=lacking("ReadIndex: an entry of its own term", _answers),
@@ -57,6 +60,7 @@ _TRAPS: tuple[Trap[News], ...] = (
         clause="ReadIndex: an entry of its own term",
     ),
     Trap(
+        id="one-reply",
         name="one reply of two",
         belief="Every follower must reply before I answer.",
         believer=lambda _: False,
@@ -64,11 +68,12 @@ _TRAPS: tuple[Trap[News], ...] = (
         fits=lambda news: not _has_pending_entries(news),
     ),
     Trap(
+        id="pending-order",
         name="a pending order",
         belief="I must wait until my whole log is committed.",
         believer=lambda news: _answers(news) and not _has_pending_entries(news),
         lesson="Nobody has a ticket for a pending order of your term. So the read may come before that order.",
-        overlaps=("one reply of two",),
+        overlaps=("one-reply",),
     ),
 )
 

@@ -38,15 +38,17 @@ class Trap(Generic[Situation]):
     """A kind of situation in which a false belief leads to a wrong decision.
 
     Attributes:
-        name: what it is called, in a few words. No other role has it. Saved progress has it, so it must not change.
+        id: its key in saved progress, so it must never change. No other trap of any role has it.
+        name: what the reader calls it, in a few words.
         belief: the false belief, as a sentence.
         believer: returns what someone with this belief decides, as the `result` of an option.
         lesson: what is true instead, in one or two sentences.
         fits: returns whether a situation is of this kind, given that the believer decides wrongly in it.
         clause: the name of the clause whose strip shows this mistake in this role, or "".
-        overlaps: the traps whose believers may decide the same, because no situation tells them from this one.
+        overlaps: the ids of traps whose believers may decide the same, because no situation tells them from this one.
     """
 
+    id: str
     name: str
     belief: str
     believer: Callable[[Situation], Hashable]
@@ -116,10 +118,10 @@ class Role(ABC, Generic[Situation]):
         return trap.fits(situation) and trap.believer(situation) != self.decide(situation)
 
     def rivals(self, trap: Trap[Situation], situation: Situation) -> Iterator[str]:
-        """Yield the names of the traps whose other beliefs lead to the same decision, apart from its `overlaps`."""
+        """Yield the ids of the traps whose other beliefs lead to the same decision, apart from its `overlaps`."""
         mistake = trap.believer(situation)
-        others = (other for other in self.traps if other.belief != trap.belief and other.name not in trap.overlaps)
-        return (other.name for other in others if other.believer(situation) == mistake)
+        others = (other for other in self.traps if other.belief != trap.belief and other.id not in trap.overlaps)
+        return (other.id for other in others if other.believer(situation) == mistake)
 
 
 @dataclass(frozen=True)

@@ -49,6 +49,7 @@ def _is_beyond_the_log(install: Install) -> bool:
 
 _TRAPS: tuple[Trap[Install], ...] = (
     Trap(
+        id="old-snapshot",
         name="an old snapshot",
         belief="The leader’s snapshot always replaces my table.",
         believer=lacking("Install a snapshot: old snapshots", _result),
@@ -56,12 +57,14 @@ _TRAPS: tuple[Trap[Install], ...] = (
         clause="Install a snapshot: old snapshots",
     ),
     Trap(
+        id="snapshot-beyond-log",
         name="a snapshot beyond your log",
         belief="I must have the snapshot’s last entry to load it.",
         believer=lambda install: _unchanged(install) if _is_beyond_the_log(install) else _result(install),
         lesson="A snapshot brings everything up to its last entry. So it needs nothing from your log.",
     ),
     Trap(
+        id="matching-last-entry",
         name="a matching last entry",
         belief="A snapshot replaces my whole log.",
         believer=lacking("Install a snapshot: keeping later entries", _result),
@@ -69,6 +72,7 @@ _TRAPS: tuple[Trap[Install], ...] = (
         clause="Install a snapshot: keeping later entries",
     ),
     Trap(
+        id="conflicting-last-entry",
         name="a conflicting last entry",
         belief="I can always keep the entries after the snapshot.",
         believer=lambda install: _loaded(install, keeps_later_entries=True) if _is_news(install) else _result(install),

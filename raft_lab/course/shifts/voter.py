@@ -31,6 +31,7 @@ _compares_only_lengths = lacking("The election restriction: the higher term", _v
 
 _TRAPS: tuple[Trap[Request], ...] = (
     Trap(
+        id="second-candidate",
         name="a second candidate",
         belief="Every candidate with a good log gets my vote.",
         believer=lacking("One vote per term: one candidate", _votes),
@@ -38,12 +39,14 @@ _TRAPS: tuple[Trap[Request], ...] = (
         clause="One vote per term: one candidate",
     ),
     Trap(
+        id="old-term",
         name="an old term",
         belief="The term of the election does not matter.",
         believer=_votes_in_any_term,
         lesson="Refuse every request from a term that is lower than yours.",
     ),
     Trap(
+        id="new-term",
         name="a new term",
         belief="I have voted already, so I cannot vote again.",
         believer=lacking("A higher term wins: clearing its vote", _votes),
@@ -51,12 +54,14 @@ _TRAPS: tuple[Trap[Request], ...] = (
         clause="A higher term wins: clearing its vote",
     ),
     Trap(
+        id="free-vote",
         name="a vote that is still free",
         belief="I vote only in a term that is higher than mine.",
         believer=lambda request: _votes(request) and request.message.term > request.state.current_term,
         lesson="You can be in a term without having voted in it. Then your vote is still free.",
     ),
     Trap(
+        id="longer-older-log",
         name="a longer log of an older term",
         belief=_ONLY_LENGTH,
         believer=_compares_only_lengths,
@@ -65,6 +70,7 @@ _TRAPS: tuple[Trap[Request], ...] = (
         clause="The election restriction: the higher term",
     ),
     Trap(
+        id="shorter-newer-log",
         name="a shorter log of a newer term",
         belief=_ONLY_LENGTH,
         believer=_compares_only_lengths,
@@ -72,6 +78,7 @@ _TRAPS: tuple[Trap[Request], ...] = (
         fits=lambda request: request.message.last_log_index < request.state.log.last_index,
     ),
     Trap(
+        id="shorter-log",
         name="a shorter log",
         belief="If the last terms are equal, the length does not matter.",
         believer=lacking("The election restriction: the longer log", _votes),
@@ -79,6 +86,7 @@ _TRAPS: tuple[Trap[Request], ...] = (
         clause="The election restriction: the longer log",
     ),
     Trap(
+        id="equal-logs",
         name="equal logs",
         belief="A candidate needs a better log than mine.",
         believer=lacking("The election restriction: equal logs", _votes),

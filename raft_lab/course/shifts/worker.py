@@ -41,44 +41,44 @@ def _decide(sale: Sale) -> str:
     return PRINT if sale.owner == sale.customer else SOLD_OUT
 
 
-def _trap(name: str, *, when: Callable[[Sale], bool], does: str, belief: str, lesson: str) -> Trap[Sale]:
-    return Trap(name=name, belief=belief, believer=lambda sale: does if when(sale) else _decide(sale), lesson=lesson)
+def _believer(does: str, *, when: Callable[[Sale], bool]) -> Callable[[Sale], str]:
+    return lambda sale: does if when(sale) else _decide(sale)
 
 
-_TRAPS = (
-    _trap(
-        "another buyer’s name",
-        when=lambda sale: sale.succeeded is False and not sale.timeouts,
-        does=PRINT,
+_TRAPS: tuple[Trap[Sale], ...] = (
+    Trap(
+        id="other-buyer",
+        name="another buyer’s name",
         belief="If etcd answers without an error, my put has happened.",
+        believer=_believer(PRINT, when=lambda sale: sale.succeeded is False and not sale.timeouts),
         lesson="A transaction whose check fails writes nothing. Look at the answer before you print.",
     ),
-    _trap(
-        "a timeout",
-        when=lambda sale: sale.succeeded is None,
-        does=SOLD_OUT,
+    Trap(
+        id="timeout",
+        name="a timeout",
         belief="If a request times out, it has not happened.",
+        believer=_believer(SOLD_OUT, when=lambda sale: sale.succeeded is None),
         lesson="It may have happened. Send the same transaction again: at most one copy can find the seat free.",
     ),
-    _trap(
-        "your own customer’s name",
-        when=lambda sale: sale.succeeded is False,
-        does=SOLD_OUT,
+    Trap(
+        id="own-customer",
+        name="your own customer’s name",
         belief="If the check fails, another customer has the seat.",
+        believer=_believer(SOLD_OUT, when=lambda sale: sale.succeeded is False),
         lesson="After a timeout, your own earlier try can make the check fail. The name tells you whose seat it is.",
     ),
-    _trap(
-        "another name after a timeout",
-        when=lambda sale: sale.succeeded is False and sale.timeouts > 0,
-        does=PRINT,
+    Trap(
+        id="other-buyer-after-timeout",
+        name="another name after a timeout",
         belief="If a repeat fails, my first try has worked.",
+        believer=_believer(PRINT, when=lambda sale: sale.succeeded is False and sale.timeouts > 0),
         lesson="Your first try may have been lost, or may have come too late. Only the name tells you.",
     ),
-    _trap(
-        "a check that passes",
-        when=lambda sale: sale.succeeded is True and sale.timeouts > 0,
-        does=AGAIN,
+    Trap(
+        id="check-passes",
+        name="a check that passes",
         belief="After a timeout, I cannot trust any answer.",
+        believer=_believer(AGAIN, when=lambda sale: sale.succeeded is True and sale.timeouts > 0),
         lesson="If the check passes, this try has written the name. An earlier try that arrives late will fail.",
     ),
 )
