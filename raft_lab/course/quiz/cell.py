@@ -13,6 +13,7 @@ from raft_lab.game.moves import MoveRefused
 from raft_lab.game.personal.facts import AllOf, instruction
 from raft_lab.game.personal.puzzle import MOVES
 from raft_lab.game.play import Play
+from raft_lab.view.game.session import GameSession
 from raft_lab.view.game.widget import Game
 
 _SOLVED = "✓ Solved. Save the notebook to keep your solution."
@@ -56,7 +57,7 @@ class _QuizGame(RecordKeeper, Game):
         self._goal = goal
         self._solution = _earlier_solution(code, level)
         typed, refusal = _tried(in_standard_form(moves), level)  # an error would leave the cell without its record
-        super().__init__(level, typed.line if typed.made and not refusal else self._solution)
+        super().__init__(GameSession(level, typed.line if typed.made and not refusal else self._solution))
         self._judge(self.play)
         if refusal:
             self.note = f"The moves in the cell were not made. {refusal} {self.note}"

@@ -28,6 +28,7 @@ class RaftChange:
         server: the servers with the change, if it strikes no clause.
         setting: for an unsafe change, the name of the board on which the game's moves can show its harm.
         example: moves that do harm on that board. `making.py` varies them.
+        must_erase_a_sale: whether `reason` fits only the runs in which the new leader lacks a sale.
     """
 
     name: str
@@ -39,6 +40,7 @@ class RaftChange:
     server: type[Shop] = Shop
     setting: str = ""
     example: str = ""
+    must_erase_a_sale: bool = False
 
     @property
     def lesson(self) -> int:

@@ -77,7 +77,7 @@ def _is_easy_to_see(history: str, at: Position) -> bool:
 
 def _sells_from_a_wrong_table(question: SafetyQuestion) -> bool:
     """Return whether a wrongly elected leader has both orders. Our reasons speak of an erased sale."""
-    if question.change.rule != "The election restriction":
+    if not question.change.must_erase_a_sale:
         return False
     attempt = Play(question.level, question.way)
     world, [harm, *_] = attempt.step.world, attempt.harms

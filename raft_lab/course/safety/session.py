@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from raft_lab.course.safety.changes import MEANING_OF_SAFE
 from raft_lab.course.safety.other_flaws import what_has_stopped
-from raft_lab.course.safety.question import SETTINGS
+from raft_lab.course.safety.question import SETTINGS, SafetyQuestion
 from raft_lab.course.safety.standing import LENGTHS, SAFE_ONES_NEEDED, QuestionDealer, SafetyStanding
 from raft_lab.course.shifts.encoding import encode_struck_run
 from raft_lab.game.moves import MoveRefused
@@ -37,46 +37,47 @@ class SafetySession(GameSession):
     """
 
     def __init__(self, dealer: QuestionDealer, standing: SafetyStanding, on_success: Callable[[], object]) -> None:
+        first = dealer.deal(standing.moves)
+        super().__init__(first.level)
         self._dealer = dealer
         self._standing = standing
         self._on_success = on_success
         self._number = 0
-        self._deal()
-        super().__init__(self.question.level)
+        self.ask(first)
 
-    def state(self) -> Json:
-        """Return all that the browser shows. Until the question is decided, none of it depends on the answer."""
-        with self._lock:
-            state = super().state()
-            change, standing = self.question.change, self._standing
-            state["level"]["rule"] = None  # only some safe changes strike no clause
-            state["safety"] = {
-                "number": self._number,
-                "story": self.question.story,
-                "enough": self.question.moves,
-                "lengths": [{"moves": moves, "is_done": moves in LENGTHS[: standing.cheats]} for moves in LENGTHS],
-                "safe_ones": [number < standing.safe_ones for number in range(SAFE_ONES_NEEDED)],
-                "has_hint": self._has_hint,
-                "has_missed": self._has_missed,
-                "result": self._result,
-                "warning": self._warning,
-                "strip": encode_struck_run(change.name) if self._result and change.clauses else None,
-            }
-            return state | self._first_move()
-
-    def _deal(self) -> None:
-        self.question = self._dealer.deal(self._standing.moves)
+    def ask(self, question: SafetyQuestion) -> None:
+        """Replace the present question."""
+        self.question = question
         self._number += 1
         self._has_hint = False
         self._has_missed = False
         self._result = ""  # until the question is decided
         self._warning = ""
+        self.begin(Play(question.level))
 
-    def _handle(self, request: object) -> None:
+    def amend_state(self, state: Json) -> Json:
+        """Add the question and the standing. Until the question is decided, nothing depends on its answer."""
+        change, standing = self.question.change, self._standing
+        state["level"]["rule"] = None  # only some safe changes strike no clause
+        state["safety"] = {
+            "number": self._number,
+            "story": self.question.story,
+            "enough": self.question.moves,
+            "lengths": [{"moves": moves, "is_done": moves in LENGTHS[: standing.cheats]} for moves in LENGTHS],
+            "safe_ones": [number < standing.safe_ones for number in range(SAFE_ONES_NEEDED)],
+            "has_hint": self._has_hint,
+            "has_missed": self._has_missed,
+            "result": self._result,
+            "warning": self._warning,
+            "strip": encode_struck_run(change.name) if self._result and change.clauses else None,
+        }
+        return state | self._first_move()
+
+    def handle(self, request: object) -> None:
+        """Carry out one of the requests above, or one for a move."""
         match request:
             case {"do": "next"} if self._result or self._has_missed:
-                self._deal()
-                self._begin(Play(self.question.level))
+                self.ask(self._dealer.deal(self._standing.moves))
             case {"do": "show the way"}:
                 self._show_the_way()
             case _ if self._result:
@@ -90,19 +91,20 @@ class SafetySession(GameSession):
                 enough = f"If the change is unsafe, {self.question.moves} moves are enough."
                 raise MoveRefused(f"You have no moves left. {enough} Undo some, or start again.")
             case _:
-                super()._handle(request)
+                super().handle(request)
 
-    def _show_position(self, *, is_new: bool = False) -> None:
-        super()._show_position(is_new=is_new)
+    def comment_on(self, act: acts.Act) -> acts.Act:
+        """Ask the question at the start, reward a win, and warn of an attempt that another rule has stopped."""
         play = self.play
         self._warning = ""
         if play.won:
-            self._reward_the_cheat()
-        elif not play.made:
-            self._act = self._opening_act()
-        elif len(play.made) >= self.question.moves - 1:
+            return self._reward_the_cheat(act)
+        if not play.made:
+            return self._opening_act()
+        if len(play.made) >= self.question.moves - 1:
             flaws = [change for change in self._dealer.changes if not change.is_safe]
             self._warning = what_has_stopped(play, flaws)
+        return act
 
     def _opening_act(self) -> acts.Act:
         """Return the start as it was just before the change, so that nothing in its picture can tell the answer."""
@@ -112,15 +114,16 @@ class SafetySession(GameSession):
         text = f"{MEANING_OF_SAFE} The change applies from now on. {note}"
         return acts.Act("playing", [scenes.still(level, before.step)], "Is this change safe? If not, show it.", text)
 
-    def _reward_the_cheat(self) -> None:
+    def _reward_the_cheat(self, act: acts.Act) -> acts.Act:
         change = self.question.change
         if change.is_safe:
             self._result = (
                 "You are right, and we were wrong to think that this change is safe. Please tell us your moves."
             )
         elif not self._result:
-            self._act = self._act._replace(text=change.reason)
             self._count_success(f"✓ Not safe. The broken rule: “{change.rule}”.")
+            return act._replace(text=change.reason)
+        return act
 
     def _call_it_safe(self) -> None:
         if self.question.change.is_safe:
@@ -133,7 +136,7 @@ class SafetySession(GameSession):
         self._miss()
         self._standing.safe_ones = 0
         self._warning = ""
-        self._act = acts.after_move(self.play)._replace(headline="No: this change is not safe.", text=text)
+        self.show(acts.after_move(self.play)._replace(headline="No: this change is not safe.", text=text))
 
     def _show_the_way(self) -> None:
         change = self.question.change
@@ -144,13 +147,13 @@ class SafetySession(GameSession):
         if not self._result:
             self._miss()
             self._result = f"The broken rule: “{change.rule}”."
-        self._demonstration = Play(self.play.level, self.question.way)
-        headline = f"Not safe: {self._demonstration.harms[0].reason}"
-        self._act = acts.replay(self._demonstration)._replace(headline=headline, text=change.reason)
+        way = Play(self.play.level, self.question.way)
+        headline = f"Not safe: {way.harms[0].reason}"
+        self.show(acts.replay(way)._replace(headline=headline, text=change.reason), demonstration=way)
 
     def _explain_safety(self, headline: str) -> None:
         picture = [scenes.still(self.play.level, self.play.step)]
-        self._act = acts.Act("judged", picture, headline, self.question.change.reason)
+        self.show(acts.Act("judged", picture, headline, self.question.change.reason))
 
     def _miss(self) -> None:
         if not self._has_missed:

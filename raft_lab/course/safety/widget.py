@@ -7,6 +7,7 @@ from raft_lab.course.safety.changes import LESSON_OF_SUBJECT
 from raft_lab.course.safety.session import SafetySession
 from raft_lab.course.safety.standing import LENGTHS, SAFE_ONES_NEEDED, QuestionDealer, SafetyStanding
 from raft_lab.view.game.widget import Game
+from raft_lab.view.payload import Json
 
 _LESSON = 12
 _GOAL = "safe-or-not"
@@ -15,8 +16,6 @@ _LAST_LESSON_WITH_RULES = max(LESSON_OF_SUBJECT.values())
 
 class _SafetyGame(Game):
     """Without a seed, it counts as the reader's progress. Only the changes of all lessons earn the tick."""
-
-    _session: SafetySession
 
     def __init__(self, last_lesson: int, seed: int | None) -> None:
         self._last_lesson = last_lesson
@@ -28,12 +27,9 @@ class _SafetyGame(Game):
         self._has_read_progress = False
         if not self._awaits_seed:
             self._read_progress()
-        super().__init__()
+        super().__init__(SafetySession(self._dealer, self._standing, self._keep_progress))
 
-    def _new_session(self, _level: object, _line: str) -> SafetySession:
-        return SafetySession(self._dealer, self._standing, self._keep_progress)
-
-    def _receive(self, widget: object, request: object, buffers: object) -> None:
+    def answer(self, request: object) -> Json:
         self._read_progress()
         match request:
             case {"do": "next", "seed": int(seed)}:
@@ -41,7 +37,7 @@ class _SafetyGame(Game):
                 if self._awaits_seed:
                     self._awaits_seed = False
                     self._dealer.reseed(seed)
-        super()._receive(widget, request, buffers)
+        return super().answer(request)
 
     def _part(self, kind: str, count: int) -> str:
         return f"lesson {self._last_lesson} {kind} {count}"

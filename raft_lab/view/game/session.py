@@ -35,6 +35,9 @@ class GameSession:
 
     A demonstration shows the first moves of the level's solution, for a lecture. It leaves `play` as it is.
 
+    Another game in the same picture is a subclass. It overrides `handle`, `comment_on` and `amend_state`, and these
+    call `begin` and `show`. They run under the session's lock, and never during `__init__`.
+
     Args:
         level: a level, or the number of one of `LEVELS`. Without it, the browser shows the map or level 0.
         line: the first moves, separated by commas.
@@ -62,7 +65,8 @@ class GameSession:
         self._demonstration: Play | None = None
         self._challenge: Play | None = None  # another player's win
         self._link_problem = ""
-        self._begin(Play(_level_of(0 if level is None else level), line))
+        self._take_up(Play(_level_of(0 if level is None else level), line))
+        self._act = self._enter_position()
         self._may_open_map = level is None and not line
 
     def follow(self, link: str) -> None:
@@ -78,7 +82,7 @@ class GameSession:
                 self._link_problem = str(problem)
                 return
             self._may_open_map = False
-            self._begin(Play(level))
+            self.begin(Play(level))
 
     def on_change(self, listener: Callable[[Play], object]) -> Callable[[], None]:
         """Call `listener(play)` whenever the moves or the level change. Return a function that ends this."""
@@ -95,7 +99,7 @@ class GameSession:
         with self._lock:
             self._catch_up()
             play, act = self.play, self._act
-            return {
+            state: Json = {
                 "serial": self._serial,
                 "levels": controls.encode_map() if controls.is_ours(play.level) else [],
                 "may_open_map": self._may_open_map,
@@ -121,6 +125,7 @@ class GameSession:
                 "link_problem": self._link_problem,
                 "moves_to_beat": len(self._rival.made) if self._rival else None,
             }
+            return self.amend_state(state)
 
     def answer(self, request: object) -> Json:
         """Carry out a request, and return the new state. If that is not possible, its "refusal" says why."""
@@ -132,7 +137,7 @@ class GameSession:
             refusal = ""
             try:
                 self._catch_up()
-                self._handle(request)
+                self.handle(request)
                 if self.play is not play or self.play.line != line:
                     for listener in list(self._listeners):
                         listener(self.play)
@@ -140,6 +145,23 @@ class GameSession:
                 refusal = error_text(error)
             film = [] if self._act is act else self._act.film
             return {**self.state(), "film": film, "refusal": refusal}
+
+    def begin(self, play: Play) -> None:
+        """Replace the present attempt, which may have had another level."""
+        self._take_up(play)
+        self._show_position()
+
+    def show(self, act: acts.Act, demonstration: Play | None = None) -> None:
+        """Show an act until the position changes. With a demonstration, its moves are listed in place of `play`'s."""
+        self._act, self._demonstration = act, demonstration
+
+    def comment_on(self, act: acts.Act) -> acts.Act:
+        """Return what to show for a position that `play` has just reached. `act` is what the game would show."""
+        return act
+
+    def amend_state(self, state: Json) -> Json:
+        """Return what the browser gets. `state` is what the game would send."""
+        return state
 
     @property
     def _rival(self) -> Play | None:
@@ -151,7 +173,8 @@ class GameSession:
         if self.play.line != self._shown_line:
             self._show_position()
 
-    def _handle(self, request: object) -> None:
+    def handle(self, request: object) -> None:
+        """Carry out a request for `answer`, which turns any exception into a refusal."""
         play = self.play
         has_extras = controls.is_ours(play.level)
         match request:
@@ -175,7 +198,7 @@ class GameSession:
             case {"do": "hint"} if has_extras:
                 self._give_hint()
             case {"do": "open", "level": int(number)} if has_extras:
-                self._begin(Play(_level_of(number)))
+                self.begin(Play(_level_of(number)))
             case {"do": "rematch"} if has_extras and (win := self._demonstration or play).won:
                 self._rematch = Rematch(win)
                 rule = play.level.missing_rule
@@ -204,7 +227,7 @@ class GameSession:
             case _:
                 raise MoveRefused(f"The game cannot do that now: {request!r:.200}")
 
-    def _begin(self, play: Play) -> None:
+    def _take_up(self, play: Play) -> None:
         self.play = play
         is_unwinnable = controls.is_ours(play.level) and play.level.par is None
         self._tricks = Tricks(play.level) if is_unwinnable else None
@@ -212,18 +235,22 @@ class GameSession:
         self._hint = ""
         self._advice: Json | None = None
         self._advised_after = 0  # how many moves come before the advised one
-        self._show_position()
 
     def _show_position(self, *, is_new: bool = False) -> None:
+        self._act = self.comment_on(self._enter_position(is_new=is_new))
+
+    def _enter_position(self, *, is_new: bool = False) -> acts.Act:
+        """Drop what belonged to the last position, and return the act for the present one."""
         self._rematch = self._demonstration = None
         self._shown_line: str = self.play.line
         if self._advice and not self._awaits_advised_pause():  # the level's own hints stay true, but advice does not
             self._hint, self._advice = "", None
-        self._act = acts.after_move(self.play, is_new=is_new)
+        act = acts.after_move(self.play, is_new=is_new)
         if self._tricks and not self.play.won:
             self._tricks.look_at(self.play)
             if self._have_all_answers:
-                self._act = acts.ending(self.play)._replace(film=self._act.film)
+                return acts.ending(self.play)._replace(film=act.film)
+        return act
 
     def _awaits_advised_pause(self) -> bool:
         """Return whether the player has just made the advised move, and has yet to pause it."""

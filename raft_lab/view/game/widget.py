@@ -10,12 +10,16 @@ from raft_lab.game.play import Play
 from raft_lab.view import picture
 from raft_lab.view.assets import Script
 from raft_lab.view.game.session import GameSession
+from raft_lab.view.payload import Json
 from raft_lab.view.request_numbers import RequestNumbers
 from raft_lab.view.widget import Widget
 
 
 class Game(Widget):
     """The game "Sell seat 14 twice" on screen. `raft_lab.play` makes one, and explains its arguments and errors.
+
+    Args:
+        session: answers the browser's requests. A subclass of `GameSession` makes another game in the same picture.
 
     Attributes:
         note: a sentence of your own, which the game shows below its caption.
@@ -27,10 +31,10 @@ class Game(Widget):
     note = traitlets.Unicode().tag(sync=True)
     shown: Any = traitlets.Dict().tag(sync=True)
 
-    def __init__(self, level: int | Level | None = None, line: str = "") -> None:
-        self._session = self._new_session(level, line)
+    def __init__(self, session: GameSession) -> None:
+        super().__init__(shown=session.state())
+        self._session = session
         self._numbers = RequestNumbers()
-        super().__init__(shown=self._session.state())
         self.on_msg(self._receive)
 
     @property
@@ -42,15 +46,12 @@ class Game(Widget):
         """Call `listener(play)` whenever the moves or the level change. Return a function that ends this."""
         return self._session.on_change(listener)
 
-    def _new_session(self, level: int | Level | None, line: str) -> GameSession:
-        return GameSession(level, line)
-
-    def _follow(self, link: str) -> None:
-        self._session.follow(link)
-        self.shown = self._session.state()
+    def answer(self, request: object) -> Json:
+        """Carry out a request of the browser, and return the new state. A subclass can do more before and after."""
+        return self._session.answer(request)
 
     def _receive(self, _widget: object, request: object, _buffers: object) -> None:
-        answer = self._session.answer(self._numbers.read(request))
+        answer = self.answer(self._numbers.read(request))
         self.shown = self._numbers.stamped(answer)
 
     def _draw(self) -> dict[str, str]:
@@ -85,7 +86,7 @@ def play(level: int | Level | None = None, line: str = "") -> Game:
         >>> game.play
         <Play, not won: tear S2, Ben to S1>
     """
-    return Game(level, line)
+    return Game(GameSession(level, line))
 
 
 def linked_game(link: str) -> Game:
@@ -94,7 +95,7 @@ def linked_game(link: str) -> Game:
     Args:
         link: what follows the "#" in the address, or ""; see `raft_lab.game.links`.
     """
-    game = Game()
+    session = GameSession()
     if link:
-        game._follow(link)
-    return game
+        session.follow(link)
+    return Game(session)
