@@ -130,7 +130,7 @@ def test_the_reader_is_blamed_only_for_a_run_in_which_nobody_else_went_wrong(nam
     shift, blames = practice(name, seed=1), []
     while len(blames) < 2:
         is_the_trap = shift._decision.trap.name == trap
-        blames += [shift.data["decision"]["strip"]["blame"]] if is_the_trap else []
+        blames += [shift.data["decision"]["strips"][shift._decision.trap.clause]["blame"]] if is_the_trap else []
         decide(shift, is_right=not is_the_trap)
     assert blames[0].startswith(first)
     assert blames[1].startswith(later)

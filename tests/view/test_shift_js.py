@@ -70,11 +70,12 @@ def test_a_wrong_decision_names_the_belief_and_fits_a_laptop_and_a_phone(page, n
     shown.root.focus()
     press_keys_for(shown, "is_trapped")
     expect(shown.root).to_contain_text(decision["belief"])
-    if decision["strip"]:
-        expect(shown.root.locator(".rl-headline")).to_have_text(decision["strip"]["blame"])
+    mistake = next(option for option in decision["options"] if option["is_trapped"])
+    if strip := decision["strips"].get(mistake["clause"]):
+        expect(shown.root.locator(".rl-headline")).to_have_text(strip["blame"])
         assert fit_problems(shown.root) == []
         shown.click(button(shown, "Show the answer"))
-    expect(shown.root.locator(".rl-caption")).to_contain_text(decision["reason"])
+    expect(shown.root.locator(".rl-caption")).to_contain_text(mistake["consequence"] + decision["reason"])
     assert fit_problems(shown.root) == []
 
     page.set_viewport_size(PHONE)
@@ -94,6 +95,16 @@ def test_a_right_decision_offers_the_strip_and_blames_nobody(page):
     shown.click(button(shown, "Refuse"))
     shown.click(button(shown, "What if I had not?"))
     expect(shown.root.locator(".rl-headline")).to_have_text("If a server votes twice, seat 14 is sold twice.")
+
+
+def test_a_mistake_that_no_trap_expects_shows_its_harm_too(page):
+    shown = Shown(page, at_trap("follower", "a conflict"))
+    shown.click(button(shown, "Cut before entry 1"))
+    shown.click(button(shown, "Delete entries 1 to 4, and accept"))
+    expect(shown.root).to_have_attribute("data-disaster", "true")
+    expect(shown.root.locator(".rl-caption")).to_contain_text("may rest on a copy that you deleted")
+    expect(shown.root).not_to_contain_text("False belief")
+    assert fit_problems(shown.root) == []
 
 
 def test_a_cautious_decision_claims_no_harm(page):

@@ -42,7 +42,7 @@ def test_the_legend_explains_the_number_on_an_entry(rule):
     for clause in rule.clauses:
         strips = strips_of(rule, clause)
         if any(row.slips for panel in strips.struck.panels for row in panel.facts.rows):
-            assert "number is its term" in strips.key
+            assert "shows its term" in strips.key
 
 
 def test_a_staged_wait_says_so():

@@ -1,5 +1,7 @@
 """A decision as JSON for `static/pictures/shift/shift.js`, with all that any answer leads to."""
 
+import re
+from collections.abc import Mapping
 from dataclasses import asdict
 from functools import cache
 from typing import Any
@@ -20,6 +22,7 @@ from raft_lab.view.strips.strip import Strips, drawings_of, encode_strip, strips
 def encode_decision(decision: Decision[Any]) -> Json:
     """Return a decision. The browser can mark the answer without asking the kernel."""
     role, trap, sight = decision.role, decision.trap, decision.sight
+    options = [_encode_option(decision, option) for option in decision.options]
     return {
         "title": f"Your shift as {role.title}",
         "arrival": role.arrival,
@@ -27,39 +30,48 @@ def encode_decision(decision: Decision[Any]) -> Json:
         "sight": asdict(sight),
         "description": in_words(sight),
         "question": role.question(decision.situation),
-        "options": [_encode_option(decision, option) for option in decision.options],
+        "options": options,
         "reason": role.reason(decision.situation),
         "belief": trap.belief,
         "lesson": trap.lesson,
-        "strip": _encode_harm(decision) if trap.clause else None,
+        "strips": {
+            option["clause"]: _encode_harm(decision, option["clause"]) for option in options if option["clause"]
+        },
     }
 
 
 def _encode_option(decision: Decision[Any], option: Option) -> Json:
+    """Return an option. A right one has the strip of the trap's mistake, for the question "What if I had not?"."""
+    is_right = decision.is_right(option)
+    mistake = next(filter(decision.is_trapped, decision.options)) if is_right else option
+    words, clause = decision.role.consequence(decision.situation, mistake)
     fields = {name: value for name, value in option._asdict().items() if name != "result"}
-    return {**fields, "is_right": decision.is_right(option), "is_trapped": decision.is_trapped(option)}
+    verdict = {"is_right": is_right, "is_trapped": decision.is_trapped(option)}
+    return {**fields, **verdict, "consequence": "" if is_right else words, "clause": clause}
 
 
-def _encode_harm(decision: Decision[Any]) -> Json:
-    """Return the strip of the trap's clause. Only if the decision was a part of that run does it blame the reader."""
-    meeting = decision.meeting
-    strip = encode_struck_run(decision.trap.clause, decision.role.culprit(decision.trap), is_you=meeting is not None)
-    _, clause = clause_named(decision.trap.clause)
-    blame = strip["headline"]
+def _encode_harm(decision: Decision[Any], name: str) -> Json:
+    """Return the strip of a clause. Only if the decision was a part of that run does it blame the reader."""
+    meeting = decision.meeting if name == decision.trap.clause else None
+    strip = encode_struck_run(name, decision.role.culprit(name), decision.sight.you, is_you=meeting is not None)
+    rule, clause = clause_named(name)
+    blame = strip["headline"] if strip["breaks_a_promise"] else f"Safe, but slow. {strip['headline']}"
     if meeting and meeting.is_only_mistake and clause.harm is UsualHarm.SOLD_TWICE:
         blame = f"Your decision sold seat {SEAT} twice."
     elif meeting:
-        blame = blame.replace(clause.condition, "If servers decide as you did")
+        blame = f"If servers decide as you did, {strips_of(rule, clause).harm}."
     return {**strip, "blame": blame, "is_own_run": meeting is not None}
 
 
 @cache
-def encode_struck_run(name: str, culprit: str = "", *, is_you: bool = False) -> Json:
-    """Return the run without a clause, with a ring around the server that goes wrong, if that is given."""
+def encode_struck_run(name: str, culprit: str = "", you: str = "", *, is_you: bool = False) -> Json:
+    """Return the run without a clause. If a `culprit` is given, it gets a ring, and swaps names with `you`."""
     strips = strips_of(*clause_named(name))
-    panels = [panel._replace(culprit=culprit) for panel in _with_indexes(strips)]
-    strip, layout = strips.struck._replace(panels=panels), Layout(panels)
-    ring = f"Blue ring: you, {culprit}." if is_you else f"Blue ring: {culprit}, which makes the mistake."
+    strip = strips.struck._replace(panels=[panel._replace(culprit=culprit) for panel in _with_indexes(strips)])
+    if culprit:
+        strip = _renamed(strip, {culprit: you, you: culprit})
+    layout = Layout(strip.panels)
+    ring = f"Blue ring: you, {you}." if is_you else f"Blue ring: {you}, which makes the mistake."
     key = [ring, *_key_of(strips)] if culprit else _key_of(strips)
     return {
         **encode_strip(strip),
@@ -68,6 +80,18 @@ def encode_struck_run(name: str, culprit: str = "", *, is_you: bool = False) -> 
         "parting": strips.parting,
         "key": " ".join(key),
     }
+
+
+def _renamed(part: Any, names: Mapping[str, str]) -> Any:
+    """Return a strip, or any part of it, in which some servers have other names."""
+    if isinstance(part, str):
+        return re.sub(r"\bS\d\b", lambda server: names.get(server[0], server[0]), part)
+    if isinstance(part, Mapping):
+        return dict(_renamed(item, names) for item in part.items())
+    if isinstance(part, tuple | list):
+        items = [_renamed(item, names) for item in part]
+        return part._make(items) if hasattr(part, "_make") else type(part)(items)
+    return part
 
 
 def _rows_of(strips: Strips) -> list[Row]:
@@ -102,8 +126,5 @@ def _key_of(strips: Strips) -> list[str]:
     if any(panel.facts.tears for panel in panels):
         sentences.append("Zigzag: a partition.")
     if _shows_logs(strips) or not _shows_servers(strips):
-        # Here, an entry has a second number: its index, above it.
-        sentences.append(
-            strips.key.replace("An entry’s number is its term.", "The number inside an entry is its term.")
-        )
+        sentences.append(strips.key)
     return sentences

@@ -2,7 +2,7 @@
 
 from raft_lab.base.words import inflected
 from raft_lab.course.problems.runs import SMALL_STEPS
-from raft_lab.course.shifts.role import Option, Trap
+from raft_lab.course.shifts.role import Consequence, Option, Trap
 from raft_lab.course.shifts.server_role import MOST_ENTRIES, Arrival, ServerRole, lacking
 from raft_lab.course.shifts.sight import Letter, Sight, Slip, log_of, peers_of, slip_of
 from raft_lab.raft import AppendEntries, Server
@@ -14,6 +14,7 @@ from raft_lab.sim.shop.server import Shop
 Append = Arrival[AppendEntries]
 Result = tuple[tuple[int, int], ...] | None
 """The index and the term of each entry afterwards, or None for a refusal."""
+MIXED_LOG = "Your log mixes two histories, and misleads elections. A customer’s seat can be sold again."
 
 
 def _log_after(append: Append, server: type[Server] = Shop) -> Result:
@@ -27,7 +28,7 @@ def _sent_terms(message: AppendEntries) -> dict[int, int]:
     return {index: entry.term for index, entry in enumerate(message.entries, start=message.prev_log_index + 1)}
 
 
-def _accepted(append: Append, kept: int) -> Result:
+def _accepted(append: Append, kept: int) -> tuple[tuple[int, int], ...]:
     """Return the log if the reader keeps this many entries, and then writes those of the message into their places."""
     terms = {index: entry.term for index, entry in append.state.log if index <= kept}
     return tuple(sorted((terms | _sent_terms(append.message)).items()))
@@ -157,10 +158,24 @@ class FollowerRole(ServerRole[AppendEntries]):
             options.append(
                 Option(_accepted(situation, kept), label, deed, place=kept, is_roundabout=kept != kept_by_raft)
             )
-        return [
-            *options,
-            Option(None, "Refuse", "You refused.", 1, caution="Safe, but the leader now goes back for nothing."),
-        ]
+        return [*options, Option(None, "Refuse", "You refused.", 1)]
+
+    def consequence(self, situation: Append, wrong: Option) -> Consequence:
+        """Return the cost of a refusal, or the harm of the first rule that the reader has broken."""
+        state, message = situation
+        if wrong.place is None:
+            return Consequence("Safe, but the leader now goes back for nothing.")
+        if message.term < state.current_term:
+            words = "The old leader can count your copy, and sell a customer’s seat again."
+            return Consequence(words, "Older terms are refused: old requests")
+        rafts_log = _log_after(situation)
+        if rafts_log is None:
+            words = "You confirm entries that you lack. A customer’s order can get lost, and its seat be sold again."
+            return Consequence(words, "" if _leaves_a_gap(situation) else "The consistency check: the same term")
+        if len(_accepted(situation, wrong.place)) < len(rafts_log):
+            words = "A customer’s ticket may rest on a copy that you deleted. That seat can be sold again."
+            return Consequence(words, "Delete only at a conflict: no other reason")
+        return Consequence(MIXED_LOG, "Delete only at a conflict: all later entries")
 
     def reason(self, situation: Append) -> str:
         """Name the first check that fails, or say what becomes of the log."""

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from raft_lab.base.words import names
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.leader import Reply, commit_index_after, confirmations_after, is_news
-from raft_lab.course.shifts.role import Option, Trap
+from raft_lab.course.shifts.role import Consequence, Option, Trap
 from raft_lab.course.shifts.server_role import CUSTOMERS, ServerRole, lacking
 from raft_lab.course.shifts.sight import Group, Letter, Sight, log_of
 from raft_lab.raft import Server
@@ -159,8 +159,19 @@ class LeaderWithTwoLists(ServerRole[AppendEntriesReply]):
         """Return the commit and the wait."""
         return [
             Option(True, "Commit", f"You committed entry {situation.message.match_index}."),
-            Option(False, "Wait", "You waited.", 1, caution="Safe, but the change and the sales have to wait."),
+            Option(False, "Wait", "You waited.", 1),
         ]
+
+    def consequence(self, situation: Reply, wrong: Option) -> Consequence:
+        """Return the cost of a wait, or what the list without a majority can do."""
+        if not wrong.result:
+            return Consequence("Safe, but the change and the sales have to wait.")
+        old, _ = _groups(situation)
+        if _is_majority(old):
+            # Only a server with the final entry needs no old majority. It gets that from the reader, after this entry.
+            return Consequence("Safe only because you began this change. A later leader would risk a customer’s seat.")
+        words = "The old list can elect a leader without this entry, and sell a customer’s seat again."
+        return Consequence(words, "Joint consensus: each list")
 
     def reason(self, situation: Reply) -> str:
         """Count the copies on each list."""

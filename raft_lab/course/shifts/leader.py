@@ -1,7 +1,7 @@
 """The second shift of lesson 02: a follower confirms entries, and the reader chooses how far to commit."""
 
 from raft_lab.course.problems.runs import SMALL_STEPS
-from raft_lab.course.shifts.role import Option, Trap
+from raft_lab.course.shifts.role import Consequence, Option, Trap
 from raft_lab.course.shifts.server_role import Arrival, ServerRole, lacking
 from raft_lab.course.shifts.sight import Confirmation, Sight, log_of
 from raft_lab.raft import Server, State
@@ -66,12 +66,23 @@ def _commits_all_or_nothing(reply: Reply) -> int:
     return state.log.last_index if commit_index_after(reply) > state.commit_index else state.commit_index
 
 
-def _could_be_erased(reply: Reply) -> bool:
-    """Return whether a server that has not confirmed what a majority has could have led a term since."""
-    state, ends = reply.state, _log_ends(reply)
-    index = ends[majority_of(ends) - 1]
-    terms_since = set(range(state.log.term(index) + 1, state.current_term))
-    return ends[-1] < index and not terms_since <= {entry.term for _, entry in state.log}
+def _on_majority(reply: Reply) -> int:
+    """Return the last entry that is committed, or that a majority has confirmed."""
+    ends = _log_ends(reply)
+    return max(ends[majority_of(ends) - 1], reply.state.commit_index)
+
+
+def _last_lasting(reply: Reply) -> int:
+    """Return the last entry that no leader can erase, whether or not Raft commits it.
+
+    An entry on a majority can be erased only by a server that has not confirmed it, and that has led a term since.
+    """
+    state = reply.state
+    own_terms = {entry.term for _, entry in state.log}
+    for index in range(_on_majority(reply), state.commit_index, -1):
+        if index <= _log_ends(reply)[-1] or own_terms >= set(range(state.log.term(index) + 1, state.current_term)):
+            return index
+    return state.commit_index
 
 
 _TRAPS = (
@@ -105,7 +116,7 @@ _TRAPS = (
         belief="A majority commits an entry of any term.",
         believer=lacking("The commit rule: its own term", commit_index_after),
         lesson="Count copies only for entries of your own term. An older entry on a majority can still be erased.",
-        fits=_could_be_erased,
+        fits=lambda reply: _last_lasting(reply) < _on_majority(reply),
         clause="The commit rule: its own term",
     ),
     Trap(
@@ -154,18 +165,32 @@ class LeaderRole(ServerRole[AppendEntriesReply]):
 
     def options(self, situation: Reply) -> list[Option]:
         """Return an option for each place of the handle."""
-        state, allowed = situation.state, commit_index_after(situation)
-        options = []
+        state, options = situation.state, []
         for index in range(state.commit_index, state.log.last_index + 1):
             what = entries(state.commit_index + 1, index) if index > state.commit_index else "nothing new"
-            caution = _caution(state, index, allowed) if index < allowed else ""
-            options.append(Option(index, f"Commit {what}", f"You committed {what}.", place=index, caution=caution))
+            options.append(Option(index, f"Commit {what}", f"You committed {what}.", place=index))
         return options
+
+    def consequence(self, situation: Reply, wrong: Option) -> Consequence:
+        """Name a customer who waits needlessly, or whose order can be erased."""
+        assert wrong.place is not None
+        state, chosen = situation.state, wrong.place
+        allowed, lasting = commit_index_after(situation), _last_lasting(situation)
+        if chosen < allowed:
+            return Consequence(_delay(state, chosen, allowed))
+        if chosen <= lasting:
+            return Consequence("Safe only because no rival can erase it here. Elsewhere, that loses a sale.")
+        clause = "The commit rule: a majority" if chosen > _on_majority(situation) else "The commit rule: its own term"
+        at_risk = (customer_of(entry) for index, entry in state.log if lasting < index <= chosen)
+        if customer := next(filter(None, at_risk), ""):
+            return Consequence(f"Another leader can erase {customer}’s order, and sell that seat again.", clause)
+        words = f"A customer’s order can replace entry {chosen}. You would skip it, and sell that seat again."
+        return Consequence(words, clause)
 
     def reason(self, situation: Reply) -> str:
         """Count the copies of the deciding entries."""
         state, ends = situation.state, _log_ends(situation)
-        on_majority = max(ends[majority_of(ends) - 1], state.commit_index)
+        on_majority = _on_majority(situation)
 
         def count(index: int) -> str:
             return f"Entry {index} is confirmed on {sum(end >= index for end in ends)} of {len(ends)} servers"
@@ -183,7 +208,7 @@ class LeaderRole(ServerRole[AppendEntriesReply]):
         return " ".join(sentences)
 
 
-def _caution(state: State, chosen: int, allowed: int) -> str:
+def _delay(state: State, chosen: int, allowed: int) -> str:
     """Name a customer who waits needlessly. An order of an older term may have got its ticket from another leader."""
     left_out = [entry for index, entry in state.log if chosen < index <= allowed and entry.term == state.current_term]
     customer = next(filter(None, map(customer_of, left_out)), "")

@@ -6,7 +6,7 @@ from functools import partial
 from typing import NamedTuple
 
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.shifts.role import Option, Role, Trap
+from raft_lab.course.shifts.role import Consequence, Option, Role, Trap
 from raft_lab.course.shifts.sight import Letter, Note, Sight
 from raft_lab.kube import scenarios
 from raft_lab.kube.election.elector import SECOND, LeaderElector
@@ -56,9 +56,9 @@ _TRAPS: tuple[Trap[Reads], ...] = (
         name="a leader whose clock is behind",
         belief=_TWO_CLOCKS,
         believer=_compares_two_clocks,
-        lesson="renewTime comes from another clock. Measure only how long you yourself have seen no change.",
+        lesson="renewTime comes from another clock, so use your own stopwatch. "
+        "The formula in Kubernetes’ documentation is for its coordinated election.",
         fits=lambda reads: not reads[-1].takes,
-        clause="Taking over: its own clock",
     ),
     Trap(
         id="clock-ahead",
@@ -92,7 +92,6 @@ _TRAPS: tuple[Trap[Reads], ...] = (
         belief="I must wait until the holder’s name is gone.",
         believer=lambda reads: not reads[-1].holder,
         lesson="A crashed pod cannot erase its name. If you have seen no change for the whole duration, take over.",
-        clause="Taking over: after a silence",
     ),
     Trap(
         id="no-holder",
@@ -110,7 +109,10 @@ class PodOnStandby(Role[Reads]):
     name = "pod"
     title = "a pod on standby"
     lesson = 7
-    arrival = ("You have read the Lease again.", "Nobody knows whether the clocks agree.")
+    arrival = (
+        "You have read the Lease again.",
+        "Nobody knows whether the clocks agree. Decide as client-go does: Kubernetes’ documentation has another rule.",
+    )
     traps = _TRAPS
 
     def situations(self, dice: Dice) -> Iterator[Reads]:
@@ -179,10 +181,15 @@ class PodOnStandby(Role[Reads]):
 
     def options(self, _situation: Reads) -> list[Option]:
         """Return the takeover and the wait."""
-        return [
-            Option(True, "Take it", "You took the Lease."),
-            Option(False, "Wait", "You waited.", 1, caution="Safe, but nobody prints tickets."),
-        ]
+        return [Option(True, "Take it", "You took the Lease."), Option(False, "Wait", "You waited.", 1)]
+
+    def consequence(self, situation: Reads, wrong: Option) -> Consequence:
+        """Return the harm of a takeover, or the cost of a wait."""
+        if wrong.result:
+            words = f"{_LEADER} may still be at work. Then you both sell one seat, to two customers."
+            return Consequence(words, "Taking over: its own clock" if _compares_two_clocks(situation) else "")
+        clause = "Taking over: after a silence" if situation[-1].holder else ""
+        return Consequence("Safe, but nobody prints tickets.", clause)
 
     def reason(self, situation: Reads) -> str:
         """Read the pod's stopwatch."""

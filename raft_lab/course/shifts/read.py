@@ -1,16 +1,18 @@
 """The shift of lesson 05: Mia asks the reader about a seat, and the reader answers from its table, or waits."""
 
+from dataclasses import replace
+
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.problems.runs import SMALL_STEPS
-from raft_lab.course.shifts.role import Option, Trap
+from raft_lab.course.shifts.role import Consequence, Option, Trap
 from raft_lab.course.shifts.server_role import CUSTOMERS, Arrival, ServerRole, lacking
-from raft_lab.course.shifts.sight import Letter, Sight, log_of, peers_of
+from raft_lab.course.shifts.sight import Letter, Sight, Slip, log_of, peers_of
 from raft_lab.raft import Server, State
 from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.raft.state import Leader, ReadDone, ReadRequest
 from raft_lab.sim import Cluster
 from raft_lab.sim.clauses.clause import open_shop
-from raft_lab.sim.clauses.script import SEAT, ClauseScript, owner_in
+from raft_lab.sim.clauses.script import OTHER_SEATS, SEAT, ClauseScript, owner_in
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.switches.switching import with_rules
 
@@ -30,6 +32,19 @@ def _is_fresh(state: State, reply: AppendEntriesReply) -> bool:
     """Return whether a reply answers a heartbeat that was sent after the read arrived."""
     assert isinstance(state.role, Leader)
     return reply.round >= state.role.reads[0].round
+
+
+def _seat_of(slip: Slip) -> int | None:
+    return OTHER_SEATS.get(slip.customer, SEAT) if slip.customer else None
+
+
+def _may_have_been_sold(news: News) -> bool:
+    """Return whether an earlier leader may have committed an order for Mia's seat."""
+    return any(_seat_of(slip) == SEAT and slip.term < news.state.current_term for slip in log_of(news.state))
+
+
+def _with_its_seat(slip: Slip) -> Slip:
+    return replace(slip, customer="", words=f"{slip.customer}: seat {_seat_of(slip)}") if slip.customer else slip
 
 
 _TRAPS: tuple[Trap[News], ...] = (
@@ -57,6 +72,7 @@ _TRAPS: tuple[Trap[News], ...] = (
         belief="If a majority confirms that I lead, my table is up to date.",
         believer=lacking("ReadIndex: an entry of its own term", _answers),
         lesson="A new leader does not know which entries are committed. First commit an entry of your own term.",
+        fits=_may_have_been_sold,
         clause="ReadIndex: an entry of its own term",
     ),
     Trap(
@@ -111,9 +127,9 @@ class LeaderWithRead(ServerRole[AppendEntriesReply | ReadRequest]):
         return script.cluster
 
     def is_plain(self, arrival: News) -> bool:
-        """Keep only the read itself, and its first reply. The table must say "free", since "sold" is never stale."""
+        """Keep only the read itself, and its first reply. The table must stay at "free": "sold" is never stale."""
         state, message = arrival
-        if not isinstance(state.role, Leader) or owner_in(state):
+        if not isinstance(state.role, Leader) or owner_in(arrival.handled_by(Shop).state):
             return False
         if isinstance(message, ReadRequest):
             return not state.role.reads
@@ -135,7 +151,8 @@ class LeaderWithRead(ServerRole[AppendEntriesReply | ReadRequest]):
             words = f"“This answers the heartbeat that you sent {when} Mia asked. {has}.”"
             letter = Letter(f"{message.src} replies", message.term, words)
         facts = ("leader of three", f"committed: {state.commit_index}", f"seat {SEAT}: free")
-        return Sight(state.id, state.current_term, facts, log_of(state), letter, unseen=peers_of(state))
+        log = tuple(map(_with_its_seat, log_of(state)))
+        return Sight(state.id, state.current_term, facts, log, letter, unseen=peers_of(state))
 
     def question(self, _situation: News) -> str:
         """Ask about Mia."""
@@ -145,8 +162,19 @@ class LeaderWithRead(ServerRole[AppendEntriesReply | ReadRequest]):
         """Return the answer and the wait."""
         return [
             Option(True, "Answer from your table", "You answered Mia."),
-            Option(False, "Wait", "You let Mia wait.", 1, caution="Safe, but Mia waits."),
+            Option(False, "Wait", "You let Mia wait.", 1),
         ]
+
+    def consequence(self, situation: News, wrong: Option) -> Consequence:
+        """Return the cost of a wait, or the stale read."""
+        state, message = situation
+        if not wrong.result:
+            return Consequence("Safe, but Mia waits.")
+        words = f"Another leader may have sold seat {SEAT}. Then Mia hears that a sold seat is free."
+        if isinstance(message, ReadRequest):
+            return Consequence(words, "ReadIndex: a round of heartbeats")
+        clause = "an entry of its own term" if _is_fresh(state, message) else "a new round"
+        return Consequence(words, f"ReadIndex: {clause}")
 
     def reason(self, situation: News) -> str:
         """Name the check that fails, or say why both pass."""

@@ -20,7 +20,6 @@ class Option(NamedTuple):
         deed: the same as a sentence, such as "You voted for S1."
         button: the number of that button, from 0.
         place: how many entries are to the left of the role's `tool`, or None if the option does not depend on it.
-        caution: what is known to follow if it is wrong, such as "Safe, but Ben waits.", or "".
         is_roundabout: whether Raft would reach this result in another way, so that it is not shown as Raft's decision.
     """
 
@@ -29,8 +28,19 @@ class Option(NamedTuple):
     deed: str
     button: int = 0
     place: int | None = None
-    caution: str = ""
     is_roundabout: bool = False
+
+
+class Consequence(NamedTuple):
+    """What follows from a wrong decision.
+
+    Attributes:
+        words: who can be harmed, and how. If nobody can be cheated, they begin with "Safe".
+        clause: the name of the broken clause, if its strip shows such a consequence; otherwise "".
+    """
+
+    words: str
+    clause: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -44,7 +54,7 @@ class Trap(Generic[Situation]):
         believer: returns what someone with this belief decides, as the `result` of an option.
         lesson: what is true instead, in one or two sentences.
         fits: returns whether a situation is of this kind, given that the believer decides wrongly in it.
-        clause: the name of the clause whose strip shows this mistake in this role, or "".
+        clause: the name of the clause in whose run the reader first meets this trap, if that is possible, or "".
         overlaps: the ids of traps whose believers may decide the same, because no situation tells them from this one.
     """
 
@@ -98,6 +108,10 @@ class Role(ABC, Generic[Situation]):
         """Return all that the reader can decide. The tool begins at the `place` of the first option."""
 
     @abstractmethod
+    def consequence(self, situation: Situation, wrong: Option, /) -> Consequence:
+        """Return what follows from a wrong option, as far as the reader can know."""
+
+    @abstractmethod
     def reason(self, situation: Situation, /) -> str:
         """Say why the engine decides as it does."""
 
@@ -105,8 +119,8 @@ class Role(ABC, Generic[Situation]):
         """Return where the run of a trap's clause goes wrong, if that is a decision of this role."""
         return None
 
-    def culprit(self, trap: Trap[Situation]) -> str:
-        """Return the server that first goes wrong in the run of a trap's clause, or "" if none can be named."""
+    def culprit(self, clause: str) -> str:
+        """Return the server that first goes wrong in the run of a clause, or "" if none can be named."""
         return ""
 
     def tests(self, trap: Trap[Situation], situation: Situation) -> bool:

@@ -103,9 +103,9 @@ class ServerRole(Role[Arrival[_M]]):
             return Meeting(mistakes[0], is_only_mistake=len(mistakes) == 1)
         return None
 
-    def culprit(self, trap: Trap[Arrival[_M]]) -> str:
-        """Return the server that first goes wrong in the run of a trap's clause, if a message leads it there."""
-        return next((mistake.state.id for mistake in _mistakes_without(trap.clause)), "")
+    def culprit(self, clause: str) -> str:
+        """Return the server that first goes wrong in the run of a clause, if a message leads it there."""
+        return next((mistake.state.id for mistake in _mistakes_without(clause)), "")
 
 
 def _arrival_in(step: Step) -> Arrival[Any] | None:

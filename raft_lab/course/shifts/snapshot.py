@@ -3,7 +3,8 @@
 from typing import NamedTuple
 
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.shifts.role import Option, Trap
+from raft_lab.course.shifts.follower import MIXED_LOG
+from raft_lab.course.shifts.role import Consequence, Option, Trap
 from raft_lab.course.shifts.server_role import CUSTOMERS, MOST_ENTRIES, Arrival, ServerRole, lacking
 from raft_lab.course.shifts.sight import Letter, Sight, log_of, peers_of, snapshot_slip
 from raft_lab.raft import Server
@@ -131,11 +132,15 @@ class FollowerWithSnapshot(ServerRole[InstallSnapshot]):
         return f"What do you do with {situation.message.src}’s snapshot?"
 
     def options(self, situation: Install) -> list[Option]:
-        """Return the three cases of the rule."""
+        """Return the three cases of the rule.
+
+        A follower that has the snapshot's last entry may also change nothing, as in Figure 13. Its own entries then
+        lead to the same table.
+        """
         kept, dropped = (_loaded(situation, keeps_later_entries=keeps) for keeps in (True, False))
-        caution = "Safe, but the snapshot has news for you." if _matches(situation) else "You stay behind the leader."
+        ignored = kept if _matches(situation) else _unchanged(situation)
         return [
-            Option(_unchanged(situation), "Change nothing", "You changed nothing.", caution=caution),
+            Option(ignored, "Change nothing", "You changed nothing.", is_roundabout=_matches(situation)),
             Option(
                 kept,
                 "Load it, and keep later entries",
@@ -146,6 +151,19 @@ class FollowerWithSnapshot(ServerRole[InstallSnapshot]):
             Option(dropped, "Load it, and drop the log", "You loaded it, and dropped your log.", 2),
         ]
 
+    def consequence(self, situation: Install, wrong: Option) -> Consequence:
+        """Return what the reader loses, or wrongly keeps."""
+        if wrong.result == _unchanged(situation):
+            return Consequence("Safe, but you stay behind, and cannot help the leader to sell.")
+        keeps_entries = wrong.result != _loaded(situation, keeps_later_entries=False)
+        if _is_news(situation) and keeps_entries:
+            return Consequence(MIXED_LOG)
+        if keeps_entries:
+            return Consequence("Safe only because you can apply your entries again. Your table goes back for nothing.")
+        words = "A customer’s ticket may rest on a copy that you have lost. That seat can be sold again."
+        clause = "keeping later entries" if _is_news(situation) else "old snapshots"
+        return Consequence(words, f"Install a snapshot: {clause}")
+
     def reason(self, situation: Install) -> str:
         """Say which of the three cases this is."""
         state, snapshot = situation.state, situation.message.snapshot
@@ -153,10 +171,10 @@ class FollowerWithSnapshot(ServerRole[InstallSnapshot]):
         if not _is_news(situation):
             return f"It ends at entry {end}, but your table already has entry {state.commit_index}. It brings no news."
         if _is_beyond_the_log(situation):
-            return f"It ends at entry {end}, beyond your log. So it replaces all that you have."
+            return f"It ends at entry {end}, beyond your log. So you load it, and have no later entries to keep."
         if _matches(situation):
-            news = f"You have committed only up to entry {state.commit_index}, so it has news."
-            return f"{news} You have its last entry, with term {term}, so your later entries stay."
+            kept = f"You have its last entry, with term {term}, so your later entries stay."
+            return f"{kept} Our servers load it. Figure 13 does not, because your own entries lead to the same table."
         terms = f"It ends with entry {end} of term {term}, but yours is from term {state.log.term(end)}."
         return f"{terms} So your later entries belong to another history."
 

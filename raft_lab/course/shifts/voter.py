@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.shifts.role import Option, Trap
+from raft_lab.course.shifts.role import Consequence, Option, Trap
 from raft_lab.course.shifts.server_role import MOST_ENTRIES, Arrival, ServerRole, lacking
 from raft_lab.course.shifts.sight import Letter, Sight, log_of, peers_of
 from raft_lab.raft import Server
@@ -150,8 +150,23 @@ class Voter(ServerRole[RequestVote]):
         candidate = situation.message.src
         return [
             Option(True, "Vote", f"You voted for {candidate}."),
-            Option(False, "Refuse", f"You refused {candidate}.", 1, caution="Safe, but the shop needs a leader."),
+            Option(False, "Refuse", f"You refused {candidate}.", 1),
         ]
+
+    def consequence(self, situation: Request, wrong: Option) -> Consequence:
+        """Return the harm of a vote, or the cost of a refusal."""
+        state, request = situation
+        if not wrong.result:
+            clause = next((trap.clause for trap in self.traps if self.tests(trap, situation)), "")
+            return Consequence("Safe, but customers wait until the shop has a leader.", clause)
+        two_leaders = f"Term {request.term} can get two leaders, which sell one seat to two customers."
+        if request.term < state.current_term:
+            return Consequence(two_leaders, "Older terms are refused: old requests")
+        if request.term == state.current_term and state.voted_for:
+            return Consequence(two_leaders, "One vote per term: one candidate")
+        clause = "the higher term" if request.last_log_term < state.log.last_term else "the longer log"
+        lost_sale = f"{request.src} can win without a customer’s order, and sell that seat again."
+        return Consequence(lost_sale, f"The election restriction: {clause}")
 
     def reason(self, situation: Request) -> str:
         """Name the first check that fails, or say why all pass."""

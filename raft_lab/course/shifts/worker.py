@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.shifts.role import Option, Role, Trap
+from raft_lab.course.shifts.role import Consequence, Option, Role, Trap
 from raft_lab.course.shifts.server_role import CUSTOMERS
 from raft_lab.course.shifts.sight import Letter, Note, Sight
 from raft_lab.kv import KV, KVServer, Put, Range, Txn, create_revision
@@ -90,7 +90,10 @@ class Worker(Role[Sale]):
     name = "worker"
     title = "a worker"
     lesson = 6
-    arrival = ("Your customer waits.", "Other workers sell the same seats. No two customers have the same name.")
+    arrival = (
+        "Your customer waits.",
+        "Other workers sell the same seats. No two customers have the same name, and nobody returns a ticket.",
+    )
     traps = _TRAPS
 
     def situations(self, dice: Dice) -> Iterator[Sale]:
@@ -143,15 +146,23 @@ class Worker(Role[Sale]):
 
     def options(self, situation: Sale) -> list[Option]:
         """Return the ticket, the refusal and the repeat."""
-        customer, seat = situation.customer, situation.seat
-        is_known = situation.succeeded is not None
-        wrong_ticket = f"Seat {seat} is sold twice." if is_known else f"Seat {seat} may be sold twice."
-        lost_seat = f"The seat {'is' if is_known else 'may be'} {customer}’s, but nobody gets its ticket."
+        customer = situation.customer
         return [
-            Option(PRINT, "Print the ticket", f"You printed {customer}’s ticket.", caution=wrong_ticket),
-            Option(SOLD_OUT, "Say “sold out”", f"You told {customer} “sold out”.", 1, caution=lost_seat),
-            Option(AGAIN, "Send it again", "You sent it again.", 2, caution=f"Safe, but {customer} waits."),
+            Option(PRINT, "Print the ticket", f"You printed {customer}’s ticket."),
+            Option(SOLD_OUT, "Say “sold out”", f"You told {customer} “sold out”.", 1),
+            Option(AGAIN, "Send it again", "You sent it again.", 2),
         ]
+
+    def consequence(self, situation: Sale, wrong: Option) -> Consequence:
+        """Return what becomes of the seat."""
+        customer, seat, is_known = situation.customer, situation.seat, situation.succeeded is not None
+        if wrong.result == AGAIN:
+            return Consequence(f"Safe, but {customer} waits.")
+        if wrong.result == SOLD_OUT:
+            return Consequence(f"The seat {'is' if is_known else 'may be'} {customer}’s, but nobody gets its ticket.")
+        if is_known:
+            return Consequence(f"{customer} gets a ticket for seat {seat}, which is sold to {situation.name_read}.")
+        return Consequence(f"{customer} gets a ticket for seat {seat}, which may be sold to another customer.")
 
     def reason(self, situation: Sale) -> str:
         """Say what the answer proves."""

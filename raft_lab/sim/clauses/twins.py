@@ -59,17 +59,22 @@ def outcome_in_words(clause: Clause, twins: Twins) -> str:
 
 def harm_in_words(clause: Clause, twins: Twins) -> str:
     """Say in one sentence who is harmed without a clause. A cost is measured in the two runs."""
+    return f"{clause.condition}, {harm_alone(clause, twins)}."
+
+
+def harm_alone(clause: Clause, twins: Twins) -> str:
+    """Return the end of that sentence, such as "the shop stays closed"."""
     match clause.harm:
         case OwnHarm(struck=harm):
-            return f"{clause.condition}, {harm.format(twins.struck.measured)}."
+            return harm.format(twins.struck.measured)
         case UsualHarm.SOLD_TWICE:
-            return f"{clause.condition}, seat {SEAT} is sold twice."
+            return f"seat {SEAT} is sold twice"
         case UsualHarm.CLOSED:
-            return f"{clause.condition}, the shop stays closed."
+            return "the shop stays closed"
         case UsualHarm.NO_ANSWER:
-            return f"{clause.condition}, Ben never gets an answer."
+            return "Ben never gets an answer"
         case UsualHarm.OLD_ANSWER:
-            return f"{clause.condition}, Cleo hears that a sold seat is free."
+            return "Cleo hears that a sold seat is free"
         case UsualHarm.LONG_WAIT:
             without_it, with_it = twins.struck.waited_ms("Ben"), twins.whole.waited_ms("Ben")
-            return f"{clause.condition}, Ben waits {without_it} ms instead of {with_it}."
+            return f"Ben waits {without_it} ms instead of {with_it}"

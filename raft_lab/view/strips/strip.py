@@ -7,7 +7,7 @@ from raft_lab.base.words import names
 from raft_lab.sim.clauses.catalogue import CourseRule
 from raft_lab.sim.clauses.clause import Clause, OwnHarm
 from raft_lab.sim.clauses.script import JOINT, OTHER_SEATS, ClauseScript, Moment
-from raft_lab.sim.clauses.twins import harm_in_words, outcome_in_words, play_both
+from raft_lab.sim.clauses.twins import harm_alone, harm_in_words, outcome_in_words, play_both
 from raft_lab.view.payload import Json
 from raft_lab.view.strips.facts import facts_at, tallies
 from raft_lab.view.strips.panel import Layout, Panel, description_of, drawing_of, svg_of
@@ -46,6 +46,7 @@ class Strips(NamedTuple):
         key: what the names and the signs in the panels mean.
         voters: the servers with which both runs begin.
         first_index: the index of the first entry that their panels draw.
+        harm: what happens without the clause, as the end of a sentence.
     """
 
     whole: Strip
@@ -55,6 +56,7 @@ class Strips(NamedTuple):
     key: str
     voters: frozenset[str]
     first_index: int
+    harm: str
 
 
 @functools.cache
@@ -74,6 +76,7 @@ def strips_of(rule: CourseRule, clause: Clause) -> Strips:
         _key(twins.whole, [*whole, *struck]),
         twins.whole.cluster.history[0].world.servers["S1"].configuration.voters,
         twins.struck.earlier_entries + 1,
+        harm_alone(clause, twins),
     )
 
 
@@ -106,7 +109,7 @@ def _key(script: ClauseScript, panels: list[Panel]) -> str:
             sentences.append(
                 "The first no-op is hidden." if script.earlier_entries == 1 else "Earlier entries are hidden."
             )
-        sentences.append("An entry’s number is its term. Dashed: not known to be committed.")
+        sentences.append("Each entry shows its term. Dashed: not known to be committed.")
     if script.shows_indexes:
         sentences.append("The top line has the indexes.")
     if others := [name for name in OTHER_SEATS if any(slip.words == name for row in rows for slip in row.slips)]:

@@ -15,13 +15,13 @@ import { sightPart } from "./sight.js";
 
 /**
  * From `course/shifts/encoding.py` and `widget.py`.
- * @typedef {{label: string, deed: string, button: number, place: number | null, caution: string, is_right: boolean,
- *   is_trapped: boolean, is_roundabout: boolean}} Option
+ * @typedef {{label: string, deed: string, button: number, place: number | null, consequence: string,
+ *   clause: string, is_right: boolean, is_trapped: boolean, is_roundabout: boolean}} Option
  * @typedef {import("../strip/panels.js").Strip & {drawings: string[], panel_width: number, parting: number,
  *   key: string, blame: string, is_own_run: boolean}} Harm
  * @typedef {{number: number, owed: number, title: string, arrival: string[], tool: import("./sight.js").Tool["kind"],
  *   sight: import("./sight.js").Sight, description: string, question: string, options: Option[], reason: string,
- *   belief: string, lesson: string, strip: Harm | null}} Decision
+ *   belief: string, lesson: string, strips: Record<string, Harm | undefined>}} Decision
  * @typedef {{title: string, passed: number, lessons: {trap: string, lesson: string}[], farewell: string,
  *   decision: Decision | null}} ShiftData
  */
@@ -98,6 +98,11 @@ class Shift {
     return this.#decision?.options.filter(({ place }) => place === null || place === this.#place) ?? [];
   }
 
+  /** The run that breaks the same clause as the reader's mistake, or as the mistake that the reader has avoided. */
+  get #strip() {
+    return this.#chosen && this.#decision?.strips[this.#chosen.clause];
+  }
+
   get #places() {
     return this.#decision?.options.flatMap(({ place }) => place ?? []) ?? [];
   }
@@ -108,7 +113,7 @@ class Shift {
   #decide(option) {
     if (this.#chosen || !this.#decision) return;
     this.#chosen = option;
-    this.#showsStrip = option.is_trapped && this.#decision.strip !== null;
+    this.#showsStrip = !option.is_right && this.#strip !== undefined;
     this.#place = rightOption(this.#decision).place ?? this.#decision.options[0].place ?? 0;
     this.link.request(this.#report());
     this.#paintAndFocus();
@@ -195,7 +200,7 @@ class Shift {
 
   #paint() {
     const { frame } = this;
-    const strip = this.#showsStrip ? this.#decision?.strip : undefined;
+    const strip = this.#showsStrip ? this.#strip : undefined;
     setData(frame.root, { view: strip ? "strip" : "floor" });
     frame.showDisaster(Boolean(strip?.breaks_a_promise));
     fill(frame.head)`${taskPart((this.#decision ?? this.#data).title, this.#task(), dotsPart(this.#data))}`;
@@ -219,10 +224,10 @@ class Shift {
     if (!this.#chosen) return `You are ${decision.sight.you}. You know only your own state, and what arrives.`;
     const { deed, is_right } = this.#chosen;
     if (!this.#showsStrip) return deed;
-    if (decision.strip?.is_own_run) return is_right ? "This is the run with the wrong decision." : `${deed} ${AGAIN}`;
+    if (this.#strip?.is_own_run) return is_right ? "This is the run with the wrong decision." : `${deed} ${AGAIN}`;
     return is_right
       ? "This other run shows what the wrong decision can do."
-      : `${deed} This other run shows what that mistake can do.`;
+      : `${deed} In this other run, you break the same rule.`;
   }
 
   /** @param {Decision} decision */
@@ -260,8 +265,9 @@ class Shift {
     const { frame } = this;
     fill(frame.picture)`${panelsPart(strip.panels, strip.drawings, strip)}<p class="strip-key">${strip.key}</p>`;
     fill(frame.aside)``;
-    const headline = this.#chosen?.is_trapped ? strip.blame : strip.headline;
-    frame.caption.show({ headline, reason: `False belief: “${belief}” ${lesson}` });
+    const { is_right, is_trapped, consequence } = /** @type {Option} */ (this.#chosen);
+    const reason = is_right || is_trapped ? `False belief: “${belief}” ${lesson}` : consequence;
+    frame.caption.show({ headline: is_right ? strip.headline : strip.blame, reason });
   }
 
   #paintEnd() {
@@ -282,7 +288,7 @@ class Shift {
     if (!chosen) label = "Another shift";
     if (this.#isWaiting && !this.link?.whyGone) label = "One moment…";
     const main = buttonPart(label, () => this.#goOn(), { isPrimary: true, isOff: this.#isWaiting });
-    if (!this.#decision?.strip || !(chosen?.is_right || chosen?.is_trapped)) return main;
+    if (!chosen || !this.#strip) return main;
     const [toStrip, back] = chosen.is_right ? ["What if I had not?", "Back"] : ["See the harm", "Show the answer"];
     return markup`${main}${buttonPart(this.#showsStrip ? back : toStrip, () => this.#toggleStrip())}`;
   }
@@ -297,8 +303,8 @@ function rightOption({ options }) {
  * @param {Decision} decision
  * @param {Option} chosen
  */
-function verdictInWords({ owed }, { is_right, caution }) {
-  return is_right ? PRAISES[owed] : caution || "Not quite.";
+function verdictInWords({ owed }, { is_right, consequence }) {
+  return is_right ? PRAISES[owed] : consequence;
 }
 
 /**

@@ -1,0 +1,133 @@
+"""In a shift, the picture agrees with the verdict, and each wrong option says what follows from it."""
+
+import re
+
+import pytest
+
+from course.shift_students import STUDENTS
+from raft_lab.course.problems.dice import Dice
+from raft_lab.course.shifts.dealing import Dealer, Decision, random_decision
+from raft_lab.course.shifts.encoding import encode_decision, encode_struck_run
+from raft_lab.course.shifts.roles import ROLES, role_named
+from raft_lab.sim.clauses.script import owner_in
+from raft_lab.sim.shop.server import Shop
+
+pytestmark = pytest.mark.slow
+
+HARMED = re.compile(r"customer|Ben|Cleo|Dan|Eva|Mia")
+
+
+def dealt(name, trap_id, seed=1):
+    role = role_named(name)
+    return random_decision(role, next(trap for trap in role.traps if trap.id == trap_id), Dice(seed))
+
+
+def options_of(decision):
+    return {option["label"]: option for option in encode_decision(decision)["options"]}
+
+
+def check_the_consequences(decision):
+    encoded = encode_decision(decision)
+    for option in (option for option in encoded["options"] if not option["is_right"]):
+        is_safe = option["consequence"].startswith("Safe")
+        assert is_safe or HARMED.search(option["consequence"])
+        if option["clause"]:
+            strip = encoded["strips"][option["clause"]]
+            assert strip["breaks_a_promise"] != is_safe
+            assert strip["blame"].startswith("Safe") == is_safe
+            assert set(re.findall(r"Blue ring: (?:you, )?(S\d)", strip["key"])) <= {decision.sight.you}
+
+
+def check_the_picture(decision):
+    """What the picture shows must lead to the right decision, and must still be true after it."""
+    sight, situation = decision.sight, decision.situation
+    assert STUDENTS[decision.role.name](sight) == decision.role.decide(situation)
+    if decision.role.name == "read":
+        assert "seat 14: free" in sight.facts
+        assert not owner_in(situation.handled_by(Shop).state)
+        assert not any(slip.words.endswith("seat 14") and not slip.is_pending for slip in sight.log)
+        assert all(slip.words == "no-op" or ": seat " in slip.words for slip in sight.log)
+
+
+@pytest.mark.sample(2, per="name")
+@pytest.mark.parametrize("seed", range(200))
+@pytest.mark.parametrize("name", ROLES)
+def test_each_deal_has_a_true_picture_and_names_the_harm_of_each_unsafe_option(name, seed):
+    role = role_named(name)
+    for decision in (Dealer([role], seed).deal(), dealt(name, role.traps[seed % len(role.traps)].id, seed)):
+        check_the_picture(decision)
+        check_the_consequences(decision)
+
+
+@pytest.mark.parametrize("name", ROLES)
+def test_the_first_meeting_of_a_trap_shows_its_own_run(name):
+    role = role_named(name)
+    for trap in role.traps:
+        if meeting := role.first_meeting(trap):
+            decision = Decision(role, trap, meeting.situation, meeting)
+            check_the_picture(decision)
+            check_the_consequences(decision)
+            assert {one["clause"] for one in options_of(decision).values() if one["is_trapped"]} == {trap.clause}
+
+
+@pytest.mark.parametrize(
+    ("name", "trap_id", "is_safe", "clause"),
+    [
+        ("voter", "old-term", False, "Older terms are refused: old requests"),
+        ("voter", "shorter-log", False, "The election restriction: the longer log"),
+        ("voter", "shorter-newer-log", True, ""),
+        ("voter", "equal-logs", True, "The election restriction: equal logs"),
+        ("follower", "gap", False, ""),
+        ("follower", "new-leader", True, ""),
+        ("follower", "matching-older-entries", False, "Delete only at a conflict: no other reason"),
+        ("follower", "conflict", False, "Delete only at a conflict: all later entries"),
+        ("leader", "unconfirmed-entries", False, "The commit rule: a majority"),
+        ("leader", "older-entry", False, "The commit rule: its own term"),
+        ("leader", "own-copy", True, ""),
+        ("snapshot", "snapshot-beyond-log", True, ""),
+        ("snapshot", "conflicting-last-entry", False, ""),
+        ("joint", "only-new-list", False, "Joint consensus: each list"),
+        ("joint", "only-old-list", True, ""),
+        ("read", "no-own-commit", False, "ReadIndex: an entry of its own term"),
+        ("worker", "other-buyer", False, ""),
+        ("pod", "short-silence", False, ""),
+        ("pod", "clock-behind", False, "Taking over: its own clock"),
+        ("pod", "clock-ahead", True, "Taking over: after a silence"),
+    ],
+)
+def test_a_mistake_is_called_safe_only_if_it_cheats_nobody(name, trap_id, is_safe, clause):
+    mistake = next(option for option in options_of(dealt(name, trap_id)).values() if option["is_trapped"])
+    assert (mistake["consequence"].startswith("Safe"), mistake["clause"]) == (is_safe, clause)
+
+
+def test_committing_even_more_in_figure_8_shows_harm_too():
+    role = role_named("leader")
+    trap = next(trap for trap in role.traps if trap.id == "older-entry")
+    options = options_of(Decision(role, trap, role.first_meeting(trap).situation))
+    assert options["Commit entries 2 and 3"]["clause"] == "The commit rule: a majority"
+    assert "erase Ben’s order" in options["Commit entries 2 and 3"]["consequence"]
+
+
+def test_a_reply_that_sells_mias_seat_is_never_dealt():
+    role = role_named("read")
+    situations = [situation for seed in range(60) for situation in role.situations(Dice(seed))]
+    assert not any(owner_in(situation.handled_by(Shop).state) for situation in situations)
+
+
+def test_a_follower_with_the_snapshots_last_entry_may_follow_figure_13():
+    options = options_of(dealt("snapshot", "matching-last-entry"))
+    assert [label for label, option in options.items() if not option["is_right"]] == ["Load it, and drop the log"]
+
+
+def test_a_snapshot_beyond_the_log_says_why_both_ways_of_loading_it_are_right():
+    decision = dealt("snapshot", "snapshot-beyond-log")
+    assert [label for label, option in options_of(decision).items() if not option["is_right"]] == ["Change nothing"]
+    assert "no later entries to keep" in encode_decision(decision)["reason"]
+
+
+def test_the_reader_keeps_their_name_in_a_strip():
+    clause = "The election restriction: equal logs"
+    [strip] = encode_decision(dealt("voter", "equal-logs"))["strips"].values()
+    assert strip["panels"][1]["headline"] == "S2 refuses S3."
+    assert "from S2 has reached S3" in strip["panels"][1]["description"]
+    assert encode_struck_run(clause)["panels"][1]["headline"] == "S3 refuses S2."
