@@ -12,13 +12,13 @@ const NOT_FETCHED = "The notebook could not be loaded. Check your connection, an
 const RELEASE_AFTER_MS = 60_000;
 
 /**
- * Keep the panel up to date, and connect its button.
+ * Keep the panel up to date, and connect its button and the one at the end of part 1.
  * @param {HTMLElement} panel as templates/work.html writes it
  * @param {string} lesson
  * @param {CellOnPage[]} cells
  */
 export function showWork(panel, lesson, cells) {
-  const [list, earlier, button, alert] = ["ul", ".earlier-drafts", "button", "[role=alert]"].map((
+  const [list, earlier, alert] = ["ul", ".earlier-drafts", "[role=alert]"].map((
     selector,
   ) => /** @type {HTMLElement} */ (panel.querySelector(selector)));
   // A puzzle can have two cells. The later one is the one with an editor.
@@ -39,7 +39,11 @@ export function showWork(panel, lesson, cells) {
   }
   paint();
   onWorkChanged(paint);
-  button.addEventListener("click", () => download(lesson).then(paint, () => fill(alert)`${NOT_FETCHED}`));
+  for (const place of [panel, ...document.querySelectorAll(".stop-here")]) {
+    const say = fill(/** @type {HTMLElement} */ (place.querySelector("[role=alert]")));
+    const onClick = () => download(lesson).then(() => say`${hasUnsavedWork() && NOT_SAVED}`, () => say`${NOT_FETCHED}`);
+    place.querySelector("button")?.addEventListener("click", onClick);
+  }
 }
 
 /**
