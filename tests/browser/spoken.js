@@ -15,6 +15,7 @@
     if (!(node instanceof Element) || node.matches(SILENT)) return "";
     const { display, visibility } = getComputedStyle(node);
     if (display === "none" || visibility === "hidden") return "";
+    if (node.matches("g[role=button]:has(> title)")) return BREAK + node.querySelector("title").textContent + BREAK;
     if (node.matches(NAMED)) return BREAK + node.ariaLabel + BREAK;
     const parts = [...node.childNodes].map(wordsOf);
     if (node.matches("tr, li")) return asOneLine(parts);

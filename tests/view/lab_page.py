@@ -128,5 +128,9 @@ class LabPage:
     def server(self, name: str) -> Any:
         return self.page.locator(f'[data-server="{name}"]')
 
+    def said_of(self, name: str) -> str:
+        """Return what a screen reader calls this server or customer."""
+        return self.page.locator(f'[data-server="{name}"] > title, [data-client="{name}"] > title').text_content()
+
     def text(self, selector: str) -> str:
         return self.page.locator(selector).inner_text()

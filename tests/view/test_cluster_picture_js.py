@@ -187,7 +187,7 @@ def test_long_names_stand_inside_their_cards_without_what_all_have_in_common(lab
     names = ["eu-west-1a-etcd-0", "eu-west-1a-etcd-1", "eu-west-1a-etcd-2"]
     lab.show(Recorded(Cluster(names)))
     assert lab.page.locator(".rl-server-name").all_text_contents() == ["…etcd-0", "…etcd-1", "…etcd-2"]
-    labels = lab.page.locator(".rl-server").evaluate_all("cards => cards.map((card) => card.ariaLabel)")
+    labels = [lab.said_of(name) for name in names]
     assert [label.split(",")[0] for label in labels] == names  # said, and shown to the mouse, as a whole
 
 
@@ -355,7 +355,7 @@ def test_an_order_in_a_premature_snapshot_is_not_shown_as_committed(lab: LabPage
     cluster.compact("S1")
     lab.show(Recorded(cluster), options=RING)
 
-    assert "pending" in lab.page.locator(server("S1")).get_attribute("aria-label")
+    assert "pending" in lab.said_of("S1")
 
 
 # Links and messages
@@ -432,7 +432,7 @@ def test_the_focus_stays_in_the_picture_when_its_message_arrives(lab: LabPage) -
 
 def test_a_screen_reader_hears_what_a_client_waits_for(lab: LabPage) -> None:
     lab.show(Recorded(scenarios.two_leaders_one_ticket()), options=RING)
-    assert lab.page.locator(client("Ben")).get_attribute("aria-label") == (
+    assert lab.said_of("Ben") == (
         "Ben waits. Request to S1: buy 14 Ben. Ben’s order is on 2 of 5, 3 needed; so far S1, S2."
     )
 
@@ -447,7 +447,7 @@ def animations_of_last_step(lab: LabPage, cluster: Cluster) -> dict[str, Any]:
     """Step to the present, and return the delay and the duration of each animation, by the class of what moves."""
     lab.show(Recorded(cluster), cursor=cluster.now.parent.id, options=RING)
     lab.page.evaluate(f"""() => new MutationObserver(() => {{ window.started ??= ({ANIMATIONS})(); }})
-      .observe(document.querySelector(".rl-servers"), {{ subtree: true, attributeFilter: ["aria-label"] }})""")
+      .observe(document.querySelector(".rl-servers"), {{ subtree: true, childList: true, characterData: true }})""")
     lab.button("Step").click()
     return lab.page.wait_for_function("window.started").json_value()
 

@@ -216,7 +216,7 @@ def test_a_paused_leader_is_called_so_and_its_menu_wakes_it(lab: LabPage) -> Non
     cluster.pause("S1")
     show(lab, cluster)
     lab.server("S1").focus()
-    assert "S1, paused leader" in (lab.server("S1").get_attribute("aria-label") or "")
+    assert "S1, paused leader" in lab.said_of("S1")
     lab.page.keyboard.press("Enter")
     lab.page.get_by_role("menuitem", name="Wake up").click()
     assert [(act["verb"], act["args"]) for act in lab.sent("act")] == [("wake", ["S1"])]

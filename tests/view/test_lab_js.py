@@ -33,8 +33,8 @@ def test_frames_unfolded_from_patches_are_the_frames_of_the_kernel(lab: LabPage)
 def test_a_role_is_told_by_a_hat_and_in_words(lab: LabPage) -> None:
     lab.show(sample_tapes.stale_leader())
     assert [lab.server(name).locator(".rl-crown").count() for name in ("S1", "S2", "S3")] == [1, 0, 1]
-    assert lab.server("S1").get_attribute("aria-label").startswith("S1, leader, term 2")
-    assert lab.server("S3").get_attribute("aria-label").startswith("S3, leader, term 1")
+    assert lab.said_of("S1").startswith("S1, leader, term 2")
+    assert lab.said_of("S3").startswith("S3, leader, term 1")
     assert lab.server("S3").locator(".rl-role").text_content() == "leader"
     assert lab.page.locator(".rl-tear").is_visible()
 
@@ -42,7 +42,7 @@ def test_a_role_is_told_by_a_hat_and_in_words(lab: LabPage) -> None:
 def test_a_crashed_server_says_so(lab: LabPage) -> None:
     lab.show(sample_tapes.split_vote())
     assert lab.server("S3").locator(".rl-server-term").text_content() == "✕ crashed"
-    assert lab.server("S3").get_attribute("aria-label") == "S3, crashed, term 1, latest: no-op, pending"
+    assert lab.said_of("S3") == "S3, crashed, term 1, latest: no-op, pending"
 
 
 def test_a_candidate_counts_its_votes(lab: LabPage) -> None:
@@ -53,7 +53,7 @@ def test_a_candidate_counts_its_votes(lab: LabPage) -> None:
     toy.deliver(vote)
     lab.show(toy)
     assert lab.server("S3").locator(".rl-votes").text_content() == "2 of 5 votes"
-    assert lab.server("S3").get_attribute("aria-label").endswith("2 votes of 5, 3 needed; so far S2, S3")
+    assert lab.said_of("S3").endswith("2 votes of 5, 3 needed; so far S2, S3")
 
 
 def test_forty_messages_can_each_be_hit(lab: LabPage) -> None:
@@ -495,7 +495,7 @@ def test_two_majorities_fill_separately_while_the_configuration_is_joint(lab: La
 def test_a_candidate_counts_by_the_configuration_in_its_own_log(lab: LabPage) -> None:
     lab.show(sample_tapes.joint_candidate())
     votes = "old members: 1 vote of 3, 2 needed; so far S1; new members: 2 votes of 3, 2 needed; so far S4, S5"
-    assert lab.server("S4").get_attribute("aria-label").endswith(votes)
+    assert lab.said_of("S4").endswith(votes)
 
 
 def test_without_a_joint_configuration_there_are_no_two_majorities(lab: LabPage) -> None:
@@ -505,7 +505,7 @@ def test_without_a_joint_configuration_there_are_no_two_majorities(lab: LabPage)
 
 def test_who_is_a_learner_and_who_no_member_is_said(lab: LabPage) -> None:
     lab.show(sample_tapes.learner())
-    assert lab.server("S4").get_attribute("aria-label") == "S4, follower, term 1, learner, latest: no-op, pending"
+    assert lab.said_of("S4") == "S4, follower, term 1, learner, latest: no-op, pending"
     roles = [lab.server(name).locator(".rl-role").text_content() for name in ("S1", "S4", "S5")]
     assert roles == ["follower", "learner", "not a member"]
 
@@ -521,10 +521,7 @@ def test_a_server_may_join_and_go_again_with_the_step(lab: LabPage) -> None:
 
 def test_a_pre_candidate_has_a_dashed_sign_and_counts_pre_votes(lab: LabPage) -> None:
     lab.show(sample_tapes.pre_vote())
-    assert (
-        lab.server("S2").get_attribute("aria-label")
-        == "S2, pre-candidate, term 1, 1 pre-vote of 5, 3 needed; so far S2"
-    )
+    assert lab.said_of("S2") == "S2, pre-candidate, term 1, 1 pre-vote of 5, 3 needed; so far S2"
     assert lab.server("S2").locator('path[stroke-dasharray="4 3.5"]').count() == 1
     assert lab.server("S2").locator(".rl-votes").text_content() == "1 of 5 pre-votes"
 
@@ -547,7 +544,7 @@ def test_what_is_compacted_and_what_is_not_on_disk_is_among_a_servers_facts(lab:
 
 def test_reads_under_way_are_noted_at_the_leader(lab: LabPage) -> None:
     lab.show(sample_tapes.compacted())
-    assert "2 reads" in lab.server("S3").get_attribute("aria-label")
+    assert "2 reads" in lab.said_of("S3")
 
 
 def test_the_list_is_short_and_the_menu_has_all_that_is_possible(lab: LabPage) -> None:

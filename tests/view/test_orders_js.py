@@ -50,7 +50,7 @@ def test_when_all_have_ordered_the_form_suggests_a_customer_who_lacks_the_seat(l
 
 def test_a_customer_can_order_at_any_server(lab: LabPage) -> None:
     show(lab, scenarios.two_leaders_one_ticket())
-    lab.page.locator('.rl-client[aria-label^="Ben"]').press("Enter")
+    lab.page.locator('.rl-client[data-client="Ben"]').press("Enter")
     assert lab.page.get_by_role("menuitem").all_inner_texts() == [f"Order seat 14 at S{n}" for n in range(1, 6)]
     lab.page.get_by_role("menuitem").nth(2).click()
     assert [(act["verb"], act["args"]) for act in lab.sent("act")] == [("order", ["Ben", "14", "S3"])]

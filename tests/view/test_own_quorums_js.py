@@ -19,7 +19,7 @@ def test_the_lab_calls_two_heavy_copies_enough(lab: LabPage) -> None:
     lab.show(Recorded(committed_by_two()))
     assert lab.page.locator(".rl-count-verdict").text_content() == "enough"
     assert lab.page.locator(".rl-count .rl-finish, .rl-server .rl-finish").count() == 0
-    assert lab.server("S5").get_attribute("aria-label").endswith("3 votes of 5; so far S3, S4, S5")
+    assert lab.said_of("S5").endswith("3 votes of 5; so far S3, S4, S5")
 
 
 def test_the_still_picture_does_so_too() -> None:

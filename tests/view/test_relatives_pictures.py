@@ -133,7 +133,7 @@ def test_bens_order_rides_on_the_vote_and_lands_in_the_leaders_log(lab: LabPage)
     page = lab.show(Recorded(cluster), cursor=cluster.now.parent.id).page
     vote = page.locator('.rl-stage [data-kind="VoteWithEntries"]')
     assert vote.locator('[data-face="Ben"]').count() == 1
-    assert vote.get_attribute("aria-label") == "S2 → S3: yes, term 3, with entries 1–2"
+    assert vote.locator("> title").text_content() == "S2 → S3: yes, term 3, with entries 1–2"
     lab.button("Step").click()
     assert "Ben" in lab.server("S3").locator(".rl-slip").text_content()
     slip = page.locator('.rl-ledger-row[data-about="S3"] .rl-cell[data-index="2"]')

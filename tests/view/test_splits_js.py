@@ -46,7 +46,7 @@ def test_the_keyboard_takes_one_split_through_the_phases_in_any_order(blank_page
         phase.press("Enter")
         expect(phase).to_be_focused()
         expect(phase).to_have_attribute("aria-pressed", "true")
-        assert server(root, "S2").get_attribute("aria-label").endswith(f"Cleo’s side, uses {s2_uses}")
+        assert server(root, "S2").locator("> title").text_content().endswith(f"Cleo’s side, uses {s2_uses}")
         expect(root.get_by_label("has a ticket")).to_have_count(buyers)
         assert problems_of(root) == []
     assert Axe().run(blank_page, ".raft-lab").violations_count == 0
@@ -59,7 +59,7 @@ def test_dragging_moves_a_server_and_a_double_click_skips_no_stage(blank_page):
     page.get_by_role("button", name="Tear it later").dblclick()
 
     expect(page.get_by_role("button", pressed=True)).to_contain_text("2. Joint entry committed")
-    assert "Cleo’s side" in server(page, "S2").get_attribute("aria-label")
+    assert "Cleo’s side" in server(page, "S2").locator("> title").text_content()
 
 
 def test_the_remote_leads_through_all_stages(blank_page):

@@ -23,12 +23,12 @@ WATCHED = """([message, server]) => new Promise((done) => {
     return Math.hypot(x - z, y - w); };
   const node = root.querySelector(`[data-server=${server}]`), shape = node.querySelector(".rl-card");
   const known = new Set([...root.querySelectorAll("[data-message]")].map((one) => one.dataset.message));
-  const [look, words] = [node.getAttribute("aria-label"), root.querySelector(".rl-sentence").textContent];
+  const [look, words] = [node.querySelector("title").textContent, root.querySelector(".rl-sentence").textContent];
   const note = (what) => { seen[what] ??= performance.now() - began; };
   const watch = () => {
     const dot = root.querySelector(`[data-message=${message}]`);
     if (!dot || apart(dot.querySelector(".rl-halo"), shape) < 12) note("arrives");
-    if (node.getAttribute("aria-label") !== look) note("changes");
+    if (node.querySelector("title").textContent !== look) note("changes");
     if (root.querySelector(".rl-sentence").textContent !== words) note("is explained");
     for (const one of root.querySelectorAll("[data-message]"))
       if (!known.has(one.dataset.message) && apart(one.querySelector(".rl-halo"), shape) > 12) note("answers");

@@ -83,9 +83,9 @@ export function scissorsPart(frame, { seats, routes }, space) {
     ${!isSevered && [discPart(ORIGIN, 21, CARD, ACCENT), SCISSORS]}
     ${(isSevered || !frame.disaster) && textPart({ x: 0, y: textY }, words, { ...style, anchor: "middle" })}`;
   const verb = isSevered ? "mend" : "cut";
-  const label = isSevered ? "The cable is cut. Mend it" : words;
+  const label = isSevered ? "Cable cut. Mend it" : words;
   return markup`
-    <g class="rl-scissors" tabindex="0" role="button" aria-label=${label} data-scissors=${verb} data-a=${a} data-b=${b}>
+    <g class="rl-scissors" tabindex="0" role="button" data-scissors=${verb} data-a=${a} data-b=${b}>
       <title>${label}</title>${placedPart(middle, button)}
     </g>`;
 }

@@ -121,7 +121,7 @@ export class Cards {
     const label = spokenCard(frame, id, facts);
     return markup`
       <g key=${id} class="rl-server" transform="translate(${seat.x.toFixed(1)} ${seat.y.toFixed(1)})" tabindex="0"
-        role="button" aria-haspopup="menu" aria-label=${label} data-server=${id} data-state=${roleWords(frame, id)}
+        role="button" aria-haspopup="menu" data-server=${id} data-state=${roleWords(frame, id)}
         data-member=${membershipWords(frame, id) || null} data-role=${server.role} data-term=${server.term}
         data-crashed=${server.crashed} data-hue=${hueOf(server.term)}
         data-culprit=${isCulprit}>

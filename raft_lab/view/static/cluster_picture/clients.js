@@ -58,8 +58,9 @@ export function clientPart(stand, frame, cardBoxes) {
     ? [customerPart(stand, ticketsToShow(visitor, frame)), namePart(stand, words), smallTicketsPart(stand)]
     : terminalOnStandPart(stand, arrow ? "" : shortName(frame.servers, server));
   return markup`
-    <g key=${name} class="rl-client" tabindex="0" role="button" aria-haspopup="menu" aria-label=${label}
+    <g key=${name} class="rl-client" tabindex="0" role="button" aria-haspopup="menu"
       data-client=${name} data-state=${state} data-victim=${isVictim}>
+      <title>${label}</title>
       <g class="rl-client-arrow">${arrow}</g>
       <g>${bubble && placedPart(bubble, bubblePart(bubble, frame))}</g>
       <g class="rl-figure">${figure}</g>

@@ -296,8 +296,7 @@ function messagePart(id, message, words, heading, label) {
   const { kind, src, dst, held, term } = message;
   const title = held ? `${src} → ${dst}: ${message.text} (held)` : `${src} → ${dst}: ${message.text}`;
   return markup`
-    <g key=${id} class="rl-message" tabindex="-1" role="button" aria-haspopup="menu" aria-label=${title}
-      aria-description=${words}
+    <g key=${id} class="rl-message" tabindex="-1" role="button" aria-haspopup="menu" aria-description=${words}
       data-message=${id} data-kind=${kind} data-from=${src} data-to=${dst} data-held=${held} data-hue=${hueOf(term)}>
       <title>${title}</title>
       ${placedPart({ ...ORIGIN, turn: heading }, tailPart(message))}

@@ -69,8 +69,9 @@ export function cardPart(frame, id, size, onClick) {
   );
   return markup`
     <div key="card" class="rl-ledger-name" role="rowheader">
-      <button class="rl-ledger-card" title=${words} aria-label="Log of ${words}" data-hue=${hueOf(term)}
-        data-role=${facts.role} click=${onClick}>${picturePart(facts, size)}</button>
+      <button class="rl-ledger-card" title=${words} data-hue=${hueOf(term)} data-role=${facts.role} click=${onClick}>
+        ${picturePart(facts, size, `Log of ${words}`)}
+      </button>
     </div>`;
 }
 
@@ -83,10 +84,10 @@ export function wearsAwning({ shop, servers }, id) {
   return shop !== undefined && !servers[id].crashed && LOOKS[servers[id].role] === "leader";
 }
 
-/** @type {(facts: CardFacts, size: CardSize) => Content[]} */
-const picturePart = remembered((facts, size) => {
+/** @type {(facts: CardFacts, size: CardSize, label: string) => Content[]} */
+const picturePart = remembered((facts, size, label) => {
   return markup`
-    <svg class="rl-art" width=${size.width + size.ballotWidth} height=${size.height} aria-hidden="true">
+    <svg class="rl-art" width=${size.width + size.ballotWidth} height=${size.height} role="img" aria-label=${label}>
       ${facts.vote && ballotPart(facts.vote, size)}${serverCardPart(facts, size)}
     </svg>`;
 });

@@ -114,9 +114,9 @@ function serverPart(server, { groups, edited, toggle }) {
   const name = isInBoth ? `${server}: both?` : server;
   const press = () => toggle(server);
   return markup`
-    <g class="pic-server" role="button" tabindex="0" aria-label="${server}, in ${groupNames || "no group"}"
-      aria-pressed="${edited.members.has(server)}" data-in-both=${isInBoth} data-hue="none" click=${press}
-      keydown=${pressedByKey(press)}>
+    <g class="pic-server" role="button" tabindex="0" aria-pressed="${edited.members.has(server)}"
+      data-in-both=${isInBoth} data-hue="none" click=${press} keydown=${pressedByKey(press)}>
+      <title>${server}, in ${groupNames || "no group"}</title>
       <path class="pic-halo" d=${centredPath(width + 9, height + 9, 15)} />
       ${smallServerPart({ name, width, height, look: isInBoth ? "marked" : "plain" }, content)}
     </g>`;

@@ -95,9 +95,9 @@ function serverPart({ name, uses, role, is_behind }, side, { split, movable, mov
   const press = () => move(name);
   return markup`
     <g class="pic-server" role="button" tabindex="0" data-hue=${side} data-stays=${!movable.includes(name)}
-      aria-label="${name}, ${role} on ${split.sides[side].customer}’s side, uses ${uses}"
       style="transform: translate(${xOf[name]}px, ${cardY}px)" click=${press} keydown=${pressedByKey(press)}
       pointerdown=${(event) => followServer(event, side, press)}>
+      <title>${name}, ${role} on ${split.sides[side].customer}’s side, uses ${uses}</title>
       <path class="pic-halo" d=${centredPath(width + 9, height + 9, 15)} />
       ${smallServerPart({ name, width, height }, content)}
       ${placedPart({ x: 0, y: -height / 2 }, is_behind ? plainHatPart("shorter log", width, "") : hatPart(role, width))}

@@ -120,7 +120,7 @@ class Splits {
       return markup`
         <button class="rl-button" aria-pressed="${stage === this.choice.stage}" click=${choose}
           aria-label="Phase ${stage + 1}: ${name}. Winner uses: ${winners}">
-          <span>${stage + 1}<span class="pic-phase-name">. ${name}</span></span>
+          <span>${stage + 1}<span class="pic-phase-name">. ${name} </span></span>
           <small>Winner uses: ${winners}</small>
         </button>`;
     });
