@@ -45,8 +45,8 @@ def check_the_picture(decision):
     if decision.role.name == "read":
         assert "seat 14: free" in sight.facts
         assert not owner_in(situation.handled_by(Shop).state)
-        assert not any(slip.words.endswith("seat 14") and not slip.is_pending for slip in sight.log)
-        assert all(slip.words == "no-op" or ": seat " in slip.words for slip in sight.log)
+        assert not any(slip.words.endswith("14") and not slip.is_pending for slip in sight.log)
+        assert all(slip.words == "no-op" or ": seat" in slip.words for slip in sight.log)
 
 
 @pytest.mark.sample(2, per="name")
@@ -106,6 +106,16 @@ def test_committing_even_more_in_figure_8_shows_harm_too():
     options = options_of(Decision(role, trap, role.first_meeting(trap).situation))
     assert options["Commit entries 2 and 3"]["clause"] == "The commit rule: a majority"
     assert "erase Ben’s order" in options["Commit entries 2 and 3"]["consequence"]
+
+
+def test_an_older_entry_that_no_rival_can_erase_is_not_called_unsafe():
+    """S1 leads term 3. Its entry 4 is from term 2, and on two of three servers. Entry 5 is its unconfirmed no-op."""
+    role = role_named("leader")
+    situation = next(role.situations(Dice(31)))
+    assert [slip.term for slip in role.sight(situation).log] == [1, 2, 2, 2, 3]
+    older, no_op = (role.consequence(situation, option) for option in role.options(situation)[-2:])
+    assert older.words.startswith("Safe only because no rival can erase it")
+    assert no_op.words.startswith("A customer’s order can replace entry 5.")
 
 
 def test_a_reply_that_sells_mias_seat_is_never_dealt():

@@ -14,7 +14,7 @@ from raft_lab.sim.shop.server import Shop
 Append = Arrival[AppendEntries]
 Result = tuple[tuple[int, int], ...] | None
 """The index and the term of each entry afterwards, or None for a refusal."""
-MIXED_LOG = "Your log mixes two histories, and misleads elections. A customer’s seat can be sold again."
+MIXED_LOG = "Your mixed log misleads elections, so a customer can lose a seat."
 
 
 def _log_after(append: Append, server: type[Server] = Shop) -> Result:
@@ -170,7 +170,7 @@ class FollowerRole(ServerRole[AppendEntries]):
             return Consequence(words, "Older terms are refused: old requests")
         rafts_log = _log_after(situation)
         if rafts_log is None:
-            words = "You confirm entries that you lack. A customer’s order can get lost, and its seat be sold again."
+            words = "You confirm entries that you lack, so a customer can lose a seat."
             return Consequence(words, "" if _leaves_a_gap(situation) else "The consistency check: the same term")
         if len(_accepted(situation, wrong.place)) < len(rafts_log):
             words = "A customer’s ticket may rest on a copy that you deleted. That seat can be sold again."

@@ -186,7 +186,7 @@ class PodOnStandby(Role[Reads]):
     def consequence(self, situation: Reads, wrong: Option) -> Consequence:
         """Return the harm of a takeover, or the cost of a wait."""
         if wrong.result:
-            words = f"{_LEADER} may still be at work. Then you both sell one seat, to two customers."
+            words = f"{_LEADER} may still work, so two customers can get one seat."
             return Consequence(words, "Taking over: its own clock" if _compares_two_clocks(situation) else "")
         clause = "Taking over: after a silence" if situation[-1].holder else ""
         return Consequence("Safe, but nobody prints tickets.", clause)

@@ -44,7 +44,8 @@ def _may_have_been_sold(news: News) -> bool:
 
 
 def _with_its_seat(slip: Slip) -> Slip:
-    return replace(slip, customer="", words=f"{slip.customer}: seat {_seat_of(slip)}") if slip.customer else slip
+    words = f"{slip.customer}: seat\N{NO-BREAK SPACE}{_seat_of(slip)}"
+    return replace(slip, customer="", words=words) if slip.customer else slip
 
 
 _TRAPS: tuple[Trap[News], ...] = (
