@@ -5,7 +5,6 @@ from xml.etree import ElementTree
 
 import pytest
 
-from raft_lab.base.browser import PAGE_VARIABLE
 from raft_lab.course import practice
 from raft_lab.course.problems.kinds import KINDS
 from raft_lab.course.progress import answers, outline
@@ -16,9 +15,9 @@ def _no_ticks_yet(monkeypatch):
     monkeypatch.setattr(answers.memory, "achievements", {})
 
 
-def opened(*, seed=None, seed_of_browser=5):
+def opened(*, seed=None):
     widget = practice("append", seed=seed)
-    widget._handle_custom_msg({"do": "hello", "seed": seed_of_browser}, [])
+    widget._handle_custom_msg({"do": "hello"}, [])
     return widget
 
 
@@ -76,14 +75,14 @@ def test_practice_goes_on_after_an_answer_was_lost():
     answer(widget)
     answer(widget, question=kind_of(widget)["waiting"][1])
     assert kind_of(widget)["streak"] == 1
-    assert kind_of(widget)["owed"] == [0, 0, 1, 1, 2]
+    assert kind_of(widget)["owed"] == [0, 0, 1, 1, 1]
     assert [question["number"] for question in kind_of(widget)["waiting"]] == [4, 5]
 
 
 @pytest.mark.slow
 def test_a_seed_repeats_its_questions_and_so_earns_no_tick():
     widget = opened(seed=3)
-    assert widget.data == opened(seed=3, seed_of_browser=6).data
+    assert widget.data == opened(seed=3).data
     for _ in range(3):
         answer(widget)
     assert kind_of(widget)["is_finished"]
@@ -95,20 +94,6 @@ def test_without_a_seed_only_the_tests_get_the_same_questions_again(monkeypatch)
     assert opened().data == opened().data
     monkeypatch.delenv("_RAFT_LAB_PRACTICE_SEED")
     assert opened().data != opened().data
-
-
-@pytest.mark.slow
-def test_a_page_opens_with_the_recorded_warm_up_and_goes_on_with_new_questions(monkeypatch):
-    monkeypatch.setenv(PAGE_VARIABLE, "1")
-    recorded = practice("append").data
-    answers.tick(13, "practice-append")
-    assert practice("append").data == recorded
-
-    visits = [opened(seed_of_browser=seed) for seed in (5, 5, 6)]
-    assert visits[0].data == visits[1].data != visits[2].data
-    answer(visits[0])
-    assert kind_of(visits[0])["streak"] == 0
-    assert kind_of(visits[0])["owed"] == [1] * 5
 
 
 @pytest.mark.slow

@@ -181,12 +181,12 @@ def test_the_reader_gets_the_first_move_then_the_whole_way_and_then_another_ques
     game = asking(question)
     assert press(game, "hint")["hint"] == "If the change is unsafe, one way from the start begins with “timer S2”."
     assert press(game, "show the way")["headline"] == headline
-    assert press(game, "next", seed=1)["safety"]["number"] == 2
+    assert press(game, "next")["safety"]["number"] == 2
     assert boxes(game) == ([], 0)
 
 
 def test_an_open_question_cannot_be_skipped(asking):
-    assert press(asking(SAFE_TWIN), "next", seed=1)["safety"]["number"] == 1
+    assert press(asking(SAFE_TWIN), "next")["safety"]["number"] == 1
 
 
 def test_an_attempt_has_three_spare_moves(asking):
@@ -203,14 +203,16 @@ def test_the_trick_for_another_flaw_names_the_rules_that_stop_it(asking):
     assert make(asking(S2_HAS_MISSED_A_SALE), "timer S2")["safety"]["warning"] == ""  # here, the trick works
 
 
-def test_after_a_wrong_verdict_the_next_question_is_shorter():
+def test_after_a_wrong_verdict_the_next_question_is_shorter_and_every_box_stays():
     game = safe_or_not(seed=1)
     while game._session.question.moves < 4 or game._session.question.change.is_safe:
         answer_rightly(game)
-        press(game, "next", seed=1)
+        press(game, "next")
+    earned = boxes(game)
     press(game, "safe")
-    assert press(game, "next", seed=1)["safety"]["enough"] == 3
-    assert boxes(game) == ([2], 0)
+    assert press(game, "next")["safety"]["enough"] == 3
+    assert boxes(game) == earned
+    assert earned[0] == [2, 3]
 
 
 @pytest.mark.parametrize(
@@ -235,7 +237,7 @@ def test_the_questions_grow_to_five_moves_and_go_on_in_a_new_kernel(tmp_path):
             assert not has_tick()
             question = answer_rightly(game)
             cheats.extend([] if question.change.is_safe else [question.moves])
-            press(game, "next", seed=1)
+            press(game, "next")
 
     with new_kernel(home):
         play_until(lambda lengths, _: lengths == [2, 3])
@@ -251,7 +253,7 @@ def test_the_questions_grow_to_five_moves_and_go_on_in_a_new_kernel(tmp_path):
 def test_a_seed_or_a_part_of_the_rules_earns_no_tick(arguments):
     game = safe_or_not(**arguments)
     while answer_rightly(game) and boxes(game) != ([2, 3, 4, 5], 2):
-        press(game, "next", seed=1)
+        press(game, "next")
     assert game.note.startswith("★ You have ticked every box.")
     assert not has_tick()
 
@@ -261,7 +263,7 @@ def test_calling_every_change_safe_earns_no_tick():
     game = safe_or_not()
     for _ in range(60):
         press(game, "safe")
-        press(game, "next", seed=1)
+        press(game, "next")
         assert boxes(game)[0] == []
     assert not has_tick()
 
@@ -279,6 +281,6 @@ def test_random_play_earns_no_tick(questions):
             while game.play.possible and not game.shown["refusal"]:
                 press(game, "move", move=str(dice.choice(game.play.possible)))
         press(game, "safe")
-        press(game, "next", seed=1)
+        press(game, "next")
     assert not has_tick()
     assert lengths[5] == 0

@@ -7,11 +7,9 @@ import pytest
 
 from course.shift_students import STUDENTS
 from course.student import copy_lessons, new_kernel
-from raft_lab.base.browser import PAGE_VARIABLE
 from raft_lab.course import course_map, practice
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.progress import answers
-from raft_lab.course.progress.earning import has_reached
+from raft_lab.course.progress import answers, outline
 from raft_lab.course.shifts.dealing import Dealer, random_decision
 from raft_lab.course.shifts.roles import ROLES, role_named
 
@@ -33,6 +31,10 @@ def decide(shift, *, is_right=True):
     option = [option[wanted] for option in decision["options"]].index(True)
     shift._handle_custom_msg({"do": "decide", "number": decision["number"], "option": option}, [])
     return trap.name
+
+
+def has_reached(lesson, goal):
+    return answers.achieved(outline.goal(lesson, goal)) is not None
 
 
 def finish(shift):
@@ -178,20 +180,6 @@ def test_a_seed_repeats_its_decisions_and_leaves_no_progress():
     assert shift.data == practice("leader", seed=7).data
     finish(shift)
     assert not answers.memory.achievements
-
-
-def test_a_page_opens_as_it_was_recorded_and_then_goes_on_where_the_reader_was(monkeypatch):
-    monkeypatch.setenv(PAGE_VARIABLE, "1")
-    yesterday = practice("voter")
-    recorded = yesterday.data
-    passed = decide(yesterday)
-
-    today = practice("voter")
-    assert today.data == recorded
-    today._handle_custom_msg({"do": "hello", "seed": 5}, [])
-
-    assert today.data["passed"] == 1
-    assert passed not in finish(today)
 
 
 @pytest.mark.parametrize("name", ROLES)

@@ -33,11 +33,13 @@ def test_a_missed_trap_comes_back_twice_after_the_others(seed):
     assert dealt[4:] == [dealt[0]] * 2
 
 
-def test_a_miss_undoes_earlier_right_answers_of_that_trap_only():
+def test_a_miss_undoes_half_a_repayment_but_a_passed_trap_stays_passed():
     traps = Traps(NAMES, Dice(1))
-    for name, is_right in [("a", True), ("a", True), ("b", True), ("b", False), ("c", False), ("c", True)]:
-        traps.record(name, is_right=is_right)
+    for name, answers in {"a": [True, False], "b": [False, True, False], "c": [False, True]}.items():
+        for is_right in answers:
+            traps.record(name, is_right=is_right)
     assert traps.owed == {"a": 0, "b": 2, "c": 1, "d": 1}
+    assert traps.half_passed == 1
 
 
 @pytest.mark.parametrize("seed", range(10))

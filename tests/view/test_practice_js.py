@@ -3,7 +3,6 @@
 import pytest
 
 from browser.driver import expect
-from raft_lab.base.browser import PAGE_VARIABLE
 from raft_lab.course import practice
 from raft_lab.course.problems.kinds import KINDS
 from raft_lab.course.progress import answers
@@ -138,15 +137,6 @@ def test_the_run_plays_from_its_first_step_and_ends_with_the_next_question(lab_a
     lab_apart.page.clock.fast_forward(4000)
 
     expect(headline).to_have_text(KINDS["win"].title)
-
-
-def test_a_reader_of_the_site_can_skip_the_warm_up(page, monkeypatch):
-    monkeypatch.setenv(PAGE_VARIABLE, "1")
-    shown = Shown(page, practice("append"))
-    expect(shown.root).to_contain_text("Warm-up")
-    shown.click(button(shown, "Skip"))
-    expect(button(shown, "Skip")).to_be_hidden()
-    expect_logs(shown, waiting(shown, "append")[0].shown)
 
 
 def test_a_saved_question_is_explained_without_a_kernel(page):

@@ -87,7 +87,7 @@ def test_the_page_s_python_makes_the_widgets_that_were_recorded(browser, tmp_pat
         page.goto(f"{server.address}{lesson}.html")
         page.locator("html[data-drawn]").wait_for()
         redrawn = []
-        for cell in page.locator(".cell[data-cell]:has(.outputs .widget)").all():
+        for cell in page.locator(".cell[data-cell]:not([data-personal]):has(.outputs .widget)").all():
             widgets = cell.locator(".widget").element_handles()
             cell.locator(".outputs").dispatch_event("pointermove")
             cell.locator(".outputs:not([data-run=running])").wait_for()
@@ -155,3 +155,26 @@ def test_the_end_of_part_1_leads_to_part_2(open_page):
 
     expect(page).to_have_url(re.compile("#part-2$"))
     expect(page.get_by_role("heading", name="Part 2")).to_be_in_viewport()
+
+
+def test_the_end_of_part_1_offers_the_download(open_page):
+    page = open_page("01-leader-election.html#l1-part-1-map")
+
+    with page.expect_download() as begun:
+        page.locator("#l1-part-1-map + .stop-here").get_by_role("button", name="Download").click()
+
+    assert begun.value.suggested_filename == "01-leader-election.ipynb"
+
+
+@pytest.mark.parametrize("name", ["index.html", "game.html"])
+def test_the_pages_of_the_game_lead_to_safe_or_not(open_page, name):
+    page = open_page(name)
+
+    page.get_by_role("link", name="safe or not?").click()
+
+    expect(page.get_by_role("heading", name="Safe or not?")).to_be_in_viewport()
+
+
+def test_the_footer_says_when_the_pages_work_offline(open_page):
+    expect(open_page("manual.html").get_by_text("now work offline")).to_be_hidden()
+    expect(open_page("manual.html", service_workers="allow").get_by_text("now work offline")).to_be_visible(**SLOWLY)

@@ -44,11 +44,11 @@ _REFUSES_CONFLICT = "A follower refuses entries that conflict with its own."
 _KEEPS_THE_REST = "The entries after a conflict can stay."
 
 TRAPS = {
-    _ANY_TERM: Trap([Case.OLD_TERM], places=(0, 2)),
-    _ANY_PREVIOUS_ENTRY: Trap([Case.MISMATCH], places=(1, 3)),
-    _ALWAYS_CUTS: Trap([Case.HEARTBEAT, Case.NOTHING_NEW, Case.NOTHING_NEW]),
-    _REFUSES_CONFLICT: Trap([Case.CONFLICT]),
-    _KEEPS_THE_REST: Trap([Case.CONFLICT]),
+    _ANY_TERM: Trap("any-term", [Case.OLD_TERM], places=(0, 2)),
+    _ANY_PREVIOUS_ENTRY: Trap("any-previous-entry", [Case.MISMATCH], places=(1, 3)),
+    _ALWAYS_CUTS: Trap("always-cuts", [Case.HEARTBEAT, Case.NOTHING_NEW, Case.NOTHING_NEW]),
+    _REFUSES_CONFLICT: Trap("refuses-conflict", [Case.CONFLICT]),
+    _KEEPS_THE_REST: Trap("keeps-the-rest", [Case.CONFLICT]),
 }
 
 

@@ -35,10 +35,10 @@ _MATCHING_IS_ENOUGH = "All logs that satisfy Log Matching can occur."
 _ANY_WINNER = "Any server could have won the last election."
 
 TRAPS = {
-    _NO_CONFLICTS: Trap(["possible"]),
-    _AGREE_AGAIN: Trap(["matching"]),
-    _MATCHING_IS_ENOUGH: Trap(["leaders"]),
-    _ANY_WINNER: Trap(["election"]),
+    _NO_CONFLICTS: Trap("no-conflicts", ["possible"]),
+    _AGREE_AGAIN: Trap("agree-again", ["matching"]),
+    _MATCHING_IS_ENOUGH: Trap("matching-is-enough", ["leaders"]),
+    _ANY_WINNER: Trap("any-winner", ["election"]),
 }
 
 

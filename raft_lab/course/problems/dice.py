@@ -5,7 +5,7 @@ import secrets
 from collections.abc import Iterable, Sequence
 from typing import TypeVar
 
-from raft_lab.base.browser import on_a_page
+from raft_lab.base.browser import IN_BROWSER, on_a_page
 from raft_lab.sim.schedule import Draws, draw
 
 _T = TypeVar("_T")
@@ -37,8 +37,8 @@ class Dice:
 
 
 def opening_seed() -> int:
-    """Return a random seed for practice. But a web page must open as it was recorded, and our tests fix it, too."""
-    if on_a_page():
+    """Return a random seed for practice. But the build of the site must be repeatable, and our tests fix it, too."""
+    if on_a_page() and not IN_BROWSER:
         return _SEED_ON_A_PAGE
     if fixed := os.environ.get(_TEST_SEED_VARIABLE):
         return int(fixed)

@@ -19,13 +19,11 @@ class Waiting(Value):
     Attributes:
         number: its place among the questions of its kind, counted from 1.
         problem: the question, with its answer.
-        is_warm_up: whether it is the same on every visit, and so does not count.
         trap: the false belief that it was made to test, or "".
     """
 
     number: int
     problem: Problem
-    is_warm_up: bool
     trap: str
 
 
@@ -48,23 +46,17 @@ class Drill:
         self.kind = kind
         self.waiting: deque[Waiting] = deque()
         self.streak = 0
-        self.traps = Traps(list(KINDS[kind].traps), Dice()) if deals_traps else None
+        self._dice = Dice(kind, seed)
+        self.traps = Traps(list(KINDS[kind].traps), self._dice) if deals_traps else None
         self.is_finished = False
         self.has_just_finished = False
         self._made = 0
         self._recent: deque[Slide] = deque(maxlen=_REMEMBERED)
-        self.reseed(seed)
 
-    def reseed(self, seed: int) -> None:
-        """Make all further questions from this seed."""
-        self._dice = Dice(self.kind, seed)
-        if self.traps:
-            self.traps.dice = self._dice
-
-    def add_question(self, *, is_warm_up: bool = False) -> None:
+    def add_question(self) -> None:
         """Add a question whose picture differs from the recent ones."""
         trap = ""
-        if self.traps and not (self.is_finished or is_warm_up):
+        if self.traps and not self.is_finished:
             trap = self.traps.next_name(avoid=[waiting.trap for waiting in self.waiting])
         while True:
             problem = make_problem(self.kind, self._dice.between(0, _HIGHEST_SEED), trap)
@@ -72,24 +64,21 @@ class Drill:
                 break
         self._recent.append(problem.shown)
         self._made += 1
-        self.waiting.append(Waiting(self._made, problem, is_warm_up, trap))
+        self.waiting.append(Waiting(self._made, problem, trap))
 
-    def answer(self, number: int, option: int | None) -> None:
+    def answer(self, number: int, option: int) -> None:
         """Count an answer, unless its question was already answered, perhaps in another window.
 
         Args:
             number: the number of the question.
-            option: the chosen option, counted from 0, or None if the student skipped the question.
+            option: the chosen option, counted from 0.
         """
         if not any(waiting.number == number for waiting in self.waiting):
             return
         while self.waiting[0].number < number:  # the answer to this one was lost on its way, and may have been wrong
-            self._count(self.waiting.popleft(), None)
-        self._count(self.waiting.popleft(), option)
-
-    def _count(self, asked: Waiting, option: int | None) -> None:
-        if asked.is_warm_up:
-            return
+            self.waiting.popleft()
+            self.streak = 0
+        asked = self.waiting.popleft()
         is_right = option == asked.problem.answer
         self.streak = self.streak + 1 if is_right else 0
         if self.traps and asked.trap:

@@ -19,7 +19,12 @@ _ANY_TERM = "A majority commits an entry of any term."
 _UNCONFIRMED = "Copies count before they are confirmed."
 _EVERY_FOLLOWER = "Every follower must confirm an entry."
 
-TRAPS = {_ANY_TERM: Trap([0]), _UNCONFIRMED: Trap([1, 2]), _EVERY_FOLLOWER: Trap([1, 2]), _ONLY_OWN_TERM: Trap([3])}
+TRAPS = {
+    _ANY_TERM: Trap("any-term", [0]),
+    _UNCONFIRMED: Trap("unconfirmed", [1, 2]),
+    _EVERY_FOLLOWER: Trap("every-follower", [1, 2]),
+    _ONLY_OWN_TERM: Trap("only-own-term", [3]),
+}
 
 
 def attempt(dice: Dice, place: int) -> Problem | None:

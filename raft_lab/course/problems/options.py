@@ -25,10 +25,12 @@ class Trap(NamedTuple):
     Two traps of each kind have no place in common, so a student who always picks the same place cannot pass both.
 
     Attributes:
+        id: its key in saved progress, so it must never change.
         cases: the cases of its kind that can have such a question.
         places: where the right option may be, if the case does not decide that.
     """
 
+    id: str
     cases: Sequence[object]
     places: Sequence[int] = range(OPTIONS)
 

@@ -40,10 +40,10 @@ _UNDONE_BY_RESTART = "A restart undoes all commits."
 _BEFORE_A_LATER_TERM = "An entry becomes safe when a later term follows it."
 
 TRAPS = {
-    _ON_A_MAJORITY: Trap([(2, True), (3, True)]),
-    _ON_EVERY_SERVER: Trap([(0, False), (1, False)]),
-    _UNDONE_BY_RESTART: Trap([(1, False), (2, True)]),
-    _BEFORE_A_LATER_TERM: Trap([(0, False), (3, False), (3, True)]),
+    _ON_A_MAJORITY: Trap("on-a-majority", [(2, True), (3, True)]),
+    _ON_EVERY_SERVER: Trap("on-every-server", [(0, False), (1, False)]),
+    _UNDONE_BY_RESTART: Trap("undone-by-restart", [(1, False), (2, True)]),
+    _BEFORE_A_LATER_TERM: Trap("before-a-later-term", [(0, False), (3, False), (3, True)]),
 }
 
 

@@ -24,11 +24,11 @@ _REFUSES_EQUAL = "A voter refuses a log that equals its own."
 _OF_THE_RUNNING = "A majority of the running servers is enough."
 
 TRAPS = {
-    _BY_LENGTH: Trap([(1, 1, 2), (2, 0, 3), (2, 1, 3), (3, 0, 4)]),
-    _ONLY_THE_BEST: Trap([(1, 0, 3), (2, 0, 3), (2, 1, 3)]),
-    _BY_LAST_TERM: Trap([(0, 1, 2), (1, 1, 2), (1, 0, 3)]),
-    _REFUSES_EQUAL: Trap([(3, 0, 4)]),
-    _OF_THE_RUNNING: Trap([(0, 2, 1)]),
+    _BY_LENGTH: Trap("by-length", [(1, 1, 2), (2, 0, 3), (2, 1, 3), (3, 0, 4)]),
+    _ONLY_THE_BEST: Trap("only-the-best", [(1, 0, 3), (2, 0, 3), (2, 1, 3)]),
+    _BY_LAST_TERM: Trap("by-last-term", [(0, 1, 2), (1, 1, 2), (1, 0, 3)]),
+    _REFUSES_EQUAL: Trap("refuses-equal", [(3, 0, 4)]),
+    _OF_THE_RUNNING: Trap("of-the-running", [(0, 2, 1)]),
 }
 
 

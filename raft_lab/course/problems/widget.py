@@ -6,22 +6,22 @@ from typing import Any
 
 import traitlets
 
-from raft_lab.base.browser import on_a_page
 from raft_lab.course.problems import fallback
 from raft_lab.course.problems.dice import opening_seed
 from raft_lab.course.problems.drill import STREAK_TO_FINISH, Drill, Waiting
 from raft_lab.course.problems.kinds import KINDS
-from raft_lab.course.progress.earning import give_tick, has_reached
+from raft_lab.course.progress import outline
+from raft_lab.course.progress.journal import Journal
+from raft_lab.course.progress.widget import ProgressWidget
 from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
 from raft_lab.view.request_numbers import RequestNumbers
-from raft_lab.view.widget import Widget
 
 _LESSON = 13  # it has the ticks, wherever they are earned
 _READY_PER_KIND = 2  # the question on screen, and the next one
 
 
-class Practice(Widget):
+class Practice(ProgressWidget):
     """Endless questions about logs. `practice` makes this widget, and explains the arguments.
 
     Attributes:
@@ -34,24 +34,25 @@ class Practice(Widget):
 
     def __init__(self, kinds: Iterable[str], seed: int | None) -> None:
         super().__init__()
-        self._earns_ticks = seed is None
-        # On the site, a widget must open as it was recorded. So its seed and its ticks wait for the browser's "hello".
-        self._awaits_seed = seed is None and on_a_page()
+        is_personal = seed is None
         seed = opening_seed() if seed is None else seed
-        self._drills = {kind: Drill(kind, seed, deals_traps=self._earns_ticks) for kind in kinds}
-        if not self._awaits_seed:
-            self._read_ticks()
+        self._drills = {kind: Drill(kind, seed, deals_traps=is_personal) for kind in kinds}
+        self._journal_of = {
+            kind: Journal(outline.goal(_LESSON, f"practice-{kind}"), is_saved=is_personal) for kind in self._drills
+        }
+        self._catch_up()
+        self._keep(list(self._journal_of.values()), is_personal=is_personal)
         self._first = min(self._drills.values(), key=lambda drill: drill.is_finished)
-        self._first.add_question(is_warm_up=self._awaits_seed)
+        self._first.add_question()
         self._numbers = RequestNumbers()
         self._publish()
         self.on_msg(self._receive)
 
     def _receive(self, _widget: object, request: object, _buffers: object) -> None:
         match self._numbers.read(request):
-            case {"do": "hello", "seed": int(seed)}:
-                self._greet(seed)
-            case {"do": "answer", "kind": str(kind), "number": int(number), "option": int() | None as option}:
+            case {"do": "hello"}:
+                pass
+            case {"do": "answer", "kind": str(kind), "number": int(number), "option": int(option)}:
                 self._count(kind, number, option)
             case _:
                 return
@@ -59,24 +60,19 @@ class Practice(Widget):
         self.send(self._numbers.stamped({"type": "heard"}))
         self._make_questions()
 
-    def _greet(self, seed: int) -> None:
-        if self._awaits_seed:
-            self._awaits_seed = False
-            for drill in self._drills.values():
-                drill.reseed(seed)
-        self._read_ticks()
-
-    def _read_ticks(self) -> None:
-        if not self._earns_ticks:
-            return
+    def _catch_up(self) -> None:
         for kind, drill in self._drills.items():
-            drill.is_finished |= has_reached(_LESSON, _goal_of(kind))
+            if drill.traps:
+                drill.traps.read_from(self._journal_of[kind], _ids_of(kind))
+                drill.is_finished = drill.traps.are_passed
+        self._publish()
 
-    def _count(self, kind: str, number: int, option: int | None) -> None:
+    def _count(self, kind: str, number: int, option: int) -> None:
         if drill := self._drills.get(kind):
             drill.answer(number, option)
-            if self._earns_ticks and drill.is_finished:
-                give_tick(self, _LESSON, _goal_of(kind))
+            if drill.traps:
+                drill.traps.write_to(self._journal_of[kind], _ids_of(kind))
+                self._note_journals()
 
     def _make_questions(self) -> None:
         """Fill the queues while the student reads. Every kind gets its first question before any gets a second."""
@@ -88,7 +84,7 @@ class Practice(Widget):
 
     def _publish(self) -> None:
         kinds = [_encode_drill(drill) for drill in self._drills.values()]
-        self.data = {"kinds": kinds, "goal": STREAK_TO_FINISH, "earns_ticks": self._earns_ticks}
+        self.data = {"kinds": kinds, "goal": STREAK_TO_FINISH, "earns_ticks": self.is_personal}
 
     def _draw(self) -> dict[str, str]:
         if not self._first.waiting:  # another thread of the kernel is still making the next question
@@ -96,8 +92,8 @@ class Practice(Widget):
         return fallback.mimebundle(self._first.waiting[0].problem)
 
 
-def _goal_of(kind: str) -> str:
-    return f"practice-{kind}"
+def _ids_of(kind: str) -> dict[str, str]:
+    return {belief: trap.id for belief, trap in KINDS[kind].traps.items()}
 
 
 def _encode_drill(drill: Drill) -> Json:
@@ -106,6 +102,7 @@ def _encode_drill(drill: Drill) -> Json:
         "title": KINDS[drill.kind].title,
         "streak": drill.streak,
         "owed": sorted(drill.traps.owed.values()) if drill.traps else [],
+        "half_passed": drill.traps.half_passed if drill.traps else 0,
         "is_finished": drill.is_finished,
         "has_just_finished": drill.has_just_finished,
         "waiting": [_encode_question(waiting) for waiting in drill.waiting],
@@ -116,7 +113,6 @@ def _encode_question(waiting: Waiting) -> Json:
     problem = waiting.problem
     return {
         "number": waiting.number,
-        "is_warm_up": waiting.is_warm_up,
         "text": problem.question.text,
         "given": problem.given,
         "answers": problem.question.encode_options(can_run=False),

@@ -5,6 +5,9 @@
     saving.py          writes and reads the files in that folder
     notebooks.py       reads saved notebooks: their headings, their passed answers, and the ticks of their labs
     earning.py         gives a tick for a story, a right guess or the reader's own move
+    journal.py         keeps the way towards the tick of a drill, a shift or "Safe or not?"
+      outcomes.py      reads from it how each trap went, also at the first attempt
+      widget.py        is the base class of these three widgets
     outline.py         lists the lessons, with everything that can earn a tick
     shop.py            combines several answers into one class of servers
       shared_names.py  keeps their helpers and fields apart

@@ -8,6 +8,7 @@ import ast
 import contextlib
 import functools
 import linecache
+import re
 import sys
 from pathlib import Path
 from types import ModuleType
@@ -90,6 +91,24 @@ def tick(lesson: int | str, name: str) -> None:
 def keep_tick(item: Item) -> None:
     """Remember and save that a goal, or a part of one, is reached."""
     _keep(item, Achievement(item.key))
+
+
+def way_towards(goal: Item) -> set[str]:
+    """Return the keys of all parts of a goal that are reached, and its own if it is. See `journal.py`.
+
+    A part's key says everything, so it counts even if its file is damaged. What only a notebook has is saved now.
+    """
+    prefix = goal.part("").key
+    keys = {key for key in memory.achievements if key.startswith(prefix)}
+    if my_raft := folder.my_raft(goal.notebook):
+        saved = saving.ticks_beginning(my_raft, prefix)
+        noted = {key for notebook in folder.copies_of_lesson(goal.notebook) for key in notebooks.ticks_in(notebook)}
+        for key in noted - saved - keys:
+            if re.fullmatch(rf"{prefix}[a-z0-9_]{{1,100}}", key):  # it becomes the name of a file
+                _keep(goal, Achievement(key))
+                keys.add(key)
+        keys |= saved
+    return keys | {goal.key} if isinstance(achieved(goal), Achievement) else keys
 
 
 def _keep(item: Item, achievement: Achievement) -> None:

@@ -9,7 +9,6 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from raft_lab.course.progress import answers, outline
-from raft_lab.course.progress.saving import Achievement
 
 if TYPE_CHECKING:
     from raft_lab.sim import Cluster
@@ -18,24 +17,10 @@ if TYPE_CHECKING:
     from raft_lab.view.widget import Widget
 
 
-def give_tick(widget: "Widget", lesson: int, goal: str, part: str = "") -> None:
-    """Give the tick for a goal that the reader has reached in this widget, or keep only one `part` of it."""
-    item = _item_of(lesson, goal, part)
-    if part:
-        answers.keep_tick(item)
-    else:
-        answers.tick(lesson, goal)
-    _note(widget, item, earned=True)
-
-
-def has_reached(lesson: int, goal: str, part: str = "") -> bool:
-    """Return whether the reader has a goal's tick, or has reached that `part` of it."""
-    return isinstance(answers.achieved(_item_of(lesson, goal, part)), Achievement)
-
-
-def _item_of(lesson: int, goal: str, part: str = "") -> outline.Item:
-    item = outline.goal(lesson, goal)
-    return replace(item, name=f"{goal} {part}", is_part=True) if part else item
+def give_tick(widget: "Widget", lesson: int, goal: str) -> None:
+    """Give the tick for a goal that the reader has reached in this widget."""
+    answers.tick(lesson, goal)
+    _note(widget, outline.goal(lesson, goal), earned=True)
 
 
 def _note(widget: "Widget", item: outline.Item, earned: bool | str) -> None:
@@ -47,7 +32,7 @@ def story_with_tick(cluster: "Cluster", tour: "Tour", lesson: int, goal: str, sp
     """Return a lab that leads the reader through a story, and gives a tick at its end or for its outcome."""
     rewarded = replace(tour, on_end=lambda: give_tick(lab, lesson, goal))
     lab: Lab = cluster.lab(show="ring", goal=rewarded, speed=speed)
-    _note(lab, _item_of(lesson, goal), earned="has_ended_story")
+    _note(lab, outline.goal(lesson, goal), earned="has_ended_story")
     return lab
 
 
@@ -61,7 +46,7 @@ def tick_for_right_guess(lab: "Lab", lesson: int, goal: str) -> None:
             case {"do": "run", "until": "decided", "guess": [key]} if key in right_keys:
                 give_tick(lab, lesson, goal)
 
-    _note(lab, _item_of(lesson, goal), earned="has_guessed_right")
+    _note(lab, outline.goal(lesson, goal), earned="has_guessed_right")
     lab.on_msg(listen)
 
 

@@ -1,5 +1,6 @@
 """Read the lessons' notebooks as they are saved: for their headings, and for what was achieved in them."""
 
+import contextlib
 import functools
 import json
 import re
@@ -70,16 +71,24 @@ def _read_progress(file: Path, _version: tuple[int, int]) -> _Progress:
     notebook = json.loads(saved_text(file))
     outputs = [json.dumps(cell.get("outputs"), ensure_ascii=False) for cell in notebook["cells"]]
     passed = [record for output in outputs for record in records_in(output) if _has_passed(record, output)]
-    widgets = notebook.get("metadata", {}).get("widgets", {}).get(_SAVED_WIDGETS, {}).get("state", {})
-    # A widget's state can stay in the file after its output was cleared.
-    shown = [widget for model_id, widget in widgets.items() if any(model_id in output for output in outputs)]
-    ticks = {key for widget in shown for key in _ticks_of(widget["state"])}
-    return _Progress({record.task: record for record in passed}, ticks)
+    return _Progress({record.task: record for record in passed}, ticks_of(notebook))
 
 
-def _ticks_of(widget: dict[str, Any]) -> list[str]:
-    memory = widget.get("_memory", {})
-    return [key for key, earned in widget.get("_ticks", {}).items() if earned is True or memory.get(earned)]
+def ticks_of(notebook: Any) -> set[str]:
+    """Return the keys of the ticks and their parts in a notebook's JSON, which may be damaged. This runs no code.
+
+    They are in the states of its widgets or, in a download from the site, in the metadata of a cell.
+    """
+    ticks: set[str] = set()
+    with contextlib.suppress(*_DAMAGED):
+        for cell in notebook["cells"]:
+            ticks.update(key for key in cell.get("metadata", {}).get("raft_lab_ticks", ()) if isinstance(key, str))
+        outputs = json.dumps([cell.get("outputs") for cell in notebook["cells"]])
+        for model_id, widget in notebook["metadata"]["widgets"][_SAVED_WIDGETS]["state"].items():
+            if model_id in outputs:  # a widget's state can stay in the file after its output was cleared
+                memory, noted = widget["state"].get("_memory", {}), widget["state"].get("_ticks", {})
+                ticks.update(key for key, earned in noted.items() if earned is True or memory.get(earned))
+    return ticks
 
 
 def _has_passed(record: Record, output: str) -> bool:

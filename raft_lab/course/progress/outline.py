@@ -40,6 +40,10 @@ class Item(Value):
         prefix = "part" if self.is_part else "lesson"
         return f"{prefix}_{self.notebook[:2]}_" + re.sub(r"[^a-z0-9]+", "_", self.name.lower())
 
+    def part(self, name: str) -> "Item":
+        """Return a step towards this goal."""
+        return Item(self.notebook, f"{self.name} {name}", self.title, is_part=True)
+
     @property
     def points(self) -> float:
         """How many points it earns."""
@@ -60,6 +64,7 @@ class Stop(Value):
         shared: the names of the items that earlier lessons also give.
         earlier_goals: the goals that only its earlier editions have. They are not among its items.
         parts: the minutes of each of its parts. They add up to `minutes`.
+        part_1: the names of the items in its first part, if it has two.
     """
 
     notebook: str
@@ -72,6 +77,7 @@ class Stop(Value):
     shared: tuple[str, ...] = ()
     earlier_goals: tuple[Item, ...] = ()
     parts: tuple[int, ...] = ()
+    part_1: tuple[str, ...] = ()
 
     @property
     def needed(self) -> tuple[Item, ...]:
@@ -137,6 +143,7 @@ def stop_of(number: str) -> Stop:
         shared=tuple(table.get("shared", ())),
         earlier_goals=tuple(_listed(notebook, "earlier_goals")),
         parts=parts,
+        part_1=tuple(table.get("part_1", ())),
     )
 
 

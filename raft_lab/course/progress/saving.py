@@ -2,6 +2,7 @@
 
     my_raft/lesson_01_request_vote.py         an answer as a Python module, with a stamp in its first line
     my_raft/ticks/lesson_02_figure_8.json     a tick without code: a solved puzzle with its line, or a goal in a lab
+    my_raft/ticks/part_01_shift_voter_….json  a step towards a tick; see `journal.py`
 
 Each achievement has its own file, which is replaced in one step. So two kernels never lose each other's work, and an
 interrupted write leaves the earlier file. A checksum tells whether a file is still what passed the check. It notices
@@ -68,6 +69,14 @@ def file_of(folder: Path, key: str, *, is_code: bool) -> Path:
 def load(folder: Path, key: str) -> Achievement | Unusable | None:
     """Return the achievement that is saved under `key`, or why its file does not count, or None if there is no file."""
     return _read(file_of(folder, key, is_code=True), key) or _read(file_of(folder, key, is_code=False), key)
+
+
+def ticks_beginning(folder: Path, prefix: str) -> set[str]:
+    """Return the keys of the files in `ticks` whose names have this beginning."""
+    try:
+        return {file.stem for file in (folder / "ticks").glob(f"{prefix}*.json")}
+    except OSError:
+        return set()
 
 
 def save(folder: Path, achievement: Achievement) -> None:

@@ -25,7 +25,7 @@ class SafetySession(GameSession):
 
     It takes the game's requests for moves, and these:
 
-        {"do": "safe"}    {"do": "hint"}    {"do": "show the way"}    {"do": "next", "seed": 7}
+        {"do": "safe"}    {"do": "hint"}    {"do": "show the way"}    {"do": "next"}
 
     Args:
         dealer: deals the questions.
@@ -131,10 +131,7 @@ class SafetySession(GameSession):
             self._count_success(f"Its cost: {self.question.change.cost}")
             return
         text = f"From the start, {self.question.moves} moves cheat a customer. Look for them, or ask for a hint."
-        if self._standing.cheats or self._standing.safe_ones:
-            text += " In your progress above, you lose the latest box of moves, and any box “safe”."
         self._miss()
-        self._standing.safe_ones = 0
         self._warning = ""
         self.show(acts.after_move(self.play)._replace(headline="No: this change is not safe.", text=text))
 

@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from typing import TypeVar
 
 from raft_lab.course.problems.dice import Dice
+from raft_lab.course.progress.journal import Journal, entries_in
 from raft_lab.course.safety.changes import RaftChange, raft_changes
 from raft_lab.course.safety.question import RENAMINGS, SafetyQuestion
 from raft_lab.course.safety.stock import unsafe_questions
@@ -21,14 +22,26 @@ _Dealt = TypeVar("_Dealt", RaftChange, SafetyQuestion)
 class SafetyStanding:
     """One reader's way to the tick. It takes a cheat of each length, so no guess about safety can earn it.
 
-    Attributes:
-        cheats: how many of `LENGTHS` the reader has mastered.
-        safe_ones: how many safe changes they have recognized since they last called an unsafe one safe.
+    A box that is ticked stays ticked. A miss only makes the questions shorter, until the reader has caught up.
+
+    Args:
+        journal: keeps two counts. "cheats" is the next question's place in `LENGTHS`, and "safe" counts those boxes.
+        last_lesson: the last lesson whose rules are changed. Each has its own boxes.
     """
 
-    def __init__(self) -> None:
-        self.cheats = 0
-        self.safe_ones = 0
+    def __init__(self, journal: Journal, last_lesson: int) -> None:
+        self._journal = journal
+        self._prefix = f"lesson {last_lesson}"
+
+    @property
+    def cheats(self) -> int:
+        """How many of `LENGTHS` the reader has mastered."""
+        return max(self._values("cheats", len(LENGTHS)))
+
+    @property
+    def safe_ones(self) -> int:
+        """How many safe changes the reader has recognized."""
+        return max(self._values("safe", SAFE_ONES_NEEDED))
 
     @property
     def is_complete(self) -> bool:
@@ -37,19 +50,32 @@ class SafetyStanding:
 
     @property
     def moves(self) -> int | None:
-        """How many moves the next question needs. Once all lengths are mastered, any will do."""
-        return LENGTHS[self.cheats] if self.cheats < len(LENGTHS) else None
+        """How many moves the next question needs. After the longest, any number will do."""
+        return LENGTHS[self._level] if self._level < len(LENGTHS) else None
 
     def note_success(self, question: SafetyQuestion) -> None:
         """Count a right answer that needed no hint."""
         if question.change.is_safe:
-            self.safe_ones = min(self.safe_ones + 1, SAFE_ONES_NEEDED)
+            self._write("safe", min(self.safe_ones + 1, SAFE_ONES_NEEDED))
         elif question.moves == self.moves:
-            self.cheats += 1
+            self._write("cheats", self._level + 1)
 
     def step_back(self) -> None:
         """Make the next question shorter, because the reader has missed a way."""
-        self.cheats = max(self.cheats - 1, 0)
+        self._write("cheats", max(self._level - 1, 0))
+
+    @property
+    def _level(self) -> int:
+        return self._values("cheats", len(LENGTHS))[-1]
+
+    def _values(self, name: str, limit: int) -> list[int]:
+        """Return each value that a count has had. The first is the highest box that version 1.9 has saved, or 0."""
+        keys, goal, name = self._journal.keys, self._journal.goal, f"{self._prefix} {name}"
+        first = max((count for count in range(limit + 1) if goal.part(f"{name} {count}").key in keys), default=0)
+        return [first, *(min(entry.value, limit) for entry in entries_in(keys, goal, name))]
+
+    def _write(self, name: str, value: int) -> None:
+        self._journal.write(f"{self._prefix} {name}", value)
 
 
 class QuestionDealer:
@@ -66,10 +92,6 @@ class QuestionDealer:
     def __init__(self, last_lesson: int, seed: int) -> None:
         self.changes = [change for change in raft_changes() if change.lesson <= last_lesson]
         self._seen: Counter[RaftChange | SafetyQuestion] = Counter()
-        self.reseed(seed)
-
-    def reseed(self, seed: int) -> None:
-        """Let another seed decide about the further questions."""
         self._dice = Dice("safe or not", seed)
 
     def deal(self, moves: int | None) -> SafetyQuestion:

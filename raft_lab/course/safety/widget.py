@@ -1,11 +1,12 @@
 """Show "Safe or not?" in the game's picture, and keep the reader's progress."""
 
-from raft_lab.base.browser import on_a_page
 from raft_lab.course.problems.dice import opening_seed
-from raft_lab.course.progress import answers, earning, outline
+from raft_lab.course.progress import outline
+from raft_lab.course.progress.journal import Journal
+from raft_lab.course.progress.widget import ProgressWidget
 from raft_lab.course.safety.changes import LESSON_OF_SUBJECT
 from raft_lab.course.safety.session import SafetySession
-from raft_lab.course.safety.standing import LENGTHS, SAFE_ONES_NEEDED, QuestionDealer, SafetyStanding
+from raft_lab.course.safety.standing import QuestionDealer, SafetyStanding
 from raft_lab.view.game.widget import Game
 from raft_lab.view.payload import Json
 
@@ -14,60 +15,38 @@ _GOAL = "safe-or-not"
 _LAST_LESSON_WITH_RULES = max(LESSON_OF_SUBJECT.values())
 
 
-class _SafetyGame(Game):
+class _SafetyGame(Game, ProgressWidget):
     """Without a seed, it counts as the reader's progress. Only the changes of all lessons earn the tick."""
 
     def __init__(self, last_lesson: int, seed: int | None) -> None:
-        self._last_lesson = last_lesson
-        self._keeps_progress = seed is None
-        # On the site, a widget must open as it was recorded. So seed and progress wait for the browser's requests.
-        self._awaits_seed = seed is None and on_a_page()
-        self._dealer = QuestionDealer(last_lesson, opening_seed() if seed is None else seed)
-        self._standing = SafetyStanding()
-        self._has_read_progress = False
-        if not self._awaits_seed:
-            self._read_progress()
-        super().__init__(SafetySession(self._dealer, self._standing, self._keep_progress))
+        self._journal = Journal(outline.goal(_LESSON, _GOAL), is_saved=seed is None)
+        self._earns_tick = seed is None and last_lesson == _LAST_LESSON_WITH_RULES
+        self._standing = SafetyStanding(self._journal, last_lesson)
+        dealer = QuestionDealer(last_lesson, opening_seed() if seed is None else seed)
+        super().__init__(SafetySession(dealer, self._standing, self._praise))
+        self._give_tick()
+        self._keep([self._journal], is_personal=seed is None)
 
     def answer(self, request: object) -> Json:
-        self._read_progress()
         match request:
-            case {"do": "next", "seed": int(seed)}:
+            case {"do": "next"}:
                 self.note = ""
-                if self._awaits_seed:
-                    self._awaits_seed = False
-                    self._dealer.reseed(seed)
         return super().answer(request)
 
-    def _part(self, kind: str, count: int) -> str:
-        return f"lesson {self._last_lesson} {kind} {count}"
+    def _catch_up(self) -> None:
+        self._give_tick()
+        self.shown = {**self.shown, **self._session.state(), "film": []}
 
-    def _read_progress(self) -> None:
-        if self._has_read_progress or not self._keeps_progress:
-            return
-        self._has_read_progress = True
+    def _give_tick(self) -> None:
+        if self._earns_tick and self._standing.is_complete:
+            self._journal.finish()
 
-        def most(kind: str, limit: int) -> int:
-            counts = range(1, limit + 1)
-            return sum(earning.has_reached(_LESSON, _GOAL, part=self._part(kind, count)) for count in counts)
-
-        self._standing.cheats = most("cheats", len(LENGTHS))
-        self._standing.safe_ones = most("safe", SAFE_ONES_NEEDED)
-
-    def _keep_progress(self) -> None:
-        standing = self._standing
-        if self._keeps_progress:
-            for kind, count in (("cheats", standing.cheats), ("safe", standing.safe_ones)):
-                if count:
-                    earning.give_tick(self, _LESSON, _GOAL, part=self._part(kind, count))
-        if not standing.is_complete:
-            return
-        self.note = "★ You have ticked every box. Further questions have any length."
-        if self._keeps_progress and self._last_lesson == _LAST_LESSON_WITH_RULES:
-            earning.give_tick(self, _LESSON, _GOAL)
-            problem = answers.memory.unsaved.get(outline.goal(_LESSON, _GOAL).key)
-            saving = f"Save this notebook to keep it, because {problem}." if problem else "You can keep going."
-            self.note = f"★ You have earned the tick on the map of the course. {saving}"
+    def _praise(self) -> None:
+        self._give_tick()
+        if self._standing.is_complete and self._earns_tick:
+            self.note = "★ You have earned the tick on the map of the course. You can keep going."
+        elif self._standing.is_complete:
+            self.note = "★ You have ticked every box. Further questions have any length."
 
     def _draw(self) -> dict[str, str]:
         level = self.play.level
@@ -80,7 +59,7 @@ def safe_or_not(up_to_lesson: int = _LAST_LESSON_WITH_RULES, *, seed: int | None
 
     About a third of the changes are safe: nobody is ever cheated, although the shop may stall. The unsafe ones need two
     moves at first, and five in the end. For the tick, solve a question of each length, and two safe ones, all
-    without a hint. If you miss a way, the next question is shorter.
+    without a hint. If you miss a way, the next question is shorter, but your boxes stay ticked.
 
     Args:
         up_to_lesson: change only the rules of the lessons up to this one. Lesson 05 has the last of them, and only

@@ -69,6 +69,7 @@ class Dealer:
 
     Attributes:
         is_review: whether it has several roles.
+        is_first_round: whether the reader has not asked for another one.
         cards: the traps of this round, each with its role, by their names.
         traps: how many right decisions each of them still needs.
     """
@@ -76,7 +77,7 @@ class Dealer:
     def __init__(self, roles: Sequence[Role[Any]], seed: int) -> None:
         self.is_review = len(roles) > 1
         self._roles = roles
-        self._met: set[str] = set()
+        self.is_first_round = True
         self._recent: defaultdict[str, deque[Sight]] = defaultdict(lambda: deque(maxlen=_REMEMBERED))
         self._latest = ""
         self._begin(Dice(*(role.name for role in roles), seed))
@@ -89,25 +90,21 @@ class Dealer:
         self.cards = {trap.name: (role, trap) for role, trap in cards}
         self.traps = Traps(list(self.cards), dice)
 
-    def reseed(self, seed: int) -> None:
-        """Make all further decisions from this seed."""
-        self.traps.dice = Dice(seed)
-
     def begin_again(self) -> None:
         """Begin another round, in new situations."""
+        self.is_first_round = False
         self._begin(self.traps.dice)
 
     def record(self, trap: str, *, is_right: bool) -> None:
-        """Count a decision, perhaps one of an earlier day. A trap that is passed stays passed."""
-        self._met.add(trap)
-        if self.traps.owed[trap]:
-            self.traps.record(trap, is_right=is_right)
+        """Count a decision."""
+        self.traps.record(trap, is_right=is_right)
 
     def deal(self) -> Decision[Any]:
         """Return the next decision. The reader first meets a trap in the run of its clause, if that is possible."""
         self._latest = self._next_trap()
         role, trap = self.cards[self._latest]
-        meeting = None if self.is_review or trap.name in self._met else role.first_meeting(trap)
+        is_new = self.is_first_round and not self.is_review and trap.name not in self.traps.met
+        meeting = role.first_meeting(trap) if is_new else None
         decision = Decision(role, trap, meeting.situation, meeting) if meeting else self._new_decision(role, trap)
         self._recent[trap.name].append(decision.sight)
         return decision

@@ -32,8 +32,8 @@ import { lookOf, markInWords, reasonsInWords, tagOf, whenExplained } from "./que
  * @property {(key: string) => void} [onRun] handles "See it happen"
  */
 
-/** @type {Record<ChoiceLook, string>} */
-const SIGNS = { open: "", guess: "M0 0h0", wrong: CROSS, right: TICK };
+/** @type {Record<ChoiceLook | "half", string>} */
+const SIGNS = { open: "", half: "", guess: "M0 0h0", wrong: CROSS, right: TICK };
 /** A question with more letters than this gets smaller type. */
 const LONG_QUESTION = 70;
 
@@ -181,7 +181,7 @@ export class QuestionCard {
 
 /**
  * Describe the round sign of an answer or of an item in a checklist.
- * @param {ChoiceLook} look
+ * @param {ChoiceLook | "half"} look
  * @param {string} [label] what screen readers say; without it, they skip the sign
  */
 export function signPart(look, label) {

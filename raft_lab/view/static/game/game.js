@@ -9,6 +9,7 @@ import { buttonPart } from "../frame/buttons.js";
 import { leastCaptionHeight } from "../frame/caption.js";
 import { WidgetFrame } from "../frame/frame.js";
 import { KernelLink, NO_MESSAGE } from "../frame/kernel_link.js";
+import { Progress } from "../frame/progress.js";
 import { Drawer } from "../lab/drawer.js";
 import { buttonsPart } from "./buttons.js";
 import { challengeAddress } from "./challenge.js";
@@ -30,7 +31,7 @@ const MORE_PADDING = 6;
 class Game {
   #link = new KernelLink({
     onMessage: (state) => this.#receive(state),
-    onChange: () => this.frame.showNotice(this.#link.notice),
+    onChange: () => this.#showNotice(),
   });
   #remote = new Remote();
   #score = new Drawer("rl-game-score", () => scorePart(this.state), () => detailsPart(this.#panel()));
@@ -70,6 +71,9 @@ class Game {
       remote: { back: () => this.#onRemote("back"), forward: () => this.#onRemote("forward") },
     });
     this.root = this.frame.root;
+    /** @type {Progress} */
+    this.progress = new Progress(model, this.#link, this.root, () => this.#showNotice());
+    this.#showNotice();
     this.#closeScoreWhenLeft();
     this.repaint();
     this.table.projector.show(this.state.scene);
@@ -79,7 +83,12 @@ class Game {
     });
   }
 
+  #showNotice() {
+    this.frame.showNotice(this.progress.notice);
+  }
+
   close() {
+    this.progress.close();
     this.#link.detach(this.model);
     this.table.close();
     this.frame.close();

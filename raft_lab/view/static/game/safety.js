@@ -29,9 +29,8 @@ export function standingPart({ lengths, safe_ones }) {
  * @param {import("./buttons.js").ButtonMaker} button
  */
 export function safetyButtons({ state, showsStrip, toggleStrip }, safety, button) {
-  const seed = Math.floor(Math.random() * 2 ** 48);
   const key = `verdict ${safety.number}`; // or a second Enter would call the next question safe
-  const next = button("Next", { do: "next", seed }, { isMain: safety.result !== "", key });
+  const next = button("Next", { do: "next" }, { isMain: safety.result !== "", key });
   if (!safety.result) {
     return [
       button(safety.has_hint ? "Show all" : "Hint", { do: safety.has_hint ? "show the way" : "hint" }, { key: "help" }),

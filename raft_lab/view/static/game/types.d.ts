@@ -147,7 +147,7 @@ type GameRequest =
   | { do: "undo" | "start again" | "hint" | "rematch" | "finish rematch" | "give up" }
   | { do: "watch challenger" | "stop watching" }
   | { do: "safe" | "show the way" }
-  | { do: "next"; seed: number };
+  | { do: "next" };
 
 /** A request as the kernel link sends it. */
 type NumberedRequest = GameRequest & { n: number };

@@ -5,6 +5,7 @@
  */
 
 import { notebookWithWork } from "../workbook/notebook.js";
+import { withProgress } from "../workbook/progress.js";
 import { readItems, savedFiles } from "../workbook/store.js";
 import { countOwnCells, differingCells, freshCopy, updated } from "./merge.js";
 
@@ -61,7 +62,7 @@ export class Work {
 
   /** Offer the notebook as a file, with all that the reader has typed. */
   async download() {
-    const notebook = await this.#present();
+    const notebook = withProgress(await this.#present(), this.lesson);
     const file = new Blob([JSON.stringify(notebook, null, 1)], { type: "application/x-ipynb+json" });
     Object.assign(document.createElement("a"), { href: URL.createObjectURL(file), download: this.path }).click();
   }

@@ -9,9 +9,9 @@ import { fill, make, markup } from "../../../../view/static/common/dom.js";
 import { NOT_LOADED, WIDGET } from "../drawing.js";
 import { Outputs } from "../outputs.js";
 import { rememberGuesses } from "./guesses.js";
-import { pointsInWords } from "./panel.js";
+import { NOT_SAVED, pointsInWords } from "./panel.js";
 import { keepRecords } from "./records.js";
-import { onWorkChanged, readItem, savedFiles, writeItem } from "./store.js";
+import { hasUnsavedWork, onWorkChanged, readItem, savedFiles, writeItem } from "./store.js";
 
 /**
  * What tools/website/content/cells.py says about a cell.
@@ -90,6 +90,7 @@ export class Cell {
       shown.then(() => this.#follow());
     }, { rootMargin: NEAR }).observe(this.element);
     onWorkChanged(() => shown.then(() => this.#follow()));
+    this.lesson.python.addEventListener("state", () => shown.then(() => this.#isPersonal && this.#follow()));
     return shown;
   }
 
@@ -213,6 +214,17 @@ export class Cell {
     return this.#shownBasis !== this.#basis();
   }
 
+  /** Does it show practice, which differs between readers? See course/progress/widget.py. */
+  get #isPersonal() {
+    return this.outputs.models.some((model) => model.get("is_personal"));
+  }
+
+  /** Must a running Python still make that practice? Its recording shows no progress, and could keep no answer. */
+  get #awaitsPython() {
+    const { outputs: { models }, lesson: { python } } = this;
+    return this.#isPersonal && python.state !== "failed" && !models.every(({ isConnected }) => isConnected);
+  }
+
   /** Does it continue another editor's code? Then running it unasked could step or crash the reader's new cluster. */
   get #waitsForRun() {
     return this.facts.kind === "experiment" && this.#continued().some(({ facts }) => facts.kind === "experiment");
@@ -221,7 +233,8 @@ export class Cell {
   /** Update the outputs if the reader may look at them soon. */
   #follow() {
     const needsUpdate = this.#isOutdated ? !this.#waitsForRun : this.#isIncomplete;
-    if (this.#isNear && this.#update !== "running" && needsUpdate) this.#makeAgain();
+    const wakes = this.#awaitsPython && !this.#update;
+    if (this.#isNear && this.#update !== "running" && (needsUpdate || wakes)) this.#makeAgain();
     this.#paint();
   }
 
@@ -238,12 +251,14 @@ export class Cell {
 
   #onOutputsChanged() {
     const { outputs, text } = this.outputs;
+    if (this.#isPersonal) this.#paint();
     if (this.#isLive) keepRecords(this.lesson.name, { cell: this.facts.id, source: text }, outputs);
   }
 
   #paint() {
     const isWaiting = this.#update === "running" || this.#update === "stopped" || this.#isOutdated;
-    this.element.toggleAttribute("data-outdated", this.facts.kind === "figure" && isWaiting);
+    this.element.toggleAttribute("data-outdated", (this.facts.kind === "figure" && isWaiting) || this.#awaitsPython);
+    this.element.toggleAttribute("data-personal", this.#isPersonal);
     fill(this.#note)`${this.#words()}`;
   }
 
@@ -251,12 +266,14 @@ export class Cell {
     const { python } = this.lesson;
     const { kind, task } = this.facts;
     if (this.#update === "running") {
-      return markup`Python is updating this with your work. <button click=${() => python.stop()}>Stop</button>`;
+      const doing = this.#isPersonal ? "preparing your practice" : "updating this with your work";
+      return markup`Python is ${doing}. <button click=${() => python.stop()}>Stop</button>`;
     }
     if (this.#update === "stopped") {
       return markup`Python was stopped. <button click=${() => this.#makeAgain()}>Show this with my work</button>`;
     }
     if (this.#update === "failed" && kind === "figure") return "Without Python, this cannot show your latest work.";
+    if (this.#isPersonal && hasUnsavedWork()) return NOT_SAVED;
     if (this.#waitsForRun && this.#isOutdated) return "You have changed the code above. Press Run for a new result.";
     const solution = this.earlierSolution;
     if (!task || !solution) return undefined;

@@ -2,6 +2,7 @@
 
 import { fill, make, markup, setVisible } from "../../../../view/static/common/dom.js";
 import { notebookWithWork } from "./notebook.js";
+import { withProgress } from "./progress.js";
 import { hasUnsavedWork, onWorkChanged, readItem, readItems } from "./store.js";
 
 /** @typedef {import("./cell.js").CellOnPage} CellOnPage */
@@ -100,7 +101,11 @@ function standingOfQuestion(cellName) {
 
 /** @param {string} lesson */
 async function download(lesson) {
-  const text = JSON.stringify(await notebookWithWork(lesson), null, 1) + "\n";
+  const notebook = await notebookWithWork(lesson);
+  for (const cell of notebook.cells) { // the stored picture of a practice shows a beginner's state
+    if (document.getElementById(cell.id)?.hasAttribute("data-personal")) cell.outputs = [];
+  }
+  const text = JSON.stringify(withProgress(notebook, lesson), null, 1) + "\n";
   const address = URL.createObjectURL(new Blob([text], { type: "application/x-ipynb+json" }));
   make("a", { href: address, download: `${lesson}.ipynb` }).click();
   setTimeout(() => URL.revokeObjectURL(address), RELEASE_AFTER_MS);

@@ -10,6 +10,7 @@ import { initialize } from "../../common/saved_widget.js";
 import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { KernelLink } from "../../frame/kernel_link.js";
+import { Progress } from "../../frame/progress.js";
 import { QuestionCard } from "../../frame/question.js";
 import { SimpleGuess } from "../../frame/question_state.js";
 import { Autoplay } from "../autoplay.js";
@@ -60,13 +61,13 @@ class Practice {
     this.#problem = kind.waiting[0];
     this.#guess = new SimpleGuess(this.#problem.answers);
 
-    const [seed] = crypto.getRandomValues(new Uint32Array(1));
     /** @type {KernelLink} */
     this.link = new KernelLink({
       onChange: () => this.#paint(),
-      catchUp: () => this.link.send({ do: "hello", seed }),
-      stillPossible: "You can answer this question, but it may not count.",
+      catchUp: () => this.link.send({ do: "hello" }),
     });
+    /** @type {Progress} */
+    this.progress = new Progress(model, this.link, this.frame.root, () => this.#paint());
     this.link.attach(model, () => isDisconnected(this.frame.root), { "change:data": () => this.#update() });
     this.#paint();
     this.frame.measure();
@@ -74,6 +75,7 @@ class Practice {
 
   close() {
     this.#autoplay.stop();
+    this.progress.close();
     this.link.detach(this.model);
     this.frame.close();
   }
@@ -115,21 +117,13 @@ class Practice {
   }
 
   #findOut() {
+    const option = Number(this.#guess.keys[0]);
+    this.link.request({ do: "answer", kind: this.#kindName, number: this.#problem.number, option });
+    if (this.progress.isCutOff) return; // the request has also found out whether the kernel is gone
     this.#awaited = "";
     this.#guess.decide({ wasShown: false });
-    this.#report(Number(this.#guess.keys[0]));
-    this.#showHistory(false);
-  }
-
-  #skipWarmUp() {
-    this.#report(null);
-    this.#turnTo(this.#kind);
-  }
-
-  /** @param {number | null} option */
-  #report(option) {
     this.#turns.noteAnswered(this.#kind, this.#problem);
-    this.link.request({ do: "answer", kind: this.#kindName, number: this.#problem.number, option });
+    this.#showHistory(false);
   }
 
   /** @param {Kind} kind */
@@ -233,7 +227,7 @@ class Practice {
     fill(this.#proof)`${this.#showsProof && proofPart("What is safe, and why", this.#problem.proof)}`;
     this.#paintCard();
     frame.caption.show(this.#caption());
-    frame.showNotice(this.link.notice);
+    frame.showNotice(this.progress.notice);
   }
 
   #caption() {
@@ -245,12 +239,11 @@ class Practice {
   }
 
   #standing() {
-    if (this.#problem.is_warm_up) return "After this warm-up, your answers count.";
     return streakInWords(this.model.get("data"), this.#kind);
   }
 
   #paintCard() {
-    const { text, given, option_logs, option_labels, is_warm_up } = this.#problem;
+    const { text, given, option_logs, option_labels } = this.#problem;
     const { keys, mark } = this.#guess;
     const choices = this.#guess.choices.map((choice, position) => {
       const log = option_logs[position];
@@ -258,7 +251,7 @@ class Practice {
       return { ...choice, picture, because: explanationOf(this.#problem, position) };
     });
     if (mark) this.#card.show({ text, choices, keys, mark, tag: mark.isRight ? this.#standing() : "Not quite" });
-    else this.#card.show({ text, choices, keys, note: given, tag: is_warm_up ? "Warm-up" : "Practice" });
+    else this.#card.show({ text, choices, keys, note: given, tag: "Practice" });
     setVisible(this.#card.element, !this.#showsProof);
   }
 
@@ -285,13 +278,10 @@ class Practice {
 
   #buttonsPart() {
     const { mark, keys } = this.#guess;
-    const canSkip = this.#problem.is_warm_up && !mark;
-    const isOff = Boolean(this.#awaited) || !keys.length;
+    const isOff = Boolean(this.#awaited) || !keys.length || (this.progress.isCutOff && !mark);
     let label = mark ? "Next question" : "Find out";
     if (this.#awaited && !this.link.whyGone) label = "One moment…";
-    return markup`
-      <span hidden=${!canSkip}>${buttonPart("Skip", () => this.#skipWarmUp())}</span>
-      ${buttonPart(label, () => this.#goOn(), { isPrimary: true, isOff })}`;
+    return buttonPart(label, () => this.#goOn(), { isPrimary: true, isOff });
   }
 }
 

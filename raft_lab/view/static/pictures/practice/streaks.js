@@ -1,8 +1,7 @@
 /** The strip that shows how far the reader is with each kind of question: in traps, or in answers in a row. */
 
 import { markup } from "../../common/dom.js";
-import { integersBetween } from "../../common/numbers.js";
-import { signPart } from "../../frame/question.js";
+import { trapDots } from "../../frame/progress.js";
 
 /** @typedef {import("./turns.js").Kind} Kind */
 
@@ -69,10 +68,11 @@ function passedInWords(owed) {
  * @param {Kind} kind
  * @param {number} goal
  */
-function dotsPart({ streak, owed, is_finished }, goal) {
+function dotsPart({ streak, owed, half_passed, is_finished }, goal) {
   const [done, all] = owed.length ? [countPassed(owed), owed.length] : [streak, goal];
-  const dots = integersBetween(1, all).map((place) => signPart(is_finished || place <= done ? "right" : "open"));
+  const dots = trapDots(all, is_finished ? all : done, half_passed);
   const progress = owed.length ? passedInWords(owed) : `${streak} of ${goal} in a row`;
-  const label = is_finished ? "finished" : progress;
+  const half = half_passed ? `, and ${half_passed} half passed` : "";
+  const label = is_finished ? "finished" : progress + half;
   return markup`<span class="pr-dots" role="img" aria-label=${label} data-finished=${is_finished}>${dots}</span>`;
 }

@@ -4,7 +4,6 @@
 /**
  * @typedef {object} Problem
  * @property {number} number
- * @property {boolean} is_warm_up
  * @property {string} text
  * @property {string} given
  * @property {QuizAnswer[]} answers
@@ -22,6 +21,7 @@
  * @property {string} title
  * @property {number} streak
  * @property {number[]} owed how many right answers each trap still needs; empty if a streak finishes the kind
+ * @property {number} half_passed
  * @property {boolean} is_finished
  * @property {boolean} has_just_finished
  * @property {Problem[]} waiting

@@ -8,6 +8,7 @@ import { initialize } from "../../common/saved_widget.js";
 import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { KernelLink } from "../../frame/kernel_link.js";
+import { Progress, trapDots } from "../../frame/progress.js";
 import { signPart } from "../../frame/question.js";
 import { ignoreRepeatedPresses, taskPart } from "../picture.js";
 import { panelsPart } from "../strip/panels.js";
@@ -22,8 +23,8 @@ import { sightPart } from "./sight.js";
  * @typedef {{number: number, owed: number, title: string, arrival: string[], tool: import("./sight.js").Tool["kind"],
  *   sight: import("./sight.js").Sight, description: string, question: string, options: Option[], reason: string,
  *   belief: string, lesson: string, strips: Record<string, Harm | undefined>}} Decision
- * @typedef {{title: string, passed: number, lessons: {trap: string, lesson: string}[], farewell: string,
- *   decision: Decision | null}} ShiftData
+ * @typedef {{title: string, passed: number, half_passed: number, lessons: {trap: string, lesson: string}[],
+ *   farewell: string, decision: Decision | null}} ShiftData
  */
 
 const HINTS = {
@@ -61,19 +62,20 @@ class Shift {
       onKey: (event) => this.#runShortcut(event),
     });
     for (const buttons of [this.frame.aside, this.frame.buttons]) ignoreRepeatedPresses(buttons, this.frame.root);
-    const [seed] = crypto.getRandomValues(new Uint32Array(1));
     /** @type {KernelLink} */
     this.link = new KernelLink({
-      onChange: () => this.frame.showNotice(this.link.notice),
-      catchUp: () => this.#catchUp(seed),
-      stillPossible: "The traps that you have passed stay passed.",
+      onChange: (news) => news === "state" ? this.#paint() : this.frame.showNotice(this.progress.notice),
+      catchUp: () => this.#catchUp(),
     });
+    /** @type {Progress} */
+    this.progress = new Progress(model, this.link, this.frame.root, () => this.#paint());
     this.#open();
     this.link.attach(model, () => isDisconnected(this.frame.root), { "change:data": () => this.#update() });
     this.frame.measure();
   }
 
   close() {
+    this.progress.close();
     this.link.detach(this.model);
     this.frame.close();
   }
@@ -112,25 +114,26 @@ class Shift {
   /** @param {Option} option */
   #decide(option) {
     if (this.#chosen || !this.#decision) return;
+    this.link.request(this.#report(option)); // this also finds out whether the kernel is gone
+    if (this.progress.isCutOff) return;
     this.#chosen = option;
     this.#showsStrip = !option.is_right && this.#strip !== undefined;
     this.#place = rightOption(this.#decision).place ?? this.#decision.options[0].place ?? 0;
-    this.link.request(this.#report());
     this.#paintAndFocus();
   }
 
-  #report() {
-    const option = this.#decision?.options.findIndex((one) => one === this.#chosen);
-    return { do: "decide", number: this.#decision?.number, option };
+  /** @param {Option} chosen */
+  #report(chosen) {
+    return { do: "decide", number: this.#decision?.number, option: this.#decision?.options.indexOf(chosen) };
   }
 
-  /** @param {number} seed */
-  #catchUp(seed) {
-    this.link.send({ do: "hello", seed });
-    if (this.#chosen) this.link.send(this.#report()); // it may have been lost, and the kernel counts it only once
+  #catchUp() {
+    this.link.send({ do: "hello" });
+    if (this.#chosen) this.link.send(this.#report(this.#chosen)); // it may have been lost, and the kernel counts it only once
   }
 
   #goOn() {
+    if (this.progress.isCutOff) return;
     this.#isWaiting = true;
     if (!this.#decision) this.link.request({ do: "again" });
     this.#update();
@@ -172,6 +175,8 @@ class Shift {
   // Painting
 
   #update() {
+    const { decision } = this.#data; // another tab may have changed what the open decision's trap needs
+    if (decision && decision.number === this.#decision?.number && !this.#chosen) this.#decision.owed = decision.owed;
     if (this.#hasNews && (this.#isWaiting || !this.#chosen)) this.#open();
     else this.#paint();
   }
@@ -202,6 +207,7 @@ class Shift {
     const { frame } = this;
     const strip = this.#showsStrip ? this.#strip : undefined;
     setData(frame.root, { view: strip ? "strip" : "floor" });
+    frame.showNotice(this.progress.notice);
     frame.showDisaster(Boolean(strip?.breaks_a_promise));
     fill(frame.head)`${taskPart((this.#decision ?? this.#data).title, this.#task(), dotsPart(this.#data))}`;
     fill(frame.buttons)`${this.#buttonsPart()}`;
@@ -251,7 +257,8 @@ class Shift {
     const key = String(option.button + 1);
     const needsHint = tool && option === this.#decision?.options[0];
     return markup`
-      <button class="shift-option" aria-keyshortcuts=${key} click=${() => this.#decide(option)}>
+      <button class="shift-option" aria-keyshortcuts=${key} aria-disabled=${this.progress.isCutOff}
+        click=${() => this.#decide(option)}>
         <kbd aria-hidden="true">${key}</kbd>
         <span><b>${option.label}</b> ${needsHint && markup`<small>${HINTS[tool]}</small>`}</span>
       </button>`;
@@ -287,7 +294,8 @@ class Shift {
     let label = this.#isOver ? "End the shift" : "Next decision";
     if (!chosen) label = "Another shift";
     if (this.#isWaiting && !this.link?.whyGone) label = "One moment…";
-    const main = buttonPart(label, () => this.#goOn(), { isPrimary: true, isOff: this.#isWaiting });
+    const isOff = this.#isWaiting || this.progress.isCutOff;
+    const main = buttonPart(label, () => this.#goOn(), { isPrimary: true, isOff });
     if (!chosen || !this.#strip) return main;
     const [toStrip, back] = chosen.is_right ? ["What if I had not?", "Back"] : ["See the harm", "Show the answer"];
     return markup`${main}${buttonPart(this.#showsStrip ? back : toStrip, () => this.#toggleStrip())}`;
@@ -330,9 +338,10 @@ function verdictPart(decision, chosen) {
 }
 
 /** @param {ShiftData} data */
-function dotsPart({ lessons, passed }) {
-  const dots = lessons.map((_, position) => signPart(position < passed ? "right" : "open"));
-  return markup`<p class="shift-dots"><span>${passed} of ${lessons.length} traps passed</span>${dots}</p>`;
+function dotsPart({ lessons, passed, half_passed }) {
+  const dots = trapDots(lessons.length, passed, half_passed);
+  const half = half_passed > 0 && markup`<span class="rl-sr">, and ${half_passed} half passed</span>`;
+  return markup`<p class="shift-dots"><span>${passed} of ${lessons.length} traps passed</span>${dots}${half}</p>`;
 }
 
 /** @param {{model: Model, el: HTMLElement}} context */

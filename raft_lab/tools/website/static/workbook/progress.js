@@ -1,0 +1,38 @@
+/** Put the reader's ticks and guesses into a download. A page has no saved widgets, which keep them in JupyterLab. */
+
+import { readItems, savedFiles } from "./store.js";
+
+const INTRODUCTION = `## Your progress on the site
+
+This cell keeps your ticks, and how far you are in each practice. Run the cell of a practice to go on with it.`;
+const TICK_FILE = /^my_raft\/ticks\/(\w+)\.json$/;
+
+/**
+ * Return a notebook with a last cell for the progress, if there is any. course/progress/notebooks.py reads its metadata.
+ * @param {any} notebook
+ * @param {string} lesson
+ */
+export function withProgress(notebook, lesson) {
+  const ticks = Object.keys(savedFiles()).flatMap((path) => TICK_FILE.exec(path)?.[1] ?? []);
+  const guesses = guessesIn(notebook, lesson);
+  if (ticks.length + guesses.length === 0) return notebook;
+  const source = [INTRODUCTION, ...guesses.length ? ["Your guesses:", guesses.join("\n")] : []].join("\n\n");
+  const id = notebook.nbformat_minor >= 5 ? `your-progress-${notebook.cells.length}` : undefined;
+  const cell = { cell_type: "markdown", id, source, metadata: { raft_lab_ticks: ticks } };
+  return { ...notebook, cells: [...notebook.cells, cell] };
+}
+
+/**
+ * Return a line of Markdown for each guess, with the heading above its question.
+ * @param {any} notebook
+ * @param {string} lesson
+ * @returns {string[]}
+ */
+function guessesIn({ cells }, lesson) {
+  let heading = lesson;
+  return cells.flatMap((/** @type {any} */ { cell_type, id, source }) => {
+    if (cell_type === "markdown") heading = [source].flat().join("").match(/(?<=^#+ ).+/gm)?.at(-1) ?? heading;
+    const guesses = [...readItems("guess", `${lesson} ${id} `).values()];
+    return guesses.map(({ chosen }) => `- **${heading}:** ${chosen.join("; ").replace(/[\\`*_[<&$]/g, "\\$&")}`);
+  });
+}
