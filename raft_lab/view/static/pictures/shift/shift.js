@@ -162,7 +162,8 @@ class Shift {
     else if (isOpen && option && !event.repeat) this.#decide(option);
     else if (isOpen && event.key === "Enter" && isOnHandle) this.#decide(this.#offered[0]);
     else if (!isOpen && event.key === "Enter") this.#goOn();
-    return /^(\d|Enter|Arrow.*)$/.test(event.key); // an arrow would leave the cell, and a digit would make it a heading
+    if (event.key.startsWith("Arrow")) return this.#decision !== null; // it leaves the cell only after the shift
+    return /^(\d|Enter)$/.test(event.key); // a digit would make a heading
   }
 
   /** @param {number} direction */
