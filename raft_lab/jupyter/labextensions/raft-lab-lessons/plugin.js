@@ -67,6 +67,7 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
     notebooks.widgetAdded.connect((_sender, panel) => onOpened(panel, commands));
     if (noticesOfServer()) addEventListener("blur", () => notebooks.forEach(saveIfChanged));
     addEventListener("keydown", (event) => leaveLab(notebooks.currentWidget?.content, event), { capture: true });
+    addEventListener("keydown", (event) => ignoreDigit(notebooks.currentWidget?.content, event), { capture: true });
   }
 
   return { id: "raft-lab-lessons:plugin", autoStart: true, requires: [INotebookTracker], activate };
@@ -87,4 +88,11 @@ function leaveLab(notebook, event) {
   notebook.activeCellIndex = notebook.widgets.indexOf(cellAround(event.target, notebook)) + 1;
   notebook.activeCell.node.focus({ preventScroll: true });
   notebook.scrollToItem(notebook.activeCellIndex).catch(() => {}); // other scrolling can cancel this
+}
+
+/** Keep a digit from turning a lesson's cell into a heading. A shift shows digits even in its still picture. */
+function ignoreDigit(notebook, event) {
+  const isOnCell = event.target.matches?.(".jp-Cell") && notebook?.node.contains(event.target);
+  const isDigit = /^[1-9]$/.test(event.key) && !(event.ctrlKey || event.metaKey || event.altKey);
+  if (isOnCell && isDigit && isLesson(notebook)) event.stopPropagation();
 }

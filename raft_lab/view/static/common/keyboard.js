@@ -38,7 +38,7 @@ export function handleShortcuts(root, runShortcut) {
   root.addEventListener("keydown", (event) => {
     const target = /** @type {HTMLElement} */ (event.target);
     const isTyping = target.matches("input[type=text], input[type=number]");
-    if (isTyping) return event.stopPropagation();
+    if (isTyping) return keepFromNotebook(event);
     if (event.defaultPrevented) return; // another listener has handled it
     if (event.ctrlKey || event.metaKey || event.altKey) return; // these belong to the notebook or the browser
     if (operatesControl(event.key, target)) return event.stopPropagation();
@@ -79,4 +79,44 @@ export function leaveWithShiftEnter(root) {
     consume(event);
     nextCell.focus();
   }, { capture: true });
+}
+
+/**
+ * Let Escape move the focus from a widget to its cell, or to the page. If the widget uses the key to close something,
+ * such as a menu, the next press leaves. In full screen, the key belongs to the browser.
+ * @param {HTMLElement} root its other listeners must have been added
+ */
+export function leaveWithEscape(root) {
+  root.addEventListener("keydown", (event) => {
+    if (event.key !== "Escape" || event.defaultPrevented || document.fullscreenElement) return;
+    const cell = root.closest(".jp-Cell");
+    if (cell instanceof HTMLElement) cell.focus({ preventScroll: true });
+    else if (event.target instanceof HTMLElement || event.target instanceof SVGElement) event.target.blur();
+  });
+}
+
+/**
+ * Let the key that a button shows press that button, wherever the focus is in the notebook, unless the reader is typing.
+ * Shift+Enter leaves the focus on the next cell, which the notebook would change with that key.
+ * @param {HTMLElement} root a button in it names its key in `aria-keyshortcuts`
+ * @param {AbortSignal} signal ends this
+ */
+export function claimShownKeys(root, signal) {
+  addEventListener("keydown", (event) => {
+    const { target } = event;
+    if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
+    if (!(target instanceof Element) || !target.closest(".jp-Notebook") || root.contains(target)) return;
+    if (target.closest("input, textarea, select, [contenteditable]")) return;
+    const button = root.querySelector(`[aria-keyshortcuts="${CSS.escape(event.key)}"]`);
+    if (!(button instanceof HTMLElement) || !isInSight(button)) return;
+    consume(event);
+    root.focus({ preventScroll: true });
+    button.click();
+  }, { capture: true, signal });
+}
+
+/** @param {Element} element */
+function isInSight(element) {
+  const { x, y, width, height } = element.getBoundingClientRect();
+  return element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
 }

@@ -10,7 +10,13 @@
  */
 
 import { fill, make, markup, setData } from "../common/dom.js";
-import { handleShortcuts, keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
+import {
+  claimShownKeys,
+  handleShortcuts,
+  keepFromNotebook,
+  leaveWithEscape,
+  leaveWithShiftEnter,
+} from "../common/keyboard.js";
 import { followTheme } from "../common/theme.js";
 import { fitAside, isAbove } from "./aside.js";
 import { buttonPart } from "./buttons.js";
@@ -226,5 +232,8 @@ export class WidgetFrame {
       root.addEventListener("keydown", keepFromNotebook);
       leaveWithShiftEnter(root);
     }
+    if (this.options.parent) return;
+    leaveWithEscape(root);
+    claimShownKeys(root, this.#closing.signal);
   }
 }
