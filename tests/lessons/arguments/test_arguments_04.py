@@ -46,6 +46,11 @@ def test_which_splits_sell_twice_and_that_the_drawn_counts_explain_each_ticket(s
         for number, side in enumerate(split["sides"]):
             ticks = {row["counts"][number]["is_enough"] for row in split["lists"] if row["counts"][number]}
             assert side["has_ticket"] == (ticks == {True})
+        buyers = [side["customer"] for side in split["sides"] if side["has_ticket"]]
+        if not split["is_sold_twice"]:
+            assert split["headline"].endswith(
+                f"Only {buyers[0]} gets a ticket." if buyers else "Neither side can sell."
+            )
 
 
 @pytest.mark.slow

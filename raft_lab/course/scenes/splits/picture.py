@@ -121,13 +121,13 @@ def _has_majority(side: Side, voters: frozenset[str]) -> bool:
 def _headline(change: Change, ben: Side, cleo: Side) -> str:
     if ben.has_ticket and cleo.has_ticket:
         return "Each side asks a different list, and both find a majority."
+    buyer = next((side.customer for side in (ben, cleo) if side.has_ticket), None)
+    if buyer is None:
+        return "Neither side can sell."
     for voters, name in change.lists.items():
         if ben.needs(voters) and cleo.needs(voters):
-            return f"Both sides need the {name}, and only one can have {_majority(voters)} of its {len(voters)}."
-    for side in (ben, cleo):
-        if side.has_ticket:
-            return f"Only {side.customer} gets a ticket."
-    return "Neither side can sell."
+            return f"Both sides need the {name}. Only {buyer} gets a ticket."
+    return f"Only {buyer} gets a ticket."
 
 
 def _result_in_words(change: Change, side: Side) -> str:

@@ -150,7 +150,7 @@ PHASES = (
         start=partial(_joint_entry_is_committed, PausingShop),
         name="Joint entry committed",
         situation="All servers but S3 have the joint entry.",
-        point="Two of the old three have the joint entry. They would refuse a log without it, as less up-to-date.",
+        point="Ben lacks an old majority, and Cleo a new one. S3 cannot win with the old list, because S2 refuses it.",
     ),
     replace(
         LEAVING_JOINT,

@@ -4,6 +4,8 @@
 const ROOMY = 800;
 const FLOOR_PADDING = 10;
 const WIDEST_COLUMN = 106;
+/** The room for a list's name between its two counts: in one line, and in two. */
+const NAME_WIDTHS = { oneLine: 80, twoLines: 40 };
 
 const BESIDE = {
   height: 346,
@@ -53,9 +55,11 @@ export function layoutOf({ sides, lists }, width) {
 
   const edge = halfRow + FLOOR_PADDING;
   const floor = { left: -edge, right: edge, top: sizes.floorTop, bottom: sizes.height - (isRoomy ? 8 : 2) };
+  const isCramped = !isRoomy && 2 * (halfRow - sizes.count.width) < NAME_WIDTHS.oneLine;
+  const count = { ...sizes.count, width: Math.min(sizes.count.width, halfRow - NAME_WIDTHS.twoLines / 2) };
   /** How far the middle of a count is from the middle of the picture. */
-  const countX = isRoomy ? edge + 16 + sizes.count.width / 2 : halfRow - sizes.count.width / 2;
-  return { ...sizes, isRoomy, column, tearX, xOf, floor, countX };
+  const countX = isRoomy ? edge + 16 + count.width / 2 : halfRow - count.width / 2;
+  return { ...sizes, isRoomy, isCramped, column, tearX, xOf, floor, count, countX };
 }
 
 /**

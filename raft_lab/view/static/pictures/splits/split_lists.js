@@ -45,7 +45,6 @@ export function listPart(list, sides, layout) {
   const left = Math.min(...xs) - column / 2;
   const right = Math.max(Math.max(...xs) + column / 2, isRoomy ? tearX + gap / 2 + 4 : -Infinity);
   const outline = roundedPath({ x: left, y: -rowHeight / 2, width: right - left, height: rowHeight }, rowHeight / 2);
-  const namePlace = isRoomy ? { x: tearX, y: 6 } : { x: 0, y: count.drop + 5 };
   const halves = sides.map(({ customer, servers }, side) => {
     const isAsked = list.counts[side] !== null;
     const x = DIRECTIONS[side] * countX;
@@ -60,9 +59,19 @@ export function listPart(list, sides, layout) {
   return markup`
     <g class="pic-list" role="img" aria-label=${spoken(list, sides)}>
       ${shapePart(outline, CARD, EDGE)}
-      ${textPart(namePlace, list.name, { size: 17, weight: BOLD, anchor: "middle", room: 74 })}
+      ${namePart(list.name, layout)}
       ${halves}
     </g>`;
+}
+
+/**
+ * @param {string} name
+ * @param {SplitLayout} layout
+ */
+function namePart(name, { isRoomy, isCramped, tearX, count }) {
+  const style = { size: isCramped ? 13 : 17, weight: BOLD, anchor: /** @type {const} */ ("middle"), room: 74 };
+  if (!isCramped) return textPart(isRoomy ? { x: tearX, y: 6 } : { x: 0, y: count.drop + 5 }, name, style);
+  return name.split(" ").map((word, line) => textPart({ x: 0, y: count.drop - 3 + 15 * line }, `${word} `, style));
 }
 
 /**
@@ -97,19 +106,27 @@ function voterPart(name, isAsked, { column, rowHeight }) {
  * @param {string} customer
  * @param {SplitLayout} layout
  */
-function countPart({ name, voters, majority, counts }, side, customer, { count: { width, height }, isRoomy }) {
+function countPart(
+  { name, voters, majority, counts },
+  side,
+  customer,
+  { count: { width, height }, isRoomy, isCramped },
+) {
   const count = counts[side];
   const small = { size: isRoomy ? 14 : 12, colour: SOFT };
-  if (!count) return textPart({ x: 0, y: 5 }, `${name} not asked`, { ...small, anchor: "middle", room: width });
+  const notAsked = isCramped ? "not asked" : `${name} not asked`;
+  if (!count) return textPart({ x: 0, y: 5 }, notAsked, { ...small, anchor: "middle", room: width });
   const x = 11 - width / 2;
   const large = { size: isRoomy ? 23 : 17, weight: BOLD };
+  const sign = isCramped
+    ? { x: width / 2 - 14, y: 8, scale: 0.85 }
+    : { x: width / 2 - height * 0.42, y: 0, scale: height / 35 };
+  const room = width - (isCramped ? 16 : 48);
   return markup`
     ${shapePart(centredPath(width, height, 10), count.is_enough ? TINT : CARD, EDGE)}
-    ${textPart({ x, y: -0.14 * height }, `${customer} needs ${majority}`, { ...small, colour: INK, room: width - 48 })}
+    ${textPart({ x, y: -0.14 * height }, `${customer} needs ${majority}`, { ...small, colour: INK, room })}
     ${textPart({ x, y: 0.32 * height }, `${count.reached} of ${voters.length}`, large)}
-    ${
-    placedPart({ x: width / 2 - height * 0.42, y: 0, scale: height / 35 }, count.is_enough ? TICK_PART : CROSS_PART)
-  }`;
+    ${placedPart(sign, count.is_enough ? TICK_PART : CROSS_PART)}`;
 }
 
 /**

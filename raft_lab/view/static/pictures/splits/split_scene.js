@@ -85,13 +85,14 @@ function tornFloorPart({ floor, tearX, isRoomy }) {
  * @param {SplitLayout} layout
  */
 function serverPart({ name, uses, role, is_behind }, side, { split, movable, move }, layout) {
-  const { column, cardHeight: height, cardY, xOf, isRoomy } = layout;
+  const { column, cardHeight: height, cardY, xOf, isRoomy, isCramped } = layout;
   const width = column - (isRoomy ? 12 : 5);
   const weight = role === "leader" || role === "candidate" ? BOLD : undefined;
   const size = isRoomy ? 16 : 12;
+  const list = isCramped ? uses.split(" ")[0] : uses;
   const content = markup`
     ${textPart({ x: 0, y: -5 }, "uses", { size: isRoomy ? 13 : 12, colour: SOFT, anchor: "middle" })}
-    ${textPart({ x: 0, y: size - 2 }, uses, { size, weight, anchor: "middle", room: width - 6 })}`;
+    ${textPart({ x: 0, y: size - 2 }, list, { size, weight, anchor: "middle", room: width - 6 })}`;
   const press = () => move(name);
   return markup`
     <g class="pic-server" role="button" tabindex="0" data-hue=${side} data-stays=${!movable.includes(name)}
