@@ -208,6 +208,19 @@ class TestTheEndOfALesson:
         assert following == "02-log-replication.ipynb"
 
     @pytest.mark.slow
+    @pytest.mark.parametrize("number", ["01", "02", "03", "04", "05", "06", "07"])
+    def test_the_end_of_a_first_part_lists_each_task_above_it_and_calls_none_extra(self, number):
+        stop = outline.stop_of(number)
+        above = (LESSONS / f"{stop.notebook}.ipynb").read_text(encoding="utf-8").partition("-part-1-map")[0]
+        puzzles = [catalog.declared(name) for name in re.findall(r"course\.([A-Z_]+)\.(?:play|check)\(", above)]
+        names = {*re.findall(r'"id": "l\d-(shift-\w+)"', above), *(outline.item_of(one).name for one in puzzles)}
+        end = course_map(number, part=1)
+
+        listed = {line.removeprefix("· ") for line in repr(end).splitlines() if line.startswith("· ")}
+        assert listed == {item.title for item in stop.items if item.name in names}
+        assert "an extra task" not in end._repr_html_().partition("<details")[0]
+
+    @pytest.mark.slow
     def test_jupyter_can_follow_each_link_to_a_second_part(self):
         """It does not find a heading whose anchor has an escaped character, such as "·"."""
         addresses = [places.address_of_part_2(stop.notebook) for stop in outline.stops() if stop.has_two_parts]

@@ -53,9 +53,10 @@ def headline_of_part_1(lesson: Card) -> str:
 
 
 def part_1_of(lesson: Card) -> Card:
-    """Return a lesson with only its shifts, which are in its first part."""
-    shifts = tuple(item for item in lesson.stop.items if item.name.startswith("shift-"))
-    return replace(lesson, stop=replace(lesson.stop, items=shifts))
+    """Return a lesson with only the tasks of its first part. None of them is extra there."""
+    by_name = {item.name: item for item in lesson.stop.items}
+    items = tuple(by_name[name] for name in lesson.stop.part_1)
+    return replace(lesson, stop=replace(lesson.stop, items=items, extra=()))
 
 
 def way_to_part_2(lesson: Card) -> str:
