@@ -26,7 +26,7 @@ from raft_lab.tools.website.errors import CannotPublish
 from raft_lab.tools.website.manual.copying import copy_manual
 from raft_lab.tools.website.offline import write_service_worker
 from raft_lab.tools.website.python.jupyterlite import build_lite
-from raft_lab.tools.website.python.pyodide import core
+from raft_lab.tools.website.python.pyodide import check_cdn, core
 from raft_lab.tools.website.python.wheel import build_wheel
 
 _KERNEL = {"display_name": "Python (Pyodide)", "language": "python", "name": "python"}
@@ -67,6 +67,8 @@ def publish(
     _check_arguments(out, repository)
     notebooks = _chosen_notebooks(lessons, wanted)
     pyodide_core = core(pyodide)
+    if pyodide is None:
+        check_cdn()
     with tempfile.TemporaryDirectory(prefix="raft-lab-site-") as folder:
         work = Path(folder)
         _copy_lessons(lessons, notebooks, work / "files", repository, offer_answers)

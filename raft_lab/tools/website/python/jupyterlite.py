@@ -3,6 +3,7 @@
 import hashlib
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -47,6 +48,8 @@ _PATCHES = (
 """Our changes to JupyterLite's files: the file, a text in it, and its replacement."""
 _LOCK_FOLDER = Path("static", "pyodide-lock")
 _LINES_OF_A_FAILURE = 15  # how many of JupyterLite's last lines are shown if it fails
+_ERROR_OF_UV = re.compile(r"^\t(?:error:|\s*×).*?(?=\n---$)", re.MULTILINE | re.DOTALL)
+"""What uv says if it cannot find a package. It names the address, and JupyterLite's traceback adds nothing."""
 
 
 def build_lite(work: Path, pyodide: Path | None, packages: Json) -> None:
@@ -106,6 +109,8 @@ def _run_jupyterlite(work: Path) -> None:
         check=False,
     )
     if process.returncode:
+        if error := _ERROR_OF_UV.search(process.stderr):
+            raise CannotPublish(f"the full notebook's packages could not be looked up. uv said:\n{error[0]}")
         lines = [line for line in (process.stdout + process.stderr).splitlines() if line.strip()]
         last_lines = "\n".join(lines[-_LINES_OF_A_FAILURE:])
         raise CannotPublish(f"JupyterLite could not build the site. It said:\n{last_lines}")

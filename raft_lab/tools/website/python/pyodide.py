@@ -56,6 +56,11 @@ def core(copy: Path | None = None) -> Path:
     return folder
 
 
+def check_cdn() -> None:
+    """Raise `CannotPublish` if Pyodide's CDN is out of reach. JupyterLite would fail without naming it."""
+    _fetch(f"{CDN}pyodide-lock.json")
+
+
 def version_warning(copy: Path) -> str:
     """Return a warning if a copy of Pyodide is not known to have the version that we test. Otherwise return ""."""
     try:
@@ -94,18 +99,22 @@ def _download() -> bytes:
     if not registry.lower().startswith(("http://", "https://")) or "@" in registry:
         raise CannotPublish(f"npm's registry must be an http or https address without a password. {_WITHOUT_NETWORK}")
     address = f"{registry.rstrip('/')}/pyodide/-/pyodide-{VERSION}.tgz"
+    package = _fetch(address)
+    if not _is_genuine(package):
+        raise CannotPublish(f"the download of {address} has the wrong hash. Try again. {_WITHOUT_NETWORK}")
+    return package
+
+
+def _fetch(address: str) -> bytes:
     try:
         with urllib.request.urlopen(address, timeout=_TIMEOUT_S) as response:  # noqa: S310  the scheme is checked
-            package: bytes = response.read(_MAX_DOWNLOAD_BYTES)
+            return bytes(response.read(_MAX_DOWNLOAD_BYTES))
     except urllib.error.HTTPError as error:
         error.close()
         raise CannotPublish(f"the request for {address} got the answer {error.code}. {_WITHOUT_NETWORK}") from None
     except (OSError, ValueError, http.client.HTTPException) as error:
         cause = getattr(error, "reason", error)
         raise CannotPublish(f"cannot download {address} ({cause}). Are you offline? {_WITHOUT_NETWORK}") from None
-    if not _is_genuine(package):
-        raise CannotPublish(f"the download of {address} has the wrong hash. Try again. {_WITHOUT_NETWORK}")
-    return package
 
 
 def _registry() -> str:
