@@ -17,7 +17,7 @@ from raft_lab.view.questions import Progress
 if TYPE_CHECKING:
     from raft_lab.course.exercises.puzzle import PlayOptions, Puzzle
 
-_IS_KEPT = "Save the notebook to keep your solution."
+_IS_KEPT = "Your solution is saved with the notebook."
 _IS_KEPT_ON_A_PAGE = "“Download my work” includes your solution."
 _WAS_SOLVED = "Your earlier solution still counts."
 

@@ -42,10 +42,10 @@ def recipe_for(rule: CourseRule, clause: Clause) -> Recipe:
     if isinstance(change, Line) and change.starts_the_pods:
         return Recipe(change.where, code)
     if isinstance(change, Line):
-        return Recipe(f"{change.where} {change.struck}. Try it:", code)
+        return Recipe(f"{change.where} {change.struck}. Try it in a cell:", code)
     if rule.is_extra:  # every cluster lacks it, so say how to turn it on
-        return Recipe(f"rules={json.dumps(clause.setting)} turns it on. Try it without:", code)
-    return Recipe("Try it:", code)
+        return Recipe(f"rules={json.dumps(clause.setting)} turns it on. Try it without, in a cell:", code)
+    return Recipe("To try it, copy this into a cell:", code)
 
 
 def _python_for(rule: CourseRule, clause: Clause) -> str:

@@ -11,6 +11,8 @@ from raft_lab.tools.website.kernel.widgets import kind_of
 from raft_lab.tools.website.site import TEXTS, Site
 from raft_lab.view.game.widget import Game
 
+_LESSON_OF_THE_GAME = "12-sell-seat-14-twice"
+
 
 class Card(NamedTuple):
     """What the first page says about a lesson. For an instructor's own lesson, it knows only the page and the title.
@@ -45,8 +47,10 @@ def write_front_pages(site: Site, titles: Mapping[str, str]) -> None:
     """
     recording = json.dumps(recorded_answers(), ensure_ascii=False, separators=(",", ":"))
     game = {"kind": kind_of(Game), "recording": site.add("assets/game-answers.json", recording.encode())}
-    site.write("index", "front.html", game=game, cards=cards_for(titles), level_count=len(LEVELS))
-    site.write("game", "game.html", game=game, title=TEXTS["game"]["title"], description=TEXTS["game"]["description"])
+    safe_or_not = f"{_LESSON_OF_THE_GAME}.html#safe-or-not" if _LESSON_OF_THE_GAME in titles else ""
+    cards = cards_for(titles)
+    site.write("index", "front.html", game=game, safe_or_not=safe_or_not, cards=cards, level_count=len(LEVELS))
+    site.write("game", "game.html", game=game, safe_or_not=safe_or_not, **TEXTS["game"])
 
 
 def cards_for(titles: Mapping[str, str]) -> list[Card]:

@@ -25,7 +25,7 @@ export function mapPart(levels, memory, open) {
       and the timers, and you must cheat a customer. Par is the fewest moves that can do it.
     </p>
     ${sectionPart("For everyone", "You need to know nothing about Raft.", true)}
-    ${sectionPart("For students", "These use the terms of the lessons.", false)}`;
+    ${sectionPart("For students", "These use the terms of the lessons. Lesson 12 adds “Safe or not?”.", false)}`;
 }
 
 /**
