@@ -67,7 +67,10 @@ def test_without_a_seed_the_dots_and_sentences_count_traps(page, monkeypatch):
     ):
         expect(shown.root).to_contain_text(sentence)
         expect(shown.root.locator("[aria-current] .pr-dots [data-look=right]")).to_have_count(passed)
-        expect(shown.root.locator("[aria-current] .pr-dots")).to_have_accessible_name(f"{passed} of 4 traps passed")
+        is_half_passed = sentence.startswith("3 of 4")
+        label = f"{passed} of 4 traps passed" + (", and 1 half passed" if is_half_passed else "")
+        expect(shown.root.locator("[aria-current] .pr-dots")).to_have_accessible_name(label)
+        expect(shown.root.locator("[aria-current] .pr-dots [data-look=half]")).to_have_count(int(is_half_passed))
         answer(shown, "occur", is_right=is_right)
         assert fit_problems(shown.root) == []
         shown.click(button(shown, "Next question"))

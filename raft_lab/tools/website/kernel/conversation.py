@@ -28,6 +28,7 @@ class Conversation:
         PAGE.post = post
         self._run_text = _runner_of_cells() if role == "cells" else _show_link
         self._folder = Folder(Path.cwd())
+        PAGE.changed_files = self._folder.changes
 
     def receive(self, text: str) -> None:
         """Carry out a request, which is given as JSON. The page learns of changed files, and then of the end."""
@@ -37,8 +38,7 @@ class Conversation:
             with PAGE.muted() if request.get("is_repeated") else contextlib.nullcontext():
                 result = self._carry_out(request)
         finally:
-            if changes := self._folder.changes():
-                PAGE.tell(files=changes)
+            PAGE.tell_of_files()
             PAGE.tell(done=request["number"], **result)
 
     def _carry_out(self, request: Json) -> Json:

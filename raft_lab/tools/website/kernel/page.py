@@ -17,11 +17,13 @@ class Page:
 
     Attributes:
         post: sends a text to the page. The worker sets it.
+        changed_files: returns the files that have changed since it was last called. The conversation sets it.
         run: the number of the request whose outputs are being made, or 0 between such requests.
     """
 
     def __init__(self) -> None:
         self.post: Callable[[str], object] = lambda _text: None
+        self.changed_files: Callable[[], object] = dict
         self.run = 0
         self._is_muted = False
         self._output_count = 0  # of this run
@@ -40,6 +42,11 @@ class Page:
         """Send news to the page."""
         if not self._is_muted:
             self.post(json.dumps(news, allow_nan=False))
+
+    def tell_of_files(self) -> None:
+        """Send the changes in the reader's folder, which the page then saves."""
+        if not self._is_muted and (changes := self.changed_files()):
+            self.tell(files=changes)
 
     def add_output(self, output: Json) -> None:
         """Show an output, which has the form of those in a notebook file. Between runs, there is no place for it."""

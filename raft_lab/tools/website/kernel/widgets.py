@@ -42,6 +42,8 @@ class AnyWidget(traitlets.HasTraits):
         self.model_id = model_id
         OPEN[model_id] = self
         self.observe(self._mirror, names=self._mirrored())
+        # The reader may leave while Python still makes the next question, so a tick cannot wait for the request's end.
+        self.observe(lambda _change: PAGE.tell_of_files(), names="_ticks")
 
     def get_state(self, key: str | Iterable[str] | None = None) -> Json:
         """Return the values of some mirrored traits, or of all, as JSON."""

@@ -3,7 +3,7 @@
 import { fill, make, markup, setVisible } from "../../../../view/static/common/dom.js";
 import { notebookWithWork } from "./notebook.js";
 import { withProgress } from "./progress.js";
-import { hasUnsavedWork, onWorkChanged, readItem, readItems } from "./store.js";
+import { hasUnsavedWork, onWorkChanged, readItem, readItems, savedFiles } from "./store.js";
 
 /** @typedef {import("./cell.js").CellOnPage} CellOnPage */
 
@@ -36,7 +36,8 @@ export function showWork(panel, lesson, cells) {
     const drafts = draftsWithoutEditor(lesson, cells);
     fill(earlier)`${drafts.map(earlierDraftPart)}`;
     fill(alert)`${hasUnsavedWork() && NOT_SAVED}`;
-    setVisible(panel, drafts.length > 0 || cells.some(({ kind, task }) => task || kind !== "figure"));
+    const hasProgress = Object.keys(savedFiles()).some((path) => path.includes(`_${lesson.slice(0, 2)}_`));
+    setVisible(panel, hasProgress || drafts.length > 0 || cells.some(({ kind, task }) => task || kind !== "figure"));
   }
   paint();
   onWorkChanged(paint);
