@@ -5,7 +5,7 @@ import { markup } from "../common/dom.js";
 /**
  * Describe a button. If it is off, it keeps the focus, so that users of the keyboard do not lose their place.
  * @param {Value} label
- * @param {() => void} onClick
+ * @param {(event: MouseEvent) => unknown} onClick
  * @param {{isOff?: boolean, isPrimary?: boolean, hint?: string, spokenName?: string}} [look] the primary button is the
  *   one to press next. The hint is a tooltip, and screen readers say the spoken name instead of the label.
  */

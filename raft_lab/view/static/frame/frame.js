@@ -2,11 +2,13 @@
  * The frame around every widget. It has the theme, the keys, the caption and full screen, and knows how much room the
  * picture has. A widget fills these places, and those that stay empty take no room:
  *
+ *     strip                 the instruction and the main button; see strip.js
  *     head
  *     picture | aside       in a narrow frame, the aside is above the picture
  *     caption | buttons     together, these are the band
  *     notice
  *     below
+ *     more                  the row that "More" opens; see ways.js
  */
 
 import { fill, make, markup, setData } from "../common/dom.js";
@@ -53,6 +55,7 @@ const CHANGES_OF_CONTENT = {
 
 export class WidgetFrame {
   root = make("div", { class: "raft-lab", tabindex: "-1", role: "region" });
+  strip = make("div", { class: "rl-strip" });
   head = make("div", { class: "rl-head" });
   picture = make("div", { class: "rl-picture" });
   /** The place of a question, a goal or a verdict. */
@@ -61,6 +64,7 @@ export class WidgetFrame {
   buttons = make("div", { class: "rl-band-buttons" });
   notice = make("div", { class: "rl-notice" });
   below = make("div", { class: "rl-below" });
+  more = make("div", { class: "rl-more-row", role: "group", "aria-label": "More", hidden: "" });
   /** How high the whole frame may be. Style sheets know this as `--rl-room`. */
   height = LAPTOP.height;
   /**
@@ -92,10 +96,11 @@ export class WidgetFrame {
     this.container = container;
     this.options = options;
     this.band = make("div", { class: "rl-band" }, this.caption.element, this.buttons, this.#fullScreen.button);
-    this.sheet = make("div", { class: "rl-sheet" }, this.head, this.#scene, this.band, this.notice, this.below);
+    this.sheet = make("div", { class: "rl-sheet" }, this.strip, this.head, this.#scene, this.band);
+    this.sheet.append(this.notice, this.below);
     root.setAttribute("aria-label", options.label);
     if (options.kind) root.classList.add(options.kind);
-    root.append(this.sheet);
+    root.append(this.sheet, this.more);
     const isInAnotherScript = Boolean(options.parent) && !(options.parent instanceof WidgetFrame);
     applyStyles(container, isInAnotherScript);
     container.append(this.#screen);
@@ -140,7 +145,8 @@ export class WidgetFrame {
     this.#screen.style.setProperty("--rl-screen-zoom", String(zoom));
     this.root.style.setProperty("--rl-room", `${this.height}px`);
 
-    const aroundAside = this.head.offsetHeight + this.band.offsetHeight + this.notice.offsetHeight + BORDERS;
+    const rows = [this.strip, this.head, this.band, this.notice];
+    const aroundAside = rows.reduce((sum, row) => sum + row.offsetHeight, BORDERS);
     fitAside(this.aside, this.#mayAsideScrollAway ? Infinity : this.height - aroundAside, this.picture);
     const room = { width: this.picture.clientWidth, height: this.height - this.heightAroundPicture() };
     // Heights are rounded, so a picture that follows a difference of one pixel might never come to rest.
@@ -163,7 +169,7 @@ export class WidgetFrame {
    */
   #onClick({ target }) {
     this.root.dataset.inUse = "";
-    const isMainButton = target instanceof Element && target.closest(".rl-tour-button, .rl-band .rl-primary");
+    const isMainButton = target instanceof Element && target.closest(".rl-strip-button");
     if (isMainButton && this.root.offsetWidth < PHONE_WIDTH) this.sheet.scrollIntoView({ block: "nearest" });
   }
 

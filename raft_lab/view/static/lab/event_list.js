@@ -155,7 +155,7 @@ export class EventList {
   #menuButton(subject, name, label) {
     const title = subject.kind === "server" ? `All actions on ${name}` : "All actions on this message";
     return markup`
-      <button class="rl-icon-button rl-more" aria-haspopup="menu" aria-label="Menu of ${name}" title=${title}
+      <button class="rl-icon-button rl-row-menu" aria-haspopup="menu" aria-label="Menu of ${name}" title=${title}
         click=${(event) => this.openMenu(subject, event.currentTarget)}>${label}${iconPart("more")}</button>`;
   }
 
@@ -287,5 +287,5 @@ function refusalItem(name, refusal) {
  */
 function openMenuOfRow(event) {
   event.preventDefault();
-  event.currentTarget.querySelector(".rl-more").click();
+  event.currentTarget.querySelector(".rl-row-menu").click();
 }
