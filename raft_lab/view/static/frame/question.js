@@ -1,5 +1,5 @@
 /**
- * The card on which every widget asks its question. In the frame's head, it becomes a low strip.
+ * The answers to a widget's question. The question itself is in the frame's strip; see `questionStrip`.
  *
  * It only shows a state. `simple_question.js` keeps that state for pictures and quizzes, and `lab/guess.js` for labs.
  */
@@ -14,12 +14,10 @@ import { lookOf, markInWords, reasonsInWords, tagOf, whenExplained } from "./que
 /** @typedef {import("./question_state.js").ChoiceLook} ChoiceLook */
 /**
  * @typedef {object} QuestionParts
- * @property {string} text
- * @property {string} [tag] the small words above the text, in place of "Your prediction"
+ * @property {string} text what screen readers call the answers
  * @property {boolean} [isLocked] whether the guess is final although it has no mark yet
  * @property {boolean} [allowsSeveral] whether a guess can consist of several answers
  * @property {QuizAnswer[]} [hints] they open at once, and are no guess
- * @property {{label: string, run: () => void}} [action] a button after the answers
  * @property {string} [note] what the reader needs to know to go on
  * @property {Value} [footer]
  */
