@@ -301,7 +301,7 @@ def test_a_server_is_removed_from_its_own_menu(lab: LabPage) -> None:
     cluster.deliver_all()
     show(lab, cluster)
     follower = next(name for name in cluster.servers if name != cluster.leader)
-    lab.page.locator(f'.rl-row[data-row="{follower}"] .rl-more').click()
+    lab.page.locator(f'.rl-row[data-row="{follower}"] .rl-row-menu').click()
     lab.page.get_by_role("menuitem", name="Remove from the cluster").click()
     [act] = lab.sent("act")
     others = [name for name in cluster.servers if name != follower]

@@ -551,7 +551,7 @@ def test_the_list_is_short_and_the_menu_has_all_that_is_possible(lab: LabPage) -
     lab.show(sample_tapes.compacted())
     listed = lab.page.locator('.rl-row[data-about="S1"] [data-verb]').all_text_contents()
     assert listed == ["Election timeout", "Propose", "Crash"]
-    lab.page.locator('.rl-row[data-row="S1"] .rl-more').click()
+    lab.page.locator('.rl-row[data-row="S1"] .rl-row-menu').click()
     offered = [name.split("\n")[0] for name in lab.page.get_by_role("menuitem").all_inner_texts()]
     more = ["Finish disk write", "Read", "Read by lease", "Read locally"]  # the others are impossible now
     last = ["Make leader (transfer)", "Remove from the cluster"]

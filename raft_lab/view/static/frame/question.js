@@ -32,8 +32,17 @@ import { lookOf, markInWords, reasonsInWords, tagOf, whenExplained } from "./que
 
 /** @type {Record<ChoiceLook | "half", string>} */
 const SIGNS = { open: "", half: "", guess: "M0 0h0", wrong: CROSS, right: TICK };
-/** A question with more letters than this gets smaller type. */
-const LONG_QUESTION = 70;
+/** The last sentence that ends in a question mark, with what comes before and after it. */
+const QUESTION = /^(.*[.!?]["”]?\s+)?(.*[?])(.*)$/s;
+
+/**
+ * Return what the strip says while a question is asked. The question is bold, and the situation before it is not.
+ * @param {string} text
+ */
+export function questionStrip(text, tag = "Your prediction") {
+  const [, situation = "", question = text, rest = ""] = text.match(QUESTION) ?? [];
+  return { tag, words: markup`${emphasised(situation)}<b>${emphasised(question)}</b>${emphasised(rest)}` };
+}
 
 export class QuestionCard {
   element = make("section", { class: "rl-question", "aria-label": "Prediction" });
@@ -71,18 +80,11 @@ export class QuestionCard {
   }
 
   #paint() {
-    const { text, choices, keys, mark, allowsSeveral, hints = [], action, note, footer } = this.#state;
-    const { tag = "Your prediction" } = this.#state;
-    setData(this.element, { marked: Boolean(mark), long: text.length > LONG_QUESTION });
+    const { text, choices, keys, mark, allowsSeveral, hints = [], note, footer } = this.#state;
+    setData(this.element, { marked: Boolean(mark) });
     fill(this.element)`
-      <p class="rl-question-title">
-        <span class="rl-ask-tag">${tag}</span><span id=${this.#id}>${emphasised(text)}</span>
-      </p>
-      <div class="rl-choices" role=${allowsSeveral ? "group" : "radiogroup"} aria-labelledby=${this.#id}>
+      <div class="rl-choices" role=${allowsSeveral ? "group" : "radiogroup"} aria-label=${text}>
         ${choices.map((choice) => this.#choicePart(choice))}
-      </div>
-      <div class="rl-question-action" hidden=${!action}>
-        ${action && buttonPart(action.label, action.run, { isPrimary: !this.#isLocked && keys.length > 0 })}
       </div>
       <output class="rl-ask-verdict" data-repeats=${!mark?.words} aria-live="polite">${this.#verdictPart()}</output>
       <p class="rl-ask-note" role="status">${note}</p>

@@ -1,8 +1,9 @@
 /** The question of a picture or a quiz: a card, together with the reader's guess. */
 
 import { recall, remember } from "../common/memory.js";
-import { QuestionCard } from "./question.js";
+import { QuestionCard, questionStrip } from "./question.js";
 import { markInWords, SimpleGuess } from "./question_state.js";
+import { startAgain } from "./strip.js";
 
 /**
  * @typedef {object} SimpleQuestionOptions
@@ -11,6 +12,7 @@ import { markInWords, SimpleGuess } from "./question_state.js";
  *   `whileKept`, a guess is marked at once.
  * @property {string} [whileKept] what to say about a guess that waits for `mark`, if no button leads there
  * @property {(number: number) => void} [onChoose] is told the position of the answer that the reader has chosen
+ * @property {() => void} [onChange] is called when `strip` may have changed
  * @property {(number: number) => void} [onRun] handles "See it happen"
  */
 
@@ -39,7 +41,17 @@ export class SimpleQuestion {
       onRun: onRun && ((key) => onRun(Number(key))),
     });
     this.element = this.#card.element;
-    this.#paint();
+    this.#paintCard();
+  }
+
+  /**
+   * The question and its main button, for `showStrip`. A picture that tells the answer replaces the button with "Next".
+   * @returns {import("./strip.js").Strip}
+   */
+  get strip() {
+    const press = () => this.#findOut();
+    const main = this.isMarked ? startAgain(press) : { label: "Find out", press, isQuiet: !this.#guess.keys.length };
+    return { ...questionStrip(this.#text), main: this.#options.onFindOut && main };
   }
 
   get isMarked() {
@@ -86,15 +98,15 @@ export class SimpleQuestion {
   }
 
   #paint() {
+    this.#paintCard();
+    this.#options.onChange?.();
+  }
+
+  #paintCard() {
     const { answers, choices, keys, mark, isLocked } = this.#guess;
     if (keys.length) remember(this.#options.model, { guess: { keys, isLocked, ...mark && { mark } } });
     const hints = answers.filter(({ is_hint }) => is_hint);
     const note = keys.length && !mark ? this.#options.whileKept : undefined;
-    this.#card.show({ text: this.#text, choices, keys, mark, isLocked, hints, note, action: this.#action() });
-  }
-
-  #action() {
-    if (!this.#options.onFindOut) return undefined;
-    return { label: this.isMarked ? "Watch again" : "Find out", run: () => this.#findOut() };
+    this.#card.show({ text: this.#text, choices, keys, mark, isLocked, hints, note });
   }
 }

@@ -5,6 +5,7 @@ import { initialize } from "../common/saved_widget.js";
 import { WidgetFrame } from "../frame/frame.js";
 import { KernelLink } from "../frame/kernel_link.js";
 import { SimpleQuestion } from "../frame/simple_question.js";
+import { showStrip } from "../frame/strip.js";
 import { addNote, whenChartIsSeen } from "./chart_watch.js";
 
 const KEPT = "We keep your guess. The chart of the experiment below decides.";
@@ -66,6 +67,7 @@ function render({ model, el }) {
   showChosen();
   waitForChart();
   frame.showNotice(link.notice); // screen readers announce only changes to a status that is already there
+  showStrip(frame, question.strip);
   frame.picture.append(question.element);
   link.attach(model, () => isDisconnected(frame.root), { "change:chosen": showChosen });
   return () => {
