@@ -9,6 +9,8 @@ from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.dealing import Dealer, Decision, random_decision
 from raft_lab.course.shifts.encoding import encode_decision, encode_struck_run
 from raft_lab.course.shifts.roles import ROLES, role_named
+from raft_lab.course.shifts.server_role import Arrival
+from raft_lab.raft import AppendEntries, Entry
 from raft_lab.sim.clauses.script import owner_in
 from raft_lab.sim.shop.server import Shop
 
@@ -73,7 +75,7 @@ def test_the_first_meeting_of_a_trap_shows_its_own_run(name):
 @pytest.mark.parametrize(
     ("name", "trap_id", "is_safe", "clause"),
     [
-        ("voter", "old-term", False, "Older terms are refused: old requests"),
+        ("voter", "old-term", False, "One vote per term: one candidate"),
         ("voter", "shorter-log", False, "The election restriction: the longer log"),
         ("voter", "shorter-newer-log", True, ""),
         ("voter", "equal-logs", True, "The election restriction: equal logs"),
@@ -85,7 +87,7 @@ def test_the_first_meeting_of_a_trap_shows_its_own_run(name):
         ("leader", "older-entry", False, "The commit rule: its own term"),
         ("leader", "own-copy", True, ""),
         ("snapshot", "snapshot-beyond-log", True, ""),
-        ("snapshot", "conflicting-last-entry", False, ""),
+        ("snapshot", "conflicting-last-entry", True, ""),
         ("joint", "only-new-list", False, "Joint consensus: each list"),
         ("joint", "only-old-list", True, ""),
         ("read", "no-own-commit", False, "ReadIndex: an entry of its own term"),
@@ -118,6 +120,12 @@ def test_an_older_entry_that_no_rival_can_erase_is_not_called_unsafe():
     assert no_op.words.startswith("A customer’s order can replace entry 5.")
 
 
+def test_a_voter_that_has_only_no_ops_is_not_told_of_a_lost_order():
+    decisions = (dealt("voter", "longer-older-log", seed) for seed in range(20))
+    decision = next(one for one in decisions if not any(slip.customer for slip in one.sight.log))
+    assert "replace a committed entry" in options_of(decision)["Vote"]["consequence"]
+
+
 def test_a_reply_that_sells_mias_seat_is_never_dealt():
     role = role_named("read")
     situations = [situation for seed in range(60) for situation in role.situations(Dice(seed))]
@@ -133,6 +141,22 @@ def test_a_snapshot_beyond_the_log_says_why_both_ways_of_loading_it_are_right():
     decision = dealt("snapshot", "snapshot-beyond-log")
     assert [label for label, option in options_of(decision).items() if not option["is_right"]] == ["Change nothing"]
     assert "no later entries to keep" in encode_decision(decision)["reason"]
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_entries_kept_after_a_conflicting_snapshot_change_no_vote_and_are_replaced(seed):
+    class KeepsAll(Shop):
+        def keeps_tail(self, snapshot):
+            return True
+
+    before, install = situation = dealt("snapshot", "conflicting-last-entry", seed).situation
+    mixed = situation.handled_by(KeepsAll).state
+    assert (mixed.log.last_index, mixed.log.last_term) == (before.log.last_index, before.log.last_term)
+
+    end, term = install.snapshot.last_included_index, install.snapshot.last_included_term
+    append = AppendEntries(install.src, install.dst, install.term, end, term, (Entry(install.term, None),), end)
+    repaired = Arrival(mixed, append).handled_by(Shop).state
+    assert [(index, entry.term) for index, entry in repaired.log] == [(end + 1, install.term)]
 
 
 def test_the_reader_keeps_their_name_in_a_strip():

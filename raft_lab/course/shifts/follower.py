@@ -14,7 +14,6 @@ from raft_lab.sim.shop.server import Shop
 Append = Arrival[AppendEntries]
 Result = tuple[tuple[int, int], ...] | None
 """The index and the term of each entry afterwards, or None for a refusal."""
-MIXED_LOG = "Your mixed log misleads elections, so a customer can lose a seat."
 
 
 def _log_after(append: Append, server: type[Server] = Shop) -> Result:
@@ -175,7 +174,8 @@ class FollowerRole(ServerRole[AppendEntries]):
         if len(_accepted(situation, wrong.place)) < len(rafts_log):
             words = "A customer’s ticket may rest on a copy that you deleted. That seat can be sold again."
             return Consequence(words, "Delete only at a conflict: no other reason")
-        return Consequence(MIXED_LOG, "Delete only at a conflict: all later entries")
+        words = "Your mixed log misleads elections, so a customer can lose a seat."
+        return Consequence(words, "Delete only at a conflict: all later entries")
 
     def reason(self, situation: Append) -> str:
         """Name the first check that fails, or say what becomes of the log."""

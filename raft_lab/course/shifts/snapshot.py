@@ -3,7 +3,6 @@
 from typing import NamedTuple
 
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.shifts.follower import MIXED_LOG
 from raft_lab.course.shifts.role import Consequence, Option, Trap
 from raft_lab.course.shifts.server_role import CUSTOMERS, MOST_ENTRIES, Arrival, ServerRole, lacking
 from raft_lab.course.shifts.sight import Letter, Sight, log_of, peers_of, snapshot_slip
@@ -157,7 +156,8 @@ class FollowerWithSnapshot(ServerRole[InstallSnapshot]):
             return Consequence("Safe, but you stay behind, and cannot help the leader to sell.")
         keeps_entries = wrong.result != _loaded(situation, keeps_later_entries=False)
         if _is_news(situation) and keeps_entries:
-            return Consequence(MIXED_LOG)
+            # A majority has committed the snapshot without the reader, whose log still ends as it did before.
+            return Consequence("Safe only because the leader will replace these entries. They can never be committed.")
         if keeps_entries:
             return Consequence("Safe only because you can apply your entries again. Your table goes back for nothing.")
         words = "A customer’s ticket may rest on a copy that you have lost. That seat can be sold again."

@@ -159,13 +159,12 @@ class Voter(ServerRole[RequestVote]):
         if not wrong.result:
             clause = next((trap.clause for trap in self.traps if self.tests(trap, situation)), "")
             return Consequence("Safe, but customers wait until the shop has a leader.", clause)
-        two_leaders = f"Term {request.term} can get two leaders, which sell one seat to two customers."
-        if request.term < state.current_term:
-            return Consequence(two_leaders, "Older terms are refused: old requests")
-        if request.term == state.current_term and state.voted_for:
+        # A server forgets its vote of an older term, so a vote in that term may be its second one.
+        if request.term < state.current_term or (request.term == state.current_term and state.voted_for):
+            two_leaders = f"If you vote twice in term {request.term}, two leaders can sell one seat to two customers."
             return Consequence(two_leaders, "One vote per term: one candidate")
         clause = "the higher term" if request.last_log_term < state.log.last_term else "the longer log"
-        lost_sale = f"{request.src} can win without a customer’s order, and sell that seat again."
+        lost_sale = f"{request.src} can win, and replace a committed entry. Then two customers can get one seat."
         return Consequence(lost_sale, f"The election restriction: {clause}")
 
     def reason(self, situation: Request) -> str:
