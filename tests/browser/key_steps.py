@@ -6,7 +6,7 @@ _BUSY = "[data-playing], [data-moving], [data-asking], [aria-busy=true]"
 # Finding and pressing are one action, because the button changes when the last key step arrives.
 _PRESS_NEXT = """(widget, busy) => {
   if (widget.matches(busy) || widget.querySelector(busy)) return false;
-  const buttons = [...widget.querySelectorAll(".rl-tour-button, .rl-band .rl-primary")];
+  const buttons = [...widget.querySelectorAll(".rl-strip-button")];
   const next = buttons.find((button) => button.checkVisibility() && button.textContent.trim() === "Next");
   next?.click();
   return next !== undefined;

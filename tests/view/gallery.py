@@ -115,7 +115,7 @@ class Shown:
                 yield from self._key_steps("answer")
                 self._await(".rl-question:not([data-marked]):visible", "the guess gets no mark")
                 yield "marked"
-        moves = self.root.locator(".rl-tour:not([data-ended], [data-moving]) .rl-tour-button")
+        moves = self.root.locator(".rl-tour:not([data-ended], [data-moving]) .rl-strip-button")
         for number in range(1, _MOST_MOVES):
             if moves.count() != 1:  # the end, or a choice
                 break

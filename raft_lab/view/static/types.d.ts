@@ -686,7 +686,7 @@ interface Guide {
   /** What to look at while this step is on screen. */
   focus?: Focus & { step: number };
   /** A sentence in place of the reason, and perhaps another headline, while this step is on screen. */
-  remark?: { step: number; headline?: string; words: string };
+  remark?: { step: number; headline?: string; words?: string };
 }
 
 // Questions

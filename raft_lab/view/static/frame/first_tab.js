@@ -1,7 +1,7 @@
 /**
  * Let Tab lead to a widget's main control. Shift+Enter leaves the focus on the next cell, so that it can run cell after
- * cell. From there, Tab would lead away from the widget that has just appeared. After a guess in a lab, it would lead
- * through all servers before it reached "Find out".
+ * cell. From there, Tab would lead away from the widget that has just appeared. After a guess, it would lead away
+ * from "Find out".
  */
 
 import { consume } from "../common/keyboard.js";
@@ -10,8 +10,8 @@ import { isAtCursor } from "./in_view.js";
 const CONTROL = ":is(button, input, select, textarea, summary, a[href], [tabindex]):not(.rl-full-screen)";
 /** The first of these that a widget has is its main control. */
 const MAIN_CONTROLS = [
-  ".rl-tour-button",
   ".rl-question:not([data-marked]) .rl-choice input",
+  ".rl-strip-button:not([data-quiet])",
   ".rl-primary",
   `.rl-picture ${CONTROL}`,
   CONTROL,
@@ -20,15 +20,14 @@ const MAIN_CONTROLS = [
 const SWITCHED_OFF = ':disabled, [aria-disabled="true"], [tabindex="-1"]';
 /** In a low window, `low_window.js` puts the button for full screen here. */
 const ON_TOP = ":scope > .rl-sheet > .rl-full-screen";
-/** The answer from which Tab leaves a lab's choices after a guess. Every checkbox is a stop, but only one radio button. */
+/** The answer from which Tab leaves the choices after a guess. Every checkbox is a stop, but only one radio button. */
 const END_OF_GUESS =
-  ".rl-prediction:not([data-marked]) :is([type=radio]:checked, .rl-choices:has(:checked) > :last-child [type=checkbox])";
-const FIND_OUT = ".rl-step[data-tells]";
+  ".rl-question:not([data-marked]) :is([type=radio]:checked, .rl-choices:has(:checked) > :last-child [type=checkbox])";
+const FIND_OUT = ".rl-main";
 
 /**
  * Send Tab to a widget's main control when its cell has just run, and when it has just filled the screen. In a low window,
- * Tab stops at the button for full screen first. After a guess, Tab leads to "Find out", and Shift+Tab from there to
- * the picture.
+ * Tab stops at the button for full screen first. After a guess, Tab leads to "Find out" once.
  * @param {HTMLElement} root it must be on the page
  * @param {AbortSignal} signal ends this
  */
@@ -37,6 +36,8 @@ export function leadTabTo(root, signal) {
   // The lead ends with the first move of the focus. Otherwise, Tab could never get past the widget.
   let hasJustRun = cell !== null && isAtCursor(cell) && !root.contains(document.activeElement);
   let isOnTheWay = false;
+  let hasJustGuessed = false;
+  root.addEventListener("change", () => hasJustGuessed = true);
 
   /** @param {EventTarget | null} target */
   const isCursor = (target) => target === cell || target === cell?.nextElementSibling;
@@ -47,7 +48,7 @@ export function leadTabTo(root, signal) {
    */
   const stopAfter = (target) => {
     if (isOnTheWay || (target === root && root.dataset.fullScreen)) return mainControlOf(root);
-    if (target === root.querySelector(END_OF_GUESS)) return firstUsable(root, FIND_OUT);
+    if (hasJustGuessed && target === root.querySelector(END_OF_GUESS)) return firstUsable(root, FIND_OUT);
     if (!hasJustRun || !isCursor(target) || cell?.querySelector(".raft-lab") !== root) return undefined;
     return firstUsable(root, ON_TOP) ?? mainControlOf(root);
   };
@@ -58,6 +59,7 @@ export function leadTabTo(root, signal) {
     if (!stop || stop === event.target) return;
     consume(event);
     stop.focus();
+    hasJustGuessed = false;
     isOnTheWay = stop === root.querySelector(ON_TOP);
   }, { capture: true, signal });
 

@@ -13,8 +13,8 @@ import { compactLogsHeight, largestRowsFor } from "../tabs/log_rows.js";
 
 /** What the picture takes if it has all the room that it wants, for a ring of full cards, and at least. */
 const PICTURE_HEIGHT = { usual: 366, lowestRing: 290, lowest: 220 };
-/** Questions and verdicts are written to fit this height. */
-const ASIDE_HEIGHT = 435;
+/** Answers and verdicts are written to fit this height. */
+const ASIDE_HEIGHT = 385;
 const CONTROLS_HEIGHT = 32;
 const LITTLE_TO_SPARE = 32;
 const STACKED_CONTROLS_HEIGHT = 90;

@@ -415,15 +415,9 @@ export class Guess {
     const { question } = this;
     const result = this.#markTimer && !this.result ? this.#upcoming : this.result; // the mark must not change the caption
     // The step's own reason could give the answer away.
-    if (!result) return { step: question.at, words: this.#instruction() };
+    if (!result) return { step: question.at, words: "" };
     if (question.kind !== "answers" || !question.decision || result.step === NO_STEP) return undefined;
-    const { headline, remark = "" } = question.decision;
-    return { step: result.step, headline, words: remark };
-  }
-
-  #instruction() {
-    if (!this.hasGuessed) return "Make your guess first.";
-    if (!this.hasRun) return "Your guess is noted. You can change it until you press Check.";
-    return "Your guess is noted. You can change it until you press Find out.";
+    const { headline, remark } = question.decision;
+    return { step: result.step, headline, words: remark || undefined };
   }
 }

@@ -86,6 +86,7 @@ export class Lab {
     this.tour = new Tour(
       session,
       options.tour,
+      this.widgetFrame.strip,
       () => this.painter.paintNextStep(),
       () => this.painter.finishAnimation(),
     );
@@ -125,7 +126,7 @@ export class Lab {
     let wasSolved = false;
     const updateGoal = () => {
       const progress = model.get("progress");
-      showGoal(this.layout.goal, progress);
+      showGoal(this.layout.goal, progress, model.get("options")?.ask?.text ?? "");
       this.painter.paintNextStep();
       // Stay at the moment of success. For "Find out", the kernel reports it before the run has been shown.
       if (progress?.solved && !wasSolved && session.playing && !session.telling.isMoving) session.pause();
@@ -142,6 +143,7 @@ export class Lab {
       this.transport.close,
       this.transport.toolbar.close,
       listenTo(model, { "change:options": updateQuestion, "change:progress": updateGoal }),
+      listenTo(model, { "change:options": updateGoal }),
       session.listen((news) => this.painter.onNews(news)),
       session.listen(() => this.story.update()),
     ];

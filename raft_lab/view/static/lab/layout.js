@@ -31,14 +31,13 @@ export class Layout {
   constructor(lab) {
     const { clusterPicture, prediction, transport, sentence, tabs, controls, events, invariants, drawers } = lab;
     this.lab = lab;
-    const { root, head, picture, aside, buttons, below } = lab.widgetFrame;
+    const { root, picture, aside, buttons, below } = lab.widgetFrame;
     this.#drawings.append(tabs.largeLogs, clusterPicture.element);
     picture.append(this.#drawings);
     this.#side.append(sentence.footnote, controls.element);
     this.#desk.append(this.#side, controls.formElement, tabs.element);
     this.#foot.append(invariants.element, ...drawers.map(({ element }) => element));
     aside.append(this.goal, prediction.element);
-    head.append(lab.tour.element);
     buttons.append(transport.element);
     below.append(transport.toolbar.element, sentence.element, this.#desk, events.element, this.#foot);
     root.append(make("p", { class: "rl-quiet rl-waiting" }, "Waiting for the cluster…"), lab.menu.element);

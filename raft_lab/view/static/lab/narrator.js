@@ -1,6 +1,6 @@
 /** The buttons and keys with which a reader follows a run in key steps. `run/telling.js` knows where that run is. */
 
-import { markup, setData } from "../common/dom.js";
+import { markup } from "../common/dom.js";
 import { leastCaptionHeight } from "../frame/caption.js";
 
 /** On a phone, the band's margins and the button for full screen take this much of its width. */
@@ -34,7 +34,7 @@ export class Narrator {
     return this.lab.session.telling;
   }
 
-  /** Does the band's main button lead on through a run? A story has that button in its own bar. */
+  /** Does the main button lead on through a run? A tour has buttons of its own. */
   get leadsOn() {
     const { guide, cursor } = this.lab.session;
     const { run, hasMore, isFollowed } = this.#telling;
@@ -50,12 +50,18 @@ export class Narrator {
   }
 
   /**
-   * What the band's main button does, if that is to tell a run.
+   * What the main button does, if that is to tell a run.
    * @returns {Guide["action"]}
    */
   get action() {
     if (this.leadsOn) return { label: this.#isAtExit ? "Back to the lab" : "Next", run: () => this.goOn() };
     return this.invitesToPast ? { label: this.past.label, run: () => this.past.tell() } : undefined;
+  }
+
+  /** Is the reader where a question or a tour begins? */
+  get isAtOpening() {
+    const { ask, tour } = this.lab.model.get("options") ?? {};
+    return this.lab.session.cursor === (ask ?? tour)?.at && !this.#telling.isFollowed;
   }
 
   get #isAtExit() {
@@ -70,7 +76,6 @@ export class Narrator {
     if (this.past.prologue) return this.past.prologue.narrator.goOn();
     const telling = this.#telling;
     if (!this.leadsOn) return false;
-    this.lab.parts.showsPlayback = false; // "Next" also leads back from single steps to key steps
     if (telling.isMoving) this.#atOnce(() => telling.goOn());
     else if (this.revealCaption()) return true;
     else if (this.#isAtExit) this.leave?.();
@@ -111,7 +116,7 @@ export class Narrator {
       this.leave();
       return true;
     }
-    const isInStory = tour.isOpen && !tour.hasBeenLeft;
+    const isInStory = tour.plan && !tour.hasBeenLeft;
     if (parts.showsSingleSteps || !(this.#telling.isFollowed || isInStory)) return false;
     if (key === "ArrowLeft") return this.goBack() || tour.goBack();
     return (key === "ArrowRight" || key === " ") && (this.goOn() || tour.goOn());
@@ -121,48 +126,34 @@ export class Narrator {
   focus() {
     const { root } = this.lab;
     /** @type {HTMLElement | null} */
-    const button = root.querySelector(".rl-tour-button, .rl-step:not([hidden])");
+    const button = root.querySelector(".rl-strip-button");
     (button ?? root).focus({ preventScroll: true });
   }
 
-  /** Give the band the look of a story's bar. On a phone, it makes room for the run's longest caption. */
+  /** On a phone, make room in the band for the run's longest caption. */
   update() {
-    const { root, widgetFrame: { band, room } } = this.lab;
+    const { band, room } = this.lab.widgetFrame;
     const { isFollowed, run } = this.#telling;
-    setData(root, { told: isFollowed && this.leadsOn, "invites-to-past": this.invitesToPast });
     const captions = isFollowed && room.width ? [...run.stops, { ...this.caption, isLoud: false }] : [];
     const heights = captions.map((texts) => leastCaptionHeight(texts, room.width - BESIDE_CAPTION));
     band.style.setProperty("--rl-key-caption-height", `${Math.max(0, ...heights)}px`);
   }
 
-  /** Describe the quiet row that takes the timeline's place, if the step on screen has one. */
-  rowPart() {
-    const { parts, session } = this.lab;
-    if (this.#telling.progress && !parts.showsSingleSteps) return this.#progressPart();
-    const needsTimeline = parts.showsSingleSteps && session.cursor > 0;
-    if (!this.past.label || this.action || needsTimeline) return undefined;
-    const tell = () => {
-      this.past.tell();
-      this.focus();
-    };
-    return markup`<div class="rl-telling">${quietButton(this.past.label, tell)}</div>`;
+  /** Describe the band's quiet button. It leaves a prologue, skips the key steps, or tells the past. */
+  sideButtonPart() {
+    const { label = "", run = null } = this.#sideAction() ?? {};
+    return markup`<button class="rl-way rl-past" hidden=${!label} click=${run}>${label}</button>`;
   }
 
-  #progressPart() {
-    const { session, tour, parts } = this.lab;
+  /** @returns {Guide["action"]} */
+  #sideAction() {
+    const { past, leave, lab: { parts } } = this;
     const telling = this.#telling;
-    const isAtBeginning = session.cursor === telling.run.from && !telling.isMoving && !telling.hasEarlierStop;
-    const progress = parts.has("clock") ? `key ${telling.progress}` : telling.progress; // a clock counts single steps
-    const skip = this.leave ?? (() => this.#atOnce(() => telling.skipToEnd()));
-    const lastButton = telling.hasMore || this.leave
-      ? quietButton(this.leave ? "Close" : "Skip to the end", skip)
-      : quietButton("Every step", () => parts.showPlayback());
-    return markup`
-      <div class="rl-telling" role="group" aria-label="Key steps">
-        <span class="rl-ask-tag">${progress}</span>
-        ${quietButton("Previous", () => this.goBack() || tour.goBack(), isAtBeginning)}
-        ${lastButton}
-      </div>`;
+    if (leave) return { label: "Close", run: leave };
+    if (parts.showsSingleSteps && telling.isUnderWay) {
+      return { label: "Skip to the end", run: () => this.#atOnce(() => telling.skipToEnd()) };
+    }
+    return past.label && !this.action ? { label: past.label, run: () => past.tell() } : undefined;
   }
 
   /** @param {() => void} move */
@@ -170,12 +161,4 @@ export class Narrator {
     move();
     this.revealCaption();
   }
-}
-
-/**
- * @param {string} label
- * @param {() => unknown} press
- */
-function quietButton(label, press, isOff = false) {
-  return markup`<button aria-disabled=${isOff} click=${press}>${label}</button>`;
 }

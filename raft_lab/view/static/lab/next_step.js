@@ -1,9 +1,10 @@
-/** What a lab asks of its reader now. That one control is dark, and while the lab leads the reader, the others are hidden. */
+/** What a lab asks of its reader now. That one control stands out, and while the lab leads the reader, the others are hidden. */
 
 /**
  * @typedef {object} NextStep
- * @property {string} [asksFor] the label of a button, or the name of something in the picture. With "", no button is dark.
- *   Without it, the band's main button is.
+ * @property {string} [asksFor] the label of a button, or the name of something in the picture. With "", no button stands out.
+ *   Without it, the main button does.
+ * @property {boolean} [hasEnded] whether the reader is done, and may simply read on
  * @property {boolean} isGuided whether a question or a tour needs none of the usual controls
  */
 
@@ -18,7 +19,7 @@ export function nextStepOf({ session, tour, parts, model, narrator }) {
   const goal = model.get("progress");
   const mayHideControls = !parts.showsSingleSteps;
 
-  if (hasOwnButton) return { asksFor: "", isGuided: false }; // the widget around the lab has the dark button
+  if (hasOwnButton) return { asksFor: "", isGuided: false }; // the widget around the lab has the main button
   if (session.telling.run.kind === "story" && narrator.action) return { isGuided: false }; // the reader may step in
   if (narrator.action) return { isGuided: mayHideControls && narrator.leadsOn && session.telling.isFollowed };
   if (tour.isOpen) return { asksFor: tour.invited, isGuided: mayHideControls && !tour.hasBeenLeft };
@@ -28,10 +29,11 @@ export function nextStepOf({ session, tour, parts, model, narrator }) {
   if (guide.isOpen) {
     return { asksFor: guide.action?.isReady ? undefined : "", isGuided: mayHideControls && Boolean(guide.isLeading) };
   }
-  if (verdict && session.telling.stop) return { asksFor: "", isGuided: false };
-  if (verdict && cursor === session.tape.tip) return { asksFor: "Back", isGuided: false };
-  const hasEnded = Boolean(ask || tour.plan || goal?.solved); // then the reader may simply read on
-  return { asksFor: hasEnded && !parts.leadsWith("play") ? "" : undefined, isGuided: false };
+  const isAtVerdict = verdict && (session.telling.stop || cursor === session.tape.tip);
+  const isDone = Boolean(ask || tour.plan || goal?.solved) && !parts.leadsWith("play");
+  if (!isDone && !isAtVerdict) return { isGuided: false };
+  const hasActed = tour.plan ? tour.hasBeenLeft : !session.telling.isFollowed && cursor !== ask?.at;
+  return { asksFor: "", hasEnded: !hasActed, isGuided: false };
 }
 
 /**

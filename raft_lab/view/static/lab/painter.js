@@ -3,12 +3,14 @@
 import { momentOf } from "../cluster_picture/cluster_picture.js";
 import { hasOnlyBackup } from "../cluster_picture/layout.js";
 import { setData } from "../common/dom.js";
+import { showStrip } from "../frame/strip.js";
 import { changedFieldsOf, changesBetween } from "../run/changes.js";
 import { NO_STEP } from "../run/tape.js";
 import { Alarm } from "./alarm.js";
 import { CaptionPace } from "./caption_pace.js";
 import { withoutBystanders } from "./cast.js";
 import { Highlight } from "./highlight.js";
+import { instructionOf } from "./instruction.js";
 import { nextStepOf } from "./next_step.js";
 import { captionOfStep } from "./step_caption.js";
 import { FULL_UNFOLDING_MS, Unfolding } from "./unfolding.js";
@@ -220,16 +222,28 @@ export class Painter {
     const next = nextStepOf(this.lab);
     setData(this.lab.root, { guided: next.isGuided });
     this.lab.narrator.update();
-    this.lab.transport.update(next);
+    this.lab.transport.update(next, this.#paintStrip(next));
     this.lab.controls.emphasise(next.asksFor ?? "");
     this.lab.clusterPicture.invite(next.asksFor ?? "");
+  }
+
+  /**
+   * Show the instruction, and return the main button. A widget around the lab may have a strip of its own instead.
+   * @param {import("./next_step.js").NextStep} next
+   */
+  #paintStrip(next) {
+    const { widgetFrame, transport, tour, narrator, story, model } = this.lab;
+    if (model.get("options")?.hasOwnButton || (widgetFrame.options.parent && !story.plan)) return undefined;
+    const main = tour.strip && !narrator.action ? undefined : transport.mainMove(next);
+    showStrip(widgetFrame, { ...instructionOf(this.lab), ...main && { main, choices: [] } });
+    return main;
   }
 
   /** Paint the band again, unless the next step is about to bring its own caption. */
   #refreshBand() {
     if (!this.#unfolding.isExplained) return;
     this.#paintBand();
-    this.lab.narrator.update();
+    this.paintNextStep();
   }
 
   #paintBand() {
@@ -239,11 +253,10 @@ export class Painter {
     const verdict = this.lab.widgetFrame.aside.querySelector(".rl-verdict")?.textContent ?? "";
     const clock = this.lab.transport.toolbar.loneClockPart();
     const innerAlarm = this.lab.story.innerAlarmOf(this.lab.session.tape.frame(this.#shownStep));
-    const { showsSingleSteps } = this.lab.parts;
-    const aside = { hasGoal, verdict, clock, innerAlarm, showsSingleSteps, tellsAStrip: Boolean(this.lab.story.plan) };
+    const aside = { hasGoal, verdict, clock, innerAlarm, tellsAStrip: Boolean(this.lab.story.plan) };
     const texts = captionOfStep(this.lab.session, this.#shownStep, this.#alarm, aside);
     this.lab.widgetFrame.caption.show(this.pace.readablePart(this.#shownStep, texts));
     this.lab.narrator.caption = texts;
-    this.lab.transport.showDisaster(isAnnouncing);
+    this.lab.transport.isAtDisaster = isAnnouncing;
   }
 }

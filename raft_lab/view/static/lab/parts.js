@@ -1,15 +1,12 @@
 /**
  * The parts on screen: those that the notebook chose or, after "More", all. See `view/lab/parts.py` for their names.
- * A story or a question has only its own tools, and so no "More".
+ * In a story or a question, "More" adds only the timeline, Play and single steps.
  */
 
 import { markup } from "../common/dom.js";
 
 const DEFAULT_PARTS = ["logs", "commands", "network"];
-const ABOUT_MORE = "Show the full explanation, logs, faults, rules, branches and everything else.";
 const ABOUT_LARGE_LOGS = "Show the logs at full size, in place of the network.";
-const ABOUT_PLAYBACK = "Show every single step, with the timeline and the buttons Back, Play and Step.";
-const ABOUT_LESS = "Show only the parts that were there at first.";
 
 /**
  * Is a lab a story, or a lesson's question? With a goal beside the question, it is a puzzle. With a form for commands,
@@ -72,31 +69,13 @@ export class Parts {
     return this.showsAll || this.showsPlayback;
   }
 
-  /** Bring back the controls that a question or a tour hides. */
-  showPlayback() {
-    this.showsPlayback = true;
+  /** Open or close "More". */
+  toggleMore() {
+    const opens = !this.showsSingleSteps;
+    this.showsAll = opens && this.offersMore;
+    this.showsPlayback = opens;
+    if (!this.has("logs")) this.hasLargeLogs = this.#chosen.includes("large-logs"); // their button is gone
     this.onChange();
-  }
-
-  /** Describe the button that does so. */
-  playbackButton() {
-    return expanderPart("Controls", ABOUT_PLAYBACK, false, () => this.showPlayback());
-  }
-
-  /** Describe the button that shows all parts, or only the chosen ones, if the lab has that button. */
-  moreButton() {
-    if (!this.offersMore) return null;
-    const toggle = () => {
-      this.showsAll = !this.showsAll;
-      if (!this.has("logs")) this.hasLargeLogs = this.#chosen.includes("large-logs"); // their button is gone
-      this.onChange();
-    };
-    return expanderPart(
-      this.showsAll ? "Less" : "More",
-      this.showsAll ? ABOUT_LESS : ABOUT_MORE,
-      this.showsAll,
-      toggle,
-    );
   }
 
   /** Describe the button that moves the logs from the desk to the picture, and back. */
@@ -109,16 +88,4 @@ export class Parts {
       <button class="rl-button rl-enlarge" aria-pressed="${this.hasLargeLogs}" title=${ABOUT_LARGE_LOGS}
         click=${toggle}>Large logs</button>`;
   }
-}
-
-/**
- * Describe a quiet button that shows more of the lab. All labels share one element, which therefore keeps the focus.
- * @param {string} label
- * @param {string} hint
- * @param {boolean} isExpanded
- * @param {() => void} onClick
- */
-function expanderPart(label, hint, isExpanded, onClick) {
-  return markup`
-    <button class="rl-button rl-more-parts" aria-expanded="${isExpanded}" title=${hint} click=${onClick}>${label}</button>`;
 }

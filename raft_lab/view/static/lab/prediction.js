@@ -82,6 +82,11 @@ export class Prediction {
     return this.#guess?.isAsked ?? false;
   }
 
+  /** The question, or "" if none is asked. */
+  get text() {
+    return this.#guess?.isAsked ? this.#guess.question.text : "";
+  }
+
   /**
    * For a presenter's remote, begin to tell the run that answers the question.
    * @returns {boolean} false if the answer is on screen

@@ -11,22 +11,21 @@ import { LONGEST_REASON, reasonBelow, sentencesOf, wordsOf } from "../run/key_st
  * @param {number} stepId
  * @param {import("./alarm.js").Alarm} alarm
  * @param {object} aside
- * @param {boolean} aside.hasGoal a reader with a goal tries it first, and so is not asked to guess first
+ * @param {boolean} aside.hasGoal a reader with a goal needs each step's reason, even while a question is open
  * @param {string} aside.verdict the text of a verdict, or "". The band does not repeat what it says of a disaster.
- * @param {boolean} aside.showsSingleSteps then the timeline is where the count of key steps would be
  * @param {Value} aside.clock the step's number and time, if the lab shows them here
  * @param {string} aside.innerAlarm the headline of a disaster that the band only mentions, or ""
  * @param {boolean} aside.tellsAStrip the caption of a strip's moment already names its harm
  * @returns {import("../frame/caption.js").CaptionTexts}
  */
 export function captionOfStep(session, stepId, alarm, aside) {
-  const { hasGoal, verdict, showsSingleSteps, clock, innerAlarm, tellsAStrip } = aside;
+  const { hasGoal, verdict, clock, innerAlarm, tellsAStrip } = aside;
   const { tape, title, guide, telling, playing, speed, live } = session;
   const { disaster, isAnnouncing, isImminent } = alarm;
   const keyStep = telling.stop?.step === stepId ? telling.stop : undefined;
   const remark = guide.remark?.step === stepId && !(hasGoal && guide.isOpen) ? guide.remark : undefined;
   const own = wordsOf(tape.step(stepId));
-  let words = keyStep ?? { headline: remark?.headline || own.headline, reason: remark?.words || own.reason };
+  let words = keyStep ?? { headline: remark?.headline || own.headline, reason: remark?.words ?? own.reason };
   if (disaster && isAnnouncing && !(keyStep && tellsAStrip)) words = announcementOf(disaster, keyStep, verdict);
   if (isImminent) words = { headline: "", reason: "" };
   // The name of a missing rule could give the answer away, so a title takes its place until the reader has guessed.
@@ -38,8 +37,7 @@ export function captionOfStep(session, stepId, alarm, aside) {
   const isLong = keyStep !== undefined && words.reason.length > LONGEST_REASON;
   const isAnswered = telling.run.kind !== "past" && !telling.hasMore;
   const labels = telling.progress && !isAnswered ? undefined : badges;
-  let note = isLong ? "" : title;
-  if (telling.progress) note = showsSingleSteps ? `Key ${telling.progress}` : "";
+  let note = isLong || telling.progress ? "" : title;
   if (disaster && !isAnnouncing) note = withNames(servers, disaster.headline);
   if (innerAlarm) note = `Warning: ${withNames(servers, innerAlarm)}`;
   return {

@@ -2,7 +2,7 @@
 
 import { emphasised } from "../common/controls.js";
 import { fill, markup, setAttribute, setVisible } from "../common/dom.js";
-import { signPart } from "../frame/question.js";
+import { questionStrip, signPart } from "../frame/question.js";
 import { copyButton } from "./drawer.js";
 
 /**
@@ -22,15 +22,21 @@ const GOAL_STYLES = {
   puzzle: { tag: "Make it happen", sign: "✓ ", solvedAs: "true" },
 };
 
+/** @param {GoalProgress} progress */
+export function goalStrip({ task, is_claim }) {
+  return questionStrip(task, (is_claim ? GOAL_STYLES.claim : GOAL_STYLES.puzzle).tag);
+}
+
 /**
- * Show what to make happen in the lab, and how much of it is done. The kernel judges the run.
+ * Show how much of the goal is done. The kernel judges the run.
  * @param {HTMLElement} container
  * @param {GoalProgress | undefined} progress
+ * @param {string} question the lab's question, or "". It goes here, because the goal has the strip.
  */
-export function showGoal(container, progress) {
+export function showGoal(container, progress, question) {
   setVisible(container, Boolean(progress?.task));
   if (!progress?.task) return;
-  const { task, summary, solved, milestones, way, is_claim, asks_for } = progress;
+  const { summary, solved, milestones, way, is_claim, asks_for } = progress;
   const style = is_claim ? GOAL_STYLES.claim : GOAL_STYLES.puzzle;
   const items = milestones.map(([words, reached]) =>
     markup`
@@ -39,15 +45,13 @@ export function showGoal(container, progress) {
       </li>`
   );
   setAttribute(container, "data-solved", solved ? style.solvedAs : null);
-  setAttribute(container, "data-goal", is_claim ? "claim" : "puzzle");
   fill(container)`
-    <span class="rl-ask-tag">${style.tag}</span>
-    <p class="rl-goal-task">${emphasised(task)}</p>
     <ul class="rl-goal-milestones">${items}</ul>
     <strong class="rl-goal-summary" role="status">${solved && style.sign}${summary}</strong>
     <p class="rl-goal-how" hidden=${Boolean(solved || asks_for)}>Click a server to see what you can do to it.</p>
     <details class="rl-goal-way" hidden=${!way}>
       <summary>To hand it in (only in a course)</summary><code class="rl-share-text">${way}</code>
       ${copyButton("Copy", way, "code")}<span role="status" class="rl-quiet" />
-    </details>`;
+    </details>
+    ${question && markup`<p class="rl-goal-question">${emphasised(question)}</p>`}`;
 }

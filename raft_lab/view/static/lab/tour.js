@@ -6,13 +6,13 @@
  * what the kernel has found to be true of that step.
  */
 
-import { make, setData, setVisible } from "../common/dom.js";
+import { setData } from "../common/dom.js";
 import { remember } from "../common/memory.js";
 import { readingMs } from "../common/reading.js";
+import { startAgain } from "../frame/strip.js";
 import { stopsBetween } from "../run/key_steps.js";
 import { unpackSteps } from "../run/saved_tape.js";
 import { addPreview, stepsAlong } from "./preview.js";
-import { showStrip } from "./tour_strip.js";
 
 /**
  * A tour as view/lab/touring.py sends it.
@@ -26,9 +26,9 @@ import { showStrip } from "./tour_strip.js";
  * detours, or in a run of the reader's own.
  * @typedef {"stop" | "in move" | "in detour" | "after detour" | "own way"} Place
  */
-/** @typedef {import("./tour_strip.js").Strip} Strip */
+/** @typedef {{progress: string, words: string, moves: import("../frame/strip.js").Move[]}} Instruction */
 
-const ON_YOUR_OWN = "You are on your own now. Click a server to act, and press Play to let time pass.";
+const ON_YOUR_OWN = "You are on your own now. *Click a server to act,* and press Play to let time pass.";
 const NO_KERNEL = "This run is not part of the story.";
 const BEFORE_THE_STORY = "This is what happened before the story begins.";
 const BACK = "Back to the story";
@@ -36,7 +36,11 @@ const BACK = "Back to the story";
 const PAUSE_MS = 700;
 
 export class Tour {
-  element = make("section", { class: "rl-tour", "aria-label": "Task", hidden: "" });
+  /**
+   * What the tour asks for now. A lab without a tour, or with a damaged one, has nothing here.
+   * @type {import("../frame/strip.js").Strip | undefined}
+   */
+  strip;
   /** @type {Step[]} */
   #preview = [];
   /** @type {Map<Detour, Step[]>} */
@@ -52,16 +56,17 @@ export class Tour {
   #watchWords = "";
   /** When the reader will have read those words. */
   #watchReadAtMs = 0;
-  #shownWords = "";
   #pauseTimer = 0;
 
   /**
    * @param {Session} session
    * @param {Plan | undefined} plan
+   * @param {HTMLElement} element the frame's strip
    * @param {() => void} onChange is called when the tour may ask for something else
    * @param {() => unknown} finishAnimation shows the rest of a step at once
    */
-  constructor(session, plan, onChange, finishAnimation) {
+  constructor(session, plan, element, onChange, finishAnimation) {
+    this.element = element;
     this.finishAnimation = finishAnimation;
     this.session = session;
     this.plan = plan;
@@ -72,12 +77,13 @@ export class Tour {
 
   /** @param {Plan} plan */
   async #loadPreview(plan) {
-    setVisible(this.element, true); // at once, so that the picture does not move later
+    this.element.classList.add("rl-tour"); // at once, so that the picture does not move later
+    this.strip = { tag: plan.task, words: "" };
     for (const detour of plan.moves.flatMap((move) => move.detours ?? [])) {
       this.#detourPreviews.set(detour, await unpackSteps([detour.route]).catch(() => []));
     }
     this.#preview = await unpackSteps([plan.route]).catch(() => []);
-    setVisible(this.element, this.#isReady);
+    if (!this.#isReady) this.strip = undefined;
     this.update();
     this.onChange();
   }
@@ -90,7 +96,7 @@ export class Tour {
 
   /** Is the task still to be done, or a move playing? While the preview loads, that is assumed. */
   get isOpen() {
-    if (this.element.hidden) return false;
+    if (!this.strip) return false;
     return !this.#isReady || this.#isMoving || !this.#isDone;
   }
 
@@ -364,46 +370,54 @@ export class Tour {
     if (this.#isDone) remember(session.link.model, { has_ended_story: true });
     setData(this.element, { moving: this.#isMoving, ended: this.#isDone, left: this.hasBeenLeft });
     setData(this.element, { "has-key-steps": this.#hasMoreKeySteps && session.telling.progress !== "" });
-    const strip = this.#strip(plan);
-    const isPassing = session.playing && !session.player.isBrisk && strip.words !== session.step.outcome;
-    if (isPassing && strip.words !== this.#shownWords) strip.words = ""; // Play leaves no time to read them
-    this.#shownWords = strip.words;
-    showStrip(this.element, plan.task, strip);
+    const { progress, words, moves } = this.#instruction(plan);
+    const isPassing = session.playing && !session.player.isBrisk && words !== session.step.outcome;
+    const isUnreadable = isPassing && words !== this.strip?.words; // Play leaves no time to read them
+    const tag = this.#isMoving ? plan.task : `${plan.task} · ${progress}`;
+    this.strip = {
+      tag,
+      words: isUnreadable ? "" : words,
+      ...moves.length > 1 ? { choices: moves } : { main: moves[0] },
+    };
     this.onChange();
   }
 
   /**
    * @param {Plan} plan
-   * @returns {Strip}
+   * @returns {Instruction}
    */
-  #strip(plan) {
+  #instruction(plan) {
     const { done, place, detour } = this.#position();
     const move = this.#nextMove();
     const progress = move ? `move ${done + 1} of ${plan.moves.length}` : "the end";
-    /** @type {(words: string, label: string, press: () => void) => Strip} */
-    const withOneButton = (words, label, press) => ({ progress, words, choices: [{ label, press }] });
+    /** @type {(words: string, label: string, press: () => void) => Instruction} */
+    const withOneButton = (words, label, press) => ({
+      progress,
+      words,
+      moves: [{ label, press, isQuiet: this.#isMoving }],
+    });
 
     const { run, hasMore } = this.session.telling;
-    if (run.kind === "past" && hasMore) return { progress: "earlier", words: BEFORE_THE_STORY, choices: [] };
+    if (run.kind === "past" && hasMore) return { progress: "earlier", words: BEFORE_THE_STORY, moves: [] };
     if (this.#isMoving) return withOneButton(this.#watchWords, "Skip", () => this.#skip());
-    if (place === "own way") return this.#stripOfOwnWay(!move);
-    if (!move) return withOneButton(plan.ending, "Start again", () => this.#stopAt(plan.at));
+    if (place === "own way") return this.#instructionOnOwnWay(!move);
+    if (!move) return { progress, words: plan.ending, moves: [startAgain(() => this.#stopAt(plan.at))] };
     if (this.#hasMoreKeySteps) return withOneButton(move.watch, "Next", () => this.#playOn());
     if (place === "in move") return withOneButton(move.watch, "Next", () => this.#move());
     if (place === "in detour") return withOneButton(move.watch, BACK, () => this.#returnToStory());
-    return { progress, words: detour?.result ?? move.text, choices: this.#choicesAt(move, detour) };
+    return { progress, words: detour?.result ?? move.text, moves: this.#choicesAt(move, detour) };
   }
 
   /**
    * @param {boolean} hasStoryEnded whether the reader made all moves first
-   * @returns {Strip}
+   * @returns {Instruction}
    */
-  #stripOfOwnWay(hasStoryEnded) {
+  #instructionOnOwnWay(hasStoryEnded) {
     const { step: { outcome }, isReadOnly } = this.session;
     const words = outcome || (isReadOnly ? NO_KERNEL : ON_YOUR_OWN);
     const ownProgress = outcome ? "done, in your own way" : "your own way";
-    const choices = [{ label: BACK, press: () => this.#returnToStory() }];
-    return { progress: hasStoryEnded ? "after the end" : ownProgress, words, choices };
+    const moves = [{ label: BACK, press: () => this.#returnToStory(), isQuiet: this.#isDone }];
+    return { progress: hasStoryEnded ? "after the end" : ownProgress, words, moves };
   }
 
   /**
