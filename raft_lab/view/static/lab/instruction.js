@@ -1,0 +1,35 @@
+/** What a lab's strip says: the move of a tour, a goal, a question, or else how to go on. */
+
+import { questionStrip } from "../frame/question.js";
+import { goalStrip } from "./tasks.js";
+
+/**
+ * Return the strip. A tour brings its own buttons, and `Transport` adds the main button to the others.
+ * @param {import("./lab.js").Lab} lab
+ * @returns {import("../frame/strip.js").Strip}
+ */
+export function instructionOf(lab) {
+  const { session: { telling }, parts } = lab;
+  const strip = taskOf(lab);
+  if (!telling.progress) return strip;
+  const progress = parts.has("clock") ? `key ${telling.progress}` : telling.progress; // a clock counts single steps
+  return { ...strip, tag: `${strip.tag} · ${progress}` };
+}
+
+/**
+ * @param {import("./lab.js").Lab} lab
+ * @returns {import("../frame/strip.js").Strip}
+ */
+function taskOf({ session, tour, prediction, narrator, story, model }) {
+  const goal = model.get("progress");
+  if (tour.strip) return tour.strip;
+  if (goal?.task) return goalStrip(goal);
+  if (prediction.text) {
+    const awaitsGuess = session.guide.action?.isReady === false && !narrator.leadsOn;
+    return questionStrip(prediction.text, awaitsGuess ? "Your prediction · choose an answer first" : undefined);
+  }
+  if (story.plan) return { tag: "Without the rule", words: "*Follow the story* to see what goes wrong." };
+  if (narrator.action) return { tag: "The story so far", words: "*See how this happened.*" };
+  if (session.isReadOnly) return { tag: "A recording", words: "*Go through the run,* step by step." };
+  return { tag: "Try it", words: "*Let the cluster run,* or click a server to act on it." };
+}
