@@ -76,6 +76,8 @@ def page(request: pytest.FixtureRequest, jupyter: Jupyter) -> Iterator[Page]:
 
 
 def _errors(said: ConsoleMessage) -> list[str]:
+    if said.location["url"].startswith("attachment:"):  # JupyterLab shows the picture first, and then looks it up
+        return []
     return [f"console: {said.text}"] if said.type == "error" and not said.text.startswith(_HARMLESS) else []
 
 

@@ -58,7 +58,7 @@ class Camera:
         return still
 
     @functools.cached_property
-    def _page(self) -> Page:
+    def page(self) -> Page:
         playwright = self._cleaning.enter_context(sync_playwright())
         arguments = [*ARGUMENTS, "--disable-lcd-text"]  # coloured edges of letters would use up the colours
         browser = playwright.chromium.launch(executable_path=find_chromium(), args=arguments)
@@ -73,7 +73,7 @@ class Camera:
         With HTML among the stills, Jupyter would not trust a half-played lesson. So the text for screen readers is in
         the metadata, and our extension hands it to JupyterLab.
         """
-        page = self._page
+        page = self.page
         if subject.widget:
             shown = Shown(page, subject.widget)
             page.locator(".raft-lab[data-settled]").first.wait_for()
@@ -91,7 +91,7 @@ class Camera:
         metadata: Json = {"image/png": {"alt": words}}
         if measured["questionEndsAt"]:
             metadata[QUESTION_ENDS_AT] = measured["questionEndsAt"]
-        data = {"image/png": _compressed(shot), "text/plain": [words]}
+        data = {"image/png": compressed(shot, _COLOURS), "text/plain": [words]}
         return {"output_type": "display_data", "data": data, "metadata": metadata}, measured["distance"]
 
 
@@ -137,11 +137,11 @@ def _opened(png: bytes) -> Image.Image:
     return Image.open(io.BytesIO(png)).convert("RGBA")
 
 
-def _compressed(png: bytes) -> str:
+def compressed(png: bytes, colours: int) -> str:
     """Reduce the colours first, and then add one that is transparent. Doing both at once would tint the picture."""
     shot = _opened(png)
     on_white = Image.alpha_composite(Image.new("RGBA", shot.size, "white"), shot).convert("RGB")
-    picture = on_white.quantize(_COLOURS, Image.Quantize.FASTOCTREE, dither=Image.Dither.NONE)
+    picture = on_white.quantize(colours, Image.Quantize.FASTOCTREE, dither=Image.Dither.NONE)
     palette = picture.getpalette()
     transparent = len(palette) // 3
     picture.putpalette([*palette, 255, 255, 255])

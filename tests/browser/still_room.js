@@ -7,7 +7,6 @@
   const LINE_OF_CODE = 17;
   const MARGINS_OF_A_CELL = 30;
   const MARGIN_BELOW = 10;
-  const SCALE = 934 / innerWidth; // a picture shrinks to make room for the cell's number
   const LEAST_ROOM_FOR_WORDS = 60;
   const QUESTIONS = ".rl-question-title, .rl-tour, .rl-goal-task, .pic-task";
 
@@ -15,12 +14,12 @@
   const questionEndsAt = Math.ceil(Math.max(0, ...ends));
   const height = document.body.offsetHeight;
   const reached = questionEndsAt
-    ? (height - questionEndsAt) * SCALE + MARGIN_BELOW
-    : distance + linesOfCode * LINE_OF_CODE + height * SCALE + MARGINS_OF_A_CELL;
+    ? height - questionEndsAt + MARGIN_BELOW
+    : distance + linesOfCode * LINE_OF_CODE + height + MARGINS_OF_A_CELL;
   if (document.querySelector(".strip-card")) return { height, questionEndsAt, distance: 0 }; // it counts as text
   if (!isAboveText) return { height, questionEndsAt, distance: Math.floor(reached) };
 
-  const missing = Math.max(0, Math.ceil((SCREEN - reached) / SCALE));
+  const missing = Math.max(0, Math.ceil(SCREEN - reached));
   const room = Object.assign(document.createElement("div"), { className: "room", style: `height: ${missing}px` });
   if (missing >= LEAST_ROOM_FOR_WORDS) room.textContent = "Try it before you read on.";
   document.body.append(room);

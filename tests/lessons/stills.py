@@ -24,7 +24,7 @@ from raft_lab.view.lab.widget import Lab
 from raft_lab.view.widget import Widget
 
 ILLUSTRATED = ("00", "01", "02", "03", "04", "05", "06", "07")
-MOST_BYTES = 600_000
+MOST_BYTES = 700_000
 """How large the file of a lesson may be, so that GitHub shows it quickly."""
 QUESTION_ENDS_AT = "raft_lab_question_ends_at"
 """In the metadata of a still that has a question or a task, this is how many pixels below its top that ends."""

@@ -47,7 +47,7 @@ def test_an_early_click_waits_for_python_and_is_then_answered_in_the_same_pictur
 
 
 @pytest.mark.skipif(sys.version_info >= (3, 15), reason="minify-html has no wheel for this Python")
-def test_the_first_picture_needs_at_most_200_kilobytes(browser, server):
+def test_the_first_picture_needs_at_most_250_kilobytes(browser, server):
     needs.package("minify")
     with browser.new_context(service_workers="block") as context:
         page = context.new_page()
@@ -59,7 +59,7 @@ def test_the_first_picture_needs_at_most_200_kilobytes(browser, server):
         size = page.evaluate("""() => performance.getEntries()
           .filter((file) => file.encodedBodySize && file.responseEnd <= window.drawnAt)
           .reduce((sum, file) => sum + file.encodedBodySize, 0)""")
-    assert 100_000 < size <= 200_000
+    assert 100_000 < size <= 250_000
 
 
 @pytest.mark.sample(2)

@@ -1,6 +1,7 @@
 /**
  * An extension of JupyterLab that lets a student come back to a lesson, and go on.
  *
+ *     lesson.css          sets a lesson like a page of a book
  *     any_cell_first.js   gives a cell what it needs from the cells above
  *     stills.js           runs a cell when its still picture is clicked
  *     place.js            reopens a lesson where the reader stopped
@@ -31,6 +32,7 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
   async function onOpened(panel, commands) {
     await panel.context.ready;
     if (panel.isDisposed || !isLesson(panel.content)) return;
+    panel.content.node.toggleAttribute("data-raft-lab-lesson", true);
     wakeOnClick(panel, run);
     describeStills(panel);
     trustStills(panel);
@@ -43,6 +45,8 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
 
   function activate(app, notebooks) {
     const { commands } = app;
+    const href = new URL("lesson.css", import.meta.url);
+    document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href }));
     /** Return a listener for a signal about a cell, which passes on only the code cells of lessons. */
     const inLessons = (listener) => (_sender, { notebook, cell, error }) => {
       const panel = notebooks.find(({ content }) => content === notebook);
