@@ -32,7 +32,7 @@ def next_ms(page: Page) -> float:
     page.get_by_role("button", name="Skip").or_(page.get_by_role("button", name="Next", exact=True)).wait_for()
     if (skip := page.get_by_role("button", name="Skip")).count():
         skip.click()
-    return page.evaluate(MS_UNTIL_PAINTED, [".rl-game .rl-band-buttons .rl-primary", _OPEN_QUESTION])
+    return page.evaluate(MS_UNTIL_PAINTED, [".rl-game .rl-main", _OPEN_QUESTION])
 
 
 def main() -> None:

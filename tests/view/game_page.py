@@ -81,7 +81,9 @@ class GamePage:
         self.settle()
 
     def press(self, name: str) -> None:
-        """Press the button with these words on it."""
+        """Press the button with these words on it. If it is under "More", open that first."""
+        if self.page.locator(f".rl-more-row[hidden] button:text-is('{name}')").count():
+            self.tap(".rl-more")
         self.tap(f"button:visible:text-is('{name}')")
 
     def make(self, line: str) -> None:

@@ -66,7 +66,7 @@ def win(game: GamePage, level: Level, width: int) -> None:
         game.make(move)
     assert game.session.play.line == level.solution
     assert level.words.moral in game.caption
-    game.tap(".rl-primary")
+    game.tap(".rl-main")
     check_layout(game, width)
     assert level.words.remedy in game.caption
 
@@ -189,8 +189,8 @@ def test_on_a_phone_a_win_and_the_next_goal_come_into_sight(new_game: NewGame) -
     game.page.add_style_tag(content="#game { height: 600px; overflow: auto; }")  # like a notebook between its bars
     game.make("Ben to S1")
     assert game.page.locator(".rl-client .rl-ticket").count() == 2
-    assert game.centre(".rl-primary")[1] < 600
-    game.tap(".rl-primary")
+    assert game.centre(".rl-main")[1] < 600
+    game.tap(".rl-main")
     assert "I know this order" in game.page.locator(".rl-game-tip").inner_text()
     game.press("Next level")
     assert game.page.locator(".rl-game-goal").bounding_box()["y"] > 0
@@ -228,7 +228,7 @@ def test_an_impossible_move_costs_nothing_and_a_dead_end_offers_undo(new_game: N
     assert game.session.play.line == ""
     game.make("Ben to S1")
     assert "Dead end" in game.caption
-    assert game.page.locator(".rl-primary").inner_text() == "Undo"
+    assert game.page.locator(".rl-main").inner_text() == "Take it back"
 
 
 def test_a_move_during_the_film_is_made_and_a_tap_on_the_floor_pauses(new_game: NewGame) -> None:
@@ -339,7 +339,7 @@ def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> 
     game.open(replace(LEVELS[3], number=None, solution=""), "tear S2, Ben to S1")
     game.tap(".rl-game-score summary")
     assert game.page.locator(".rl-game-code code").inner_text() == "tear S2, Ben to S1"
-    assert game.page.locator(".rl-button:visible").all_inner_texts() == ["Copy", "Undo", "Start again"]
+    assert game.page.locator(":is(.rl-button, .rl-way):visible").all_inner_texts() == ["Copy", "Back", "More"]
     check_layout(game, 1000)
 
 

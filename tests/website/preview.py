@@ -13,7 +13,7 @@ ONLY_TITLE_AND_SHOP = """
 .site-header, .invitation, .doors, .rl-game-flaw, .rl-band { display: none !important; }
 .shopfront { height: 100vh; padding-top: 28px; }
 .shopfront h1 { margin-bottom: 26px; font-size: 58px; }
-.shop .raft-lab.rl-game .rl-game-task { padding-top: 48px; }
+.shop .raft-lab.rl-game .rl-strip { padding-top: 48px; }
 .shop .raft-lab.rl-game .rl-game-goal { font-size: 26px; }
 """
 

@@ -19,8 +19,8 @@ from raft_lab.view.game.widget import Game
 _SOLVED = "✓ Solved. Save the notebook to keep your solution."
 _WAS_SOLVED = "✓ Your earlier solution still counts."
 _TOO_LONG = f"This does not count yet: only {MOVES} moves are allowed. Start again, and find a shorter way."
-_NO_MOVES_LEFT = f"Not solved, and your {MOVES} moves are used up. Undo some, or start again."
-_RULE = f"Reach the goal in at most {MOVES} moves. Undoing is free."
+_NO_MOVES_LEFT = f"Not solved, and your {MOVES} moves are used up. Take some back, or start again."
+_RULE = f"Reach the goal in at most {MOVES} moves. Going back is free."
 _DAMAGED = "this puzzle's code was changed. Undo the change with Ctrl+Z, or ask for your sheet again"
 
 _solutions: dict[PuzzleCode, str] = {}  # running a cell again clears its output, which may not have been saved

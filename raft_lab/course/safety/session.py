@@ -89,7 +89,7 @@ class SafetySession(GameSession):
                 self._warning = ""
             case {"do": "move"} if len(self.play.made) >= self.question.moves + SPARE_MOVES:
                 enough = f"If the change is unsafe, {self.question.moves} moves are enough."
-                raise MoveRefused(f"You have no moves left. {enough} Undo some, or start again.")
+                raise MoveRefused(f"You have no moves left. {enough} Take some back, or start again.")
             case _:
                 super().handle(request)
 

@@ -8,6 +8,7 @@ import { buttonPart } from "./buttons.js";
  * @property {(() => unknown) | false} [back] false while there is nothing to take back. Without it, there is no button.
  * @property {(import("./strip.js").Move | false)[]} [more] the other ways to move, such as Play or Show the answer
  * @property {Value} [controls] what else "More" shows, such as a timeline
+ * @property {Value} [handles] the scene's own buttons, before "Back"
  */
 
 /**
@@ -15,7 +16,7 @@ import { buttonPart } from "./buttons.js";
  * @param {Ways} ways
  */
 export function showWays(frame, ways) {
-  const { back, more = [], controls } = ways;
+  const { back, more = [], controls, handles } = ways;
   const moves = more.filter((move) => move !== false);
   const hasMore = moves.length > 0 || Boolean(controls);
   if (!hasMore) setVisible(frame.more, false);
@@ -24,7 +25,7 @@ export function showWays(frame, ways) {
     showWays(frame, ways);
     frame.more.scrollIntoView({ block: "nearest" });
   };
-  fill(frame.buttons)`${waysPart(back, hasMore && toggle, !frame.more.hidden)}`;
+  fill(frame.buttons)`<div class="rl-handles">${handles}</div>${waysPart(back, hasMore && toggle, !frame.more.hidden)}`;
   fill(frame.more)`
     <div class="rl-more-controls">${controls}</div>
     ${moves.map(({ label, press, isOff, hint }) => buttonPart(label, press, { isOff, hint }))}`;

@@ -1,74 +1,67 @@
-/** The game's buttons in the band. While a level is played, they stay the same, so that none of them moves. */
+/** The game's buttons. While a level is played, they stay the same, so that none of them moves. */
 
-import { markup } from "../common/dom.js";
-import { challengeAddress } from "./challenge.js";
 import { isSecondClick } from "../common/clicks.js";
+import { markup } from "../common/dom.js";
+import { buttonPart } from "../frame/buttons.js";
+import { challengeAddress } from "./challenge.js";
 import { isReplay, rematchName } from "./panels.js";
 import { safetyButtons } from "./safety.js";
-import { signPart } from "./signs.js";
 
 /** @typedef {import("./panels.js").Panel} Panel */
-/**
- * @typedef {(words: string, act: GameRequest | (() => void), look?: Look) => Content[]} ButtonMaker
- * @typedef {{isMain?: boolean, isOff?: boolean, key?: string}} Look A button keeps the focus as long as its key stays.
- */
+/** @typedef {import("../frame/strip.js").Move} Move */
+/** @typedef {(label: string, act: GameRequest | (() => void), look?: Partial<Move>) => Move} MoveMaker */
+/** @typedef {import("../frame/ways.js").Ways & {main?: Move | false}} Buttons */
 
 /**
- * Describe the buttons beside the caption.
+ * Return the main button for the strip, and the others for the band.
  * @param {Panel} panel
+ * @returns {Buttons}
  */
-export function buttonsPart(panel) {
+export function buttonsOf(panel) {
   const { state, isSettled, request, openMap, skip, share } = panel;
   const { level, levels, line, phase, obstacle, advice, tricks, safety } = state;
-  /** @type {ButtonMaker} */
-  const button = (words, act, { isMain = false, isOff = false, key = words } = {}) => {
-    const click = (/** @type {MouseEvent} */ event) => {
-      if (isSecondClick(event) && words !== "Undo") return; // by now, another button may be under the pointer
+  /** @type {MoveMaker} */
+  const move = (label, act, look) => {
+    const press = (/** @type {MouseEvent} */ event) => {
+      if (isSecondClick(event)) return; // by now, another button may be under the pointer
       return typeof act === "function" ? act() : request(act);
     };
-    return markup`
-      <button key=${key} class=${["rl-button", isMain && "rl-primary"]} aria-disabled=${isOff} click=${click}>
-        ${words === "Undo" && signPart("undo")}${words}
-      </button>`;
+    return { label, press, ...look };
   };
+  /** @param {Move | false} one */
+  const handle = (one) => one && buttonPart(one.label, one.press);
   const isOurs = level.number !== null;
   const next = levels[levels.findIndex(({ number }) => number === level.number) + 1];
-  const onwards = (/** @type {boolean} */ isMain) => {
-    return next
-      ? button("Next level", { do: "open", level: next.number }, { isMain })
-      : button("All levels", openMap, { isMain });
-  };
-  const again = button("Start again", { do: "start again" }, { isOff: line.length === 0 && phase !== "ending" });
-  const challenge = challengeAddress(state) !== "" && !state.is_demonstration && button("Challenge a friend", share);
-  const friend = state.moves_to_beat !== null && button("Watch friend", { do: "watch challenger" });
-  if (isReplay(state) && !isSettled) return [button("Skip", skip)];
-  if (safety?.result) return safetyButtons(panel, safety, button);
+  const onwards = next ? move("Next level", { do: "open", level: next.number }) : move("All levels", openMap);
+  const back = line.length > 0 && (() => request({ do: "undo" }));
+  const again = move("Start again", { do: "start again" }, { isOff: line.length === 0 && phase !== "ending" });
+  const challenge = challengeAddress(state) !== "" && !state.is_demonstration && move("Challenge a friend", share);
+  const friend = state.moves_to_beat !== null && move("Watch friend", { do: "watch challenger" });
+  if (isReplay(state) && !isSettled) return { main: move("Skip", skip, { isQuiet: true }) };
+  const pauses = level.pauses > 0 && pausesPart(panel);
+  if (safety) return safetyButtons(panel, safety, move, { back, handles: pauses, more: [again] });
   if (phase === "watching") {
-    return [
-      button("Back to your game", { do: "stop watching" }, { isMain: true }),
-      !state.is_demonstration && button("Watch again", { do: "watch challenger" }),
-    ];
+    const replay = !state.is_demonstration && move("Replay", { do: "watch challenger" });
+    return { main: move("Back to your game", { do: "stop watching" }), more: [replay] };
   }
-  if (phase === "turning point") return [button("Go on", { do: "finish rematch" }, { isMain: true }), onwards(false)];
-  if (phase === "rematch over") return [onwards(true), challenge, button("Watch again", { do: "rematch" }), again];
-  if (phase === "ending") {
-    return [button("All levels", openMap, { isMain: true }), line.length > 0 && button("Undo", { do: "undo" }), again];
+  if (phase === "turning point") return { main: move("Go on", { do: "finish rematch" }), more: [onwards] };
+  if (phase === "rematch over") {
+    return { main: onwards, handles: handle(challenge), more: [move("Replay", { do: "rematch" }), again] };
   }
+  if (phase === "ending") return { main: move("All levels", openMap), back, more: [again] };
   if (phase === "won" && isSettled && isOurs) {
-    const rematch = button(`Now ${rematchName(level)}`, { do: "rematch" }, { isMain: true });
-    return [rematch, challenge, onwards(false), again, friend];
+    const main = move(`Now ${rematchName(level)}`, { do: "rematch" });
+    return { main, handles: handle(challenge), more: [onwards, again, friend] };
   }
-  const hasTriedAll = tricks.every(({ is_stopped }) => is_stopped);
-  const mustUndo = isSettled && Boolean(obstacle || advice?.undo);
-  return [
-    button("Undo", { do: "undo" }, { isMain: mustUndo, isOff: line.length === 0 }),
-    again,
-    isOurs && button("Hint", { do: "hint" }),
-    level.pauses > 0 && pausesPart(panel),
-    ...safety ? safetyButtons(panel, safety, button) : [],
-    friend,
-    tricks.length > 0 && button(hasTriedAll ? "Finish" : "Give up", { do: "give up" }, { isMain: hasTriedAll }),
-  ];
+  const hasTriedAll = tricks.length > 0 && tricks.every(({ is_stopped }) => is_stopped);
+  const mustGoBack = isSettled && Boolean(obstacle || advice?.undo);
+  const giveUp = tricks.length > 0 && move(hasTriedAll ? "Finish" : "Give up", { do: "give up" });
+  return {
+    main: hasTriedAll ? giveUp : mustGoBack && move("Take it back", { do: "undo" }),
+    handles: [handle(isOurs && move("Hint", { do: "hint" })), pauses],
+    back,
+    more: [again, friend, !hasTriedAll && giveUp],
+  };
 }
 
 /**
@@ -85,11 +78,11 @@ function pausesPart({ state, request }) {
   const canGoOn = isPaused && (stops.length === 0 || advice?.move === "go on"); // otherwise, "no pause" does it for free
   const goOn = () => request({ do: "move", move: "go on" });
   return markup`
-    <label key="pauses" class="rl-button rl-game-pauses" data-pointed=${isAdvised}>
+    <label class="rl-button rl-game-pauses" data-pointed=${isAdvised}>
       Pause <small>${chosen === null ? `${left} left` : `hop ${chosen}`}</small>
       <select value=${chosen ?? ""} disabled=${!canPause} change=${(event) => choose(event.target.value)}>
         <option value="">no pause in this move</option>${options}
       </select>
     </label>
-    <button key="end pause" class="rl-button" data-move="go on" aria-disabled=${!canGoOn} click=${goOn}>Go on</button>`;
+    <button class="rl-button" data-move="go on" aria-disabled=${!canGoOn} click=${goOn}>Go on</button>`;
 }

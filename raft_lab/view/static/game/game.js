@@ -5,17 +5,27 @@ import { fill, make, markup, setData, setVisible } from "../common/dom.js";
 import { isDisconnected } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
 import { prefersReducedMotion } from "../common/theme.js";
-import { buttonPart } from "../frame/buttons.js";
 import { leastCaptionHeight } from "../frame/caption.js";
 import { WidgetFrame } from "../frame/frame.js";
 import { KernelLink, NO_MESSAGE } from "../frame/kernel_link.js";
 import { Progress } from "../frame/progress.js";
+import { showStrip } from "../frame/strip.js";
+import { showWays } from "../frame/ways.js";
 import { Drawer } from "../lab/drawer.js";
-import { buttonsPart } from "./buttons.js";
+import { buttonsOf } from "./buttons.js";
 import { challengeAddress } from "./challenge.js";
 import { mapPart } from "./map.js";
 import { Memory } from "./memory.js";
-import { detailsPart, endingPart, headPart, isReplay, scorePart, showsFlawOnTop, winningMovePart } from "./panels.js";
+import {
+  detailsPart,
+  endingPart,
+  headPart,
+  instructionOf,
+  isReplay,
+  scorePart,
+  showsFlawOnTop,
+  winningMovePart,
+} from "./panels.js";
 import { Remote } from "./remote.js";
 import { stripPart } from "./safety.js";
 import { captionOfFilm, storyOf } from "./story.js";
@@ -24,7 +34,7 @@ import { Table } from "./table.js";
 /** Up to this width, the game is arranged for a phone, as in game.css. */
 const WIDEST_PHONE = 679;
 /** The usual height of the caption. On a phone, it also has the level's flaw. Longer texts borrow from the picture. */
-const CAPTION_HEIGHT = { plain: 95, withFlaw: 140 };
+const CAPTION_HEIGHT = { plain: 80, withFlaw: 130 };
 /** What game.css adds to the caption's padding. */
 const MORE_PADDING = 6;
 
@@ -167,9 +177,11 @@ class Game {
     this.#captionSize.height = 0;
     this.#remark = state.refusal;
     this.#sharing = undefined;
+    setVisible(this.frame.more, false);
     this.#showsStrip = false;
     this.#showsMap = state.link_problem !== "";
     if (isOtherLevel) {
+      if (this.frame.strip.matches(":focus-within")) this.root.focus(); // or a second Enter would call the next question safe
       this.table.close();
       this.table = new Table(this);
       this.repaint(); // the picture must be on the page to know its width
@@ -190,7 +202,7 @@ class Game {
 
   /** Show the whole game or, if the window is too low for it, its beginning. */
   #scrollToTop() {
-    for (const part of [this.frame.band, this.frame.head]) part.scrollIntoView({ block: "nearest" });
+    for (const part of [this.frame.band, this.frame.strip]) part.scrollIntoView({ block: "nearest" });
   }
 
   /** @returns {import("./panels.js").Panel} */
@@ -251,7 +263,9 @@ class Game {
         <div class="rl-game-scene">${table.element}${endingPart(panel)}${strip && stripPart(strip)}</div>
         ${this.#winningMove}
       </div>`;
-    fill(frame.buttons)`${buttonsPart(panel)}`;
+    const { main, ...ways } = buttonsOf(panel);
+    showStrip(frame, this.#showsMap ? this.#stripOfMap() : { ...instructionOf(panel), main });
+    showWays(frame, this.#showsMap ? {} : ways);
     frame.caption.show(isSettled ? storyOf(panel) : captionOfFilm(panel));
     this.#shareRoom(panel);
     if (hadFocus) this.#keepFocus(isSettled);
@@ -288,8 +302,8 @@ class Game {
    */
   #keepFocus(isSettled) {
     const focused = this.root.querySelector(":focus");
-    if (focused?.checkVisibility()) return;
-    const main = this.#showsMap ? ".rl-game-tile" : ".rl-band-buttons .rl-primary";
+    if (focused?.checkVisibility() && !(focused === this.root && isSettled)) return;
+    const main = this.#showsMap ? ".rl-game-tile" : ".rl-main:not([data-quiet])";
     /** @type {HTMLElement | null} */
     const button = this.root.querySelector("[data-next]") ?? this.root.querySelector(main);
     if (isSettled && button) button.focus({ preventScroll: true });
@@ -304,11 +318,15 @@ class Game {
     this.repaint();
   }
 
+  #stripOfMap() {
+    const { level, may_open_map } = this.state;
+    const back = { label: `Back to level ${level.number}`, press: () => this.#showMap(false), isQuiet: true };
+    return { tag: "Sell seat 14 twice", words: "*Choose a level.*", main: !may_open_map && back };
+  }
+
   #mapPart() {
-    const { levels, level, may_open_map, link_problem } = this.state;
-    const back = buttonPart(`Back to level ${level.number}`, () => this.#showMap(false));
+    const { levels, link_problem } = this.state;
     return markup`
-      <div class="rl-game-top"><p class="rl-game-title">Sell seat 14 twice</p>${!may_open_map && back}</div>
       ${link_problem && markup`<p class="rl-game-link-problem" role="alert">${link_problem}</p>`}
       ${mapPart(levels, this.memory, (number) => this.request({ do: "open", level: number }))}`;
   }

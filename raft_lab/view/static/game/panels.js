@@ -1,6 +1,6 @@
 /** The words around the picture, apart from the caption: the title, the task, the moves and the ending. */
 
-import { BOLD, textWidth } from "../art/text.js";
+import { textWidth } from "../art/text.js";
 import { markup } from "../common/dom.js";
 import { hasCells } from "../common/notices.js";
 import { counted } from "../common/words.js";
@@ -8,8 +8,8 @@ import { copyButton } from "../lab/drawer.js";
 import { standingPart } from "./safety.js";
 import { signPart } from "./signs.js";
 
-/** What the title's row needs besides the title and the moves, and what a move needs besides its words. */
-const WIDTHS = { restOfRow: 400, restOfMove: 38 };
+/** What the head's row needs besides the moves, without and with boxes to tick, and what a move needs besides its words. */
+const WIDTHS = { restOfRow: 280, restWithBoxes: 700, restOfMove: 38 };
 
 /**
  * What the panels show, and what their buttons do.
@@ -59,37 +59,38 @@ function rematchWords({ rule }) {
 }
 
 /**
- * Describe the title, the latest moves, the score, the goal and the missing rule.
+ * Return the strip's words: the title with the missing rule, and the goal.
+ * @param {Panel} panel
+ */
+export function instructionOf({ state, isNarrow }) {
+  const { number, title, flaw } = state.level;
+  const tag = [number !== null && `Level ${number}`, title, !isNarrow && ruleWords(state)].filter(Boolean).join(" · ");
+  const goal = markup`<span class="rl-game-goal">${goalWords(state)}</span>`;
+  return { tag, words: state.safety ? markup`<b>${flaw}</b> ${goal}` : markup`<b>${goal}</b>` };
+}
+
+/**
+ * Describe the latest moves, the score and the level's flaw.
  * @param {Panel} panel
  * @param {Element} score the drawer that `scorePart` and `detailsPart` describe
  */
 export function headPart(panel, score) {
   const { state, openMap, tip } = panel;
-  const { level } = state;
-  const { number, title } = level;
+  const { level, safety, tricks } = state;
   const mapButton = markup`<button class="rl-button" click=${openMap}>${signPart("map")}Levels</button>`;
   const about = isRematch(state) ? rematchWords(level) : level.flaw;
   const tipOnTop = showsTipsOnTop(level) ? tip : "";
   return markup`
     <div class="rl-game-top">
-      ${number !== null && mapButton}
-      <p class="rl-game-title">${number !== null && markup`<span>Level ${number}</span>`} ${title}</p>
+      ${level.number !== null && mapButton}
+      <p class="rl-game-rule">${safety ? standingPart(safety) : tricks.length > 0 && tricksPart(panel)}</p>
       ${linePart(panel)}${score}
     </div>
-    <div class="rl-game-task">
-      <p class="rl-game-goal">${goalWords(state)}</p>
-      <p class="rl-game-flaw" hidden=${!showsFlawOnTop(panel)} data-tip=${tipOnTop !== ""} role="status">
-        ${tipOnTop || about}
-      </p>
-      <p class="rl-game-rule">${besideGoalPart(panel)}</p>
-    </div>`;
-}
-
-/** @param {Panel} panel */
-function besideGoalPart(panel) {
-  const { state } = panel;
-  if (state.safety) return standingPart(state.safety);
-  return state.tricks.length ? tricksPart(panel) : ruleWords(state);
+    <p class="rl-game-flaw" hidden=${!showsFlawOnTop(panel) || Boolean(safety)} data-tip=${
+    tipOnTop !== ""
+  } role="status">
+      ${tipOnTop || about}
+    </p>`;
 }
 
 /**
@@ -104,7 +105,7 @@ export function showsFlawOnTop({ isNarrow, state }) {
 function ruleWords(state) {
   const { rule } = state.level;
   if (!rule) return "";
-  return `${isRematch(state) ? "Rule is on" : "Missing rule"}: “${rule.name}” (${sourceOf(rule.section)})`;
+  return `${isRematch(state) ? "Rule is on" : "Missing rule"}: “${rule.name}”`;
 }
 
 /** @param {GameState} state */
@@ -120,7 +121,7 @@ export function scorePart({ line, level: { par } }) {
  */
 export function detailsPart(panel) {
   const { state, isNarrow } = panel;
-  const { number, flaw } = state.level;
+  const { number, flaw, rule } = state.level;
   const line = state.line.map(({ text }) => text).join(", ");
   const code = `from raft_lab.game import LEVELS, Play\nPlay(LEVELS[${number}], "${line}").cluster.lab()`;
   const [title, text] = number === null
@@ -129,7 +130,8 @@ export function detailsPart(panel) {
   const hasText = line !== "" && (number === null || hasCells());
   return markup`
     <div class="rl-game-details">
-      <div hidden=${!isNarrow}><p>${flaw}</p><p class="rl-quiet">${ruleWords(state)}</p></div>
+      <p hidden=${!isNarrow}>${flaw}</p>
+      <p class="rl-quiet" hidden=${!rule}>${rule && `${ruleWords(state)} (${sourceOf(rule.section)})`}</p>
       <p class="rl-quiet" hidden=${!state.safety}>${state.safety?.story}</p>
       <ol class="rl-game-moves" hidden=${!line}>${moveParts(panel, () => true)}</ol>
       <p class="rl-quiet" hidden=${line !== ""}>Your moves appear here.</p>
@@ -203,13 +205,13 @@ export function endingPart({ state: { phase, levels, tricks }, isSettled }) {
 }
 
 /**
- * Describe the moves beside the title: the present or latest one, and as many others as fit. Screen readers get all.
+ * Describe the moves beside the score: the present or latest one, and as many others as fit. Screen readers get all.
  * @param {Panel} panel
  */
 function linePart(panel) {
-  const { state: { line, level }, width, isNarrow } = panel;
+  const { state: { line, safety, tricks }, width, isNarrow } = panel;
   const widths = line.map(({ words }) => textWidth(words) + WIDTHS.restOfMove);
-  const room = isNarrow ? 0 : width - WIDTHS.restOfRow - textWidth(level.title, { size: 15, weight: BOLD });
+  const room = isNarrow ? 0 : width - (safety || tricks.length ? WIDTHS.restWithBoxes : WIDTHS.restOfRow);
   /** @type {(first: number, last: number) => boolean} */
   const fit = (first, last) => widths.slice(first, last + 1).reduce((sum, one) => sum + one, 0) <= room;
   const present = presentMove(panel) ?? line.length - 1;

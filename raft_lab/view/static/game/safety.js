@@ -1,6 +1,7 @@
 /** What "Safe or not?" adds to the game: the reader's standing, the verdict's buttons, and the strip of a clause. */
 
 import { markup } from "../common/dom.js";
+import { buttonPart } from "../frame/buttons.js";
 import { panelsPart } from "../pictures/strip/panels.js";
 
 /** @typedef {import("./panels.js").Panel} Panel */
@@ -23,26 +24,25 @@ export function standingPart({ lengths, safe_ones }) {
 }
 
 /**
- * Return the buttons that follow "Undo" and "Start again" or, once the question is decided, take their place.
  * @param {Panel} panel
  * @param {Safety} safety
- * @param {import("./buttons.js").ButtonMaker} button
+ * @param {import("./buttons.js").MoveMaker} move
+ * @param {import("../frame/ways.js").Ways} ways what the band has until the question is decided
+ * @returns {import("./buttons.js").Buttons}
  */
-export function safetyButtons({ state, showsStrip, toggleStrip }, safety, button) {
-  const key = `verdict ${safety.number}`; // or a second Enter would call the next question safe
-  const next = button("Next", { do: "next" }, { isMain: safety.result !== "", key });
+export function safetyButtons({ state, showsStrip, toggleStrip }, safety, move, ways) {
+  const next = move("Next", { do: "next" }, { isQuiet: !safety.result });
   if (!safety.result) {
-    return [
-      button(safety.has_hint ? "Show all" : "Hint", { do: safety.has_hint ? "show the way" : "hint" }, { key: "help" }),
-      safety.has_missed ? next : button("It is safe", { do: "safe" }, { key }),
-    ];
+    const help = safety.has_hint ? move("Show all", { do: "show the way" }) : move("Hint", { do: "hint" });
+    const handles = [buttonPart(help.label, help.press), ways.handles];
+    return { ...ways, handles, main: safety.has_missed ? next : move("It is safe", { do: "safe" }, { isQuiet: true }) };
   }
   const toStrip = state.phase === "judged" ? "See its cost" : "See another run";
-  return [
-    next,
-    safety.strip && button(showsStrip ? "Back" : toStrip, toggleStrip, { key: "strip" }),
-    state.phase === "watching" && !showsStrip && button("Watch again", { do: "show the way" }),
-  ];
+  return {
+    main: next,
+    handles: safety.strip && buttonPart(showsStrip ? "Back" : toStrip, toggleStrip),
+    more: [state.phase === "watching" && !showsStrip && move("Replay", { do: "show the way" })],
+  };
 }
 
 /** @param {SafetyStrip} strip */

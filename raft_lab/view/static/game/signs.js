@@ -12,7 +12,6 @@ const STROKES = {
   dismiss: "M1 -8H-8V8H1M-2 0H9M5 -4l4 4 -4 4",
   "move house": "M-9 0 0 -8 9 0M-6 -2V8H6V-2M-2 8V3h4v5",
   late: "M-9 -6H9V7H-9zM-9 -6 0 2 9 -6",
-  undo: "M-3 -8 -8 -3l5 5M-8 -3H3a5 5 0 0 1 0 10H-2",
   map: "M-8 -8h6v6h-6zM2 -8h6v6H2zM-8 2h6v6h-6zM2 2h6v6H2z",
 };
 

@@ -49,7 +49,7 @@ export function storyOf(panel) {
 function guidanceOf(panel) {
   const { state } = panel;
   const { level, line, obstacle, advice, hint, stopped } = state;
-  if (obstacle && !advice) return [{ kind: "warning", text: `Dead end: ${obstacle} Undo, or start again.` }];
+  if (obstacle && !advice) return [{ kind: "warning", text: `Dead end: ${obstacle}` }];
   if (stopped) return [];
   if (state.safety?.warning) return [{ kind: "warning", text: state.safety.warning }];
   if (hint) return [{ kind: "hint", text: `Hint: ${hint}` }];

@@ -3,6 +3,8 @@
 import { questionStrip } from "../frame/question.js";
 import { goalStrip } from "./tasks.js";
 
+const PAST = "The story so far";
+
 /**
  * Return the strip. A tour brings its own buttons, and `Transport` adds the main button to the others.
  * @param {import("./lab.js").Lab} lab
@@ -20,16 +22,17 @@ export function instructionOf(lab) {
  * @param {import("./lab.js").Lab} lab
  * @returns {import("../frame/strip.js").Strip}
  */
-function taskOf({ session, tour, prediction, narrator, story, model }) {
+function taskOf({ session, tour, prediction, narrator, story, transport, model }) {
   const goal = model.get("progress");
   if (tour.strip) return tour.strip;
   if (goal?.task) return goalStrip(goal);
   if (prediction.text) {
-    const awaitsGuess = session.guide.action?.isReady === false && !narrator.leadsOn;
+    if (narrator.leadsOn && session.telling.run.kind === "past") return questionStrip(prediction.text, PAST);
+    const awaitsGuess = session.guide.action?.isReady === false;
     return questionStrip(prediction.text, awaitsGuess ? "Your prediction · choose an answer first" : undefined);
   }
   if (story.plan) return { tag: "Without the rule", words: "*Follow the story* to see what goes wrong." };
-  if (narrator.action) return { tag: "The story so far", words: "*See how this happened.*" };
+  if (narrator.action || transport.isAtDisaster) return { tag: PAST, words: "*See how this happened.*" };
   if (session.isReadOnly) return { tag: "A recording", words: "*Go through the run,* step by step." };
   return { tag: "Try it", words: "*Let the cluster run,* or click a server to act on it." };
 }

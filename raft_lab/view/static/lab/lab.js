@@ -65,6 +65,7 @@ export class Lab {
       ...frameOptions,
     });
     this.root = this.widgetFrame.root;
+    this.root.classList.toggle("rl-judged", Boolean(options.verdict));
     this.story = new Story(session, options.story);
     /** @type {Painter} */
     this.painter = new Painter(this);
