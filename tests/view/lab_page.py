@@ -114,12 +114,12 @@ class LabPage:
 
     def buttons(self) -> list[str]:
         """Return the labels of the lab's visible controls, apart from the picture, the answers and full screen."""
-        controls = self.page.locator(":is(.rl-tour, .rl-keys, .rl-faults) button:visible")
+        controls = self.page.locator(":is(.rl-strip, .rl-keys, .rl-faults) button:visible")
         return [label.strip() for label in controls.all_text_contents()]
 
     def dark_buttons(self) -> list[str]:
         """Return the labels of the buttons that stand out as the next step."""
-        dark = self.page.locator(".rl-primary:not([aria-disabled]):visible")
+        dark = self.page.locator(":is(.rl-main, .rl-primary):not([aria-disabled], [data-quiet]):visible")
         return [label.strip() for label in dark.all_text_contents()]
 
     def button(self, name: str) -> Any:

@@ -11,7 +11,7 @@ from raft_lab.view.widget import Widget
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 
 MOST_WORDS_A_MINUTE = 250
-BAR_AND_BAND = ".rl-tour [role=status], .rl-caption [aria-live]"
+BAR_AND_BAND = ".rl-instruction [role=status], .rl-caption [aria-live]"
 
 _RECORDER = Path(__file__).with_suffix(".js").read_text(encoding="utf-8")
 _BUSY = "[data-playing], [data-moving], [data-asking], [aria-busy=true]"

@@ -128,12 +128,12 @@ def test_tab_passes_every_checkbox_and_then_leads_to_find_out(lab: LabPage) -> N
 
 def test_an_open_question_has_only_its_own_button_and_the_others_return_with_the_mark(lab: LabPage) -> None:
     asking = about_ben(lab, show="network")
-    assert (lab.buttons(), lab.dark_buttons()) == (["Find out", "Controls"], [])
+    assert (lab.buttons(), lab.dark_buttons()) == (["Find out", "Back", "More"], [])
     lab.button("Find out").click(force=True)
     assert lab.step == asking.start
 
     asking.choose(RIGHT)
-    assert (lab.buttons(), lab.dark_buttons()) == (["Find out", "Controls"], ["Find out"])
+    assert (lab.buttons(), lab.dark_buttons()) == (["Find out", "Back", "More"], ["Find out"])
 
     asking.find_out()
     assert lab.buttons() == ["Back", "Play", "Step", "Partition…", "Heal all"]
@@ -541,7 +541,7 @@ def test_asterisks_in_a_question_and_its_answers_are_emphasis_and_nothing_is_rea
     lab.show_widget("quiz/quiz.js", state, width=700)
 
     assert lab.page.locator(".rl-quiz em:not(output *)").all_text_contents() == ["one", "votes", "was", "the"]
-    assert lab.page.locator(".rl-question-title").text_content() == "Your predictionWhat is one <i>term</i>?"
+    assert lab.page.locator(".rl-instruction p").text_content() == "What is one <i>term</i>?"
     assert lab.page.locator(".rl-choice-reason p").text_content() == 'It was "the leader". <b>2*3*4</b>'
 
 

@@ -166,7 +166,7 @@ def test_a_disaster_is_announced_after_half_a_second_of_stillness(lab_apart: Lab
 
 def test_watch_again_plays_a_disaster_from_the_start(lab: LabPage) -> None:
     lab.show(Recorded(scenarios.sold_twice()), options=STAGE_ONLY)
-    lab.button("Watch again").click()
+    lab.button("Start again").click()
     assert not is_vermilion(lab)
     assert lab.button("Pause").is_visible()
 

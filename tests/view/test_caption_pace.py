@@ -15,8 +15,8 @@ pytestmark = pytest.mark.browser
 
 MOST_PRESSES = 60
 LEADS_ON = """
-    .rl-tour:not([data-ended]) .rl-tour-button:visible,
-    .rl-primary:text-matches("^(Next|Find out|Check|Back to the lab)$"):visible
+    .rl-tour:not([data-ended]) .rl-strip-button:visible,
+    .rl-main:text-matches("^(Next|Find out|Check|Back to the lab)$"):visible
 """
 
 

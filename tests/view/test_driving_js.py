@@ -482,7 +482,7 @@ def test_an_exported_page_plays_scrubs_and_compares_without_network_or_kernel(of
         assert offline.get_by_role("button", name=button, exact=True).get_attribute("aria-disabled") == "true"
 
 
-@pytest.mark.parametrize("button", ["Play", "Watch again"])
+@pytest.mark.parametrize("button", ["Play", "Start again"])
 def test_at_the_end_of_an_exported_page_the_run_starts_again(offline: Any, tmp_path: Path, button: str) -> None:
     cluster = elected()
     offline.clock.install(time=0)

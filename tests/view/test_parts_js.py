@@ -156,12 +156,12 @@ def test_no_words_overlap(lab: LabPage, width: int, theme: str) -> None:
 def test_a_lab_that_asks_for_next_event_has_it_as_its_main_button(lab: LabPage) -> None:
     lab.show(Recorded(Cluster(3)), options={"show": ["next-event"]})
 
-    assert lab.text(".rl-band .rl-primary") == "Next event"
+    assert lab.text(".rl-main") == "Next event"
     assert lab.button("Step").is_visible()
     assert not lab.page.locator(".rl-toolbar").is_visible()
 
     lab.button("More").click()
-    assert lab.text(".rl-band .rl-primary") == "Step"
+    assert lab.text(".rl-main") == "Step"
     assert lab.button("Next event").is_visible()
 
 

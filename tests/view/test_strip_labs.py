@@ -115,5 +115,5 @@ def test_the_main_button_leads_through_the_moments_and_only_the_harm_is_loud(pag
 
     lab.locator(".rl-band", has_text=last_headline).wait_for()
     assert "Two tickets" not in lab.locator(".rl-band").inner_text()
-    lab.get_by_role("button", name="Watch again").wait_for()
+    lab.get_by_role("button", name="Start again").wait_for()
     assert (lab.get_attribute("data-disaster") is not None) is ends_loudly

@@ -94,22 +94,22 @@ def test_the_motion_has_no_caption_and_a_press_only_finishes_it(stopped_page: Pa
         assert reader.sees[1] == ""
         reader.press("Next")
         assert reader.sees == (5, "Second.")
-        reader.press("Previous")
+        reader.press("Back")
 
 
 def test_single_steps_have_their_own_captions_and_next_leads_on_from_them(stopped_page: Page) -> None:
     reader = after_a_guess(stopped_page)
 
-    reader.press("Find out", "Controls", "Back", "Step")
+    reader.press("Find out", "More", "Back", "Step")
     assert reader.sees == (2, reader.widget.cluster.tape[2].sentence.headline)
     reader.press("Step", "Next")
     assert reader.sees == (5, "Second.")
 
 
-def test_next_brings_back_the_buttons_for_key_steps(stopped_page: Page) -> None:
+def test_back_goes_by_key_steps_again_when_more_is_closed(stopped_page: Page) -> None:
     reader = after_a_guess(stopped_page)
 
-    reader.press("Find out", "Controls", "Next", "Previous")
+    reader.press("Find out", "More", "Next", "More", "Back")
 
     assert reader.sees == (2, "First.")
 
@@ -160,7 +160,7 @@ def test_without_key_steps_the_run_stops_at_its_events(stopped_page: Page) -> No
 
     reader.press("Find out")
     assert reader.sees[0] == 1  # the election begins
-    reader.press("Skip to the end")
+    reader.press("More", "Skip to the end")
     assert (reader.sees[0], reader.is_marked) == (8, True)
 
 
@@ -183,7 +183,7 @@ def test_the_arrow_keys_go_through_the_key_steps_of_a_story_in_both_directions(s
 @pytest.mark.parametrize("later_steps", [0, pytest.param(3000, marks=pytest.mark.nightly)])
 def test_the_past_is_told_from_its_beginning_and_ends_where_the_lab_opened(stopped_page: Page, later_steps) -> None:
     reader = Reader(stopped_page, lab_with_a_past(later_steps))
-    assert reader.root.locator(".rl-primary").all_text_contents() == ["How did this happen?"]
+    assert reader.root.locator(".rl-main").all_text_contents() == ["How did this happen?"]
 
     reader.press("How did this happen?")
     assert reader.sees == (2, "First.")
@@ -221,8 +221,8 @@ def test_a_live_cluster_shows_only_the_headlines_that_can_be_read(stopped_page: 
     assert reader.too_fast() == []
 
 
-def test_the_band_of_a_key_step_is_accessible(blank_page: Page) -> None:
+def test_the_strip_and_the_band_of_a_key_step_are_accessible(blank_page: Page) -> None:
     shown = Shown(blank_page, replication.mos_plan(), is_dark=True)
     shown.click(shown.root.get_by_role("button", name="How did this happen?"))
 
-    assert Axe().run(blank_page, context=".rl-band").response["violations"] == []
+    assert Axe().run(blank_page, context=".rl-strip, .rl-band").response["violations"] == []

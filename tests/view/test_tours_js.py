@@ -87,13 +87,13 @@ def test_the_keyboard_needs_only_one_button_and_can_start_again(lab):
 
 def test_off_the_story_its_words_are_gone_and_one_button_leads_back(lab):
     tour = Touring(lab)
-    assert lab.buttons() == ["Cut", "Controls"]
+    assert lab.buttons() == ["Cut", "Back", "More"]
 
     tour.choose("S1", "Crash")
 
     tour.until_it_says("on your own")
     assert "scissors" not in tour.strip.inner_text()
-    assert lab.buttons() == ["Back to the story", "Back", "Play", "Step"]
+    assert lab.buttons() == ["Back to the story", "Play", "Step", "Back", "More"]
     expect(lab.page.locator(".rl-invited")).to_have_count(0)
 
     lab.button("Back to the story").click()
@@ -123,6 +123,7 @@ def test_within_a_move_and_after_the_ending_the_words_of_other_steps_are_gone(la
         tour.click_the_marked_thing()
         tour.until_it_says(words)
 
+    lab.button("More").click()
     lab.button("Back").click()
     tour.until_it_says("Watch.")
     lab.button("Next").click()
@@ -157,7 +158,7 @@ def test_a_wrong_choice_is_played_and_then_the_reader_chooses_again(lab, has_ker
     expect(lab.server("S2")).not_to_contain_text("crashed")
 
 
-def test_after_the_ending_back_keeps_the_controls(lab):
+def test_after_the_ending_back_keeps_the_focus(lab):
     tour = Touring(lab, moves=MOVES[:1])
     lab.button("Cut").click()
     tour.until_it_says("That was all.")
@@ -173,9 +174,7 @@ def test_back_takes_a_move_back(lab):
     lab.button("Cut").click()
     tour.until_it_says("move 2 of 3")
 
-    lab.button("Controls").press("Enter")
-    expect(lab.button("Back")).to_be_focused()
-    lab.page.keyboard.press("Enter")
+    lab.button("Back").press("Enter")
 
     tour.until_it_says("move 1 of 3")
 
