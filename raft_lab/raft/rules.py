@@ -311,7 +311,7 @@ RULES = (
         section="§8",
         protects="",
         statement=(
-            "A new leader appends an empty entry. Without it, older entries and reads must wait until a client sends "
+            "A new leader appends a no-op. Without it, older entries and reads must wait until a client sends "
             "a command."
         ),
         methods=_replacing({Server.appends_no_op: _never}),

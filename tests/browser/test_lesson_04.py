@@ -50,7 +50,7 @@ def move_the_shop(lab: LabOnScreen) -> None:
     skip_to(lab, 1, "Apply sends this change to S1")
     lab.press("Apply")
     expect(lab.root).to_contain_text("Old list")
-    skip_to(lab, 4, S4.commits(thing="its empty entry").headline)
+    skip_to(lab, 4, S4.commits(thing="its no-op").headline)
 
     for name in ("S1", "S2", "S3"):
         lab.server(name).click()

@@ -171,7 +171,7 @@ CLAIMS = {
             "S5 takes the no-op of term 3 without Ben’s order, and S3 votes for that log.",
             "l3: n1 n2 B2 n3 | f3: n1 n2 B2 | f4: n1 n2 B2 n3 n4 C4 yes | f4: n1 N1 N1 n3 n4 C4 yes | "
             "l4: n1 N1 N1 n3 n4 C4 yes",
-            [S5.stores_from(stored="an empty entry"), VOTE],
+            [S5.stores_from(stored="a no-op"), VOTE],
         ),
     ),
     "old-order": (

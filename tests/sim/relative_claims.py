@@ -94,7 +94,7 @@ def keeps(s, command):
 )
 def is_on_with_term(s, name, thing, term, count, size):
     def is_thing(entry):
-        return isinstance(entry.value, Noop) if thing == "an empty entry" else is_called(entry.value, thing)
+        return isinstance(entry.value, Noop) if thing == "a no-op" else is_called(entry.value, thing)
 
     stored = [(index, entry) for index, entry in s.new.log if entry.term == int(term) and is_thing(entry)]
     counts = [list(s.on_disks(index).values()).count(entry) for index, entry in stored]

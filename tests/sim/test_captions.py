@@ -189,8 +189,8 @@ def test_two_leaders_are_explained_when_their_headline_first_appears():
 def test_captions_neither_call_two_entries_the_same_nor_report_an_empty_answer():
     for step in (*scenarios.figure_8().history, *scenarios.log_conflict().history):
         assert "nothing" not in [gaps.get("answer") for gaps in readings(step.sentence, "reason", "commits")]
-        if step.action and step.sentence.headline == About(step.action.actor).deletes(erased="an empty entry").headline:
-            assert "an empty entry" not in step.sentence.reason
+        if step.action and step.sentence.headline == About(step.action.actor).deletes(erased="a no-op").headline:
+            assert "a no-op" not in step.sentence.reason
 
 
 def test_a_message_that_cannot_arrive_is_not_said_to_overwrite():

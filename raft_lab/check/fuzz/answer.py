@@ -28,7 +28,7 @@ _STANDSTILLS: dict[ViolationKind | None, str] = {
 }
 _NEEDS_CHECK_QUORUM = "Leader stickiness: check-quorum"  # a clause that users lack without having struck it
 _NO_OP_TAKEN_AWAY = (
-    "A new leader first appends an empty entry, the no-op, which can hide mistakes. "
+    "A new leader first appends a no-op, which can hide mistakes. "
     "Figure 2 of the Raft paper is safe without that entry, so fuzz also tries your code without it. "
     "This run does not show whether your code is safe with the no-op."
 )

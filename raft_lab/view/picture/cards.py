@@ -57,7 +57,7 @@ def term_words(term: int) -> str:
 def entry_lines(entry: Json) -> tuple[str, str]:
     """Return the two lines that say what an entry is. The second can be ""."""
     if entry["kind"] == "no-op":
-        return "empty", "(a no-op)"
+        return "no-op", ""
     if entry["kind"] == "configuration":
         members = entry["text"].replace("} and {", " → ").replace(", learners {", " + learners ")
         return "members", members.translate(str.maketrans("", "", "{},"))

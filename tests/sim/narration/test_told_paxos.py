@@ -299,7 +299,7 @@ def test_a_wrong_follower_is_told_whether_the_message_covered_what_it_deletes():
 
     assert ranges(by_itself("1:a")) == ["deletes entry 2"]
     assert ranges(by_itself("1:a 1:b 4:c")) == ["stores entry 3"]
-    assert by_itself("1:a 1:b 4:-").headline == S2.stores(thing="an empty entry").headline
+    assert by_itself("1:a 1:b 4:-").headline == S2.stores(thing="a no-op").headline
     assert (ranges(by_itself("1:a 4:b")), by_itself("1:a 4:b").reason) == (
         ["gives_new_term entry 2"],
         S2.gives_new_term().reason,
@@ -361,8 +361,8 @@ def test_a_leader_has_created_only_its_no_op_and_what_follows():
             world(state, follower("S1", 5, log), server=Paxos), confirmation("S1", "S2", 5, commit + 1)
         ).headline
 
-    assert headline("5:- 5:-", 2, commit=0) == S2.commits(thing="the empty entry").headline
-    assert headline("5:- 5:-", 2, commit=1) == S2.commits(thing="its empty entry").headline
+    assert headline("5:- 5:-", 2, commit=0) == S2.commits(thing="the no-op").headline
+    assert headline("5:- 5:-", 2, commit=1) == S2.commits(thing="its no-op").headline
     assert headline("5:Ben 5:- 5:Cleo", 2, commit=0) == S2.commits(thing="Ben's order").headline
     assert headline("5:Ben 5:- 5:Cleo", 2, commit=2) == "Cleo gets her ticket for seat 14."
 

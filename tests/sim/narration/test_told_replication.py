@@ -59,7 +59,7 @@ def test_a_follower_names_the_entries_that_are_new_to_it():
 def test_a_caption_names_one_entry_or_one_command_or_two_commands():
     for text, stored in [
         ("3:a", "“a”"),
-        ("3:-", "an empty entry"),
+        ("3:-", "a no-op"),
         ("3:{12}", "the new configuration"),
         ("3:{123}{12}", "the joint configuration"),
         ("3:session", "entry 1"),
@@ -218,7 +218,7 @@ def test_a_follower_learns_of_commits_from_the_leader():
     assert learns("1:a 1:b 1:c", 2, had=1).headline == S2.learns_one_commit(thing="“b”").headline
     assert S2.learns_commit(entries="entries 1 to 3").phrase in learns("1:a 1:b 1:c", 9).text
     assert learns("1:a 1:b", 2).headline == S2.learns_commit(entries="entries 1 and 2").headline
-    assert learns("1:-", 1).headline == S2.learns_one_commit(thing="the empty entry").headline
+    assert learns("1:-", 1).headline == S2.learns_one_commit(thing="the no-op").headline
     assert kinds(learns("1:a", 1, had=1)) == ["hears", "restarts_timer"]
 
 
@@ -282,7 +282,7 @@ def test_a_confirmation_names_the_entry_that_it_brings():
     )
     assert headline("3:a 3:b 3:-", 3, 1) == S2.peer_stores(peer="S1", thing="“b”").headline
     assert headline("3:a 3:b 3:c", 3, 1) == S2.peer_stores(peer="S1", match=3).headline
-    assert headline("3:-", 1, 0) == S2.peer_stores(peer="S1", thing="the empty entry").headline
+    assert headline("3:-", 1, 0) == S2.peer_stores(peer="S1", thing="the no-op").headline
     of_snapshot = explain(
         world(leader("S2", 3, "3:a 3:b", commit=2, match={"S1": 1})), InstallSnapshotReply("S1", "S2", 3, 1)
     )
@@ -430,7 +430,7 @@ def test_a_commit_of_an_older_command_is_explained_by_the_newer_entry():
         confirmed("2:a 3:-", 2, server=FLEXIBLE).reason
         == S2.commits_by_quorum(when="is_committed_by_newer_entry").reason
     )
-    for told, thing in [(confirmed("3:a 3:-", 2), "“a”"), (confirmed("3:-", 1), "its empty entry")]:
+    for told, thing in [(confirmed("3:a 3:-", 2), "“a”"), (confirmed("3:-", 1), "its no-op")]:
         assert caption(told) == S2.commits(thing=thing, majority_list="S1 and S2", it="it").caption
     assert confirmed("2:a 2:b 3:-", 3).reason == S2.commits(majority_list="S1 and S2", it="them").reason
 
@@ -439,7 +439,7 @@ def test_a_commit_by_counting_copies_of_an_earlier_term_is_told_as_such():
     for log in ("1:a 2:-", "1:a 2:- 3:b"):
         told = confirmed(log, 2, commit=1, server=without(Server, "current-term commit"))
         assert told.text.endswith(S2.commits_old_term(entries="entry 2", term=2).text)
-        assert caption(told) == S2.commits_old_term(thing="the empty entry", term=2, term_now=3).caption
+        assert caption(told) == S2.commits_old_term(thing="the no-op", term=2, term_now=3).caption
 
 
 def test_a_commit_without_enough_copies_names_those_that_there_are():

@@ -54,7 +54,7 @@ def command_name(op: object, words: MachineWords) -> str:
 def entry_name(entry: Entry, words: MachineWords) -> str:
     """Return what to call an entry, or '' if it only opens a session."""
     if isinstance(entry.value, Noop):
-        return "an empty entry"
+        return "a no-op"
     if isinstance(entry.value, Configuration):
         return "the joint configuration" if entry.value.is_joint else "the new configuration"
     op = operation_of(entry.value)
@@ -279,9 +279,9 @@ class ServerDetails(Details):
         entry = self._step.new.log.entry(self._index)
         if isinstance(entry.value, Noop) and self._lead.kind not in ("stores", "stores_from"):
             return (
-                "its empty entry"
+                "its no-op"
                 if self._is_own(self._index) and self._lead.kind != "peer_stores"
-                else "the empty entry"
+                else "the no-op"
             )
         return entry_name(entry, self._words)
 
@@ -310,7 +310,7 @@ class ServerDetails(Details):
         return "it" if self.thing or self._entries.first == self._entries.last else "them"
 
     @property
-    def is_empty_entry(self) -> bool:
+    def is_no_op(self) -> bool:
         """Whether the entry is a no-op."""
         return bool(self._index) and isinstance(self._step.new.log.entry(self._index).value, Noop)
 

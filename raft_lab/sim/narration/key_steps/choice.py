@@ -87,7 +87,7 @@ def _chosen_episodes(run: Sequence[Step], most: int) -> list[Episode]:
 def _candidates(run: Sequence[Step]) -> list[Episode]:
     """Return the episodes that have some news. If the run ends with routine, the last of them says how things stand."""
     everything = episodes_of(run, turns_of(run)) or [Episode(Kind.DETAIL, None, [run[-1]])]
-    # Empty entries are nothing to a customer, but Raft's own promises are about them, too.
+    # No-ops are nothing to a customer, but Raft's own promises are about them, too.
     is_about_entries = any(violation.invariant not in PROMISES for violation in run[-1].violations)
     episodes = [episode for episode in everything if episode.is_turn or is_about_entries or not _is_routine(episode)]
     while len(episodes) > 1 and episodes[-1].last is not run[-1] and _changes_nothing(episodes[-1]):
@@ -144,7 +144,7 @@ def _is_told_again(episode: Episode, following: Episode) -> bool:
 
 
 def _is_routine(episode: Episode) -> bool:
-    """Return whether an episode copies or commits only entries that are empty, or that were committed before."""
+    """Return whether an episode copies or commits only no-ops, or entries that were committed before."""
     step = at_server(episode.last)
     if step is None or episode.kind not in (Kind.COPYING, Kind.COMMIT):
         return False

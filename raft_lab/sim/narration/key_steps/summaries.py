@@ -104,5 +104,5 @@ def _what_is_committed(world: World) -> str:
     if log.last_index == 0:
         return "Nothing is committed yet."
     if [(index, entry.value) for index, entry in log] == [(1, Noop())]:
-        return "Only entry 1 is committed, the empty entry with which a leader begins."
+        return "Only entry 1 is committed, the no-op with which a leader begins."
     return f"The cluster has committed {numbered(range(1, log.last_index + 1))}."
