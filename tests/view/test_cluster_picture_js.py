@@ -213,7 +213,7 @@ def test_votes_fill_sockets_up_to_the_line(lab: LabPage) -> None:
         lab.button("Step").click()
         seen.append(sockets(lab, server("S2")))
     assert list(dict.fromkeys(seen)) == ["●○○|○○", "●●○|○○", "●●●|○○", ""]
-    assert words(lab, f"{server('S2')} .rl-slip") == ["empty", "(a no-op)"]
+    assert words(lab, f"{server('S2')} .rl-slip") == ["no-op"]
 
 
 def test_a_refused_vote_is_crossed_out_until_the_next_election(lab: LabPage) -> None:

@@ -51,7 +51,7 @@ def test_an_order_names_its_customer_its_term_and_what_its_server_knows(lab: Lab
     logs = logs_of(lab, scenarios.figure_8_with_orders())
     assert logs.words(slip("S2", 2)) == ["Mia", "· seat 7", "term 1", "sold"]
     assert logs.words(slip("S2", 4)) == ["Ben", "· seat 20", "term 2", "pending"]
-    assert logs.words(slip("S2", 1)) == ["empty", "(a no-op)", "term 1", "committed"]
+    assert logs.words(slip("S2", 1)) == ["no-op", "term 1", "committed"]
 
 
 @pytest.mark.parametrize("width", [660, PHONE])
@@ -200,7 +200,7 @@ def test_cleos_order_is_seen_on_its_way_to_overwrite_bens(lab: LabPage) -> None:
 
 def test_old_no_ops_step_back_in_large_logs_so_that_an_old_order_keeps_its_name(lab: LabPage) -> None:
     logs = logs_of(lab, scenarios.figure_8_with_orders(), BESIDE_THE_CLIENTS, large=True)
-    assert [logs.words(slip("S2", index))[0] for index in (1, 2, 3)] == ["empty", "Mia", "empty"]
+    assert [logs.words(slip("S2", index))[0] for index in (1, 2, 3)] == ["no-op", "Mia", "no-op"]
     assert lab.page.locator('[data-about="S2"] [data-form="slim"]').count() == 2
 
 

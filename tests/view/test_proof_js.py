@@ -166,8 +166,8 @@ def test_each_part_of_a_proof_appears_in_its_turn_marks_its_entries_and_fits(pag
         expect(page.locator(".proof-steps p:visible")).to_have_text([told["why"] for told in parts[:count]])
         expect(page.locator("[aria-current=step]")).to_have_text(part["why"])
         expect(page.locator(".proof-label")).to_have_text(list((part["labels"] or {}).values()))
-        for number, column in enumerate(page.locator(".proof-column").all(), start=1):
-            marks = column.locator("li").evaluate_all("(slips) => slips.map((slip) => slip.ariaCurrent)")
+        for number, row in enumerate(page.locator(".proof-row").all(), start=1):
+            marks = row.locator("li").evaluate_all("(slips) => slips.map((slip) => slip.ariaCurrent)")
             assert [index for index, mark in enumerate(marks, start=1) if mark] == part["entries"].get(f"S{number}", [])
         assert problems_of(shown.root) == []
         assert size == PHONE or shown.root.bounding_box()["height"] == height
@@ -196,5 +196,5 @@ def test_a_click_on_an_earlier_claim_shows_its_logs(page):
 
     page.locator(".proof-steps b").nth(1).click()
 
-    expect(page.locator("[data-label=witness] + .proof-column")).to_contain_text("S3")
+    expect(page.locator("[data-label=witness] + .proof-row")).to_contain_text("S3")
     expect_caption(page, "S3 is in both majorities.")

@@ -1,19 +1,61 @@
-/** A log entry is a slip. It is dashed, with an hourglass, until it is committed; then it is solid, tinted and ticked. */
+/**
+ * A log entry is a slip. It is dashed, with an hourglass, until it is committed; then it is solid, tinted and ticked.
+ * All logs draw their entries with `entrySlipPart`, or with `entryCellPart` if the browser chooses the width.
+ */
 
 import { markup } from "../common/dom.js";
+import { clamp } from "../common/numbers.js";
 import { hueOf } from "../common/theme.js";
 import { counted } from "../common/words.js";
 import { parseConfiguration } from "../run/cluster.js";
-import { CARD, centredPath, EDGE, HUE, placedPart, remembered, shapePart, SOFT, strokePart, TINT } from "./pen.js";
+import { membersText, membersTitles } from "../tabs/short_configuration.js";
+import {
+  CARD,
+  centredPath,
+  HUE,
+  INK,
+  ON_HUE,
+  placedPart,
+  remembered,
+  roundedPath,
+  shapePart,
+  SOFT,
+  strokePart,
+  TINT,
+} from "./pen.js";
 import { facePart } from "./people.js";
-import { HOURGLASS_PART, TICK_PART } from "./signs.js";
+import { CROSS_PART, DISK, HOURGLASS_PART, TICK_PART } from "./signs.js";
 import { BOLD, textPart, textWidth } from "./text.js";
 
-export const SLIP_SIZE = { width: 108, height: 38 };
-const MAX_LETTERS_ON_HALF = 6;
-/** The two halves of a torn slip, each with a jagged side. */
-const LEFT_HALF = "M-47 -19H1.5L-3 -12 4 -4 -3 5 3 12 -.5 19H-47q-7 0 -7 -7v-24q0 -7 7 -7z";
-const RIGHT_HALF = "M55 -19H1.5L-3 -12 4 -4 -3 5 3 12 -.5 19H55q7 0 7 -7v-24q0 -7 -7 -7z";
+/** @typedef {import("./text.js").TextStyle} TextStyle */
+/**
+ * A `note` takes the place of the word beside the sign, if it fits. Only a transaction can have failed. A slip
+ * whose state is unknown has no sign.
+ * @typedef {{isCommitted: boolean, isOnDisk: boolean, hasFailed?: boolean, isUnknown?: boolean,
+ *   note?: string}} SlipState
+ */
+/** @typedef {{width: number, isLarge: boolean, form?: import("../tabs/log_columns.js").Column["form"]}} SlipShape */
+
+/** `upper` and `lower` are the middles of the two lines. `face` is the width of a face. */
+const SLIP_SIZES = {
+  compact: { height: 33, padding: 5, textSize: 12, upper: -8, lower: 7.5, chip: 14, face: 28, narrowest: 132 },
+  large: { height: 50, padding: 8, textSize: 14, upper: -10, lower: 11, chip: 18, face: 38, narrowest: 160 },
+};
+/** As in slips.css. */
+const CELL_WIDTHS = { narrow: 56, wide: 100 };
+const WIDEST_SLIP = 300;
+/** A slip that is narrower has room only for a sign and its term, as "t2". */
+export const NARROWEST_WITH_WORDS = 56;
+const FACE_WIDTH = 76; // as art/people.js draws it
+const TINY_FACE_SCALE = 0.23;
+export const SIGN_WIDTH = 15;
+/** As in art/text.js: a word that gets a smaller share of its width loses its end. */
+const TIGHTEST_STATE = 0.8;
+export const SPACE = 4;
+const CHIP_PADDING = 4;
+/** From the middle of a line of text down to its baseline. */
+export const TO_BASELINE = 4.3;
+const NOT_ON_DISK_PART = markup`${strokePart(DISK, INK, 1.5)}${strokePart("M-7 7 7 -7", INK, 1.8)}`;
 
 /**
  * Return the two lines that say what an entry is. The second can be "".
@@ -21,7 +63,7 @@ const RIGHT_HALF = "M55 -19H1.5L-3 -12 4 -4 -3 5 3 12 -.5 19H55q7 0 7 -7v-24q0 -
  * @returns {string[]}
  */
 export function entryLines({ kind, text, lines }) {
-  if (kind === "no-op") return ["empty", "(a no-op)"];
+  if (kind === "no-op") return ["no-op", ""];
   if (kind === "configuration") return configurationLines(text);
   return [lines?.[0] ?? text, lines?.[1] ?? ""];
 }
@@ -38,96 +80,269 @@ export function slipPaperPart(width, height, isCommitted) {
   return markup`<path d=${outline} fill=${CARD} stroke=${SOFT} stroke-width="1.4" stroke-dasharray="4 4" />`;
 }
 
-/**
- * Describe the slip in a card's window, around (0, 0).
- * @type {(entry: Entry, isCommitted: boolean) => Content[]}
- */
-export const slipPart = remembered((entry, isCommitted) => {
-  const sign = placedPart({ x: 43, y: -8, scale: 0.82 }, isCommitted ? TICK_PART : HOURGLASS_PART);
-  return markup`
-    <g class="rl-slip" data-hue=${hueOf(entry.term)} data-committed=${isCommitted} data-text=${entry.text}>
-      ${slipPaperPart(SLIP_SIZE.width, SLIP_SIZE.height, isCommitted)}
-      ${entry.customer ? orderPart(entry) : commandPart(entry)}
-      <g class="rl-slip-sign">${sign}</g>
-    </g>`;
-});
-
-/**
- * Describe two tries of an order side by side, around (0, 0). Each has its number and what came of it.
- * @param {{entry: Entry, isCommitted: boolean}[]} tries
- */
-export function triesPart(tries) {
-  const width = SLIP_SIZE.width / 2 + 2;
-  return tries.map(({ entry, isCommitted }, position) => {
-    const outcome = isCommitted && entry.outcome;
-    const result = outcome
-      ? textPart({ x: 0, y: 15 }, outcome === "a repeat" ? "repeat" : outcome, { anchor: "middle", room: width - 6 })
-      : placedPart({ x: 0, y: 11, scale: 0.7 }, isCommitted ? TICK_PART : HOURGLASS_PART);
-    const slip = markup`
-      <g class="rl-try" data-hue=${hueOf(entry.term)}>
-        ${slipPaperPart(width, SLIP_SIZE.height, isCommitted)}
-        ${placedPart({ x: -13, y: -6, scale: 0.23 }, facePart(entry.customer ?? ""))}
-        ${textPart({ x: 0, y: -2 }, `#${entry.number}`, { weight: BOLD, room: 24 })}<g>${result}</g>
-      </g>`;
-    return placedPart({ x: (position - 0.5) * (width + 3), y: 0 }, slip);
-  });
+/** @param {boolean} isLarge */
+export function slipSize(isLarge) {
+  return isLarge ? SLIP_SIZES.large : SLIP_SIZES.compact;
 }
 
 /**
- * Describe the snapshot in a card's window, around (0, 0): a sheet with a folded corner, as in the logs.
- * @type {(snapshot: Snapshot) => Content[]}
+ * Return how wide a slip must be to say everything, whether it is committed or not.
+ * @param {Entry} entry
+ * @param {boolean} isLarge
  */
-export const snapshotPart = remembered(({ term, contents = [] }) => {
-  const [right, bottom] = [SLIP_SIZE.width / 2, SLIP_SIZE.height / 2];
-  const room = SLIP_SIZE.width - 12;
-  const words = contents.find((line) => textWidth(line, {}) <= room) ?? contents.at(-1) ?? "";
-  return markup`
-    <g class="rl-card-snapshot" data-hue=${hueOf(term)}>
-      ${shapePart(`M${-right} ${-bottom}H${right - 9}l9 9V${bottom}H${-right}z`, TINT, EDGE, 1.4)}
-      ${strokePart(`M${right - 9} ${-bottom}v9h9`, EDGE, 1.2)}
-      ${textPart({ x: 6 - right, y: -3 }, "snapshot", { weight: BOLD, room })}
-      ${textPart({ x: 6 - right, y: 12 }, words, { room })}
-    </g>`;
+export function fullSlipWidth(entry, isLarge) {
+  const { padding, face, narrowest } = slipSize(isLarge);
+  const { head, tail, headStyle, tailStyle } = titleOf(entry, isLarge);
+  const upper = textWidth(head, headStyle) + SPACE + textWidth(tail, tailStyle);
+  const usualState = entry.customer ? "sold out" : "committed";
+  const longestState = textWidth(entry.identity ? "from a vote" : usualState, { weight: BOLD });
+  const lower = chipWidth(`term ${entry.term}`) + SPACE + SIGN_WIDTH + longestState;
+  const needed = 2 * padding + (entry.customer ? face + SPACE : 0) + Math.max(upper, lower);
+  return clamp(Math.ceil(needed), narrowest, WIDEST_SLIP);
+}
+
+/**
+ * Describe one entry of a log, around (0, 0). The upper line says what it is, and the lower line gives its term. With
+ * room, the slip adds the seat and the state. Without, it drops the name.
+ * @type {(entry: Entry, state: SlipState, shape: SlipShape, isWorried?: boolean) => Content[]}
+ */
+export const entrySlipPart = remembered((entry, state, shape, isWorried = false) => {
+  if (shape.form === "term") return termBoxPart(entry, state, shape);
+  const calmMood = entry.outcome === "sold out" ? "sad" : "calm";
+  const shownState = state.isUnknown ? undefined : state;
+  const content = contentPart(entry, shape, isWorried ? "worried" : calmMood, shownState);
+  return [...paperPart(shape, state.isCommitted), ...content];
 });
 
 /**
- * Describe a slip that was overwritten, torn in two, around (0, 0). It is about 130 x 56 pixels.
- * @type {(entry: Entry) => Content[]}
+ * Describe an entry that fills a cell of a grid. `slips.css` shows the form that the cell has room for.
+ * @param {{term: number, customer: string, words?: string, places?: number}} entry one with neither customer nor words
+ *   is a no-op. A snapshot takes several `places`.
+ * @param {boolean} isCommitted
  */
-export const tornSlipPart = remembered((entry) => {
-  const [first, second] = halvesOf(entry);
-  const { customer } = entry;
-  const isCode = !customer && entry.kind === "command";
-  const onLeft = customer
-    ? placedPart({ x: -28, y: 2, scale: 0.38 }, facePart(customer, "sad"))
-    : textPart({ x: -50, y: 4 }, first, { isCode, room: 45 });
-  const onRight = customer
-    ? [textPart({ x: 8, y: -3 }, first, { weight: BOLD, room: 50 }), textPart({ x: 8, y: 12 }, second, { room: 50 })]
-    : textPart({ x: 8, y: 4 }, second, { isCode, room: 50 });
+export function entryCellPart({ term, customer, words, places = 1 }, isCommitted) {
+  const entry = { term, customer, kind: "words", text: words || "no-op" };
+  const forms = Object.entries(CELL_WIDTHS).map(([name, width]) => {
+    const form = customer && name === "wide" ? "small" : "slim";
+    const content = contentPart(entry, { width: width * places, isLarge: true, form }, "calm");
+    return markup`<svg x="50%" y="50%" data-form=${name}>${content}</svg>`;
+  });
   return markup`
-    <g class="rl-torn" data-text=${entry.text}>
-      <g class="rl-torn-left">
-        ${placedPart({ x: -10, y: -4, turn: -14 }, [shapePart(LEFT_HALF, CARD, EDGE), onLeft])}
-      </g>
-      <g class="rl-torn-right">
-        ${placedPart({ x: 3, y: -4, turn: 11 }, [shapePart(RIGHT_HALF, CARD, EDGE), onRight])}
-      </g>
-    </g>`;
-});
+    <div class="rl-entry" data-hue=${hueOf(term)} data-committed=${isCommitted}>
+      <svg class="rl-art" aria-hidden="true"><rect width="100%" height="100%" rx="7" />${forms}</svg>
+    </div>`;
+}
+
+// The forms of an entry
+
+/** @type {typeof fullPart} */
+export function contentPart(entry, shape, mood, state) {
+  if (shape.form === "slim" || shape.width < NARROWEST_WITH_WORDS) {
+    const { customer } = entry;
+    const scale = shape.isLarge ? 1.3 * TINY_FACE_SCALE : TINY_FACE_SCALE;
+    const face = customer && placedPart({ x: 0, y: 1, scale }, facePart(customer, mood));
+    /** @type {TextStyle} */
+    const style = { colour: SOFT, anchor: "middle", room: shape.width - SPACE };
+    const hasWord = shape.form === "slim" || !state;
+    const sign = hasWord
+      ? textPart({ x: 0, y: TO_BASELINE }, shortTitlesOf(entry)[0], { ...style, size: shape.width < 70 ? 12 : 14 })
+      : signOf(state);
+    return tinyPart(face || sign, String(entry.term || ""), shape);
+  }
+  return shape.form === "full" ? fullPart(entry, shape, mood, state) : smallPart(entry, shape, mood, state);
+}
 
 /**
- * Return the words on the two halves of a torn slip. A long line tears at a space, or else in the middle.
+ * @param {Entry} entry
+ * @param {SlipShape} shape
+ * @param {import("./people.js").Mood} mood
+ * @param {SlipState} [state]
+ */
+function fullPart(entry, shape, mood, state) {
+  const { padding, upper, lower, face } = slipSize(shape.isLarge);
+  const { customer, term } = entry;
+  const edge = padding - shape.width / 2;
+  const left = customer ? edge + face + SPACE - 1 : edge;
+  const right = -edge;
+  const { head, tail, headStyle, tailStyle } = titleOf(entry, shape.isLarge);
+  // Commands often differ at the end, so the tail keeps up to half of the line.
+  const tailWidth = textWidth(tail, { ...tailStyle, room: (right - left) / 2 });
+  const headRoom = right - left - SPACE - tailWidth;
+  const tailLeft = left + textWidth(head, { ...headStyle, room: headRoom }) + SPACE;
+  const stateLeft = term > 0 ? left + chipWidth(`term ${term}`) + SPACE : left;
+  const facePlace = { x: edge + face / 2 - 1, y: face / 16, scale: face / FACE_WIDTH };
+  return markup`
+    ${customer && placedPart(facePlace, facePart(customer, mood))}
+    ${textPart({ x: left, y: upper + TO_BASELINE }, head, { ...headStyle, room: headRoom })}
+    ${tail && textPart({ x: tailLeft, y: upper + TO_BASELINE }, tail, { ...tailStyle, room: right - tailLeft + 1 })}
+    ${term > 0 && chipPart({ x: left, y: lower }, `term ${term}`, right - left, shape)}
+    ${state && statePart({ x: stateLeft, y: lower }, entry, state, right - stateLeft + 2)}`;
+}
+
+/**
+ * @param {Entry} entry
+ * @param {SlipShape} shape
+ * @param {import("./people.js").Mood} mood
+ * @param {SlipState} [state]
+ */
+function smallPart(entry, shape, mood, state) {
+  const { upper, lower, face, textSize } = slipSize(shape.isLarge);
+  const { customer, term } = entry;
+  const edge = SPACE - shape.width / 2;
+  const right = -edge;
+  const chip = chipWidth(`term ${term}`);
+  const hasWholeFace = Boolean(customer) && face + SPACE + TIGHTEST_STATE * chip <= right - edge;
+  const faceWidth = hasWholeFace ? face : 0.62 * face;
+  const facePlace = { x: edge + faceWidth / 2, y: hasWholeFace ? face / 16 : upper + 1, scale: faceWidth / FACE_WIDTH };
+  const left = hasWholeFace ? edge + face + SPACE : edge;
+  const signY = left + chip + SIGN_WIDTH <= right ? lower : upper;
+  const wordLeft = customer ? edge + faceWidth + SPACE : edge;
+  const room = right - wordLeft - (state && signY === upper ? SIGN_WIDTH - 1 : 0);
+  const ofText = { isCode: entry.kind === "command", colour: entry.kind === "no-op" ? SOFT : INK };
+  const style = customer ? { size: hasWholeFace ? textSize : undefined, weight: BOLD } : ofText;
+  const word = firstThatFits(shortTitlesOf(entry), room, style);
+  const hasWord = !customer || textWidth(word) <= room;
+  return markup`
+    ${customer && placedPart(facePlace, facePart(customer, mood))}
+    ${hasWord && textPart({ x: wordLeft, y: upper + TO_BASELINE }, word, { ...style, room })}
+    ${state && placedPart({ x: right - 6, y: signY }, signOf(state))}
+    ${term > 0 && chipPart({ x: left, y: lower }, `term ${term}`, right - left, shape)}`;
+}
+
+/**
+ * Describe an entry as the paper does: a box in the colour of its term, with that number. A committed one has a tick.
+ * @param {Entry} entry
+ * @param {SlipState} state
+ * @param {SlipShape} shape
+ */
+function termBoxPart({ term }, { isCommitted }, { width, isLarge }) {
+  const height = Math.min(slipSize(isLarge).height, 40);
+  const size = width < 28 ? 13 : 17;
+  /** @type {TextStyle} */
+  const style = { size, weight: BOLD, colour: ON_HUE, anchor: "middle", room: width - 2, className: "rl-cell-chip" };
+  return markup`
+    ${shapePart(centredPath(width, height, 5), HUE, "none")}
+    ${textPart({ x: 0, y: size * 0.35 - 3 }, String(term), style)}
+    ${isCommitted && placedPart({ x: 0, y: height / 2 - 7 }, strokePart("M-4 0l3 3 5-6", ON_HUE, 1.8))}`;
+}
+
+/**
+ * @param {Content[]} sign
+ * @param {string} terms
+ * @param {SlipShape} shape
+ */
+export function tinyPart(sign, terms, shape) {
+  const { upper, lower } = slipSize(shape.isLarge);
+  const room = shape.width - SPACE;
+  const words = firstThatFits([`term ${terms}`, `t${terms}`], room, { weight: BOLD });
+  const left = -Math.min(room, chipWidth(words)) / 2;
+  return markup`${placedPart({ x: 0, y: upper }, sign)}${terms && chipPart({ x: left, y: lower }, words, room, shape)}`;
+}
+
+// Pieces
+
+/**
+ * @param {SlipShape} shape
+ * @param {boolean} isCommitted
+ */
+export function paperPart({ width, isLarge }, isCommitted) {
+  return markup`<g class="rl-cell-paper">${slipPaperPart(width, slipSize(isLarge).height, isCommitted)}</g>`;
+}
+
+/** @param {string} words */
+export function chipWidth(words) {
+  return textWidth(words, { weight: BOLD }) + 2 * CHIP_PADDING;
+}
+
+/**
+ * @param {Point} place the middle of its left edge
+ * @param {string} words
+ * @param {number} room
+ * @param {SlipShape} shape
+ */
+export function chipPart({ x, y }, words, room, { isLarge }) {
+  const height = slipSize(isLarge).chip;
+  const width = Math.min(room, chipWidth(words));
+  /** @type {TextStyle} */
+  const style = { weight: BOLD, colour: ON_HUE, anchor: "middle", room: width - 2, className: "rl-cell-chip" };
+  return markup`
+    ${shapePart(roundedPath({ x, y: y - height / 2, width, height }, 4.5), HUE, "none")}
+    ${textPart({ x: x + width / 2, y: y + TO_BASELINE }, words, style)}`;
+}
+
+/** @param {SlipState} state */
+export function signOf({ isCommitted, isOnDisk, hasFailed }) {
+  const ofResult = hasFailed ? CROSS_PART : TICK_PART;
+  const ofCommit = isCommitted ? ofResult : HOURGLASS_PART;
+  const sign = placedPart({ x: 0, y: 0, scale: 0.76 }, isOnDisk ? ofCommit : NOT_ON_DISK_PART);
+  return markup`<g class="rl-cell-sign">${sign}</g>`;
+}
+
+/**
+ * @param {Point} place the middle of its left edge
+ * @param {Entry} entry
+ * @param {SlipState} state
+ * @param {number} room
+ */
+function statePart({ x, y }, entry, state, room) {
+  const ofCommit = state.isCommitted ? entry.outcome ?? "committed" : "pending";
+  const note = textWidth(state.note ?? "", { weight: BOLD }) <= room - SIGN_WIDTH ? state.note : undefined;
+  const look = state.isCommitted || note ? { weight: BOLD } : { colour: SOFT };
+  const words = state.isOnDisk ? note ?? ofCommit : "not on disk";
+  const style = { ...look, room: room - SIGN_WIDTH, className: "rl-cell-state" };
+  const isTickEnough = words === "committed" && textWidth(words, look) * TIGHTEST_STATE > style.room;
+  return markup`
+    ${placedPart({ x: x + 6, y }, signOf(state))}
+    ${!isTickEnough && textPart({ x: x + SIGN_WIDTH, y: y + TO_BASELINE }, words, style)}`;
+}
+
+// Words
+
+/**
+ * Return what an entry is, in two parts with their styles: "Ben" and "· seat 14", or "x" and "= 1".
+ * @param {Entry} entry
+ * @param {boolean} isLarge
+ * @returns {{head: string, tail: string, headStyle: TextStyle, tailStyle: TextStyle}}
+ */
+function titleOf(entry, isLarge) {
+  const size = slipSize(isLarge).textSize;
+  const [head, tail] = entryLines(entry);
+  if (entry.customer) {
+    return { head, tail: tail && `· ${tail}`, headStyle: { size, weight: BOLD }, tailStyle: { size } };
+  }
+  if (entry.kind === "no-op") {
+    return { head, tail, headStyle: { size, colour: SOFT }, tailStyle: { size, colour: SOFT } };
+  }
+  if (entry.kind === "configuration") {
+    return { head, tail: membersText(entry.text), headStyle: { size }, tailStyle: { size, weight: BOLD } };
+  }
+  const code = { size: size - (isLarge ? 1 : 0), isCode: true };
+  return { head, tail, headStyle: code, tailStyle: { ...code, weight: BOLD } };
+}
+
+/**
+ * Return ever shorter ways to say what an entry is.
  * @param {Entry} entry
  */
-function halvesOf(entry) {
-  const [first, second] = entryLines(entry);
-  if (second) return [first, second];
-  const letters = [...first];
-  if (letters.length <= MAX_LETTERS_ON_HALF) return [first, ""];
-  const space = first.indexOf(" ");
-  if (space > 0) return [first.slice(0, space), first.slice(space + 1)];
-  const middle = Math.ceil(letters.length / 2);
-  return [letters.slice(0, middle).join(""), letters.slice(middle).join("")];
+function shortTitlesOf(entry) {
+  if (entry.customer) return [entry.customer];
+  if (entry.kind === "no-op") return ["no-op"];
+  if (entry.kind === "configuration") return membersTitles(entry.text);
+  const title = entryLines(entry).join(" ").trim();
+  if (entry.lines?.[0] === "new session") return [title, "new session", "session"];
+  const words = title.split(" ");
+  const withoutSpaces = title.replace(" = ", "=");
+  return words.length > 1 ? [title, withoutSpaces, `…${words.at(-1)}`] : [title];
+}
+
+/**
+ * Return the first text that fits, or else the last one.
+ * @param {string[]} texts
+ * @param {number} room
+ * @param {TextStyle} style
+ */
+export function firstThatFits(texts, room, style) {
+  return texts.find((text) => textWidth(text, style) <= room) ?? texts[texts.length - 1];
 }
 
 /** @param {string} text a configuration as Python prints it */
@@ -140,25 +355,4 @@ function configurationLines(text) {
   }
   if (learners.length) return [counted(voters.length, "voter"), counted(learners.length, "learner")];
   return ["members", voters.length <= 3 ? voters.join(" ") : counted(voters.length, "voter")];
-}
-
-/** @param {Entry} entry */
-function orderPart(entry) {
-  const [name, seat] = entryLines(entry);
-  const cameToNothing = entry.outcome === "sold out";
-  return markup`
-    ${placedPart({ x: -35, y: 2, scale: 0.38 }, facePart(entry.customer ?? "", cameToNothing ? "sad" : "calm"))}
-    ${textPart({ x: -16, y: -3 }, name, { weight: BOLD, room: 50 })}
-    ${textPart({ x: -16, y: 12 }, cameToNothing ? "sold out" : seat, { room: 66 })}`;
-}
-
-/** @param {Entry} entry */
-function commandPart(entry) {
-  const [first, second] = entryLines(entry);
-  const isCode = entry.kind === "command";
-  const colour = entry.kind === "no-op" ? SOFT : undefined;
-  if (!second) return textPart({ x: -46, y: 4.5 }, first, { isCode, colour, room: 80 });
-  return markup`
-    ${textPart({ x: -46, y: -3 }, first, { isCode, colour, room: 80 })}
-    ${textPart({ x: -46, y: 12 }, second, { isCode, colour, weight: isCode ? BOLD : undefined, room: 95 })}`;
 }

@@ -28,7 +28,8 @@ import {
 } from "../art/pen.js";
 import { facePart } from "../art/people.js";
 import { HOURGLASS_PART, ORIGIN, TICK_PART } from "../art/signs.js";
-import { slipPaperPart, slipPart, snapshotPart, triesPart } from "../art/slips.js";
+import { slipPart, snapshotPart, triesPart } from "../art/loose_slips.js";
+import { slipPaperPart } from "../art/slips.js";
 import { socketsPart } from "../art/sockets.js";
 import { BOLD, MEDIUM, textPart, textWidth } from "../art/text.js";
 import { fill, makeSvg, markup, setAttribute } from "../common/dom.js";

@@ -5,7 +5,7 @@
 
 import { ACCENT, EDGE, INK, PAPER, placedPart, roundedPath, shapePart, SOFT, strokePart } from "../art/pen.js";
 import { ARROW_TIP, CROWN, ORIGIN } from "../art/signs.js";
-import { tornSlipPart } from "../art/slips.js";
+import { tornSlipPart } from "../art/loose_slips.js";
 import { MEDIUM, textPart, textWidth } from "../art/text.js";
 import { markup } from "../common/dom.js";
 import { cameWithVote, isSameEntry } from "../run/entries.js";

@@ -11,7 +11,7 @@ import { knownCommitIndex, parseConfiguration } from "../run/cluster.js";
 import { logBoxAt } from "./stations.js";
 
 const SLIP_HEIGHT = 22;
-const WIDTHS = { plain: 15, withSign: 31, count: 30, twoDigits: 21, most: 178 };
+const WIDTHS = { plain: 20, withSign: 36, count: 30, twoDigits: 26, most: 178 };
 const GAP = 1;
 /** The room between a log and the next station. */
 const MARGIN = 5;
@@ -21,7 +21,7 @@ const DISK = {
 };
 
 /**
- * Describe the end of a log, as far as it has room. Each slip shows its term, and an order also shows its customer.
+ * Describe the end of a log, as far as it has room. Each slip shows its term as "t2", and an order also shows its customer.
  * @param {Server} server
  * @param {Point} seat
  * @param {Layout} layout
@@ -123,13 +123,13 @@ function slipPart(entry, isCommitted) {
   const width = widthOf(entry);
   const hasSign = width === WIDTHS.withSign;
   const sign = entry.customer
-    ? placedPart({ x: -5, y: 1.5, scale: 0.23 }, facePart(entry.customer))
-    : textPart({ x: -6, y: 4.5 }, isJointEntry(entry) ? "J" : "C", { weight: BOLD, anchor: "middle" });
+    ? placedPart({ x: -8, y: 1.5, scale: 0.23 }, facePart(entry.customer))
+    : textPart({ x: -9, y: 4.5 }, isJointEntry(entry) ? "J" : "C", { weight: BOLD, anchor: "middle" });
   return markup`
     <g data-hue=${hueOf(entry.term)}>
       ${slipPaperPart(width, SLIP_HEIGHT, isCommitted)}<g>${hasSign && sign}</g>
       ${
-    textPart({ x: hasSign ? 9 : 0, y: 4.5 }, String(entry.term), { anchor: "middle", room: hasSign ? 13 : width - 4 })
+    textPart({ x: hasSign ? 9 : 0, y: 4.5 }, `t${entry.term}`, { anchor: "middle", room: hasSign ? 16 : width - 4 })
   }
     </g>`;
 }

@@ -5,7 +5,7 @@ import { placedPart, SOFT, strokePart, WIRE } from "../art/pen.js";
 import { facePart } from "../art/people.js";
 import { ticketPart } from "../art/props.js";
 import { ARROW_TIP, CROSS } from "../art/signs.js";
-import { slipPart } from "../art/slips.js";
+import { slipPart } from "../art/loose_slips.js";
 import { socketsPart } from "../art/sockets.js";
 import { tokenPicture } from "../art/tokens.js";
 import { markup } from "../common/dom.js";

@@ -6,7 +6,8 @@ import { hueOf } from "../common/theme.js";
 import { knownCommitIndex } from "../run/cluster.js";
 import { cameWithVote, hasNewTerm } from "../run/entries.js";
 import { isWritten, rangeText } from "./log_columns.js";
-import { entrySlipPart, runSlipPart, slipSize, snapshotSlipPart } from "./log_slips.js";
+import { entrySlipPart, slipSize } from "../art/slips.js";
+import { runSlipPart, snapshotSlipPart } from "./log_slips.js";
 
 /** @typedef {import("./log_columns.js").Column} Column */
 /**
@@ -145,7 +146,7 @@ function snapshotCell(columns, { server, isLarge, chosen }) {
 }
 
 /**
- * @param {import("./log_slips.js").SlipShape} shape
+ * @param {import("../art/slips.js").SlipShape} shape
  * @param {Content[]} slip
  */
 function picturePart({ width, isLarge }, slip) {

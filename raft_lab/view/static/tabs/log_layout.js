@@ -4,7 +4,7 @@ import { wearsAwning } from "./log_cards.js";
 import { columnAt, columnsFor, gridOfTerms } from "./log_columns.js";
 import { REQUEST_LANE } from "./log_request.js";
 import { BOTTOM_MARGIN, COMPACT_ROWS, largestRowsFor } from "./log_rows.js";
-import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
+import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "../art/slips.js";
 
 /**
  * What the logs show besides the frame.
@@ -25,7 +25,7 @@ import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
  * @property {boolean} isGrid whether the columns show only terms
  * @property {Map<number, number>} lanes the free room after some indices
  * @property {import("./log_cards.js").CardSize} card
- * @property {import("./log_slips.js").SlipShape} copy the shape of a copy on its way
+ * @property {import("../art/slips.js").SlipShape} copy the shape of a copy on its way
  * @property {number} copyOverlap how far a copy reaches over the slip that it pushes
  * @property {boolean} hasBareTerms whether some slips are too narrow for the word "term"
  * @property {number} headingHeight
@@ -79,7 +79,7 @@ export function layOutLogs(frame, scene, { width, height }, wantsLarge) {
     hasHat,
     ballotWidth: scene.showsVotes ? BALLOT_WIDTH : 0,
   };
-  /** @type {import("./log_slips.js").SlipShape} */
+  /** @type {import("../art/slips.js").SlipShape} */
   const copy = isNarrow
     ? { width: COPY_WIDTH.narrow, form: "small", isLarge }
     : { width: COPY_WIDTH.usual, form: "full", isLarge };

@@ -6,10 +6,11 @@ import { shortName } from "../common/short_names.js";
 import { hueOf } from "../common/theme.js";
 import { INK, placedPart, SOFT, strokePart } from "../art/pen.js";
 import { ARROW_TIP } from "../art/signs.js";
-import { tornSlipPart } from "../art/slips.js";
+import { tornSlipPart } from "../art/loose_slips.js";
+import { slipSize } from "../art/slips.js";
+import { copySlipPart } from "./log_slips.js";
 import { BOLD, MEDIUM, textPart, textWidth } from "../art/text.js";
 import { columnAt, rangeText } from "./log_columns.js";
-import { copySlipPart, slipSize } from "./log_slips.js";
 
 /** @typedef {import("./log_layout.js").LogLayout} LogLayout */
 

@@ -9,7 +9,8 @@ import { CARD, HUE, INK, ON_HUE, placedPart, roundedPath, shapePart, strokePart 
 import { ARROW_TIP } from "../art/signs.js";
 import { BOLD, textPart, textWidth } from "../art/text.js";
 import { columnAt } from "./log_columns.js";
-import { copySlipPart, slipSize } from "./log_slips.js";
+import { slipSize } from "../art/slips.js";
+import { copySlipPart } from "./log_slips.js";
 
 /** @typedef {import("./log_layout.js").LogLayout} LogLayout */
 /**

@@ -36,7 +36,7 @@ const DRAWN_FIELDS = [
 ];
 const ROLES_WITHOUT_LOG = ["primary", "backup"];
 const ABOUT_GRID = "Each box is one entry, and shows its term.";
-const ABOUT_NARROW_SLIPS = "The number on a narrow slip is its term.";
+const ABOUT_NARROW_SLIPS = "On a narrow slip, “t2” means term 2.";
 const TABLE_LABEL = "Logs of all servers by index. To read an entry in full, press Enter and use the arrow keys.";
 
 /** @implements {View} */

@@ -182,12 +182,11 @@ export class Drawing {
   /** @param {Slip} slip */
   #entryPart(slip) {
     const { layout } = this;
-    const { logTop, slip: { height }, textSize: size } = layout;
+    const { logTop, slip: { width, height }, textSize: size } = layout;
     const x = layout.middleOf(slip.index);
-    const name = layout.isPhone ? `entry ${slip.index}` : `log entry ${slip.index}`;
     return [
-      placedPart({ x, y: logTop + height / 2 }, largeSlipPart(slip, this.moment.memory, layout)),
-      textPart({ x, y: logTop + height + 20 }, name, { size, colour: SOFT, anchor: "middle" }),
+      textPart({ x, y: logTop + 22 }, `entry ${slip.index}`, { size, colour: SOFT, anchor: "middle", room: width }),
+      placedPart({ x, y: logTop + height / 2 + 12 }, largeSlipPart(slip, this.moment.memory, layout)),
     ];
   }
 

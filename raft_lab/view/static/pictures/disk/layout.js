@@ -31,7 +31,7 @@ export class Layout {
     this.logTop = this.disk.y + 18;
     this.logLeft = margin + (this.isWide ? NAMES_WIDTH : 12);
     this.columnWidth = (width - margin - 8 - this.logLeft) / columns;
-    this.slip = { width: this.columnWidth - (this.isPhone ? 5 : 12), height: 88 };
+    this.slip = { width: this.columnWidth - (this.isPhone ? 4 : 6), height: 88 };
   }
 
   /**

@@ -3,16 +3,15 @@
 import { CARD, centredPath, EDGE, HUE, INK, ON_HUE, PEN, placedPart, shapePart, SOFT } from "../../art/pen.js";
 import { facePart } from "../../art/people.js";
 import { seatPart } from "../../art/props.js";
-import { HOURGLASS_PART, TICK_PART } from "../../art/signs.js";
-import { entryLines, slipPaperPart } from "../../art/slips.js";
+import { entryLines, entrySlipPart, fullSlipWidth } from "../../art/slips.js";
 import { BOLD, textPart } from "../../art/text.js";
 import { markup } from "../../common/dom.js";
 import { hueOf } from "../../common/theme.js";
 
 /** @import { Moment, Slip } from "./types.d.ts" */
 
-/** A narrower slip has its face above its words. */
-const WIDE_SLIP = 128;
+/** A slip that lacks more pixels than these leaves out its seat and its state. */
+const CONDENSED = 20;
 const FREE = { cloth: CARD, outline: SOFT, ink: SOFT };
 const TAKEN = { cloth: HUE, outline: PEN, ink: INK };
 
@@ -57,7 +56,7 @@ export function chipPart(words, width, term) {
 }
 
 /**
- * Return the three lines on an entry. Some may be empty.
+ * Return what an entry is, and its state, for screen readers. Some parts may be empty.
  * @param {Slip} slip
  * @param {Moment["memory"]} memory
  */
@@ -73,27 +72,17 @@ export function slipLines(slip, memory) {
  * @param {Moment["memory"]} memory
  * @param {import("./layout.js").Layout} layout
  */
-export function largeSlipPart(slip, memory, { slip: { width, height }, textSize }) {
+export function largeSlipPart(slip, memory, { slip: { width } }) {
   const isApplied = memory !== null && slip.index <= memory.last_applied;
-  const isFaceOnLeft = Boolean(slip.customer) && width >= WIDE_SLIP;
-  const isFaceOnTop = Boolean(slip.customer) && !isFaceOnLeft;
-  const facePlace = isFaceOnLeft ? { x: 28 - width / 2, y: 2, scale: 0.58 } : { x: -3, y: -23, scale: 0.42 };
-  const mood = slip.outcome && !slip.fills ? "sad" : "calm";
-  const baselines = isFaceOnTop ? [6, 22, 38] : [-12, 8, 28];
-  const lines = slipLines(slip, memory).map((line, row) =>
-    textPart({ x: isFaceOnLeft ? 55 - width / 2 : 0, y: baselines[row] }, line, {
-      size: row === 0 && width >= WIDE_SLIP ? 17 : textSize,
-      weight: row === 0 && slip.kind !== "no-op" ? BOLD : undefined,
-      anchor: isFaceOnLeft ? "start" : "middle",
-      room: width - (isFaceOnLeft ? 60 : 5),
-    })
-  );
-  const signPlace = { x: width / 2 - 10, y: 11 - height / 2, scale: 0.82 };
+  const state = {
+    isCommitted: isApplied,
+    isOnDisk: true,
+    isUnknown: !memory,
+    note: isApplied ? undefined : "not applied",
+  };
+  const form = width >= fullSlipWidth(slip, true) - CONDENSED ? "full" : "small";
   return markup`
     <g data-hue=${hueOf(slip.term)} data-applied=${isApplied}>
-      ${slipPaperPart(width, height, isApplied)}
-      ${lines}
-      ${slip.customer && placedPart(facePlace, facePart(slip.customer, mood))}
-      ${memory && placedPart(signPlace, isApplied ? TICK_PART : HOURGLASS_PART)}
+      ${entrySlipPart(slip, state, { width, isLarge: true, form })}
     </g>`;
 }

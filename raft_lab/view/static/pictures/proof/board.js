@@ -1,30 +1,34 @@
 /** One moment of a trick: five logs inside the two majorities, and the people below them. */
 
-import { candidateHatPart, leaderHatPart, plainHatPart } from "../../art/hats.js";
 import { placedPart } from "../../art/pen.js";
-import { facePart, personPart, RAISED_HAND } from "../../art/people.js";
+import { personPart, RAISED_HAND } from "../../art/people.js";
 import { ticketPart } from "../../art/props.js";
 import { CROSS_PART, TICK_PART } from "../../art/signs.js";
+import { entryCellPart } from "../../art/slips.js";
 import { markup } from "../../common/dom.js";
+import { integersBetween } from "../../common/numbers.js";
 import { hueOf } from "../../common/theme.js";
+import { serverCardPart } from "../../tabs/log_cards.js";
 
 /**
  * @typedef {import("../../art/people.js").Mood} Mood
  * @typedef {{term: number, customer: string, isCommitted?: boolean}} Slip a no-op has no customer
  * @typedef {{src: string, dst: string, entries: Slip[]}} HeldMessage without entries, it asks for a vote
- * @typedef {{name: string, term: number, role: string, log: Slip[], vote: boolean | null}} Column
+ * @typedef {{name: string, term: number, role: string, log: Slip[], vote: boolean | null}} Row
  */
 
 /**
  * From `course/proof/moments.py`.
  * @typedef {object} Moment
- * @property {Column[]} servers
+ * @property {Row[]} servers
  * @property {string[]} confirmed who has confirmed Ben's order. These are always the first servers
  * @property {string[]} tickets who has a ticket for seat 14
  * @property {HeldMessage | null} [message] what Noor is about to deliver
  */
 
-const HAT_WIDTH = 108;
+/** As in board.css. */
+const CARD = { width: 92, height: 44, hasHat: true, ballotWidth: 0 };
+const FEWEST_COLUMNS = 4;
 
 /**
  * Describe a moment.
@@ -36,20 +40,21 @@ export function boardPart(moment, asked, noor) {
   const { servers, confirmed, tickets } = moment;
   const votes = servers.filter(({ vote }) => vote).length;
   const hasWitness = asked.some((name) => confirmed.includes(name));
-  const rows = Math.max(...servers.map(({ log }) => log.length));
+  const columns = Math.max(FEWEST_COLUMNS, ...servers.map(({ log }) => log.length));
   const isSoldTwice = tickets.length > 1;
   const mood = isSoldTwice ? "shocked" : "happy";
   return markup`
     <div class="proof-board">
-      <div class="proof-logs" data-long=${rows > 4}>
-        <p class="proof-group proof-confirmed" style="grid-column: 1 / span ${confirmed.length}">
+      <div class="proof-logs" style="--entries: ${columns}">
+        <p class="proof-group proof-confirmed" style="--servers: ${confirmed.length}">
           ${confirmed.length} of 5 confirmed Ben’s order
         </p>
-        <p class="proof-group proof-asked" style="grid-column: span ${asked.length} / -1">
+        <p class="proof-group proof-asked" style="--servers: ${asked.length}">
           ${votes ? `${votes} of 5 voted for S5` : "S5 wants these votes"}
         </p>
         ${hasWitness && markup`<p class="proof-group proof-witness">the witness</p>`}
-        ${servers.map((_, position) => columnPart(moment, position))}
+        ${indexesPart(columns)}
+        ${servers.map((_, position) => rowPart(moment, position))}
         <p class="proof-key">dashed: not committed</p>
       </div>
       <div class="proof-people">
@@ -69,24 +74,32 @@ export function signPart(isTick) {
     <svg class="rl-art proof-sign" viewBox="-8 -8 16 16" aria-hidden="true">${isTick ? TICK_PART : CROSS_PART}</svg>`;
 }
 
+/** @param {number} count */
+export function indexesPart(count) {
+  const indexes = integersBetween(1, count).map((index) => markup`<span>${index}</span>`);
+  return markup`<p class="proof-indexes" aria-hidden="true"><span>entry</span>${indexes}</p>`;
+}
+
 /**
  * Describe a server with its log.
  * @param {Pick<Moment, "servers" | "message">} moment
  * @param {number} position
  * @param {number[]} [marked] the indexes of the entries to point at
  */
-export function columnPart({ servers, message }, position, marked = []) {
+export function rowPart({ servers, message }, position, marked = []) {
   const { name, term, role, log, vote } = servers[position];
   const isReplaced = servers.some((other) => other.role === "leader" && other.term > term);
-  const leaderHat = isReplaced ? plainHatPart("old leader", HAT_WIDTH, "") : leaderHatPart(role, HAT_WIDTH, false);
+  const look = role === "candidate" || (role === "leader" && !isReplaced) ? role : "plain";
+  const title = role === "leader" && isReplaced ? "old leader" : role;
+  const card = serverCardPart({ name, term: `term ${term}`, role: title, look, hasAwning: false, vote: "" }, CARD);
   return markup`
-    <div class="proof-column" role="group" aria-label="${name}, ${role}" style="grid-column: ${position + 1}">
-      <svg class="rl-art proof-hat" viewBox="-54 -24 108 24" data-hue=${hueOf(term)} aria-hidden="true">
-        ${role === "leader" && leaderHat}
-        ${role === "candidate" && candidateHatPart(role, HAT_WIDTH, false)}
-      </svg>
-      <p class="proof-server"><b>${name}</b> <span>in term ${term}</span></p>
-      <ol class="proof-list">${log.map((entry, at) => entryPart(entry, marked.includes(at + 1)))}</ol>
+    <div class="proof-row" role="group" aria-label="${name}, ${role} in term ${term}" style="grid-row: ${position + 3}">
+      <svg class="rl-art" width=${CARD.width} height=${CARD.height} data-hue=${
+    hueOf(term)
+  } aria-hidden="true">${card}</svg>
+      <ol class="proof-list" style="grid-column: span ${log.length || 1}">${
+    log.map((entry, at) => entryPart(entry, marked.includes(at + 1)))
+  }</ol>
       ${message?.dst === name && messagePart(message)}
       ${vote !== null && markup`<p class="proof-vote">${signPart(vote)}${vote ? "votes" : "refuses"}</p>`}
     </div>`;
@@ -96,7 +109,7 @@ export function columnPart({ servers, message }, position, marked = []) {
 function messagePart({ src, entries }) {
   return markup`
     <div class="proof-message" role="group" aria-label="A message on its way">
-      <p>↑ from ${src}</p>
+      <p>← from ${src}</p>
       ${
     entries.length ? markup`<ol class="proof-list">${entries.map((entry) => entryPart(entry))}</ol>` : "Vote for me?"
   }
@@ -108,12 +121,10 @@ function messagePart({ src, entries }) {
  * @param {boolean} [isMarked]
  */
 function entryPart({ term, customer, isCommitted }, isMarked = false) {
-  const face = customer && markup`
-    <svg class="rl-art" viewBox="-40 -46 80 80" aria-hidden="true">${facePart(customer)}</svg>`;
+  const words = `${customer || "no-op"}, term ${term}${isCommitted ? ", committed" : ""}`;
   return markup`
-    <li class="proof-slip" data-hue=${hueOf(term)} data-committed=${isCommitted} aria-current=${isMarked}
-      title=${isCommitted && "committed"}>
-      ${face}<b>${customer || "no-op"}</b><span>term ${term}</span>
+    <li class="proof-slip" aria-current=${isMarked}>
+      <span class="rl-sr">${words}</span>${entryCellPart({ term, customer }, Boolean(isCommitted))}
     </li>`;
 }
 

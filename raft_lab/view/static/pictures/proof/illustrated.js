@@ -6,14 +6,14 @@ import { initialize } from "../../common/saved_widget.js";
 import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { rendererOf, taskPart } from "../picture.js";
-import { columnPart } from "./board.js";
+import { indexesPart, rowPart } from "./board.js";
 
 /**
  * `course/proof/contents.py` explains the fields. Those who confirmed are the first servers, and the voters the last.
  * @typedef {{why: string, moment: string, headline: string, reason: string, entries: Record<string, number[]>,
  *   labels: Record<string, string> | null}} ArgumentPart
  * @typedef {{claim: string, parts: ArgumentPart[]}} IllustratedLine
- * @typedef {{servers: import("./board.js").Column[], confirmed?: string[]}} Logs
+ * @typedef {{servers: import("./board.js").Row[], confirmed?: string[]}} Logs
  */
 
 class IllustratedProof {
@@ -26,8 +26,8 @@ class IllustratedProof {
   constructor(container, data) {
     this.data = data;
     this.parts = data.lines.flatMap((line) => line.parts);
-    const columns = Object.values(data.moments).flatMap(({ servers }) => servers);
-    this.longestLog = Math.max(...columns.map(({ log }) => log.length));
+    const rows = Object.values(data.moments).flatMap(({ servers }) => servers);
+    this.longestLog = Math.max(...rows.map(({ log }) => log.length));
     this.frame = new WidgetFrame(container, {
       label: `The proof of ${data.name}`,
       remote: { back: () => this.#goTo(this.#position - 1), forward: () => this.#goTo(this.#position + 1) },
@@ -90,29 +90,27 @@ class IllustratedProof {
 /**
  * @param {Logs} logs
  * @param {ArgumentPart} part
- * @param {number} rows the same at all moments, so that the buttons stay in their place
+ * @param {number} columns the same at all moments, so that the entries stay in their places
  */
-function logsPart({ servers, confirmed }, { entries, labels }, rows) {
-  const indexes = Array.from({ length: rows }, (_, at) => markup`<p>${at + 1}</p>`);
+function logsPart({ servers, confirmed }, { entries, labels }, columns) {
   const votes = servers.filter(({ vote }) => vote).map(({ name }) => name);
   const copies = confirmed && markup`
-    <p class="proof-group proof-confirmed" style="grid-column: 1 / span ${confirmed.length}" role="img"
+    <p class="proof-group proof-confirmed" style="--servers: ${confirmed.length}" role="img"
       aria-label="S1 counted the copies on ${confirmed.join(", ")}">S1 counted these copies</p>`;
   const hasWitness = Object.values(labels ?? {}).includes("witness"); // the voters would give it away
   const voters = hasWitness && votes.length > 0 && markup`
-    <p class="proof-group proof-asked" style="grid-column: span ${votes.length} / -1" role="img"
+    <p class="proof-group proof-asked" style="--servers: ${votes.length}" role="img"
       aria-label="The winner’s voters are ${votes.join(", ")}">the winner’s voters</p>`;
-  const columns = servers.map(({ name }, position) => {
+  const rows = servers.map(({ name }, position) => {
     const label = labels?.[name] && markup`
-      <p class="proof-label" data-label=${labels[name]} style="grid-column: ${position + 1}" role="img"
+      <p class="proof-label" data-label=${labels[name]} style="grid-row: ${position + 3}" role="img"
         aria-label="${name}: ${labels[name]}">${labels[name]}</p>`;
-    return markup`${label}${columnPart({ servers }, position, entries[name])}`;
+    return markup`${label}${rowPart({ servers }, position, entries[name])}`;
   });
   return markup`
     <div class="proof-example">
-      <div class="proof-logs" style="--servers: ${servers.length}; --entries: ${rows}">
-        ${copies}${voters}${columns}
-        <aside class="proof-indexes" aria-hidden="true">${indexes}</aside>
+      <div class="proof-logs" style="--entries: ${columns}">
+        ${copies}${voters}${indexesPart(columns)}${rows}
         ${confirmed && markup`<p class="proof-key">dashed: not committed</p>`}
       </div>
     </div>`;

@@ -1,6 +1,6 @@
 /** What the reader sees during a shift: their own card and log, and what has arrived. See `course/shifts/sight.py`. */
 
-import { facePart } from "../../art/people.js";
+import { entryCellPart } from "../../art/slips.js";
 import { withTermChips } from "../../common/controls.js";
 import { markup } from "../../common/dom.js";
 import { integersBetween } from "../../common/numbers.js";
@@ -147,15 +147,11 @@ function unseenPart(servers) {
  * @param {"deleted" | "committed" | "before" | ""} [fate]
  */
 function slipPart({ index, term, customer, words, is_pending, places }, fate = "") {
-  const face = customer && markup`<svg class="rl-art" viewBox="-40 -44 80 80">${facePart(customer)}</svg>`;
+  const entry = entryCellPart({ term, customer, words, places }, !is_pending || fate === "committed");
   return markup`
-    <div class="shift-slip" style="grid-column: span ${places} / ${index + 1}" data-hue=${
-    hueOf(term)
-  } data-pending=${is_pending}
-      data-fate=${fate || false}>
-      <p>${face}${customer ? markup`<b>${customer}</b>` : markup`<span>${words}</span>`}</p>
-      <span class="rl-term"><span>term</span> ${term}</span>
-    </div>`;
+    <div class="shift-slip" style="grid-column: span ${places} / ${index + 1}" data-fate=${
+    fate || false
+  }>${entry}</div>`;
 }
 
 /** @param {Tool} tool */

@@ -26,7 +26,7 @@ const WIDE = {
   rowPitch: 56,
   aboveRows: 26,
   server: { width: 104, height: 48 },
-  columns: { earlier: 22, write: 188, renewal: 84, empty: 60, erased: 136, gap: 6 },
+  columns: { earlier: 22, write: 188, renewal: 84, noOp: 60, erased: 136, gap: 6 },
 };
 const NARROW = {
   ...WIDE,
@@ -41,7 +41,7 @@ const NARROW = {
   rowPitch: 39,
   aboveRows: 92,
   server: { width: 62, height: 35 },
-  columns: { earlier: 0, write: 160, renewal: 72, empty: 58, erased: 132, gap: 4 },
+  columns: { earlier: 0, write: 160, renewal: 72, noOp: 58, erased: 132, gap: 4 },
 };
 /** Terminals are larger than pods. In a wide picture, each log leaves room for a button. */
 const WIDE_WITH_TERMINALS = {
@@ -169,6 +169,6 @@ export function stackColumns(servers, { sizes: { columns: widths, server }, logs
 
 /** @param {StackEntry} entry */
 function formOf({ kind, is_renewal }) {
-  if (kind === "no-op") return "empty";
+  if (kind === "no-op") return "noOp";
   return is_renewal ? "renewal" : "write";
 }

@@ -13,13 +13,13 @@ import {
   strokePart,
 } from "../../art/pen.js";
 import { ARROW_TIP } from "../../art/signs.js";
-import { tornSlipPart } from "../../art/slips.js";
+import { tornSlipPart } from "../../art/loose_slips.js";
+import { entrySlipPart, slipSize } from "../../art/slips.js";
 import { smallServerPart } from "../../art/small_server.js";
 import { BOLD, textPart } from "../../art/text.js";
 import { markup } from "../../common/dom.js";
 import { hueOf } from "../../common/theme.js";
 import { serverCardPart } from "../../tabs/log_cards.js";
-import { entrySlipPart, slipSize } from "../../tabs/log_slips.js";
 import { middleOf, stackColumns } from "./layout.js";
 
 /** @typedef {import("./layout.js").StackLayout} StackLayout */
