@@ -1,8 +1,9 @@
-/** The band's buttons while a picture tells an answer in key steps. They are the same as in a lab (`narrator.js`). */
+/** The strip, Back and More of a picture that tells an answer in key steps. */
 
 import { isSecondClick } from "../common/clicks.js";
-import { fill, markup, setData } from "../common/dom.js";
-import { buttonPart } from "../frame/buttons.js";
+import { setData } from "../common/dom.js";
+import { showStrip, startAgain } from "../frame/strip.js";
+import { showWays } from "../frame/ways.js";
 
 /**
  * The key step that is on screen or about to be, counted from 1, and the number of all.
@@ -11,55 +12,51 @@ import { buttonPart } from "../frame/buttons.js";
 
 export class AnswerBar {
   #isTelling = false;
-  /** Has the latest click put other buttons under the pointer? Then a double click must not press one of them. */
-  #hasNewButtons = false;
+  /** Has the latest click put another button under the pointer? Then a double click must not press it. */
+  #hasNewButton = false;
 
   /**
    * @param {import("../frame/frame.js").WidgetFrame} frame
-   * @param {{next: () => unknown, back: () => unknown, skipToEnd: () => unknown}} actions
+   * @param {{next: () => unknown, back: () => unknown, skipToEnd: () => unknown, restart: () => unknown}} actions
    */
   constructor(frame, actions) {
     this.frame = frame;
     this.actions = actions;
-    frame.buttons.addEventListener("click", (event) => {
-      if (this.#hasNewButtons && isSecondClick(event)) event.stopPropagation();
-      else this.#hasNewButtons = false;
+    frame.strip.addEventListener("click", (event) => {
+      if (this.#hasNewButton && isSecondClick(event)) event.stopPropagation();
+      else this.#hasNewButton = false;
     }, true);
   }
 
   /**
+   * @param {import("../frame/strip.js").Strip} strip its main button gives way to "Next" while an answer is being told
    * @param {AnswerProgress | undefined} progress undefined unless an answer is being told
-   * @param {Value} ownButtons what the band has at other times
+   * @param {boolean} canGoBack
+   * @param {import("../frame/strip.js").Move[]} [more] the picture's own moves under "More"
    */
-  show(progress, ownButtons) {
-    const { root, buttons } = this.frame;
+  show(strip, progress, canGoBack, more = []) {
+    const { frame, actions: { next, back, skipToEnd } } = this;
     const changes = this.#isTelling !== Boolean(progress);
-    const movesFocus = changes && root.matches(":focus-within");
+    const movesFocus = changes && frame.root.matches(":focus-within");
     this.#isTelling = Boolean(progress);
-    this.#hasNewButtons ||= changes;
-    setData(root, { answering: this.#isTelling });
-    fill(buttons)`${progress ? this.#buttonsPart(progress) : ownButtons}`;
-    if (movesFocus) this.#focusMainButton();
+    this.#hasNewButton ||= changes;
+    setData(frame.root, { answering: this.#isTelling });
+    const tag = progress ? `${strip.tag} · step ${progress.step} of ${progress.steps}` : strip.tag;
+    showStrip(frame, { ...strip, tag, main: progress ? { label: "Next", press: next } : strip.main });
+    const skip = { label: "Skip to the end", press: skipToEnd };
+    showWays(frame, { back: canGoBack && back, more: [...more, this.#isTelling && skip] });
+    if (!movesFocus) return;
+    /** @type {HTMLElement} */ (frame.strip.querySelector(".rl-main") ?? frame.root).focus({ preventScroll: true });
   }
 
-  /** @param {AnswerProgress} progress */
-  #buttonsPart({ step, steps }) {
-    const { next, back, skipToEnd } = this.actions;
-    return markup`
-      <div class="rl-answer-bar" role="group" aria-label="Key steps">
-        <div class="rl-telling">
-          <span class="rl-ask-tag">step ${step} of ${steps}</span>
-          <button click=${back}>Previous</button>
-          <button click=${skipToEnd}>Skip to the end</button>
-        </div>
-        ${buttonPart("Next", next, { isPrimary: true })}
-      </div>`;
-  }
-
-  #focusMainButton() {
-    const { root } = this.frame;
-    /** @type {HTMLElement | null} */
-    const button = root.querySelector(this.#isTelling ? ".rl-answer-bar .rl-primary" : ".rl-question-action button");
-    (button ?? root).focus({ preventScroll: true });
+  /**
+   * Show a question, whose answer takes the steps from 1 to `steps`.
+   * @param {import("../frame/simple_question.js").SimpleQuestion} question
+   * @param {AnswerProgress} progress
+   */
+  showQuestion({ strip, isMarked }, { step, steps }) {
+    const findOut = isMarked ? { label: "Find out", press: this.actions.next } : strip.main;
+    const main = step === steps ? startAgain(this.actions.restart) : findOut;
+    this.show({ ...strip, main }, step > 0 && step < steps ? { step, steps } : undefined, step > 0);
   }
 }

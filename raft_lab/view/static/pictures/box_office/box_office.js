@@ -7,8 +7,9 @@ import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
 import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
+import { startAgain } from "../../frame/strip.js";
 import { AnswerBar } from "../answer_bar.js";
-import { rendererOf, taskPart } from "../picture.js";
+import { rendererOf } from "../picture.js";
 import { keyStepsOf } from "./key_steps.js";
 
 /** @typedef {import("../../art/people.js").Mood} Mood */
@@ -36,8 +37,6 @@ import { keyStepsOf } from "./key_steps.js";
  */
 
 const WANTED_SEAT = "14";
-const TASK = `Can you sell seat ${WANTED_SEAT} twice?`;
-const TASK_WITH_CRASH = "Crash Ben's worker. Can Cleo still get a ticket?";
 /** The distance of each customer from the seat, in pixels. */
 const CUSTOMER_X = 140;
 /**
@@ -46,10 +45,10 @@ const CUSTOMER_X = 140;
  */
 const IDLE_WORDS = { done: "done", waits: "waits for a change in etcd", crashed: "✕ crashed", frozen: "❚❚ frozen" };
 /** @type {Record<string, string>} */
-const INVITATIONS = {
-  "": "Each button with ▶ sends a worker's next call. You decide who goes first.",
-  crash: "You decide whose call comes next. Once a worker has the lock, you can crash it.",
-  freeze: "You decide whose call comes next. Once a worker has the lock, you can freeze it.",
+const TASKS = {
+  "": `*Can you sell seat ${WANTED_SEAT} twice?* Each button with ▶ sends a worker's next call.`,
+  crash: "*Crash Ben's worker once it has the lock.* Can Cleo still get a ticket?",
+  freeze: `*Can you sell seat ${WANTED_SEAT} twice?* Once a worker has the lock, you can freeze it.`,
 };
 
 class BoxOffice {
@@ -72,7 +71,7 @@ class BoxOffice {
     this.solution = solution && movesAlong(frames, solution);
     this.keySteps = keyStepsOf(this.solution ?? []);
     this.asksAboutCrash = fault === "crash";
-    this.invitation = INVITATIONS[fault];
+    this.task = TASKS[fault];
     this.frame = new WidgetFrame(container, {
       label: "The box office",
       onRoom: () => this.#paint(),
@@ -81,6 +80,7 @@ class BoxOffice {
     this.bar = new AnswerBar(this.frame, {
       next: () => this.#goForward(),
       back: () => this.#goBack(),
+      restart: () => this.#goTo([]),
       skipToEnd: () => this.#tell(this.keySteps.length),
     });
   }
@@ -144,32 +144,37 @@ class BoxOffice {
 
   #paint() {
     const office = this.#office;
-    const isAtStart = this.#moves.length === 0;
-    const buttons = [
-      buttonPart("Back", () => this.#goBack(), { isOff: isAtStart }),
-      buttonPart("Start again", () => this.#goTo([]), { isOff: isAtStart }),
-      buttonPart("Show the answer", () => this.#reveal()),
-    ];
     const { frame } = this;
     const isSoldTwice = office.sold_twice !== "";
     const focused = frame.picture.querySelector(":focus");
-    fill(frame.head)`${taskPart("Try it", this.asksAboutCrash ? TASK_WITH_CRASH : TASK)}`;
     fill(frame.picture)`
       <div class="pic-office">
         ${hallPicture(office)}
         ${office.workers.map((worker) => this.#workerCard(worker))}
         ${this.#storeCard()}
       </div>`;
-    this.bar.show(this.#isTelling ? { step: this.#told, steps: this.keySteps.length } : undefined, buttons);
+    this.#paintStrip();
     frame.caption.show({ ...this.#caption(), isLoud: isSoldTwice });
     frame.showDisaster(isSoldTwice);
     if (focused && !focused.isConnected) this.#focusNextMove();
   }
 
+  #paintStrip() {
+    const { sold_twice, moves } = this.#office;
+    const { restart } = this.bar.actions;
+    const main = (sold_twice !== "" || moves.length === 0 || this.#showsProof) && startAgain(restart);
+    const progress = this.#isTelling ? { step: this.#told, steps: this.keySteps.length } : undefined;
+    /** @type {import("../../frame/strip.js").Move[]} */
+    const more = [{ label: "Show the answer", press: () => this.#reveal() }];
+    const hasBegun = this.#moves.length > 0 || this.#showsProof;
+    if (hasBegun && !main) more.push(startAgain(restart));
+    this.bar.show({ tag: "Try it", words: this.task, main }, progress, hasBegun, more);
+  }
+
   /** Keep the keyboard in the picture after the focused button, such as "Crash", has disappeared. */
   #focusNextMove() {
     const { root } = this.frame;
-    const next = root.querySelector(".pic-call.rl-primary") ?? root.querySelector("button");
+    const next = root.querySelector(".pic-call:not([aria-disabled])") ?? root.querySelector("button");
     if (next instanceof HTMLElement) next.focus({ preventScroll: true });
   }
 
@@ -183,7 +188,7 @@ class BoxOffice {
     }
     if (this.#isTelling) return this.keySteps[this.#told - 1];
     const latest = this.#moves.at(-1);
-    if (!latest) return { headline: `Ben and Cleo both want seat ${WANTED_SEAT}.`, reason: this.invitation };
+    if (!latest) return { headline: `Ben and Cleo both want seat ${WANTED_SEAT}.` };
     if (moves.length > 0) return latest;
     return this.#ending(this.asksAboutCrash ? "" : "Could another sequence sell it twice?");
   }
@@ -225,7 +230,7 @@ class BoxOffice {
       <section class="pic-card pic-worker" aria-label="${customer}'s worker" data-state=${state}>
         <strong class="pic-card-head">${customer}'s worker</strong>
         <div class="pic-moves">
-          <button class=${["rl-button pic-call", call && !this.#isTelling && "rl-primary"]} aria-disabled=${!call}
+          <button class="rl-button pic-call" aria-disabled=${!call}
             click=${() => call && this.#goTo([...this.#moves, call])}>
             ${call ? `▶ ${call.label}` : IDLE_WORDS[state] ?? "stopped here"}
           </button>
@@ -251,9 +256,7 @@ class BoxOffice {
 
   /** @param {OfficeMove} move */
   #moveButton(move) {
-    const isOnlyMove = this.#office.moves.length === 1;
-    const play = () => this.#goTo([...this.#moves, move]);
-    return buttonPart(move.label, play, { isPrimary: isOnlyMove && !this.#isTelling });
+    return buttonPart(move.label, () => this.#goTo([...this.#moves, move]));
   }
 }
 

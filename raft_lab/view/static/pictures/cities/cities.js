@@ -6,10 +6,12 @@ import { fill, markup } from "../../common/dom.js";
 import { clamp } from "../../common/numbers.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { rendererOf, taskPart, WIDE } from "../picture.js";
+import { showStrip } from "../../frame/strip.js";
+import { rendererOf, WIDE } from "../picture.js";
 
 /** @typedef {{name: string, racks: boolean[]}} City each rack has a server, or is empty */
 
+const TASK = "*Get Ben his ticket, whichever city loses power.* Click + to add a server, or a server to remove it.";
 const RACKS_IN_A_CITY = 4;
 /** A solution with more servers than this is right, but the reader is asked for a cheaper one. */
 const BUDGET = 5;
@@ -44,8 +46,8 @@ class Cities {
   }
 
   #paint() {
-    const { head, picture, caption } = this.frame;
-    fill(head)`${taskPart("Try it", "Get Ben his ticket, whichever city loses power.")}`;
+    const { picture, caption } = this.frame;
+    showStrip(this.frame, { tag: "Try it", words: TASK });
     fill(picture)`<div class="pic-cities">${this.cities.map((city) => this.#cityPart(city))}</div>`;
     caption.show(this.#caption());
   }
@@ -93,7 +95,7 @@ class Cities {
 
   #caption() {
     const total = this.#total;
-    if (total === 0) return { headline: "The shop has no servers.", reason: "Click + to rent one." };
+    if (total === 0) return { headline: "The shop has no servers." };
     const critical = this.cities.filter((city) => !this.#survivesWithout(city));
     if (critical.length === 0) {
       const challenge = total > BUDGET ? ` But Ada will pay for only ${BUDGET}. Can you manage with those?` : "";
@@ -104,10 +106,9 @@ class Cities {
     }
     const names = critical.map(({ name }) => name).join(" and on ");
     const hasExactlyHalf = 2 * serversIn(critical[0]) === total;
-    const advice = hasExactlyHalf ? "Half is not enough." : "Click + to add a server. Click a server to remove it.";
     return {
       headline: `The shop depends on ${names}.`,
-      reason: `A majority of ${total} is ${this.#majority}. ${advice}`,
+      reason: `A majority of ${total} is ${this.#majority}.${hasExactlyHalf ? " Half is not enough." : ""}`,
     };
   }
 }

@@ -14,6 +14,7 @@ import { serverWires, Wires } from "../../elections/wires.js";
 import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { KernelLink } from "../../frame/kernel_link.js";
+import { showStrip } from "../../frame/strip.js";
 
 const RELOAD_EVERY_MS = 1000;
 const WHILE_RELOADING = {
@@ -98,10 +99,11 @@ class Demo {
       </div>`;
     this.#latestAnswer = state.answers.at(-1);
     this.#paintCaption();
+    const main = { label: "Reload", press: this.reload };
+    showStrip(frame, { tag: "The demo", words: "*Reload the page,* and one of the pods will answer.", main });
     fill(frame.buttons)`
       <span class="rd-clock">${secondsText(state.time_us)}</span>
-      ${buttonPart("Reload", this.reload, { isPrimary: true })}
-      <label class="rd-repeat">${this.#autoReload}every second</label>`;
+      <label class="rd-repeat">${this.#autoReload}Reload every second</label>`;
     this.#connections = [...state.pods.map(wireOfPod), ...serverWires(servers)];
     this.#connectCards();
   }
@@ -180,7 +182,7 @@ function pageText(answer) {
  * @param {DemoAnswer | undefined} answer
  */
 function captionOf(answer) {
-  if (!answer) return { headline: "Press Reload, and one of the pods will answer." };
+  if (!answer) return { headline: "No pod has been asked yet." };
   const { pod, name } = answer;
   if (!pod) return { headline: "All pods were down." };
   if (name === null) return { headline: `The request went to ${pod}, which was not running.` };

@@ -4,12 +4,13 @@
  */
 
 import { ignoreSecondClicks } from "../../common/clicks.js";
-import { fill, make, setData } from "../../common/dom.js";
+import { fill } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { SimpleQuestion } from "../../frame/simple_question.js";
-import { showStrip } from "../../lab/tour_strip.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
+import { showWays } from "../../frame/ways.js";
 import { AnswerBar } from "../answer_bar.js";
 import { drawnSliderPart } from "../drawn_slider.js";
 import { rendererOf } from "../picture.js";
@@ -20,7 +21,6 @@ import { Layout } from "./layout.js";
 const AFTER_THE_CUT = 1;
 
 class DiskPicture {
-  #strip = make("section", { class: "rl-tour", "aria-label": "Task" });
   #position = 0;
   #cut = 0;
   #isDraggedTooFar = false;
@@ -42,11 +42,12 @@ class DiskPicture {
       onRoom: () => this.#paint(),
       remote: { back, forward: next },
     });
-    this.bar = new AnswerBar(this.frame, { next, back, skipToEnd: () => this.#goTo(this.lastPosition) });
-    this.question = story.question && new SimpleQuestion(story.question, { model, onFindOut: () => this.#goTo(1) });
+    const restart = () => this.#goTo(0);
+    this.bar = new AnswerBar(this.frame, { next, back, restart, skipToEnd: () => this.#goTo(this.lastPosition) });
+    const options = { model, onFindOut: () => this.#goTo(1), onChange: () => this.#paintStrip() };
+    this.question = story.question && new SimpleQuestion(story.question, options);
     if (this.question) this.frame.aside.append(this.question.element);
-    else this.frame.head.append(this.#strip);
-    ignoreSecondClicks(this.#strip);
+    else ignoreSecondClicks(this.frame.strip);
     this.#cut = this.lastCut;
     const saved = recall(model, "place");
     if (saved && story.runs[saved.cut]) {
@@ -106,24 +107,20 @@ class DiskPicture {
       </div>`;
     frame.caption.show({ headline: moment.headline, reason: this.#isDraggedTooFar ? story.too_far : moment.reason });
     frame.showDisaster(Boolean(moment.stamp));
-    if (this.question) this.#paintBar();
-    else this.#paintStrip();
-  }
-
-  #paintBar() {
-    const isTelling = this.#position > 0 && !this.#isAtEnd;
-    this.bar.show(isTelling ? { step: this.#position, steps: this.lastPosition } : undefined, "");
+    this.#paintStrip();
   }
 
   #paintStrip() {
+    const { frame, lastPosition } = this;
+    const position = this.#position;
+    if (this.question) return this.bar.showQuestion(this.question, { step: position, steps: lastPosition });
     const { instruction, button } = this.#moment;
-    const next = this.#isAtEnd ? 0 : this.#position + 1;
-    setData(this.#strip, { ended: this.#isAtEnd });
-    showStrip(this.#strip, this.story.title, {
-      progress: this.#isAtEnd ? "the end" : `move ${next} of ${this.lastPosition}`,
+    showStrip(frame, {
+      tag: `${this.story.title} · ${this.#isAtEnd ? "the end" : `move ${position + 1} of ${lastPosition}`}`,
       words: instruction,
-      choices: [{ label: this.#isAtEnd ? "Start again" : button, press: () => this.#goTo(next) }],
+      main: this.#isAtEnd ? startAgain(() => this.#goTo(0)) : { label: button, press: () => this.#goTo(position + 1) },
     });
+    showWays(frame, { back: position > 0 && (() => this.#goTo(position - 1)) });
   }
 
   /**

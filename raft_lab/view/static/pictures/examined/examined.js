@@ -3,8 +3,9 @@
 import { fill, markup } from "../../common/dom.js";
 import { horizontalDirection } from "../../common/keyboard.js";
 import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
+import { showWays } from "../../frame/ways.js";
 import { rendererOf } from "../picture.js";
 import { boardPart, indexCount } from "../practice/board.js";
 
@@ -88,7 +89,8 @@ class Examined {
       </div>
       ${this.#runPart()}`;
     fill(frame.aside)`${data.sections.map((section) => this.#sectionPart(section))}`;
-    fill(frame.buttons)`${this.#story && this.#stepsPart()}`;
+    showStrip(frame, this.#strip());
+    showWays(frame, this.#story ? { back: this.#position > 0 && (() => this.#move(-1)) } : {});
     frame.caption.show({ headline: slide.headline, reason: slide.remark });
   }
 
@@ -120,13 +122,12 @@ class Examined {
     return markup`<p class="ex-run">To open this run in the lab: <code>examine(…)${code}</code></p>`;
   }
 
-  #stepsPart() {
+  #strip() {
+    if (!this.#story) return { tag: "Your logs", words: "*Choose a button beside an answer* to see the reason." };
     const count = this.#slides.length;
-    const isAtEnd = this.#position === count - 1;
-    return markup`
-      <span class="rl-quiet" hidden=${count === 1}>${this.#position + 1} of ${count}</span>
-      <span hidden=${count === 1}>${buttonPart("Back", () => this.#move(-1), { isOff: this.#position === 0 })}</span>
-      ${buttonPart(isAtEnd ? "Your logs" : "Next", () => this.#goOn(), { isPrimary: true })}`;
+    const press = () => this.#goOn();
+    const main = this.#position === count - 1 ? startAgain(press) : { label: "Next", press };
+    return { tag: `Picture ${this.#position + 1} of ${count}`, words: `*${this.#story.spoken}*`, main };
   }
 }
 

@@ -1,11 +1,11 @@
 /** A leader that is cut off, and the pod that takes over. Dragging the pause chooses another run. */
 
 import { ignoreSecondClicks } from "../../common/clicks.js";
-import { fill, make, setData } from "../../common/dom.js";
+import { fill } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip } from "../../lab/tour_strip.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
 import { drawnSliderPart } from "../drawn_slider.js";
 import { rendererOf } from "../picture.js";
 import { Drawing } from "./drawing.js";
@@ -19,8 +19,6 @@ const SECONDS_AFTER = 3;
 const START = { position: 0 };
 
 class HandoverPicture {
-  #strip = make("section", { class: "rl-tour", "aria-label": "Task" });
-
   /**
    * @param {HTMLElement} container
    * @param {Facts} facts
@@ -44,8 +42,7 @@ class HandoverPicture {
         forward: () => this.#stopAt(stops.find((stop) => stop > this.place.position)),
       },
     });
-    this.frame.head.append(this.#strip);
-    ignoreSecondClicks(this.#strip);
+    ignoreSecondClicks(this.frame.strip);
   }
 
   /**
@@ -85,14 +82,9 @@ class HandoverPicture {
 
   /** @param {Moment} moment */
   #paintStrip({ progress, words, choices }) {
-    const isAtEnd = choices.length === 0;
-    const offered = isAtEnd ? [{ label: "Start again", place: START }] : choices;
-    setData(this.#strip, { ended: isAtEnd });
-    showStrip(this.#strip, this.story.title, {
-      progress,
-      words,
-      choices: offered.map(({ label, place }) => ({ label, press: () => this.#goTo(place) })),
-    });
+    const moves = choices.map(({ label, place }) => ({ label, press: () => this.#goTo(place) }));
+    const buttons = moves.length > 1 ? { choices: moves } : { main: moves[0] ?? startAgain(() => this.#goTo(START)) };
+    showStrip(this.frame, { tag: `${this.story.title} · ${progress}`, words, ...buttons });
   }
 
   /**

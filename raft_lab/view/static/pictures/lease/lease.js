@@ -5,7 +5,8 @@ import { fill, markup } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { rendererOf, taskPart } from "../picture.js";
+import { showStrip } from "../../frame/strip.js";
+import { rendererOf } from "../picture.js";
 import { MESSAGE_MS, timingOf } from "./timing.js";
 
 const AXIS_MS = 380;
@@ -48,7 +49,7 @@ class LeasePicture {
   #paint() {
     const { frame } = this;
     const { speed, beginMs, endMs, promiseEndMs, saleMs, exists, isUnsafe, isStale } = this.#timing;
-    fill(frame.head)`${taskPart("Make it happen", "Make S1 call seat 14 free after Ben has bought it.")}`;
+    showStrip(frame, { tag: "Make it happen", words: "*Make S1 call seat 14 free after Ben has bought it.*" });
     fill(frame.picture)`
       <div class="pic-faults">${SLIDERS.map((slider) => this.#sliderPart(slider))}</div>
       <div class="pic-lease">

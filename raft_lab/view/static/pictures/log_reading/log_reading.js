@@ -4,11 +4,12 @@ import { leaderHatPart } from "../../art/hats.js";
 import { fill, markup } from "../../common/dom.js";
 import { initialize } from "../../common/saved_widget.js";
 import { hueOf } from "../../common/theme.js";
-import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { signPart } from "../../frame/question.js";
 import { SimpleQuestion } from "../../frame/simple_question.js";
-import { rendererOf, taskPart, WIDE } from "../picture.js";
+import { showStrip } from "../../frame/strip.js";
+import { showWays } from "../../frame/ways.js";
+import { rendererOf, WIDE } from "../picture.js";
 
 /**
  * @typedef {object} LogLine
@@ -28,10 +29,7 @@ import { rendererOf, taskPart, WIDE } from "../picture.js";
 
 /** @typedef {{task: string, members: string[], lines: LogLine[], faults: LogFault[]}} LogCase */
 
-const INVITATION = {
-  headline: "Click any line to see what it means.",
-  reason: "The lanes show the role and the term that each member last reported.",
-};
+const OPENING = { headline: "The lanes show the role and the term that each member last reported." };
 
 class LogReading {
   /** @type {LogLine | undefined} */
@@ -74,7 +72,7 @@ class LogReading {
   }
 
   #paint() {
-    const { picture, caption, buttons } = this.frame;
+    const { picture, caption } = this.frame;
     const { members, lines } = this.case;
     const showClue = () => this.#choose(lines.find((line) => line.is_clue));
     this.#paintTask();
@@ -83,24 +81,25 @@ class LogReading {
         <div class="pic-log-row" aria-hidden="true">${members.map((member) => markup`<b>${member}</b>`)}</div>
         ${lines.map((line, position) => this.#rowPart(line, position + 1))}
       </div>`;
-    fill(buttons)`${buttonPart("Show me", showClue, { isOff: this.#isSolved })}`;
+    showWays(this.frame, { more: [{ label: "Show the answer", press: showClue, isOff: this.#isSolved }] });
     caption.show(this.#caption());
   }
 
   /** Once the clue is found, the question replaces the task. A narrow log is long, so there it follows the caption. */
   #paintTask() {
     const { head, below, room } = this.frame;
-    const task = taskPart(this.#isSolved ? "✓ Found" : "Find the clue", this.case.task);
-    const question = this.#isSolved && this.question?.element;
+    const question = this.#isSolved && this.question;
+    const task = { tag: this.#isSolved ? "✓ Found" : "Find the clue · click a line", words: `*${this.case.task}*` };
     const isWide = room.width >= WIDE;
-    fill(head)`${isWide && question ? question : task}`;
-    fill(below)`${!isWide && question}`;
+    showStrip(this.frame, isWide && question ? question.strip : task);
+    fill(head)`${isWide && question && question.element}`;
+    fill(below)`${!isWide && question && markup`<p class="pic-asked">${question.strip.words}</p>${question.element}`}`;
   }
 
   #caption() {
     const line = this.#chosen;
-    if (!line) return INVITATION;
-    return line.is_clue || this.#isSolved ? line : { ...line, reason: `${line.reason} Keep looking.` };
+    if (!line) return OPENING;
+    return line.is_clue || this.#isSolved ? line : { ...line, reason: `${line.reason} This is not the clue.` };
   }
 
   /**

@@ -3,9 +3,9 @@
 import { customerPicture } from "../../art/hall.js";
 import { fill, markup } from "../../common/dom.js";
 import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { SimpleQuestion } from "../../frame/simple_question.js";
+import { startAgain } from "../../frame/strip.js";
 import { AnswerBar } from "../answer_bar.js";
 import { rendererOf } from "../picture.js";
 
@@ -36,7 +36,8 @@ class Mailer {
   constructor(container, { storyboard, question }, model) {
     this.storyboard = storyboard;
     this.restore = storyboard.plain;
-    this.question = new SimpleQuestion(question, { model, onFindOut: () => this.#goTo(storyboard.plain, 1) });
+    const onFindOut = () => this.#goTo(storyboard.plain, 1);
+    this.question = new SimpleQuestion(question, { model, onFindOut, onChange: () => this.#paint() });
     if (this.question.isMarked) this.#position = this.restore.frames.length - 1;
     this.frame = new WidgetFrame(container, {
       label: "The mailer after a restore",
@@ -46,21 +47,14 @@ class Mailer {
     this.bar = new AnswerBar(this.frame, {
       next: () => this.#goForward(),
       back: () => this.#goBack(),
+      restart: () => this.#goTo(storyboard.plain, 0),
       skipToEnd: () => this.#goTo(this.restore, this.restore.frames.length - 1),
     });
-    this.frame.head.append(this.question.element);
+    this.frame.aside.append(this.question.element);
   }
 
   get #isAtEnd() {
     return this.#position === this.restore.frames.length - 1;
-  }
-
-  /** Return how far a restore is told, or undefined at the question and at an end. */
-  #progress() {
-    const { length } = this.restore.frames;
-    if (this.#isAtEnd) return undefined;
-    if (this.restore === this.storyboard.bumped) return { step: this.#position + 1, steps: length };
-    return this.#position > 0 ? { step: this.#position, steps: length - 1 } : undefined;
   }
 
   /**
@@ -92,19 +86,35 @@ class Mailer {
 
   #paint() {
     const { picture, caption } = this.frame;
-    const { old, bumped } = this.storyboard;
+    const { old } = this.storyboard;
     const { title, sales, frames } = this.restore;
     const step = frames[this.#position];
-    const isPrimary = this.restore !== bumped;
-    const repair = buttonPart("Restore with --bump-revision", () => this.#goTo(bumped, 0), { isPrimary });
     fill(picture)`
       <div class="pic-mail">
         ${clusterPart("The old cluster", old)}
         ${clusterPart(title, sales.slice(0, step.sales))}
         <div class="pic-terminal"><b>mailer</b><code>$ ${step.command}</code><strong>${step.answer}</strong></div>
       </div>`;
-    this.bar.show(this.#progress(), this.question.isMarked && repair);
     caption.show(step);
+    this.#paintStrip();
+  }
+
+  #paintStrip() {
+    const { bar, question, storyboard: { bumped } } = this;
+    const [step, { length }] = [this.#position, this.restore.frames];
+    if (this.restore === bumped) {
+      const strip = {
+        tag: "The repair",
+        words: "*See what the mailer gets now.*",
+        main: startAgain(bar.actions.restart),
+      };
+      bar.show(strip, this.#isAtEnd ? undefined : { step: step + 1, steps: length }, true);
+    } else if (this.#isAtEnd) {
+      const main = { label: "Restore with --bump-revision", press: () => this.#goTo(bumped, 0) };
+      bar.show({ ...question.strip, main }, undefined, true);
+    } else {
+      bar.showQuestion(question, { step, steps: length - 1 });
+    }
   }
 }
 

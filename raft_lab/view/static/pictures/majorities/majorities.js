@@ -3,7 +3,8 @@
 import { fill, markup } from "../../common/dom.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { rendererOf, taskPart } from "../picture.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
+import { rendererOf } from "../picture.js";
 import { scenePart } from "./majority_scene.js";
 
 /** @typedef {import("./majority_scene.js").Group} Group */
@@ -69,7 +70,12 @@ class TwoGroups {
       <div class="pic-switch" role="group" aria-label="The group to change">
         <span>You are choosing</span>${this.#groups.map((group) => this.#groupButton(group))}
       </div>`;
-    fill(frame.head)`${taskPart("Try it", "Make both groups win, with no server in both.", groupSwitch)}`;
+    showStrip(frame, {
+      tag: "Try it",
+      words: "*Make both groups win, with no server in both.* Click a server to add or remove it.",
+      controls: groupSwitch,
+      main: hasTwoLeaders && startAgain(() => this.#restartWith(this.majority)),
+    });
     fill(frame.picture)`${scenePart(scene, frame.room.width)}`;
     fill(frame.buttons)`
       <div class="pic-switch" role="group" aria-label="A winner needs">
@@ -120,7 +126,7 @@ class TwoGroups {
       const missing = this.#needed - incomplete.members.size;
       return {
         headline: `Group ${incomplete.name} needs ${missing} more ${missing === 1 ? "vote" : "votes"}.`,
-        reason: `Click a server to add it to group ${this.#edited.name}, or to take it out.`,
+        reason: `It has ${incomplete.members.size}, and a winner needs ${this.#needed}.`,
       };
     }
     return {
@@ -142,13 +148,15 @@ class TwoGroups {
   }
 
   /** @param {number} size */
+  #restartWith(size) {
+    this.#startWith(size);
+    this.#paint();
+  }
+
+  /** @param {number} size */
   #sizeButton(size) {
-    const choose = () => {
-      this.#startWith(size);
-      this.#paint();
-    };
     return markup`
-      <button class="rl-button" aria-pressed="${size === this.#needed}" click=${choose}>
+      <button class="rl-button" aria-pressed="${size === this.#needed}" click=${() => this.#restartWith(size)}>
         ${size} of ${this.servers.length}
       </button>`;
   }

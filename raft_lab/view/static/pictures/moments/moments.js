@@ -3,16 +3,17 @@
 import { fill, markup, setData } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { rendererOf, taskPart } from "../picture.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
+import { showWays } from "../../frame/ways.js";
+import { rendererOf } from "../picture.js";
 import { barPart, gapPart } from "./bars.js";
 import { Choice } from "./choice.js";
 import { replayPart, threadsPart } from "./replay.js";
 import { spokenBars } from "./spoken.js";
 
-const TASK = "Drag the points until one server would give the same replies.";
-const PROOF = "The proof: the bars allow only these sequences, and each has a reply that does not fit.";
+const TASK = "*Drag the points* until one server would give the same replies.";
+const PROOF = "The bars allow only these sequences. *Choose one* to see the reply that does not fit.";
 
 class Moments {
   /** Whether the reader has said that there is no solution. */
@@ -52,11 +53,12 @@ class Moments {
   }
 
   #paint() {
-    const { puzzle, choice, frame } = this;
+    const { puzzle, choice, frame, solution } = this;
     const obstacle = this.#isProven && puzzle.obstacle;
     const [headline, reason] = this.#verdict();
-    const { label, perform } = this.#offer();
-    fill(frame.head)`${this.#isProven ? taskPart(PROOF, this.#ordersPart()) : taskPart(puzzle.title, TASK)}`;
+    const [tag, words] = this.#isProven ? ["The proof", PROOF] : [puzzle.title, TASK];
+    showStrip(frame, { tag, words, main: this.#mainMove() });
+    fill(frame.head)`${this.#isProven && this.#ordersPart()}`;
     fill(frame.picture)`
       <div class="pic-history" style="--requests: ${puzzle.requests.length}">
         <div class="pic-bars">
@@ -69,7 +71,8 @@ class Moments {
         ${threadsPart(choice)}
         ${replayPart(choice)}
       </div>`;
-    fill(frame.buttons)`${buttonPart(label, perform)}`;
+    const answer = this.#hasClaimed && solution && { label: "Show the answer", press: () => choice.show(solution) };
+    showWays(frame, { more: answer ? [answer] : [] });
     frame.caption.show({ headline, reason });
     frame.showDisaster(this.#isProven);
     setData(frame.root, { solved: choice.order.fits });
@@ -86,27 +89,24 @@ class Moments {
     }
     const { customer, reply } = requests[misfit.request];
     const reason = `${customer} got “${reply}”, but at this point the server would say “${misfit.reply}”.`;
-    if (this.#hasClaimed) return ["It is possible. Keep trying.", reason];
+    if (this.#hasClaimed) return ["It is possible, but not with these points.", reason];
     const fitting = turns.filter(({ fits }) => fits).length;
     return [`${fitting} of ${turns.length} replies ${fitting === 1 ? "fits" : "fit"}.`, reason];
   }
 
-  /** Return what the button says and does. Until it is pressed, it does not reveal whether there is a solution. */
-  #offer() {
-    const { choice, solution } = this;
-    if (choice.order.fits || this.#isProven) {
-      const startAgain = () => {
+  /** Until the button is pressed, it does not reveal whether there is a solution. */
+  #mainMove() {
+    if (this.choice.order.fits || this.#isProven) {
+      return startAgain(() => {
         this.#hasClaimed = false;
-        choice.reset();
-      };
-      return { label: "Start again", perform: startAgain };
+        this.choice.reset();
+      });
     }
-    if (this.#hasClaimed && solution) return { label: "Show me", perform: () => choice.show(solution) };
     const claim = () => {
       this.#hasClaimed = true;
       this.#onChange();
     };
-    return { label: "I think it is impossible", perform: claim };
+    return { label: "I think it is impossible", press: claim, isQuiet: true, isOff: this.#hasClaimed };
   }
 
   /** Describe a button for each order that the bars allow. */

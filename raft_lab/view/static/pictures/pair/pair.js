@@ -1,10 +1,11 @@
 /** Two recorded runs side by side. One pair of buttons takes both from one key moment to the next. */
 
-import { fill, make, markup } from "../../common/dom.js";
+import { make, markup } from "../../common/dom.js";
 import { initialize } from "../../common/saved_widget.js";
 import { prefersReducedMotion } from "../../common/theme.js";
-import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
+import { showWays } from "../../frame/ways.js";
 import { Side } from "./side.js";
 
 class Pair {
@@ -90,11 +91,12 @@ class Pair {
         <button class="rl-pair-stop" aria-label="Moment ${number + 1}" aria-current=${number === this.#moment && "step"}
           click=${() => this.#goTo(number)}>${number + 1}</button>`
     );
-    this.frame.caption.show({ note: this.title, headline: this.#momentWords() });
-    fill(this.frame.buttons)`
-      <div class="rl-pair-stops" role="group" aria-label="Key moments">${stops}</div>
-      ${buttonPart("Back", () => this.#back(), { isOff: this.#moment === 0 })}
-      ${buttonPart(this.#isPlaying ? "Skip" : "Next", () => this.#next(), { isOff: isAtEnd, isPrimary: true })}`;
+    this.frame.caption.show({ headline: this.#momentWords() });
+    const next = { label: this.#isPlaying ? "Skip" : "Next", press: () => this.#next() };
+    const main = isAtEnd ? startAgain(() => this.#goTo(0)) : next;
+    showStrip(this.frame, { tag: this.title || "Side by side", words: "*Compare the two runs.*", main });
+    const controls = markup`<div class="rl-pair-stops" role="group" aria-label="Key moments">${stops}</div>`;
+    showWays(this.frame, { back: this.#moment > 0 && (() => this.#back()), controls });
   }
 
   /** Return the words of the moment only while both runs show it. */

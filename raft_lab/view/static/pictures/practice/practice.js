@@ -7,12 +7,13 @@ import { isDisconnected } from "../../common/model.js";
 import { clamp } from "../../common/numbers.js";
 import { readingMs } from "../../common/reading.js";
 import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { KernelLink } from "../../frame/kernel_link.js";
 import { Progress } from "../../frame/progress.js";
-import { QuestionCard } from "../../frame/question.js";
+import { QuestionCard, questionStrip } from "../../frame/question.js";
 import { SimpleGuess } from "../../frame/question_state.js";
+import { showStrip } from "../../frame/strip.js";
+import { showWays } from "../../frame/ways.js";
 import { Autoplay } from "../autoplay.js";
 import { ignoreRepeatedPresses } from "../picture.js";
 import { boardPart, indexCount, smallLogPart } from "./board.js";
@@ -54,7 +55,7 @@ class Practice {
     });
     this.frame.aside.append(this.#card.element, this.#proof);
     this.#card.element.setAttribute("aria-label", "Question");
-    ignoreRepeatedPresses(this.frame.buttons, this.frame.root);
+    ignoreRepeatedPresses(this.frame.strip, this.frame.root);
     const ready = this.#kinds.filter(({ waiting }) => waiting.length);
     const kind = ready.find(({ is_finished }) => !is_finished) ?? ready[0];
     this.#kindName = kind.name;
@@ -219,12 +220,15 @@ class Practice {
 
   #paint() {
     const { frame } = this;
+    const { text, proof } = this.#problem;
+    const { mark } = this.#guess;
     const board = boardPart(this.#slides[this.#position], indexCount(this.#slides));
     const names = { current: this.#kindName, only: this.#turns.only };
     fill(frame.head)`${streaksPart(this.model.get("data"), names, (kind) => this.#toggleKind(kind))}`;
-    fill(frame.picture)`${board}${this.#explanationPart()}`;
-    fill(frame.buttons)`${this.#buttonsPart()}`;
-    fill(this.#proof)`${this.#showsProof && proofPart("What is safe, and why", this.#problem.proof)}`;
+    fill(frame.picture)`${board}${mark && this.#isImpossible && proofPart("The contradiction", proof)}`;
+    showStrip(frame, { ...questionStrip(text, this.#tag()), main: this.#mainMove() });
+    showWays(frame, mark && !this.#isImpossible ? this.#waysThroughRun() : {});
+    fill(this.#proof)`${this.#showsProof && proofPart("What is safe, and why", proof)}`;
     this.#paintCard();
     frame.caption.show(this.#caption());
     frame.showNotice(this.progress.notice);
@@ -250,38 +254,40 @@ class Practice {
       const picture = log && smallLogPart(log, option_labels[position], choice.words);
       return { ...choice, picture, because: explanationOf(this.#problem, position) };
     });
-    if (mark) this.#card.show({ text, choices, keys, mark, tag: mark.isRight ? this.#standing() : "Not quite" });
-    else this.#card.show({ text, choices, keys, note: given, tag: "Practice" });
+    this.#card.show({ text, choices, keys, mark, note: mark ? undefined : given });
     setVisible(this.#card.element, !this.#showsProof);
   }
 
-  /** Describe what explains the answer below the logs. Impossible logs have a proof in place of a run. */
-  #explanationPart() {
-    if (!this.#guess.mark) return markup`<div class="pr-steps" />`;
-    const { history, proof } = this.#problem;
-    if (this.#isImpossible) return proofPart("The contradiction", proof);
-    const count = this.#slides.length;
-    const isAtEnd = this.#position === count - 1;
-    const playLabel = this.#isPlaying ? "Pause" : "Play the run";
-    const proofLabel = this.#showsProof ? "Hide the proof" : "Show the proof";
-    const historyLabel = this.#showsHistory ? "Back to the answer" : "How did these logs arise?";
-    return markup`
-      <div class="pr-steps">
-        ${buttonPart(playLabel, () => this.#togglePlay())}
-        ${buttonPart("‹", () => this.#move(-1), { isOff: this.#position === 0, spokenName: "Back" })}
-        ${buttonPart("›", () => this.#move(1), { isOff: isAtEnd, spokenName: "Forward" })}
-        <span class="rl-quiet">${this.#position + 1} of ${count}</span>
-        ${proof.length > 0 && buttonPart(proofLabel, () => this.#toggleProof())}
-        ${history.length > 0 && buttonPart(historyLabel, () => this.#showHistory(!this.#showsHistory))}
-      </div>`;
+  #tag() {
+    const { mark } = this.#guess;
+    if (!mark) return "Practice";
+    return mark.isRight ? this.#standing() : "Not quite";
   }
 
-  #buttonsPart() {
+  /** @returns {import("../../frame/ways.js").Ways} */
+  #waysThroughRun() {
+    const { history, proof } = this.#problem;
+    const count = this.#slides.length;
+    const proofLabel = this.#showsProof ? "Hide the proof" : "Show the proof";
+    const historyLabel = this.#showsHistory ? "Back to the answer" : "How did these logs arise?";
+    return {
+      back: this.#position > 0 && (() => this.#move(-1)),
+      controls: markup`<span class="rl-quiet">${this.#position + 1} of ${count}</span>`,
+      more: [
+        { label: this.#isPlaying ? "Pause" : "Play the run", press: () => this.#togglePlay() },
+        { label: "Single step", press: () => this.#move(1), isOff: this.#position === count - 1 },
+        proof.length > 0 && { label: proofLabel, press: () => this.#toggleProof() },
+        history.length > 0 && { label: historyLabel, press: () => this.#showHistory(!this.#showsHistory) },
+      ],
+    };
+  }
+
+  #mainMove() {
     const { mark, keys } = this.#guess;
     const isOff = Boolean(this.#awaited) || !keys.length || (this.progress.isCutOff && !mark);
     let label = mark ? "Next question" : "Find out";
     if (this.#awaited && !this.link.whyGone) label = "One moment…";
-    return buttonPart(label, () => this.#goOn(), { isPrimary: true, isOff });
+    return { label, press: () => this.#goOn(), isOff };
   }
 }
 
@@ -304,7 +310,7 @@ function explanationOf({ answers, misconceptions }, position) {
  */
 function proofPart(title, sentences) {
   const lines = sentences.map((sentence) => markup`<li>${withTermChips(sentence)}</li>`);
-  return markup`<div key="proof" class="pr-proof"><p class="rl-question-title">${title}</p><ol>${lines}</ol></div>`;
+  return markup`<div key="proof" class="pr-proof"><b>${title}</b><ol>${lines}</ol></div>`;
 }
 
 /** @param {{model: Model, el: HTMLElement}} context */

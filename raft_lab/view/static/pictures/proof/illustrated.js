@@ -3,9 +3,11 @@
 import { fill, markup } from "../../common/dom.js";
 import { horizontalDirection } from "../../common/keyboard.js";
 import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { rendererOf, taskPart } from "../picture.js";
+import { questionStrip } from "../../frame/question.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
+import { showWays } from "../../frame/ways.js";
+import { rendererOf } from "../picture.js";
 import { indexesPart, rowPart } from "./board.js";
 
 /**
@@ -37,7 +39,6 @@ class IllustratedProof {
         return direction !== 0;
       },
     });
-    fill(this.frame.head)`${taskPart(data.name, data.question)}`;
     this.#goTo(0);
   }
 
@@ -58,11 +59,9 @@ class IllustratedProof {
         ${logsPart(data.moments[part.moment], part, this.longestLog)}
         <p class="rl-sr" aria-live="polite" aria-atomic="true">${position > 0 && `${newClaim ?? ""} ${part.why}`}</p>
       </div>`;
-    fill(frame.buttons)`
-      ${buttonPart("Previous", () => this.#goTo(position - 1), { isOff: position === 0 })}
-      ${
-      buttonPart(isLast ? "Start again" : "Next", () => this.#goTo(isLast ? 0 : position + 1), { isPrimary: !isLast })
-    }`;
+    const main = isLast ? startAgain(() => this.#goTo(0)) : { label: "Next", press: () => this.#goTo(position + 1) };
+    showStrip(frame, { ...questionStrip(data.question, data.name), main });
+    showWays(frame, { back: position > 0 && (() => this.#goTo(position - 1)) });
     frame.caption.show({ headline: part.headline, reason: part.reason });
     return true;
   }

@@ -5,7 +5,7 @@ import { initialize } from "../../common/saved_widget.js";
 import { counted } from "../../common/words.js";
 import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { taskPart } from "../picture.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
 import { flawInOrder, flawsInRules } from "./marking.js";
 import { numberPart, sentenceOf } from "./rules.js";
 import { rendererWithTicks, Ticks } from "./ticks.js";
@@ -13,13 +13,13 @@ import { rendererWithTicks, Ticks } from "./ticks.js";
 /** @typedef {import("./marking.js").ProofLine} ProofLine */
 
 const TASKS = {
-  order: ["Step 1 of 2", "Put the five lines in order."],
-  rules: ["Step 2 of 2", "Give each line the rules that make it true."],
+  order: ["Step 1 of 2", "*Put the five lines in order,* with their arrows."],
+  rules: ["Step 2 of 2", "*Give each line the rules that make it true.*"],
   proved: ["✓ Leader Completeness", "You have a proof, and it covers every trick."],
 };
 const OPENING = {
   headline: "Each line may use only the lines above it.",
-  reason: "Move the lines with their arrows. More than one order is right.",
+  reason: "More than one order is right.",
 };
 const CONCLUSION = {
   headline: "Line 1 is true of S1, and line 5 keeps it true for each next leader.",
@@ -117,7 +117,7 @@ class Lines {
     this.#marked = this.#lines[this.#justified];
     this.#chosen.clear();
     const count = Object.keys(this.#marked.needs).length;
-    this.#paint({ headline: `${praise} Now find ${counted(count, "rule")} for line ${this.#justified + 1}.`, reason });
+    this.#paint({ headline: `${praise} Line ${this.#justified + 1} needs ${counted(count, "rule")}.`, reason });
     this.#focus("[aria-current] .proof-anchor");
   }
 
@@ -160,18 +160,17 @@ class Lines {
   /** @param {import("../../frame/caption.js").CaptionTexts} caption */
   #paint(caption) {
     const { frame } = this;
-    const [tag, task] = TASKS[this.#phase];
-    const buttons = {
-      order: buttonPart("Check the order", () => this.#checkOrder(), { isPrimary: true }),
-      rules: buttonPart(`Check line ${this.#justified + 1}`, () => this.#checkRules(), { isPrimary: true }),
-      proved: buttonPart("Build it again", () => this.#shuffle()),
+    const [tag, words] = TASKS[this.#phase];
+    const moves = {
+      order: { label: "Check the order", press: () => this.#checkOrder() },
+      rules: { label: `Check line ${this.#justified + 1}`, press: () => this.#checkRules() },
+      proved: startAgain(() => this.#shuffle()),
     };
-    fill(frame.head)`${taskPart(tag, task)}`;
+    showStrip(frame, { tag, words, main: moves[this.#phase] });
     fill(frame.picture)`
       <ol class="proof-list proof-lines" data-phase=${this.#phase}>
         ${this.#lines.map((line, position) => this.#linePart(line, position))}
       </ol>`;
-    fill(frame.buttons)`${buttons[this.#phase]}`;
     frame.caption.show(caption);
   }
 

@@ -2,11 +2,11 @@
 
 import { fill, make, markup } from "../../common/dom.js";
 import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { recordedLabModel } from "../../frame/recorded_model.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
+import { showWays } from "../../frame/ways.js";
 import { Lab } from "../../lab/lab.js";
-import { taskPart } from "../picture.js";
 import { boardPart, signPart } from "./board.js";
 import { sentenceOf } from "./rules.js";
 import { rendererWithTicks, Ticks } from "./ticks.js";
@@ -109,7 +109,7 @@ class Tricks {
     this.#stopped.add(trick);
     if (this.#isFound(trick.goal)) this.ticks.reach(trick.goal);
     this.#open(trick);
-    this.#focus(".rl-primary");
+    this.#focus(".rl-main");
     this.#bringIntoView(".proof-board");
   }
 
@@ -146,7 +146,9 @@ class Tricks {
     const holder = make("div");
     frame.root.style.minHeight = `${Math.min(frame.root.offsetHeight, frame.height)}px`; // or the page would jump
     const tag = this.#phase === "off" ? `Without “${this.#trick.switch}”` : "With all rules";
-    fill(frame.head)`${taskPart(tag, this.#trick.title, buttonPart("Back to the tricks", () => this.#leaveRun()))}`;
+    const main = { label: "Back to the tricks", press: () => this.#leaveRun(), isQuiet: true };
+    showStrip(frame, { tag, words: this.#trick.title, main });
+    showWays(frame, {});
     fill(frame.aside)``;
     fill(frame.picture)`${holder}`;
     frame.band.hidden = true;
@@ -156,18 +158,17 @@ class Tricks {
     const model = recordedLabModel(tape, { show: ["large-logs", "votes"] });
     this.#lab = new Lab(model, holder, { label: "The run of this trick", parent: frame });
     this.#focus(".rl-lab");
-    this.#bringIntoView(".rl-head");
+    this.#bringIntoView(".rl-strip");
     this.#lab.session.playIntroduction(tape.cursor);
   }
 
   #leaveRun() {
     this.#lab?.close();
     this.#lab = undefined;
-    fill(this.frame.head)``;
     this.frame.band.hidden = false;
     this.#paint();
     this.frame.root.style.minHeight = "";
-    this.#focus(".rl-band-buttons button");
+    this.#focus(".rl-main");
   }
 
   #paint() {
@@ -178,7 +179,8 @@ class Tricks {
     const asked = on.end.servers.filter(({ vote }) => vote !== null).map(({ name }) => name);
     fill(frame.picture)`${boardPart(isAsking ? start : this.#run.end, asked, this.#noor())}`;
     fill(frame.aside)`${isAsking ? this.#questionPart() : this.#overviewPart()}`;
-    fill(frame.buttons)`${!isAsking && [buttonPart("Play the run", () => this.#playRun()), this.#onwardPart()]}`;
+    showStrip(frame, this.#strip());
+    showWays(frame, { more: [!isAsking && { label: "Play the run", press: () => this.#playRun() }] });
     frame.showDisaster(this.#phase === "off");
     frame.caption.show(this.#caption());
   }
@@ -197,17 +199,27 @@ class Tricks {
     return { headline: "S5 leads without Ben’s order. Seat 14 is sold twice.", reason: harm };
   }
 
-  #onwardPart() {
+  #strip() {
+    const { tricks } = this.data;
+    if (this.#phase === "asking") {
+      const tag = `Noor’s trick ${tricks.indexOf(this.#trick) + 1} of ${tricks.length}`;
+      return { tag, words: `${this.#trick.title} *Which of these rules stops her?*` };
+    }
+    const words = this.#nextTrick ? "*Can Noor undo the sale to Ben?*" : "Noor has run out of tricks.";
+    return { tag: `${this.#stopped.size} of ${tricks.length} tricks stopped`, words, main: this.#mainMove() };
+  }
+
+  #mainMove() {
     const next = this.#nextTrick;
-    if (!this.#hasSeenHarm) return buttonPart("Switch the rule off", () => this.#flipSwitch(), { isPrimary: true });
-    if (next) return buttonPart("Try the next trick", () => this.#turnTo(next), { isPrimary: true });
-    if (this.#phase === "off") return buttonPart("Switch the rule on", () => this.#flipSwitch(), { isPrimary: true });
-    return buttonPart("Start over", () => this.#startOver());
+    if (!this.#hasSeenHarm) return { label: "Switch the rule off", press: () => this.#flipSwitch() };
+    if (next) return { label: "Try the next trick", press: () => this.#turnTo(next) };
+    if (this.#phase === "off") return { label: "Switch the rule on", press: () => this.#flipSwitch() };
+    return startAgain(() => this.#startOver());
   }
 
   #questionPart() {
-    const { rules, tricks } = this.data;
-    const { title, rule, others } = this.#trick;
+    const { rules } = this.data;
+    const { rule, others } = this.#trick;
     const offered = rules.filter(({ number }) => number === rule || number in others);
     const miss = this.#misses.at(-1);
     const choices = offered.map((choice) =>
@@ -218,11 +230,7 @@ class Tricks {
       </button>`
     );
     return markup`
-      <div key="question">
-        <p class="pic-task proof-anchor" tabindex="-1">
-          <span class="pic-tag">Noor’s trick ${tricks.indexOf(this.#trick) + 1} of ${tricks.length}</span>${title}
-        </p>
-        <p class="proof-prompt">Which of these rules stops her?</p>
+      <div key="question" class="proof-anchor" tabindex="-1" role="group" aria-label="The rules">
         ${choices}
         <p class="proof-miss" role="status">${miss && markup`<b>Not “${rules[miss - 1].name}”.</b> ${others[miss]}`}</p>
       </div>`;
@@ -237,14 +245,7 @@ class Tricks {
         tricks.filter((trick) => trick.goal === goal).map((trick) => this.#trickPart(trick))
       }</ul>`
     );
-    return markup`
-      <div key="overview">
-        <p class="pic-task">
-          <span class="pic-tag">${this.#stopped.size} of ${tricks.length} tricks stopped</span>
-          ${this.#nextTrick ? "Can Noor undo the sale to Ben?" : "Noor has run out of tricks."}
-        </p>
-        ${groups}
-      </div>`;
+    return markup`<div key="overview">${groups}</div>`;
   }
 
   /** @param {Trick} trick */

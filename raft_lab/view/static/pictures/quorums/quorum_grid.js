@@ -3,19 +3,19 @@
 import { fill, markup } from "../../common/dom.js";
 import { consume, horizontalDirection, verticalDirection } from "../../common/keyboard.js";
 import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { rendererOf, taskPart } from "../picture.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
+import { rendererOf } from "../picture.js";
 import { counted, explanationOf, quorumScenePart } from "./quorum_scene.js";
 
 /** @typedef {import("./quorum_scene.js").Pair} Pair */
 
 const WHILE_GUESSING = {
   tag: "Your prediction",
-  task: "With which pairs of sizes is Ben's seat safe in Paxos? Mark them all.",
-  action: "Find out",
+  words:
+    "*With which pairs of sizes is Ben's seat safe in Paxos?* Mark them all, by click or with the arrows and Space.",
 };
-const WITH_RESULTS = { tag: "What the search found", task: "Choose a pair to see why.", action: "Guess again" };
+const WITH_RESULTS = { tag: "What the search found", words: "*Choose a pair to see why.*" };
 
 class Grid {
   /** @type {Set<Pair>} */
@@ -53,17 +53,17 @@ class Grid {
   }
 
   #paint() {
-    const { head, picture, caption, buttons } = this.frame;
+    const { picture, caption } = this.frame;
     const isRevealed = this.#isRevealed;
-    const { tag, task, action } = isRevealed ? WITH_RESULTS : WHILE_GUESSING;
     const score = markup`<span class="pic-score" role="status">${isRevealed && this.#score()}</span>`;
-    fill(head)`${taskPart(tag, task, score)}`;
+    const press = () => this.#showResults(!isRevealed);
+    const main = isRevealed ? startAgain(press) : { label: "Find out", press };
+    showStrip(this.frame, { ...isRevealed ? WITH_RESULTS : WHILE_GUESSING, controls: score, main });
     fill(picture)`
       <div class="pic-quorums" data-revealed=${isRevealed}>
         ${this.#tablePart()}
         <div class="pic-pair-scene">${quorumScenePart(this.size, this.#chosen, isRevealed)}</div>
       </div>`;
-    fill(buttons)`${buttonPart(action, () => this.#showResults(!isRevealed), { isPrimary: true })}`;
     caption.show(isRevealed ? explanationOf(this.size, this.#chosen) : this.#invitation());
   }
 
@@ -123,7 +123,7 @@ class Grid {
   #invitation() {
     return {
       headline: `You have marked ${this.#guessedSafe.size} of ${this.pairs.length} pairs as safe.`,
-      reason: "Click a pair, or use the arrow keys and Space. A pair is safe if no crash or partition can undo a sale.",
+      reason: "A pair is safe if no crash or partition can undo a sale.",
     };
   }
 

@@ -4,12 +4,13 @@
  */
 
 import { ignoreSecondClicks } from "../../common/clicks.js";
-import { fill, make, setData } from "../../common/dom.js";
+import { fill } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { listenTo } from "../../common/model.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip } from "../../lab/tour_strip.js";
+import { showStrip } from "../../frame/strip.js";
+import { showWays } from "../../frame/ways.js";
 import { drawnSliderPart } from "../drawn_slider.js";
 import { handlePart, lanesPart } from "./lanes.js";
 import { Layout } from "./layout.js";
@@ -24,7 +25,6 @@ const ABOUT_THE_NUMBERS = {
 };
 
 class RevisionsPicture {
-  #strip = make("section", { class: "rl-tour", "aria-label": "Task" });
   /** @type {Place} */
   #chosenPlace;
 
@@ -40,8 +40,7 @@ class RevisionsPicture {
       onRoom: () => this.paint(),
       remote: { back: () => this.#goTo(this.#position - 1), forward: () => this.#goTo(this.#position + 1) },
     });
-    this.frame.head.append(this.#strip);
-    ignoreSecondClicks(this.#strip);
+    ignoreSecondClicks(this.frame.strip);
   }
 
   /** @returns {Past} */
@@ -120,12 +119,13 @@ class RevisionsPicture {
     let words = INSTRUCTIONS[this.#place.stage];
     if (first === latest) words = "There is no earlier revision to look at. *Put a key in your code, to make one.*";
     else if (isAtEnd && !watch) words = "To try a watch here, you need one more revision. *Put a key in your code.*";
-    setData(this.#strip, { ended: isAtEnd });
-    showStrip(this.#strip, "Look into the past", {
-      progress: isAtEnd ? "the end" : `move ${next} of ${moves.length - 1}`,
+    const press = () => this.#goTo(next);
+    showStrip(this.frame, {
+      tag: `Look into the past · ${isAtEnd ? "the end" : `move ${next} of ${moves.length - 1}`}`,
       words,
-      choices: moves.length > 1 ? [{ label: moves[next].label, press: () => this.#goTo(next) }] : [],
+      main: moves.length > 1 && { label: moves[next].label, press, isQuiet: isAtEnd },
     });
+    showWays(this.frame, { back: this.#position > 0 && (() => this.#goTo(this.#position - 1)) });
   }
 
   /**

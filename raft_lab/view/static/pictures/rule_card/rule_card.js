@@ -7,6 +7,7 @@ import { create, fill, markup } from "../../common/dom.js";
 import { initialize } from "../../common/saved_widget.js";
 import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
+import { showStrip } from "../../frame/strip.js";
 import { rendererOf, WIDE } from "../picture.js";
 import { printAlone } from "./printing.js";
 import { isKept, tilesPart } from "./tiles.js";
@@ -52,12 +53,11 @@ class RuleCard {
     const showAll = markup`
       <button class="rl-button" aria-pressed="${this.#showsAll}" click=${() =>
       this.#toggleAll()}>Show all rules</button>`;
-    fill(frame.head)`
-      <div class="card-head">
-        <b>${TITLE}</b>
-        <p class="card-soft">You have found ${found.length} of ${card.rules.length} rules. Choose one to read more.</p>
-        ${found.length < card.rules.length && showAll}${buttonPart("Print", () => this.#print())}
-      </div>`;
+    showStrip(frame, {
+      tag: TITLE,
+      words: `You have found ${found.length} of ${card.rules.length} rules. *Choose one to read more.*`,
+      controls: markup`${found.length < card.rules.length && showAll}${buttonPart("Print", () => this.#print())}`,
+    });
     fill(frame.picture)`${tilesPart(view)}`;
     frame.caption.show(captionOf(view));
   }
@@ -102,8 +102,7 @@ function captionOf(view) {
   }
   return {
     headline: `Rule ${chosen.number}: ${chosen.question}`,
-    reason: `You earn this rule with the task “${chosen.task}” in lesson ${chosen.lesson}. ` +
-      "To read it now, press “Show all rules”.",
+    reason: `You earn this rule with the task “${chosen.task}” in lesson ${chosen.lesson}.`,
   };
 }
 

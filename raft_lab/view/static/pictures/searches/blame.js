@@ -2,7 +2,7 @@
 
 import { markup } from "../../common/dom.js";
 import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
 import { FoundRun } from "./found_run.js";
 
 /** @typedef {import("./found_run.js").Shot} Shot */
@@ -20,7 +20,7 @@ class Inquiry {
     this.films = films;
     this.tapes = tapes;
     /** @type {FoundRun} */
-    this.run = new FoundRun(container, "Find the step with the bug", tapes[0], () => this.#stripPart(), {
+    this.run = new FoundRun(container, "Find the step with the bug", tapes[0], (run) => this.#stepsPart(run), {
       hasOwnButton: true,
     });
   }
@@ -55,15 +55,15 @@ class Inquiry {
     this.run.session.reopen({ ...this.tapes[bug] });
   }
 
-  #stripPart() {
+  /** @param {FoundRun} run */
+  #stepsPart(run) {
+    showStrip(run.lab.widgetFrame, {
+      tag: `Bug ${this.#bug + 1} of ${this.films.length}`,
+      words: "*In which step does a server break a rule of Raft?*",
+      main: this.#mainMove(),
+    });
     return markup`
-      <div class="rf-inquiry">
-        <p class="rf-heading">
-          In which step does a server break a rule of Raft? <span>Bug ${this.#bug + 1} of ${this.films.length}</span>
-        </p>
-        <p class="rf-key" role="status">${this.#verdictPart()}</p>
-        ${this.#buttonPart()}
-      </div>
+      <p class="rf-key" role="status">${this.#verdictPart()}</p>
       <div class="rf-suspects">${this.#film.map((shot, step) => this.#suspectPart(shot, step))}</div>`;
   }
 
@@ -92,13 +92,12 @@ class Inquiry {
     return markup`<b>In step ${this.#step}, a correct server would do the same.</b> ${clue}`;
   }
 
-  #buttonPart() {
-    if (this.#isSolved) {
-      const next = (this.#bug + 1) % this.films.length;
-      return buttonPart(next > 0 ? "Next bug" : "Start again", () => this.#open(next), { isPrimary: true });
-    }
+  #mainMove() {
+    const next = this.#bug + 1;
+    if (this.#isSolved && next === this.films.length) return startAgain(() => this.#open(0));
+    if (this.#isSolved) return { label: "Next bug", press: () => this.#open(next) };
     const isOff = this.#step === 0 || this.#blamed.has(this.#step);
-    return buttonPart(`Blame step ${this.#step}`, () => this.#blame(), { isOff, isPrimary: true });
+    return { label: `Blame step ${this.#step}`, press: () => this.#blame(), isOff };
   }
 }
 

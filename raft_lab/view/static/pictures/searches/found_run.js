@@ -21,7 +21,7 @@ export class FoundRun {
    * @param {string} label what screen readers call the widget
    * @param {TapeState} tape
    * @param {(run: FoundRun) => Value} stripPart describes the strip, again for each step
-   * @param {{hasOwnButton?: boolean}} [options] whether the strip has the dark button, in place of the lab
+   * @param {{hasOwnButton?: boolean}} [options] whether the caller shows the instruction and the main button
    */
   constructor(container, label, tape, stripPart, options = {}) {
     this.#stripPart = stripPart;

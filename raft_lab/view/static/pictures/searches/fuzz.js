@@ -4,6 +4,7 @@ import { fill, markup } from "../../common/dom.js";
 import { listenTo } from "../../common/model.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
+import { showStrip } from "../../frame/strip.js";
 import { FoundRun, headingPart } from "./found_run.js";
 import { raviPart } from "./ravi.js";
 
@@ -59,6 +60,7 @@ function stripPart({ runs, actions, film }, run) {
 function showProgress(frame, { runs, is_over: isOver }) {
   const headline = isOver ? `None of ${runs} random runs went wrong.` : `Trying random run ${runs + 1} …`;
   const tiles = tilesPart(Math.min(runs, MAX_TILES.alone), false);
+  showStrip(frame, { tag: LABEL, words: "*Look for a run that goes wrong.*" });
   fill(frame.picture)`<div class="rf-with-ravi">${tiles}${raviPart("So far, so good.")}</div>`;
   frame.caption.show({ headline, reason: KEY, isFleeting: !isOver });
 }

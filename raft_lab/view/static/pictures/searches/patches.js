@@ -4,6 +4,7 @@ import { SMALL_TICKET_PART } from "../../art/props.js";
 import { fill, markup } from "../../common/dom.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
+import { showStrip } from "../../frame/strip.js";
 import { raviPart } from "./ravi.js";
 
 /**
@@ -27,6 +28,7 @@ function patchPart({ title, rule, sold, problems }, index) {
 function render({ model, el }) {
   const frame = new WidgetFrame(el, { label: "Ravi’s test" });
   const patches = model.get("data").patches.map(patchPart);
+  showStrip(frame, { tag: "Ravi’s test", words: "*Would you merge these patches?*" });
   fill(frame.picture)`<div class="rf-patches">${patches}${raviPart("My patches pass. Can I merge?")}</div>`;
   frame.caption.show({
     headline: "Ravi’s test finds no problem.",

@@ -3,6 +3,7 @@
 import { fill, markup } from "../../common/dom.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
+import { showStrip } from "../../frame/strip.js";
 import { FoundRun, headingPart } from "./found_run.js";
 import { chartPart, keyOf, pileParts, scaleFor } from "./piles.js";
 import { raviPart } from "./ravi.js";
@@ -61,6 +62,7 @@ function sequelPart(beads) {
 function showWithRavi(container, { headline, levels, gave_up: gaveUp }) {
   const frame = new WidgetFrame(container, { label: LABEL });
   const scale = scaleFor(levels, levels.length > MAX_LARGE_PILES ? SMALL_PILE : PILE_ALONE);
+  showStrip(frame, { tag: LABEL, words: "*See how many states each step adds.*" });
   fill(frame.picture)`
     <div class="rf-with-ravi">
       ${chartPart(pileParts(levels, scale, gaveUp ? "gave up" : "finished"))}

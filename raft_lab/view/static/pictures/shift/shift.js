@@ -10,7 +10,9 @@ import { WidgetFrame } from "../../frame/frame.js";
 import { KernelLink } from "../../frame/kernel_link.js";
 import { Progress, trapDots } from "../../frame/progress.js";
 import { signPart } from "../../frame/question.js";
-import { ignoreRepeatedPresses, taskPart } from "../picture.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
+import { showWays } from "../../frame/ways.js";
+import { ignoreRepeatedPresses } from "../picture.js";
 import { panelsPart } from "../strip/panels.js";
 import { sightPart } from "./sight.js";
 
@@ -61,7 +63,7 @@ class Shift {
       kind: "shift",
       onKey: (event) => this.#runShortcut(event),
     });
-    for (const buttons of [this.frame.aside, this.frame.buttons]) ignoreRepeatedPresses(buttons, this.frame.root);
+    for (const buttons of [this.frame.aside, this.frame.strip]) ignoreRepeatedPresses(buttons, this.frame.root);
     /** @type {KernelLink} */
     this.link = new KernelLink({
       onChange: (news) => news === "state" ? this.#paint() : this.frame.showNotice(this.progress.notice),
@@ -148,6 +150,7 @@ class Shift {
   #toggleStrip() {
     this.#showsStrip = !this.#showsStrip;
     this.#paint();
+    /** @type {HTMLElement} */ (this.frame.buttons.querySelector("button:not([hidden])")).focus();
   }
 
   /** @param {KeyboardEvent} event */
@@ -194,11 +197,11 @@ class Shift {
 
   /** The button that had the focus is gone. An open decision gives it to no option, so that Enter decides nothing. */
   #paintAndFocus() {
-    const { root, buttons, picture, band } = this.frame;
+    const { root, strip, picture, band } = this.frame;
     const hadFocus = root.matches(":focus-within");
     this.#paint();
     if (!hadFocus) return;
-    const next = buttons.querySelector(".rl-primary") ?? root;
+    const next = strip.querySelector(".rl-main") ?? root;
     /** @type {HTMLElement} */ (next).focus({ preventScroll: true });
     const news = this.#chosen ? band : picture;
     (root.offsetHeight <= this.frame.height ? root : news).scrollIntoView({ block: "nearest" });
@@ -210,8 +213,9 @@ class Shift {
     setData(frame.root, { view: strip ? "strip" : "floor" });
     frame.showNotice(this.progress.notice);
     frame.showDisaster(Boolean(strip?.breaks_a_promise));
-    fill(frame.head)`${taskPart((this.#decision ?? this.#data).title, this.#task(), dotsPart(this.#data))}`;
-    fill(frame.buttons)`${this.#buttonsPart()}`;
+    const tag = (this.#decision ?? this.#data).title;
+    showStrip(frame, { tag, words: this.#task(), controls: dotsPart(this.#data), main: this.#mainMove() });
+    showWays(frame, this.#ways());
     fill(frame.below)`<p class="rl-sr" role="status">${this.#spoken()}</p>`;
     if (!this.#decision) this.#paintEnd();
     else if (strip) this.#paintStrip(this.#decision, strip);
@@ -228,7 +232,7 @@ class Shift {
   #task() {
     const decision = this.#decision;
     if (!decision) return this.#isOver ? "You have passed every trap." : "One moment…";
-    if (!this.#chosen) return `You are ${decision.sight.you}. You know only your own state, and what arrives.`;
+    if (!this.#chosen) return `You are ${decision.sight.you}, and know only what is shown here. *${decision.question}*`;
     const { deed, is_right } = this.#chosen;
     if (!this.#showsStrip) return deed;
     if (this.#strip?.is_own_run) return is_right ? "This is the run with the wrong decision." : `${deed} ${AGAIN}`;
@@ -245,9 +249,8 @@ class Shift {
     const onMove = chosen ? null : (/** @type {number} */ place) => this.#moveTool(place);
     const state = { kind: tool, places: this.#places, place: this.#place, onMove };
     fill(frame.picture)`${sightPart(decision.sight, decision.description, state)}`;
-    fill(frame.aside)`
-      <p class="shift-question">${decision.question}</p>
-      ${chosen ? verdictPart(decision, chosen) : this.#offered.map((option) => this.#optionPart(option))}`;
+    const options = this.#offered.map((option) => this.#optionPart(option));
+    fill(frame.aside)`${chosen ? verdictPart(decision, chosen) : options}`;
     if (chosen) frame.caption.show({ headline: verdictInWords(decision, chosen), reason: decision.reason });
     else frame.caption.show({ headline, reason });
   }
@@ -289,17 +292,21 @@ class Shift {
     frame.caption.show(this.#isOver ? { headline: "Your shift is over.", reason: farewell } : { headline: "" });
   }
 
-  #buttonsPart() {
-    const chosen = this.#chosen;
-    if (this.#decision && !chosen) return [];
-    let label = this.#isOver ? "End the shift" : "Next decision";
-    if (!chosen) label = "Another shift";
-    if (this.#isWaiting && !this.link?.whyGone) label = "One moment…";
-    const isOff = this.#isWaiting || this.progress.isCutOff;
-    const main = buttonPart(label, () => this.#goOn(), { isPrimary: true, isOff });
-    if (!chosen || !this.#strip) return main;
-    const [toStrip, back] = chosen.is_right ? ["What if I had not?", "Back"] : ["See the harm", "Show the answer"];
-    return markup`${main}${buttonPart(this.#showsStrip ? back : toStrip, () => this.#toggleStrip())}`;
+  #mainMove() {
+    if (this.#decision && !this.#chosen) return null;
+    const press = () => this.#goOn();
+    const move = this.#chosen ? { label: this.#isOver ? "End the shift" : "Next decision", press } : startAgain(press);
+    const label = this.#isWaiting && !this.link?.whyGone ? "One moment…" : move.label;
+    return { ...move, label, isOff: this.#isWaiting || this.progress.isCutOff };
+  }
+
+  /** Return the way between the verdict and the harm. After a mistake, the harm comes first. */
+  #ways() {
+    if (!this.#chosen || !this.#strip) return {};
+    const toggle = () => this.#toggleStrip();
+    const { is_right } = this.#chosen;
+    if (this.#showsStrip === is_right) return { back: toggle };
+    return { handles: buttonPart(is_right ? "What if I had not?" : "See the right decision", toggle) };
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { soldTwicePart } from "../../art/hall.js";
 import { candidateHatPart, leaderHatPart, plainHatPart } from "../../art/hats.js";
-import { centredPath, placedPart, roundedPath, SOFT } from "../../art/pen.js";
+import { centredPath, placedPart, roundedPath, SOFT, strokePart } from "../../art/pen.js";
 import { personPart, RAISED_HAND } from "../../art/people.js";
 import { ticketPart } from "../../art/props.js";
 import { smallServerPart } from "../../art/small_server.js";
@@ -38,6 +38,8 @@ import { DIRECTIONS, listPart, sharedMarkPart } from "./split_lists.js";
 /** A browser may take a finger's shorter drag for a tap, which would move the server back. */
 const SHORTEST_MOVE = 20;
 const CORNERS_OF_THE_TEAR = 12;
+const CANDIDATE_WIDTH = 78;
+const POST_HEIGHT = 19;
 const TICKET_SCALE = 0.95;
 
 /**
@@ -127,8 +129,11 @@ function followServer(press, side, move) {
  */
 function hatPart(role, cardWidth) {
   if (role === "leader") return leaderHatPart(role, Math.max(cardWidth, 66), true);
-  if (role === "candidate") return candidateHatPart(role, Math.max(cardWidth, 78), false);
-  return role === "learner" && plainHatPart(role, cardWidth, "");
+  if (role !== "candidate") return role === "learner" && plainHatPart(role, cardWidth, "");
+  const sign = candidateHatPart(role, Math.max(cardWidth, CANDIDATE_WIDTH), false);
+  if (cardWidth >= CANDIDATE_WIDTH) return sign;
+  // The sign is wider than its card, so a post lifts it above the neighbours' labels.
+  return [strokePart(`M0 0V${-POST_HEIGHT}`, SOFT, 2), placedPart({ x: 0, y: -POST_HEIGHT }, sign)];
 }
 
 /**

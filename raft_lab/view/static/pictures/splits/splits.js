@@ -4,9 +4,9 @@ import { ignoreSecondClicks } from "../../common/clicks.js";
 import { fill, markup } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { rendererOf, taskPart } from "../picture.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
+import { rendererOf, WIDE } from "../picture.js";
 import { scenePart } from "./split_scene.js";
 
 /**
@@ -45,7 +45,7 @@ class Splits {
       onRoom: () => this.#paint(),
       remote: { back: () => this.#goBy(-1), forward: () => this.#goBy(1) },
     });
-    ignoreSecondClicks(this.frame.buttons);
+    ignoreSecondClicks(this.frame.strip);
   }
 
   get #split() {
@@ -79,7 +79,10 @@ class Splits {
     const isWithCleo = names.includes(server);
     if (!this.movable.includes(server)) {
       const headline = `${server} stays on ${isWithCleo ? "Cleo" : "Ben"}’s side.`;
-      this.frame.caption.show({ headline, reason: this.#invitation() });
+      this.frame.caption.show({
+        headline,
+        reason: `Only ${new Intl.ListFormat("en-GB").format(this.movable)} can move.`,
+      });
       return;
     }
     const moved = isWithCleo ? names.filter((name) => name !== server) : [...names, server];
@@ -88,7 +91,7 @@ class Splits {
 
   #invitation() {
     const servers = new Intl.ListFormat("en-GB", { type: "disjunction" }).format(this.movable);
-    return `Click ${servers} to move it to the other side.`;
+    return `Click ${servers} to move it.`;
   }
 
   #paint() {
@@ -98,19 +101,20 @@ class Splits {
     const hasStages = stages.length > 1;
     const hasPhases = stages[0].winners !== undefined;
     const move = (/** @type {string} */ server) => this.#move(server);
-    const controls = hasPhases ? this.#phasesPart() : hasStages && this.#stagesPart();
-    // On a phone, the phases take the room of the task's second line. The caption says what to click, too.
-    const task = hasPhases ? QUESTION : `Click servers to move them. ${QUESTION}`;
-    fill(frame.head)`${taskPart(stages[choice.stage].situation, task, controls)}`;
+    const { name, situation } = stages[choice.stage];
+    const namesStage = hasStages && !hasPhases && frame.room.width >= WIDE;
+    showStrip(frame, {
+      tag: namesStage ? `${choice.stage + 1} of ${stages.length}: ${name} · ${situation}` : situation,
+      words: `*${QUESTION}* ${this.#invitation()}`,
+      main: hasStages && this.#mainMove(),
+    });
+    fill(frame.head)`${hasPhases && this.#phasesPart()}`;
     fill(frame.picture)`${scenePart({ split, movable, move, marksSharedList: !isOpening }, frame.room.width)}`;
-    fill(frame.buttons)`${hasStages && this.#nextButton()}`;
-    frame.caption.show({ headline: isOpening ? this.#invitation() : split.headline, reason: split.reason });
+    frame.caption.show({
+      headline: isOpening ? "The network has split in two." : split.headline,
+      reason: split.reason,
+    });
     frame.showDisaster(split.is_sold_twice);
-  }
-
-  #stagesPart() {
-    const { stages, choice: { stage } } = this;
-    return markup`<p class="pic-stages">${stage + 1} of ${stages.length}: <b>${stages[stage].name}</b></p>`;
   }
 
   /** The split stays as it is, so that the reader can compare the phases. */
@@ -127,11 +131,11 @@ class Splits {
     return markup`<div class="pic-switch pic-phases" role="group" aria-label="Phases of the change">${buttons}</div>`;
   }
 
-  #nextButton() {
+  #mainMove() {
     const stage = this.choice.stage + 1;
-    if (stage === this.stages.length) return buttonPart("Start again", () => this.#choose(this.stops[0]));
+    if (stage === this.stages.length) return startAgain(() => this.#choose(this.stops[0]));
     const goOn = () => this.#choose({ stage, withCleo: this.choice.withCleo });
-    return buttonPart(this.stages[stage].button, goOn, { isPrimary: this.#split.makes_the_point });
+    return { label: this.stages[stage].button, press: goOn, isQuiet: !this.#split.makes_the_point };
   }
 }
 

@@ -4,13 +4,14 @@
  */
 
 import { ignoreSecondClicks } from "../../common/clicks.js";
-import { fill, make, makeSvg, markup, setAttribute, setData } from "../../common/dom.js";
+import { fill, makeSvg, markup, setAttribute, setData } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { readingMs } from "../../common/reading.js";
 import { initialize } from "../../common/saved_widget.js";
 import { prefersReducedMotion } from "../../common/theme.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip } from "../../lab/tour_strip.js";
+import { showStrip, startAgain } from "../../frame/strip.js";
+import { showWays } from "../../frame/ways.js";
 import { finishAnimations } from "../../cluster_picture/animations.js";
 import { Autoplay } from "../autoplay.js";
 import { rendererOf } from "../picture.js";
@@ -26,7 +27,6 @@ const LONGEST_MOVE_MS = 9000;
 
 class Stack {
   autoplay = new Autoplay();
-  #strip = make("section", { class: "rl-tour", "aria-label": "Task" });
   #picture = makeSvg("svg", { class: "rl-art", role: "img" });
   /** The number of the frame on screen. */
   #shown = 0;
@@ -50,8 +50,7 @@ class Stack {
       onRoom: () => this.#paint(),
       remote: { back: () => this.#goBack(), forward: () => this.#goOn() },
     });
-    ignoreSecondClicks(this.#strip);
-    this.frame.head.append(this.#strip);
+    ignoreSecondClicks(this.frame.strip);
     this.frame.picture.append(this.#picture);
     this.#paintWords();
   }
@@ -150,23 +149,20 @@ class Stack {
   #paintWords() {
     const { note, cards } = this.story.frames[this.#shown];
     const isDisaster = isSoldTwice(cards);
-    setData(this.#strip, { moving: this.#isMoving, ended: this.#shown === this.stops.at(-1) });
-    showStrip(this.#strip, this.story.task, this.#stripNow());
+    setData(this.frame.strip, { moving: this.#isMoving });
+    showStrip(this.frame, this.#stripNow());
     const badges = note && markup`<span class="rl-relative">${note}</span>`;
     this.frame.showDisaster(isDisaster);
     this.frame.caption.show({ ...this.#captionNow(), badges, isLoud: isDisaster });
-    fill(this.frame.buttons)`${this.#buttonsPart()}`;
-  }
-
-  #buttonsPart() {
     const last = this.story.frames.length - 1;
-    const isAtEnd = this.#shown === last;
-    return markup`
-      <div class="rl-telling">
-        <button aria-disabled=${this.#shown === 0} click=${() => this.#goBack()}>Previous</button>
-        <button aria-disabled=${isAtEnd} click=${() => this.#takeSingleStep()}>Single step</button>
-        <button aria-disabled=${isAtEnd} click=${() => this.#stopAt(last)}>Skip to the end</button>
-      </div>`;
+    const isOff = this.#shown === last;
+    showWays(this.frame, {
+      back: this.#shown > 0 && (() => this.#goBack()),
+      more: [
+        { label: "Single step", press: () => this.#takeSingleStep(), isOff },
+        { label: "Skip to the end", press: () => this.#stopAt(last), isOff },
+      ],
+    });
   }
 
   #captionNow() {
@@ -176,17 +172,15 @@ class Stack {
     return { headline, reason };
   }
 
-  /** @returns {import("../../lab/tour_strip.js").Strip} */
+  /** @returns {import("../../frame/strip.js").Strip} */
   #stripNow() {
-    const { moves, ending } = this.story;
+    const { task, moves, ending } = this.story;
     const move = moves[this.#movesDone];
-    if (!move) {
-      return { progress: "the end", words: ending, choices: [{ label: "Start again", press: () => this.#stopAt(0) }] };
-    }
+    if (!move) return { tag: `${task} · the end`, words: ending, main: startAgain(() => this.#stopAt(0)) };
     const onTheWay = [move.watch, this.#isMoving ? "Skip" : "Next"];
     const [words, label] = this.#isAtStop ? [move.text, move.label] : onTheWay;
-    const progress = `move ${this.#movesDone + 1} of ${moves.length}`;
-    return { progress, words, choices: [{ label, press: () => this.#goOn() }] };
+    const tag = `${task} · move ${this.#movesDone + 1} of ${moves.length}`;
+    return { tag, words, main: { label, press: () => this.#goOn() } };
   }
 }
 

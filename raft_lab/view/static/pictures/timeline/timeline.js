@@ -3,7 +3,6 @@
 import { fill, markup } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { SimpleQuestion } from "../../frame/simple_question.js";
 import { AnswerBar } from "../answer_bar.js";
@@ -42,8 +41,10 @@ class TimelinePicture {
       onRoom: () => this.#paint(),
       remote: { back, forward: next },
     });
-    this.bar = new AnswerBar(this.frame, { next, back, skipToEnd: () => this.#goTo(this.lastPosition) });
-    this.question = new SimpleQuestion(question, { model, onFindOut: () => this.#goTo(1) });
+    const restart = () => this.#goTo(0);
+    this.bar = new AnswerBar(this.frame, { next, back, restart, skipToEnd: () => this.#goTo(this.lastPosition) });
+    const onChange = () => this.#paint();
+    this.question = new SimpleQuestion(question, { model, onFindOut: () => this.#goTo(1), onChange });
     this.frame.aside.append(this.question.element);
     const saved = recall(model, "position");
     if (steps[saved]) this.#position = saved;
@@ -72,7 +73,7 @@ class TimelinePicture {
     const { title, headline, reason, lanes, gap, moment } = this.steps[this.#position];
     fill(frame.picture)`
       <div class="pic-history pic-timeline" style="--requests: ${lanes.length}">
-        <p class="pic-task">${title}</p>
+        <b class="pic-run-title">${title}</b>
         <div class="pic-bars" role="img" aria-label=${spokenEvents(lanes)}>
           <div class="pic-time"><span>earlier</span><span>later →</span></div>
           <div class="pic-behind">
@@ -84,9 +85,7 @@ class TimelinePicture {
       </div>`;
     frame.caption.show({ headline, reason });
     frame.showDisaster(Boolean(gap));
-    const isTelling = this.#position > 0 && this.#position < this.lastPosition;
-    const wayBack = this.#position > 0 && buttonPart("Previous", () => this.#goTo(this.#position - 1));
-    this.bar.show(isTelling ? { step: this.#position, steps: this.lastPosition } : undefined, wayBack);
+    this.bar.showQuestion(this.question, { step: this.#position, steps: this.lastPosition });
   }
 }
 
