@@ -47,6 +47,16 @@ _HUES = (
     Hue("#9fdd92", "#16181c", "#e8f7e5"),
     Hue("#885566", "#ffffff", "#e2d6da"),
 )
+_POD_HUES = (
+    Hue("#96622f", "#ffffff", "#e3d7cc"),
+    Hue("#b5b35c", "#16181c", "#edecd8"),
+    Hue("#1d7780", "#ffffff", "#c7dadc"),
+)
+
+
+def hue_of_pod(position: int) -> Hue:
+    """Return the colours of the pod at a position, from 0. No term has them. They repeat, so print the name, too."""
+    return _POD_HUES[position % len(_POD_HUES)]
 
 
 def hue_of(term: int) -> Hue:

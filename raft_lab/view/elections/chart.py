@@ -23,7 +23,7 @@ _MAX_HEIGHT = 560  # pixels, so that many pods still fit on a laptop's screen
 def timeline_chart(timeline: Timeline, now_us: int) -> object:
     """Return a plotly figure, or a plain chart on a page of the site."""
     pods = list(dict.fromkeys(event.who for event in timeline.events if event.who != API))
-    hues = {pod: palette.hue_of(number) for number, pod in enumerate(pods, start=1)}
+    hues = {pod: palette.hue_of_pod(position) for position, pod in enumerate(pods)}
     overlaps = timeline.overlaps(WORKS, now_us)
     spans = [
         *_lease_spans(timeline, hues, now_us),

@@ -24,7 +24,6 @@ ROW_GAP = 5
 _LINE_HEIGHT = 16
 _BAR_HEIGHT = 11
 _LETTER_WIDTH = 7.5
-_TERM_OF_FIRST_POD = 3  # the pods take the colours of the terms from this one on, as in `hues.js`
 _BARS = {NAMED: "holder", BELIEVES: "believes", WORKS: "works"}
 _FAULTS = {PAUSED: "paused", CUT: "cut off", DOWN: "down"}
 _FLOOR = f"rx='10' fill='{palette.FLOOR}'"
@@ -87,7 +86,7 @@ def svg(electors: Electors) -> str:
     parts = [_box(MARGIN, TOP + row * ROW, WIDTH - MARGIN, ROW - ROW_GAP, _FLOOR) for row in range(len(electors.pods))]
     parts += _draw_overlaps(electors, now_us)
     for row, pod in enumerate(electors.pods):
-        hue = palette.hue_of(_TERM_OF_FIRST_POD + row)
+        hue = palette.hue_of_pod(row)
         parts += _draw_name(pod, TOP + row * ROW, hue)
         parts += _draw_faults(electors.timeline, pod, TOP + row * ROW, now_us)
         parts += _draw_bars(electors.timeline, pod, TOP + row * ROW, now_us, hue)

@@ -6,7 +6,6 @@ from raft_lab.course.scenes.stack.own_elector import CUT_AT_S, CUT_POD, RUN_S, E
 from raft_lab.view import palette
 from raft_lab.view.plain_charts import PlainChart, Span, spans_in_rows
 
-_FIRST_HUE = 3  # as in the other pictures of pods
 _BAR = 0.65  # of a row's height
 _LINE = 0.02
 _MAX_NAME_CHARS = 30
@@ -61,7 +60,7 @@ def _rows(work: Mapping[str, Sequence[Period]], holders: Sequence[Holder], end_s
     def so_far(period: Period) -> Period:
         return Period(period.begin_s, min(period.end_s, end_s))
 
-    hues = {name: palette.hue_of(number) for number, name in enumerate(work, start=_FIRST_HUE)}
+    hues = {name: palette.hue_of_pod(position) for position, name in enumerate(work)}
     spans = []
     for name, periods in work.items():
         line = _bar(name, Period(0, end_s), "", palette.WIRE, palette.INK)  # an idle pod has a row, too

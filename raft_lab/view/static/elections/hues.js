@@ -2,8 +2,8 @@
 
 import { hueOf } from "../common/theme.js";
 
-/** The pods take the colours of the terms from this one on, since etcd seldom gets that far. */
-const TERM_OF_FIRST_POD = 3;
+/** As in theme.css. */
+const POD_HUES = 3;
 
 /**
  * Return the hue of a pod. Any other name gets grey.
@@ -19,7 +19,7 @@ export function podHue(name, history) {
  * @param {number} position
  */
 export function hueOfPodAt(position) {
-  return hueOf(position < 0 ? 0 : TERM_OF_FIRST_POD + position);
+  return position < 0 ? "none" : `pod-${position % POD_HUES}`;
 }
 
 /**
