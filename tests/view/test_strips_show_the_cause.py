@@ -38,11 +38,14 @@ def test_a_panel_shows_every_index_that_its_caption_names(rule):
 
 
 @each_rule
-def test_the_legend_explains_the_number_on_an_entry(rule):
+def test_an_entry_says_its_term_in_words_below_its_index(rule):
     for clause in rule.clauses:
         strips = strips_of(rule, clause)
-        if any(row.slips for panel in strips.struck.panels for row in panel.facts.rows):
-            assert "shows its term" in strips.key
+        for panel in strips.struck.panels:
+            drawing = drawing_of(panel, strips.layout, is_parting=False)
+            terms = [slip.term for row in panel.facts.rows for slip in row.slips]
+            assert all(drawing.count(f">term {term}<") >= terms.count(term) for term in terms)
+            assert bool(indexes_shown(panel.facts)) == bool(terms)
 
 
 def test_a_staged_wait_says_so():

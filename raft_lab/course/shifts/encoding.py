@@ -14,9 +14,10 @@ from raft_lab.sim.clauses.clause import UsualHarm
 from raft_lab.sim.clauses.panel_facts import Row
 from raft_lab.sim.clauses.script import SEAT
 from raft_lab.view.payload import Json
-from raft_lab.view.picture.pen import QUIET
-from raft_lab.view.strips.panel import Layout, Panel
+from raft_lab.view.strips.panel import Layout
 from raft_lab.view.strips.strip import Strips, drawings_of, encode_strip, strips_of
+
+_ROOM_FOR_PANELS = 250  # more than on a card, which also shows its rule
 
 
 def encode_decision(decision: Decision[Any]) -> Json:
@@ -67,10 +68,10 @@ def _encode_harm(decision: Decision[Any], name: str) -> Json:
 def encode_struck_run(name: str, culprit: str = "", you: str = "", *, is_you: bool = False) -> Json:
     """Return the run without a clause. If a `culprit` is given, it gets a ring, and swaps names with `you`."""
     strips = strips_of(*clause_named(name))
-    strip = strips.struck._replace(panels=[panel._replace(culprit=culprit) for panel in _with_indexes(strips)])
+    strip = strips.struck._replace(panels=[panel._replace(culprit=culprit) for panel in strips.struck.panels])
     if culprit:
         strip = _renamed(strip, {culprit: you, you: culprit})
-    layout = Layout(strip.panels)
+    layout = Layout(strip.panels, room=_ROOM_FOR_PANELS)
     ring = f"Blue ring: you, {you}." if is_you else f"Blue ring: {you}, which makes the mistake."
     key = [ring, *_key_of(strips)] if culprit else _key_of(strips)
     return {
@@ -104,15 +105,6 @@ def _shows_servers(strips: Strips) -> bool:
 
 def _shows_logs(strips: Strips) -> bool:
     return _shows_servers(strips) and any(row.slips for row in _rows_of(strips))
-
-
-def _with_indexes(strips: Strips) -> list[Panel]:
-    """Number the entries if there is room, because the reader has just decided about an entry with a number."""
-    panels, layout = strips.struck.panels, strips.layout
-    has_room = layout.lefts[-1] + QUIET.width_of(panels[0].facts.column) <= layout.width
-    if not (_shows_logs(strips) and has_room):
-        return panels
-    return [panel._replace(facts=panel.facts._replace(first_index=strips.first_index)) for panel in panels]
 
 
 def _key_of(strips: Strips) -> list[str]:

@@ -139,7 +139,7 @@ def _middle(place: float) -> float:
 
 def _slip(slip: Slip) -> str:
     width = slip.places * _COLUMN - 6
-    paper = slip_paper(width, _SLIP_HEIGHT, slip.term, is_committed=not slip.is_pending)
+    paper = slip_paper(width, _SLIP_HEIGHT, hue_of(slip.term), is_committed=not slip.is_pending)
     words = label(0, 17, slip.customer or slip.words, width - 6, BOLD if slip.customer else PLAIN, "middle")
     return placed(
         _middle(slip.index - (slip.places - 1) / 2),

@@ -9,14 +9,13 @@ from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.timeline import DOWN, PAUSED, WORKS
 from raft_lab.sim.clauses.panel_facts import Bar, BarKind
 
-_FIRST_PODS_COLOUR = 3  # as in the pods' lab
 _INSTANT_S = 0.1  # a request takes less than this
 _ROOM_FOR_WORDS_S = 5
 
 
 def colour_of(pod: str) -> int:
-    """Return the term whose colour a pod has in every picture."""
-    return _FIRST_PODS_COLOUR + scenarios.PODS.index(pod)
+    """Return the number of the colour that a pod has in every picture. It is negative, unlike that of a term."""
+    return -1 - scenarios.PODS.index(pod)
 
 
 def clock_s(electors: Electors, us: int) -> float:

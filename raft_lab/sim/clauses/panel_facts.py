@@ -23,7 +23,7 @@ class Row(NamedTuple):
 
     Attributes:
         name: its name.
-        term: its term, which chooses its colour.
+        term: its term, which chooses its colour. The pods have the colours -1, -2 and so on.
         leads: whether it believes that it leads.
         is_down: whether it has crashed.
         lacks: how many of the entries before the strip it lacks.
@@ -73,7 +73,7 @@ class Bar(NamedTuple):
         start: when it begins, in the axis's unit.
         end: when it ends. A timer can end in the future.
         kind: how it looks.
-        colour: for work, the term whose colour it has.
+        colour: for work, the term or the pod whose colour it has, as in `Row`.
     """
 
     lane: str
@@ -109,7 +109,7 @@ class Facts(NamedTuple):
         customers: those who have come so far, apart from those who only fill the logs.
         is_disaster: whether the shop has broken a promise to them.
         stopwatches: the time axis below the rows, or None.
-        first_index: the index of the rows' first slips, if the panel numbers them; otherwise 0.
+        first_index: the index of the rows' first slips, if they are entries; otherwise 0.
         sessions: Dan's row on the running servers, if he orders within a session.
     """
 

@@ -109,7 +109,6 @@ class ClauseScript(Director):
         variant: this run's side of the clause's `Line` or `Part`.
         is_harmed: what `judge` has found.
         measured: the figure that `judge` was given.
-        shows_indexes: whether the panels number the entries, as they must if a caption names an index.
         read_times: reads the panels' time axis from the run, or None.
         key: what the signs in the panels mean, if these do not show logs.
     """
@@ -123,7 +122,6 @@ class ClauseScript(Director):
         self.lists: Mapping[str, frozenset[str]] = {}
         self.column = Column.NONE
         self.earlier_entries = 0
-        self.shows_indexes = False
         self.read_times: Callable[[], Stopwatches] | None = None
         self.patience_s = patience_s
         self.variant: Any = None

@@ -3,7 +3,7 @@
 from itertools import takewhile
 
 from raft_lab.base.words import inflected
-from raft_lab.view.palette import ALARM, INK, OFF, PAPER, SOFT, hue_of
+from raft_lab.view.palette import ALARM, INK, OFF, PAPER, SOFT, Hue, hue_of
 from raft_lab.view.payload import Json
 from raft_lab.view.picture.pen import BOLD, CROWN, HOURGLASS, PLAIN, QUIET, TICK, Font, box, element, label, placed
 
@@ -65,10 +65,10 @@ def entry_lines(entry: Json) -> tuple[str, str]:
     return first, "sold out" if entry.get("outcome") == "sold out" else second
 
 
-def slip_paper(width: float, height: float, term: int, is_committed: bool) -> str:
+def slip_paper(width: float, height: float, hue: Hue, is_committed: bool) -> str:
     """Draw a slip from (0, 0). It is dashed until its entry is committed, and then solid and tinted."""
     if is_committed:
-        return box(0, 0, width, height, 7, fill=hue_of(term).tint, stroke=hue_of(term).colour)
+        return box(0, 0, width, height, 7, fill=hue.tint, stroke=hue.colour)
     return box(0, 0, width, height, 7, fill=PAPER, stroke=SOFT, stroke_dasharray="4")
 
 
@@ -137,7 +137,7 @@ def _slip(entry: Json, is_committed: bool) -> str:
     return placed(
         -56,
         33,
-        slip_paper(112, 38, entry["term"], is_committed),
+        slip_paper(112, 38, hue_of(entry["term"]), is_committed),
         label(8, first_baseline, first, 84, first_style),
         label(8, 31, second, 98),
         placed(101, 11, TICK if is_committed else HOURGLASS),

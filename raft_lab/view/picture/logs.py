@@ -94,7 +94,7 @@ def _earlier_entries(server: Json, indexes: range, pitch: int) -> str:
     if replaced < indexes.start:
         return ""
     width = (replaced - indexes.start + 1) * pitch - _GAP
-    paper = slip_paper(width, _SHELF_HEIGHT, server["snapshot"]["term"], is_committed=True)
+    paper = slip_paper(width, _SHELF_HEIGHT, hue_of(server["snapshot"]["term"]), is_committed=True)
     return placed(left, 0, paper, label(7, 15, "snapshot", width - 12), label(7, 30, f"to {replaced}", width - 12))
 
 
@@ -105,7 +105,7 @@ def _slip(entry: Json, is_committed: bool, width: int) -> str:
         words = second
     hue = hue_of(entry["term"])
     parts = [
-        slip_paper(width, _SHELF_HEIGHT, entry["term"], is_committed),
+        slip_paper(width, _SHELF_HEIGHT, hue, is_committed),
         label(6, 14, words, width - 11, QUIET if entry["kind"] == "no-op" else PLAIN),
         placed(width - 11, 26, TICK if is_committed else HOURGLASS),
     ]

@@ -13,6 +13,7 @@ from raft_lab.sim.shop.customers import Status
 from raft_lab.sim.shop.harms import harms
 from raft_lab.sim.shop.orders import Ticket, owners
 from raft_lab.sim.traits import ServerTraits
+from raft_lab.view.palette import Hue, hue_of, hue_of_pod
 
 SNAPSHOT = "snapshot"
 
@@ -30,6 +31,11 @@ class Tally(NamedTuple):
         return 2 * self.have > self.of
 
 
+def hue_in_panel(colour: int) -> Hue:
+    """Return the colours of a term, or those of a pod for a negative number."""
+    return hue_of(colour) if colour >= 0 else hue_of_pod(-1 - colour)
+
+
 def facts_at(moment: Moment, script: ClauseScript) -> Facts:
     """Return what there is to see at a moment."""
     if moment.facts:
@@ -40,7 +46,7 @@ def facts_at(moment: Moment, script: ClauseScript) -> Facts:
     names = dict.fromkeys([*moment.waiting, *world.customers.visits])
     customers = tuple(_customer(name, world) for name in names if not _only_fills_the_log(name, world))
     is_disaster = moment.is_disaster or bool(harms(world))
-    first_index = script.earlier_entries + 1 if script.shows_indexes else 0
+    first_index = script.earlier_entries + 1 if any(row.slips for row in rows) else 0
     sessions = _sessions(world, script) if script.column is Column.DANS_SEATS else ()
     return Facts(rows, script.column, tears, customers, is_disaster, moment.stopwatches, first_index, sessions)
 

@@ -10,33 +10,36 @@ from typing import NamedTuple
 
 from raft_lab.base.words import counted, names
 from raft_lab.sim.clauses.panel_facts import Customer, Facts, PanelSlip, Row, SessionRow
-from raft_lab.view.palette import ACCENT, ALARM_GROUND, FLOOR, FONT, INK, OFF, PAPER, SOFT, WIRE, hue_of
+from raft_lab.view.palette import ACCENT, ALARM_GROUND, FLOOR, FONT, INK, OFF, PAPER, SOFT, WIRE
 from raft_lab.view.picture.cards import slip_paper
 from raft_lab.view.picture.clients import customer_head, ticket
 from raft_lab.view.picture.pen import BOLD, CROWN, PLAIN, QUIET, SMALLEST_SIZE, Font, box, element, label, placed
-from raft_lab.view.strips.facts import Tally
+from raft_lab.view.strips.facts import Tally, hue_in_panel
 from raft_lab.view.strips.stopwatches import TimeAxis, describe_times
 
 _PADDING = 8
 _GAP = 2.5
 _HEADING_HEIGHT = 15
-_ROW_HEIGHT = 26
-_SLIP_HEIGHT = 22
-_BASELINE = 15.5  # of the words in a row
+_ROOM_ON_A_CARD = 190  # for the height of a panel
+_LOWEST_ROW = 30
+_HIGHEST_ROW = 46
+_ROW_GAP = 3
+_TO_BASELINE = 4.3  # from the middle of a line
+_NOTE_HEIGHT = 20
 _TEAR_HEIGHT = 9
-_CARD_WIDTH = 80
-_WIDE_CARD_WIDTH = 112  # for a longer name than a server's
-_TERM_WIDTH = 14  # the coloured end of a slip
+_CARD_WIDTH = 54
+_WIDE_CARD_WIDTH = 76  # for a longer name than a server's
 _COLUMN_WIDTH = 32  # beside the logs, at least
+_INDEX_MARGIN = 10  # from an index to the edge of its column, at least
 _ARROW_WIDTH = 16
-_NO_OP_WIDTH = 26
 _COUNT_HEIGHT = 20
 _SESSION_HEIGHT = 22
+_SESSION_BASELINE = 15.5
 _SESSION_WIDTH = 132
 _CUSTOMERS_HEIGHT = 42
 _CUSTOMER_WIDTH = 146
 _NARROWEST = 312  # three such panels fit into JupyterLab on a laptop, and one into a phone
-_NO_OP = "–"
+_NO_OP = "no-op"
 _HUES = 8  # as in theme.css
 
 
@@ -61,9 +64,12 @@ class Panel(NamedTuple):
 
 
 class Layout:
-    """The places that all panels of a clause share, so that nothing moves when the reader puts the clause back."""
+    """The places that all panels of a clause share, so that nothing moves when the reader puts the clause back.
 
-    def __init__(self, panels: Sequence[Panel]) -> None:
+    The rows grow until a panel is as high as the `room`.
+    """
+
+    def __init__(self, panels: Sequence[Panel], room: int = _ROOM_ON_A_CARD) -> None:
         rows = [row for panel in panels for row in panel.facts.rows]
         columns = zip_longest(*map(_widths_of_places, rows), fillvalue=0)
         self.card_width = _CARD_WIDTH if all(row.state is None for row in rows) else _WIDE_CARD_WIDTH
@@ -75,25 +81,33 @@ class Layout:
         self.column_width = max(_COLUMN_WIDTH, *asides) if asides else 0
         ends = [self._right_of(row, panel) for panel in panels for row in panel.facts.rows]
         ends += [self.arrow_left(panel) + _ARROW_WIDTH for panel in panels if panel.arrow]
+        has_indexes = any(panel.facts.first_index for panel in panels)
+        if has_indexes:  # they must leave room for the column's heading
+            ends.append(self.lefts[-1] - _INDEX_MARGIN + QUIET.width_of(panels[0].facts.column) - self.column_width)
         self.width = max(_NARROWEST, round(max(ends)) + self.column_width + _PADDING)
 
         tears = {tear for panel in panels for tear in panel.facts.tears}
-        self.tops = []
-        y = _PADDING + (_HEADING_HEIGHT - 4 if self.has_column or panels[0].facts.first_index else 0)
-        for number in range(len(panels[0].facts.rows)):
-            y += _TEAR_HEIGHT if number in tears else 0
-            self.tops.append(y)
-            y += _ROW_HEIGHT
         watches = [panel.facts.stopwatches for panel in panels if panel.facts.stopwatches]
         self.axis = TimeAxis(watches, _PADDING, self.width - _PADDING) if watches else None
+        axis = self.axis.height + 3 if self.axis else 0
+        sessions = _SESSION_HEIGHT * max(len(panel.facts.sessions) for panel in panels)
+        count = _COUNT_HEIGHT if any(panel.tallies for panel in panels) else 0
+        customers = _CUSTOMERS_HEIGHT if any(panel.facts.customers for panel in panels) else 0
+        y = _PADDING + (_HEADING_HEIGHT - 4 if self.has_column or has_indexes else 0)
+        row_count = len(panels[0].facts.rows)
+        free = room - y - _TEAR_HEIGHT * len(tears) - axis - sessions - count - customers
+        row_height = min(max(free // max(row_count, 1), _LOWEST_ROW), _HIGHEST_ROW)
+        self.slip_height = row_height - _ROW_GAP
+        self.tops = []
+        for number in range(row_count):
+            y += _TEAR_HEIGHT if number in tears else 0
+            self.tops.append(y)
+            y += row_height
         self.axis_top = y + 3
-        y += self.axis.height + 3 if self.axis else 0
-        self.sessions_top = y
-        y += _SESSION_HEIGHT * max(len(panel.facts.sessions) for panel in panels)
-        self.count_top = y
-        self.customers_top = y + (_COUNT_HEIGHT if any(panel.tallies for panel in panels) else 0)
-        has_customers = any(panel.facts.customers for panel in panels)
-        self.height = self.customers_top + (_CUSTOMERS_HEIGHT if has_customers else 0) + 4
+        self.sessions_top = y + axis
+        self.count_top = self.sessions_top + sessions
+        self.customers_top = self.count_top + count
+        self.height = self.customers_top + customers + 4
 
     def note_left(self, row: Row) -> float:
         """Return where a row's log ends."""
@@ -117,12 +131,12 @@ def _widths_of_places(row: Row) -> list[float]:
     return [_slip_width(slip) / slip.places for slip in row.slips for _ in range(slip.places)]
 
 
-def _tag_width(slip: PanelSlip) -> int:
-    return _TERM_WIDTH if len(slip.tag) < 2 else _TERM_WIDTH + 7
+def _lines_on(slip: PanelSlip) -> tuple[str, str]:
+    return slip.words or _NO_OP, slip.tag or f"term {slip.term}"
 
 
 def _slip_width(slip: PanelSlip) -> int:
-    return _tag_width(slip) + round(PLAIN.width_of(slip.words) * 0.9) + 5 if slip.words else _NO_OP_WIDTH
+    return round(max(map(PLAIN.width_of, _lines_on(slip))) * 0.9) + 8
 
 
 def _note_width(words: str) -> float:
@@ -135,7 +149,7 @@ def _lack_in_words(row: Row) -> str:
 
 def drawing_of(panel: Panel, layout: Layout, *, is_parting: bool) -> str:
     """Draw a panel from (0, 0). The one in which the two runs part gets a blue frame."""
-    facts = panel.facts
+    facts, height = panel.facts, layout.slip_height
     ground = ALARM_GROUND if facts.is_disaster else FLOOR
     frame: dict[str, str | float] = {"stroke": ACCENT, "stroke_width": 3} if is_parting else {}
     parts = [box(1.5, 1.5, layout.width - 3, layout.height - 3, 12, fill=ground, **frame)]
@@ -148,11 +162,11 @@ def drawing_of(panel: Panel, layout: Layout, *, is_parting: bool) -> str:
     for row, top in zip(facts.rows, layout.tops, strict=True):
         parts.append(placed(0, top, _row(row, panel.notes.get(row.name, ""), layout)))
         if row.name == panel.culprit:
-            ring = box(-1, -1, layout.card_width + 2, _SLIP_HEIGHT + 2, 7, fill="none", stroke=ACCENT, stroke_width=3)
+            ring = box(-1, -1, layout.card_width + 2, height + 2, 7, fill="none", stroke=ACCENT, stroke_width=3)
             parts.append(placed(_PADDING, top, ring))
     parts += [_tear(layout.tops[row] - _TEAR_HEIGHT / 2 - 2, layout.width) for row in facts.tears]
     if panel.arrow:
-        start, end = (layout.tops[row] + _SLIP_HEIGHT / 2 for row in _rows_of_arrow(panel))
+        start, end = (layout.tops[row] + height / 2 for row in _rows_of_arrow(panel))
         parts.append(_arrow(layout.arrow_left(panel) + 3, start, end))
     for number, session in enumerate(facts.sessions):
         parts.append(placed(0, layout.sessions_top + number * _SESSION_HEIGHT, _session(session, layout.width)))
@@ -194,46 +208,56 @@ def _indexes(facts: Facts, layout: Layout) -> str:
 
 
 def _row(row: Row, note: str, layout: Layout) -> str:
-    parts = [placed(_PADDING, 0, _card(row, layout.card_width))]
+    height = layout.slip_height
+    baseline = height / 2 + _TO_BASELINE
+    parts = [placed(_PADDING, 0, _card(row, layout.card_width, height))]
     edges = [layout.lefts[place] for place in accumulate((slip.places for slip in row.slips), initial=0)]
     for slip, (left, right) in zip(row.slips, pairwise(edges), strict=True):
-        parts.append(placed(left, 0, _slip(slip, right - left - _GAP)))
+        parts.append(placed(left, 0, _slip(slip, right - left - _GAP, height)))
     if row.lacks:
-        parts.append(label(layout.lefts[0], _BASELINE, _lack_in_words(row), 2 * _CARD_WIDTH, QUIET))
+        parts.append(label(layout.lefts[0], baseline, _lack_in_words(row), _NARROWEST, QUIET))
     if note:
         width = _note_width(note)
-        words = label(width / 2, _BASELINE, note, width - 10, Font(is_bold=True, colour=PAPER), "middle")
-        parts.append(placed(layout.note_left(row), 0, box(0, 1, width, _SLIP_HEIGHT - 2, 10, fill=ACCENT), words))
-    parts.append(label(layout.width - _PADDING, _BASELINE, row.aside, layout.column_width + 4, BOLD, "end"))
+        words = label(width / 2, baseline, note, width - 10, Font(is_bold=True, colour=PAPER), "middle")
+        paper = box(0, (height - _NOTE_HEIGHT) / 2, width, _NOTE_HEIGHT, 10, fill=ACCENT)
+        parts.append(placed(layout.note_left(row), 0, paper, words))
+    parts.append(label(layout.width - _PADDING, baseline, row.aside, layout.column_width + 4, BOLD, "end"))
     return "".join(parts)
 
 
-def _card(row: Row, width: float) -> str:
-    hue = hue_of(row.term)
+def _middles_of_lines(height: int) -> tuple[float, float]:
+    """Return where the two lines of a card or a slip are."""
+    distance = round(height * 0.22, 1)
+    return round(height / 2 - distance, 1), round(height / 2 + distance, 1)
+
+
+def _card(row: Row, width: float, height: int) -> str:
+    hue = hue_in_panel(row.term)
     paper, ink = (OFF, SOFT) if row.is_down else (hue.colour, hue.text)
-    if row.state is None:
-        name_room, state = 20, "down" if row.is_down else f"term {row.term}"
-    else:
-        name_room, state = 46, row.state
+    state = "down" if row.is_down else f"term {row.term}"
+    upper, lower = _middles_of_lines(height)
     parts = [
-        box(0, 0, width, _SLIP_HEIGHT, 6, fill=paper, stroke=SOFT if row.is_down else INK),
-        label(5, _BASELINE, row.name, name_room, Font(is_bold=True, colour=ink)),
-        label(width - 4, _BASELINE, state, width - name_room - (24 if row.leads else 12), Font(colour=ink), "end"),
+        box(0, 0, width, height, 6, fill=paper, stroke=SOFT if row.is_down else INK),
+        label(5, upper + _TO_BASELINE, row.name, width - (24 if row.leads else 9), Font(is_bold=True, colour=ink)),
+        label(5, lower + _TO_BASELINE, state if row.state is None else row.state, width - 9, Font(colour=ink)),
     ]
     if row.leads:
-        parts.append(placed(name_room + 11, 11, element("g", CROWN.replace(PAPER, ink), transform="scale(.7)")))
+        parts.append(placed(width - 11, upper, element("g", CROWN.replace(PAPER, ink), transform="scale(.7)")))
     return "".join(parts)
 
 
-def _slip(slip: PanelSlip, width: float) -> str:
-    hue, end = hue_of(slip.term), _tag_width(slip)
+def _slip(slip: PanelSlip, width: float, height: int) -> str:
+    hue, (words, tag) = hue_in_panel(slip.term), _lines_on(slip)
+    upper, lower = _middles_of_lines(height)
+    chip_width, chip_height = min(width - 4, PLAIN.width_of(tag) + 10), round(height * 0.42)
     parts = [
-        slip_paper(width, _SLIP_HEIGHT, slip.term, slip.is_committed),
-        box(2, 2.5, end - 2, _SLIP_HEIGHT - 5, 4.5, fill=hue.colour),
-        label(end / 2 + 1, _BASELINE, slip.tag or str(slip.term), end, Font(colour=hue.text), "middle"),
-        label((end + width - 1) / 2, _BASELINE, slip.words or _NO_OP, width - end - 5, PLAIN, "middle"),
+        slip_paper(width, height, hue, slip.is_committed),
+        box((width - chip_width) / 2, lower - chip_height / 2, chip_width, chip_height, 4.5, fill=hue.colour),
+        label(width / 2, upper + _TO_BASELINE, words, width - 6, PLAIN if slip.words else QUIET, "middle"),
+        label(width / 2, lower + _TO_BASELINE, tag, width - 7, Font(colour=hue.text), "middle"),
     ]
-    return element("g", "".join(parts), data_slip="true", data_hue=str((slip.term - 1) % _HUES))
+    hue_name = f"pod-{-1 - slip.term}" if slip.term < 0 else str((slip.term - 1) % _HUES)
+    return element("g", "".join(parts), data_slip="true", data_hue=hue_name)
 
 
 def _whose_session(session: SessionRow) -> str:
@@ -242,8 +266,8 @@ def _whose_session(session: SessionRow) -> str:
 
 def _session(session: SessionRow, width: float) -> str:
     left = width - _PADDING - _SESSION_WIDTH
-    parts = [label(_PADDING, _BASELINE, _whose_session(session), left - _PADDING, QUIET)]
-    words = label(left + 5, _BASELINE, session.words or "no row", _SESSION_WIDTH - 10, BOLD)
+    parts = [label(_PADDING, _SESSION_BASELINE, _whose_session(session), left - _PADDING, QUIET)]
+    words = label(left + 5, _SESSION_BASELINE, session.words or "no row", _SESSION_WIDTH - 10, BOLD)
     if session.words:
         paper = box(left, 1.5, _SESSION_WIDTH, _SESSION_HEIGHT - 3, 2, fill=PAPER, stroke=INK, stroke_width=1)
         words = element("g", paper + words, fill=INK)  # it stays white in a dark theme
@@ -298,7 +322,7 @@ def description_of(panel: Panel) -> str:
         alike[_describe_row(row, facts.column, panel.notes.get(row.name, ""))].append(row.name)
     sentences = [f"{names(servers)}: {description}." for description, servers in alike.items()]
     sentences += [f"Cut off from the rest: {names([row.name for row in facts.rows[tear:]])}." for tear in facts.tears]
-    if facts.first_index:
+    if facts.first_index > 1:
         sentences.append(f"These logs begin at entry {facts.first_index}.")
     if facts.stopwatches:
         sentences.append(describe_times(facts.stopwatches))

@@ -4,8 +4,9 @@ from collections.abc import Sequence
 
 from raft_lab.base.words import names
 from raft_lab.sim.clauses.panel_facts import Bar, BarKind, Stopwatches
-from raft_lab.view.palette import ACCENT, INK, PAPER, hue_of
+from raft_lab.view.palette import ACCENT, INK, PAPER
 from raft_lab.view.picture.pen import BOLD, PLAIN, QUIET, Font, box, element, label
+from raft_lab.view.strips.facts import hue_in_panel
 
 _LANE_HEIGHT = 20
 _BAR_HEIGHT = 17
@@ -74,7 +75,7 @@ class TimeAxis:
 
 def _colours_of(bar: Bar) -> tuple[str, str]:
     if bar.kind is BarKind.WORK:
-        return hue_of(bar.colour).colour, hue_of(bar.colour).text
+        return hue_in_panel(bar.colour).colour, hue_in_panel(bar.colour).text
     return (INK, PAPER) if bar.kind is BarKind.FAULT else (PAPER, INK)
 
 

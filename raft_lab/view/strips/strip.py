@@ -45,7 +45,6 @@ class Strips(NamedTuple):
         parting: the position of the first panel in which they differ, from 0.
         key: what the names and the signs in the panels mean.
         voters: the servers with which both runs begin.
-        first_index: the index of the first entry that their panels draw.
         harm: what happens without the clause, as the end of a sentence.
     """
 
@@ -55,7 +54,6 @@ class Strips(NamedTuple):
     parting: int
     key: str
     voters: frozenset[str]
-    first_index: int
     harm: str
 
 
@@ -75,7 +73,6 @@ def strips_of(rule: CourseRule, clause: Clause) -> Strips:
         parting,
         _key(twins.whole, [*whole, *struck]),
         twins.whole.cluster.history[0].world.servers["S1"].configuration.voters,
-        twins.struck.earlier_entries + 1,
         harm_alone(clause, twins),
     )
 
@@ -109,15 +106,11 @@ def _key(script: ClauseScript, panels: list[Panel]) -> str:
             sentences.append(
                 "The first no-op is hidden." if script.earlier_entries == 1 else "Earlier entries are hidden."
             )
-        sentences.append("Each entry shows its term. Dashed: not known to be committed.")
-    if script.shows_indexes:
-        sentences.append("The top line has the indexes.")
+        sentences.append("Dashed: not known to be committed.")
     if others := [name for name in OTHER_SEATS if any(slip.words == name for row in rows for slip in row.slips)]:
         sentences.append(f"{names(others)} order other seats." if others[1:] else f"{others[0]} orders another seat.")
     if any("#" in slip.words for row in rows for slip in row.slips):
         sentences.append("“#1” is Dan’s order number 1.")
-    if any(not slip.words for row in rows for slip in row.slips):
-        sentences.append("“–” is a no-op.")
     return " ".join(sentences)
 
 

@@ -81,7 +81,6 @@ def _leave_s1_in_the_dark(s: ClauseScript) -> None:
 
 
 def _count_an_old_reply(s: ClauseScript) -> None:
-    s.shows_indexes = True
     s.begin().take_orders("S1", "Mia", "Dan").lose_all().take_orders("S1", "Eva")
     s.deliver("S1", "S3").hold("S3", "S1").lose_all()
     s.moment(

@@ -37,7 +37,6 @@ def _compare_only_the_length(s: ClauseScript) -> None:
 
 
 def _confirm_the_old_orders(s: ClauseScript) -> None:
-    s.shows_indexes = True
     s.tear("S1").take_orders("S1", "Mia", "Dan", "Eva").elect("S2", "S3").heartbeat("S2")
     s.elect("S3", "S2").heartbeat("S3").take_orders("S3", "Ben").lose_all()
     s.moment(

@@ -8,7 +8,7 @@ from raft_lab.sim.shop.orders import FREE, SOLD
 
 
 def _apply_the_old_orders(s: ClauseScript) -> None:
-    s.shows_indexes = True  # and no `begin`, which would hide entry 1
+    # There is no `begin`, which would hide entry 1.
     moments.s3_replaces_s1(s, "Mia", "Dan")
     s.crash("S3").elect("S2", "S1").ask("S2", "S1").deliver("S2", "S1")
     has_old_orders = s.orders_in("S1") == ["Mia", "Dan"]
