@@ -42,7 +42,7 @@ const SLIP_SIZES = {
   large: { height: 50, padding: 8, textSize: 14, upper: -10, lower: 11, chip: 18, face: 38, narrowest: 160 },
 };
 /** As in slips.css. */
-const CELL_WIDTHS = { narrow: 56, wide: 100 };
+const CELL_WIDTHS = { tiny: 38, narrow: 52, wide: 94 };
 const WIDEST_SLIP = 300;
 /** A slip that is narrower has room only for a sign and its term, as "t2". */
 export const NARROWEST_WITH_WORDS = 56;
@@ -116,15 +116,14 @@ export const entrySlipPart = remembered((entry, state, shape, isWorried = false)
 
 /**
  * Describe an entry that fills a cell of a grid. `slips.css` shows the form that the cell has room for.
- * @param {{term: number, customer: string, words?: string, places?: number}} entry one with neither customer nor words
- *   is a no-op. A snapshot takes several `places`.
+ * @param {{term: number, customer: string, words?: string}} entry one with neither customer nor words is a no-op
  * @param {boolean} isCommitted
  */
-export function entryCellPart({ term, customer, words, places = 1 }, isCommitted) {
+export function entryCellPart({ term, customer, words }, isCommitted) {
   const entry = { term, customer, kind: "words", text: words || "no-op" };
   const forms = Object.entries(CELL_WIDTHS).map(([name, width]) => {
     const form = customer && name === "wide" ? "small" : "slim";
-    const content = contentPart(entry, { width: width * places, isLarge: true, form }, "calm");
+    const content = contentPart(entry, { width, isLarge: true, form }, "calm");
     return markup`<svg x="50%" y="50%" data-form=${name}>${content}</svg>`;
   });
   return markup`

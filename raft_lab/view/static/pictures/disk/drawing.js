@@ -185,8 +185,8 @@ export class Drawing {
     const { logTop, slip: { width, height }, textSize: size } = layout;
     const x = layout.middleOf(slip.index);
     return [
-      textPart({ x, y: logTop + 22 }, `entry ${slip.index}`, { size, colour: SOFT, anchor: "middle", room: width }),
-      placedPart({ x, y: logTop + height / 2 + 12 }, largeSlipPart(slip, this.moment.memory, layout)),
+      textPart({ x, y: logTop + 14 }, `entry ${slip.index}`, { size, colour: SOFT, anchor: "middle", room: width }),
+      placedPart({ x, y: logTop + height / 2 + 2 }, largeSlipPart(slip, this.moment.memory, layout)),
     ];
   }
 

@@ -3,15 +3,13 @@
 import { CARD, centredPath, EDGE, HUE, INK, ON_HUE, PEN, placedPart, shapePart, SOFT } from "../../art/pen.js";
 import { facePart } from "../../art/people.js";
 import { seatPart } from "../../art/props.js";
-import { entryLines, entrySlipPart, fullSlipWidth } from "../../art/slips.js";
+import { entryLines, entrySlipPart } from "../../art/slips.js";
 import { BOLD, textPart } from "../../art/text.js";
 import { markup } from "../../common/dom.js";
 import { hueOf } from "../../common/theme.js";
 
 /** @import { Moment, Slip } from "./types.d.ts" */
 
-/** A slip that lacks more pixels than these leaves out its seat and its state. */
-const CONDENSED = 20;
 const FREE = { cloth: CARD, outline: SOFT, ink: SOFT };
 const TAKEN = { cloth: HUE, outline: PEN, ink: INK };
 
@@ -56,7 +54,7 @@ export function chipPart(words, width, term) {
 }
 
 /**
- * Return what an entry is, and its state, for screen readers. Some parts may be empty.
+ * Return what an entry is, its seat or term, and what came of it. The last two may be empty.
  * @param {Slip} slip
  * @param {Moment["memory"]} memory
  */
@@ -72,17 +70,15 @@ export function slipLines(slip, memory) {
  * @param {Moment["memory"]} memory
  * @param {import("./layout.js").Layout} layout
  */
-export function largeSlipPart(slip, memory, { slip: { width } }) {
+export function largeSlipPart(slip, memory, { slip: { width }, textSize }) {
   const isApplied = memory !== null && slip.index <= memory.last_applied;
-  const state = {
-    isCommitted: isApplied,
-    isOnDisk: true,
-    isUnknown: !memory,
-    note: isApplied ? undefined : "not applied",
-  };
-  const form = width >= fullSlipWidth(slip, true) - CONDENSED ? "full" : "small";
+  const state = { isCommitted: isApplied, isOnDisk: true, isUnknown: !memory };
+  const [, seat, outcome] = slipLines(slip, memory);
+  const remarks = [slip.customer && seat, outcome].filter(Boolean).map((words, row) =>
+    textPart({ x: 0, y: 41 + 16 * row }, String(words), { size: textSize, anchor: "middle", room: width })
+  );
   return markup`
     <g data-hue=${hueOf(slip.term)} data-applied=${isApplied}>
-      ${entrySlipPart(slip, state, { width, isLarge: true, form })}
+      ${entrySlipPart(slip, state, { width, isLarge: true, form: "small" })}${remarks}
     </g>`;
 }

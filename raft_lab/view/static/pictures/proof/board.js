@@ -27,7 +27,7 @@ import { serverCardPart } from "../../tabs/log_cards.js";
  */
 
 /** As in board.css. */
-const CARD = { width: 92, height: 44, hasHat: true, ballotWidth: 0 };
+const CARD = { width: 92, height: 42, hasHat: true, ballotWidth: 0 };
 const FEWEST_COLUMNS = 4;
 
 /**
@@ -39,7 +39,7 @@ const FEWEST_COLUMNS = 4;
 export function boardPart(moment, asked, noor) {
   const { servers, confirmed, tickets } = moment;
   const votes = servers.filter(({ vote }) => vote).length;
-  const hasWitness = asked.some((name) => confirmed.includes(name));
+  const witness = asked.find((name) => confirmed.includes(name));
   const columns = Math.max(FEWEST_COLUMNS, ...servers.map(({ log }) => log.length));
   const isSoldTwice = tickets.length > 1;
   const mood = isSoldTwice ? "shocked" : "happy";
@@ -52,9 +52,9 @@ export function boardPart(moment, asked, noor) {
         <p class="proof-group proof-asked" style="--servers: ${asked.length}">
           ${votes ? `${votes} of 5 voted for S5` : "S5 wants these votes"}
         </p>
-        ${hasWitness && markup`<p class="proof-group proof-witness">the witness</p>`}
+        ${witness && markup`<p class="proof-group proof-witness"><span class="rl-sr">the witness</span></p>`}
         ${indexesPart(columns)}
-        ${servers.map((_, position) => rowPart(moment, position))}
+        ${servers.map(({ name }, position) => rowPart(moment, position, name === witness ? "witness" : ""))}
         <p class="proof-key">dashed: not committed</p>
       </div>
       <div class="proof-people">
@@ -84,14 +84,18 @@ export function indexesPart(count) {
  * Describe a server with its log.
  * @param {Pick<Moment, "servers" | "message">} moment
  * @param {number} position
+ * @param {string} [label] what the argument calls it. The card shows that instead of the role.
  * @param {number[]} [marked] the indexes of the entries to point at
  */
-export function rowPart({ servers, message }, position, marked = []) {
+export function rowPart({ servers, message }, position, label = "", marked = []) {
   const { name, term, role, log, vote } = servers[position];
   const isReplaced = servers.some((other) => other.role === "leader" && other.term > term);
   const look = role === "candidate" || (role === "leader" && !isReplaced) ? role : "plain";
   const title = role === "leader" && isReplaced ? "old leader" : role;
-  const card = serverCardPart({ name, term: `term ${term}`, role: title, look, hasAwning: false, vote: "" }, CARD);
+  const card = serverCardPart(
+    { name, term: `term ${term}`, role: label || title, look, hasAwning: false, vote: "" },
+    CARD,
+  );
   return markup`
     <div class="proof-row" role="group" aria-label="${name}, ${role} in term ${term}" style="grid-row: ${position + 3}">
       <svg class="rl-art" width=${CARD.width} height=${CARD.height} data-hue=${
@@ -101,7 +105,7 @@ export function rowPart({ servers, message }, position, marked = []) {
     log.map((entry, at) => entryPart(entry, marked.includes(at + 1)))
   }</ol>
       ${message?.dst === name && messagePart(message)}
-      ${vote !== null && markup`<p class="proof-vote">${signPart(vote)}${vote ? "votes" : "refuses"}</p>`}
+      ${vote !== null && markup`<p class="proof-vote">${signPart(vote)}<span>${vote ? "votes" : "refuses"}</span></p>`}
     </div>`;
 }
 

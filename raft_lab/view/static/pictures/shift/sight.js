@@ -147,7 +147,10 @@ function unseenPart(servers) {
  * @param {"deleted" | "committed" | "before" | ""} [fate]
  */
 function slipPart({ index, term, customer, words, is_pending, places }, fate = "") {
-  const entry = entryCellPart({ term, customer, words, places }, !is_pending || fate === "committed");
+  const isEntry = fate !== "before" && places === 1;
+  const entry = isEntry
+    ? entryCellPart({ term, customer, words }, !is_pending || fate === "committed")
+    : markup`<p data-hue=${hueOf(term)}>${words}<span class="rl-term">term ${term}</span></p>`;
   return markup`
     <div class="shift-slip" style="grid-column: span ${places} / ${index + 1}" data-fate=${
     fate || false
