@@ -52,7 +52,7 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     expect(sentence).to_contain_text("The printer stood still for ")
     assert "More" not in buttons(picture)
 
-    picture.get_by_role("button", name="Undo").click()  # takes back the crash
+    picture.get_by_role("button", name="Back").click()  # takes back the crash
     expect(picture.get_by_role("group", name=before, exact=True)).to_contain_text("works")
     expect_fit_on_a_laptop(picture)
 

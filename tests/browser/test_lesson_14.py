@@ -47,7 +47,7 @@ def play_real_kubernetes(lesson: Lesson) -> None:
     panel = lesson.cell(REAL).locator(".rl-control-plane")
 
     def press(label: str) -> None:
-        panel.locator(".rl-tour-button", has_text=label).click(timeout=TAKEOVER_MS)
+        panel.locator(".rl-main", has_text=label).click(timeout=TAKEOVER_MS)
 
     for label in ("Crash S", "Order for Ben", "Cut the power", "Order for Cleo"):
         press(label)

@@ -8,7 +8,7 @@ import { prefersReducedMotion } from "../common/theme.js";
 import { buttonPart } from "../frame/buttons.js";
 import { WidgetFrame } from "../frame/frame.js";
 import { KernelLink } from "../frame/kernel_link.js";
-import { showStrip } from "../lab/tour_strip.js";
+import { showStrip } from "../frame/strip.js";
 import { stackColumns, stackLayout } from "../pictures/stack/layout.js";
 import { floorPart, logsPart, recordPart, VOTE_WIDTH } from "../pictures/stack/logs.js";
 import { animateStack } from "../pictures/stack/motion.js";
@@ -35,7 +35,6 @@ import { KubectlLine } from "./kubectl_line.js";
 const TOOLS_HEIGHT = 38; // as in panel.css
 
 class Panel {
-  #strip = make("section", { class: "rl-tour", "aria-label": "Task", tabindex: "-1" });
   #picture = makeSvg("svg", { class: "rl-art", role: "img" });
   #switches = make("div", { class: "cp-switches" });
   #schedulers = make("div", { class: "cp-schedulers" });
@@ -60,7 +59,6 @@ class Panel {
       onRoom: () => this.#paintPicture(),
     });
     const tools = make("div", { class: "cp-tools" }, this.kubectl.field, this.kubectl.answer, this.#schedulers);
-    this.frame.head.append(this.#strip);
     this.frame.picture.append(this.#picture, this.#switches, tools);
     ignoreSecondClicks(this.frame.root);
   }
@@ -91,7 +89,7 @@ class Panel {
       const words = this.#isOff
         ? "*Kubernetes is not running,* and this is its last picture. Run this cell to start again."
         : "*Repair the error below*, and run this cell again. If you have taken a line out, put it back.";
-      showStrip(this.#strip, task, { progress: "stopped", words, choices: [] });
+      showStrip(this.frame, { tag: `${task} · stopped`, words });
       return;
     }
     const press = () => {
@@ -99,10 +97,10 @@ class Panel {
       this.send(move.request);
       this.frame.sheet.scrollIntoView({ block: "nearest" }); // the reader may have scrolled during the long start
     };
-    const hadFocus = this.#strip.matches(":focus-within");
-    setData(this.#strip, { ended: move.is_ending });
-    showStrip(this.#strip, task, { ...move, choices: move.label ? [{ label: move.label, press }] : [] });
-    if (hadFocus) (this.#strip.querySelector("button") ?? this.#strip).focus({ preventScroll: true });
+    const main = Boolean(move.label) && { label: move.label, press, isQuiet: move.is_ending };
+    showStrip(this.frame, { tag: `${task} · ${move.progress}`, words: move.words, main });
+    const button = this.frame.strip.querySelector("button");
+    if (this.frame.root.matches(":focus")) button?.focus({ preventScroll: true }); // it was kept there for this button
   }
 
   /** @param {StackFrame} [before] the frame from which the parts move to their new places */

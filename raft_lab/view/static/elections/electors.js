@@ -8,10 +8,11 @@ import { fill, markup, setData } from "../common/dom.js";
 import { isDisconnected } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
 import { WidgetFrame } from "../frame/frame.js";
+import { showStrip } from "../frame/strip.js";
 import { Drawer } from "../lab/drawer.js";
 import { storagePart } from "./cards.js";
 import { ElectionSession } from "./election_session.js";
-import { nextButtonAt, Parts } from "./focus.js";
+import { Parts } from "./focus.js";
 import { stationHue } from "./hues.js";
 import { mustSaveHeight } from "./layout.js";
 import { fullRecordPart, recordCard } from "./lease.js";
@@ -33,8 +34,6 @@ class ElectorsView {
    * @type {Room}
    */
   #room = { width: 0, height: 0 };
-  /** @type {ReturnType<typeof nextButtonAt>} */
-  #nextButton;
 
   /**
    * @param {Model} model
@@ -53,7 +52,11 @@ class ElectorsView {
     });
     this.drawers = createDrawers(session);
     /** @type {ElectionRemote} */
-    this.remote = new ElectionRemote(session, this.timeBar, () => this.frame.root.querySelector(".rl-primary"));
+    this.remote = new ElectionRemote(
+      session,
+      this.timeBar,
+      () => this.frame.strip.querySelector(".rl-main:not([data-quiet])"),
+    );
 
     /** @type {WidgetFrame} */
     this.frame = new WidgetFrame(container, {
@@ -88,7 +91,6 @@ class ElectorsView {
     const { showsMore } = timeBar;
     const parts = new Parts(history.picture, showsMore);
     this.remote.isHandsOn = parts.isHandsOn;
-    this.#nextButton = parts.isHandsOn ? nextButtonAt(history, shownUs, timeBar.hasFollowedRequest) : undefined;
     const { isBrief } = parts;
     const isLow = mustSaveHeight(this.#room, { isBrief, showsMore });
     setData(frame.root, {
@@ -102,7 +104,9 @@ class ElectorsView {
     });
     this.#fillPlaces(parts);
     this.#paintCaption(parts);
-    fill(frame.buttons)`${timeBar.describe(parts, this.#nextButton?.label)}`;
+    const strip = timeBar.strip(parts, () => this.remote.startAgain());
+    showStrip(frame, { ...strip, controls: !isBrief && timeBar.runButtonsPart(parts) });
+    fill(frame.buttons)`${timeBar.describe(parts, strip.main && strip.main.label)}`;
     frame.showNotice(session.link.notice);
     this.timeline.update(history, shownUs, session.windowUs, { isBrief, isLow });
     for (const drawer of this.drawers) drawer.update();
@@ -131,7 +135,6 @@ class ElectorsView {
     this.frame.showDisaster(isDisaster);
     this.frame.caption.show({
       ...this.#captionWords(status, parts),
-      note: history.picture.title,
       isLoud: isDisaster,
       isFleeting: !isHurrying && (film !== undefined || isRunning),
     });
@@ -177,7 +180,6 @@ class ElectorsView {
       send: (request) => session.act(request),
       disabled: !this.#allowsChanges(),
       pauseSeconds: this.timeBar.pauseSeconds,
-      suggested: this.#nextButton,
       shows: (label) => parts.shows(label),
     };
     const servers = parts.showsEtcd && serversCard(history, shownUs, controls);
@@ -210,7 +212,7 @@ class ElectorsView {
   #statusPart() {
     const { history, shownUs, remark, isHurrying } = this.session;
     const news = remark || history.latestEventText(shownUs);
-    const text = [news, this.#hint()].filter(Boolean).join(" · ") || "Run 1 s, or press Play, and watch.";
+    const text = [news, this.#hint()].filter(Boolean).join(" · ");
     return markup`
       <div class="re-said" data-told=${remark !== ""}>
         <p class="re-lately">${isHurrying ? remark : text}</p>

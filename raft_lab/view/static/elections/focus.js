@@ -9,7 +9,7 @@ export class Parts {
     this.isBrief = focus !== undefined && !showsMore;
     this.controls = focus?.controls ?? [];
     this.showsEtcd = this.shows("Next request");
-    /** Does the reader cause the trouble? Then the darkest button leads from one act to the next. */
+    /** Does the reader cause the trouble? Then the main button leads from one act to the next. */
     this.isHandsOn = this.isBrief && this.shows("Next leader");
     /** A lesson's story has only its own tools. */
     this.offersMore = !this.isHandsOn;
@@ -22,17 +22,20 @@ export class Parts {
 }
 
 /**
- * Return the button that a hands-on picture asks for, with its pod if it is on a card; or undefined at the end.
+ * Return what a hands-on picture asks for, with the label of its button; or undefined at the end.
  * @param {ElectionHistory} history
  * @param {number} timeUs
  * @param {boolean} hasFollowedRequest
- * @returns {{label: string, pod?: string} | undefined}
+ * @returns {{words: string, label: string, podToCrash?: string} | undefined}
  */
-export function nextButtonAt(history, timeUs, hasFollowedRequest) {
+export function nextTaskAt(history, timeUs, hasFollowedRequest) {
   const [worker] = history.podsWith("works", timeUs);
-  if (!worker) return { label: "Next leader" };
-  if (onlyLetsTimePass(history.picture.script)) return { label: "Crash", pod: worker };
-  return hasFollowedRequest ? undefined : { label: "Next request" };
+  if (!worker) return { words: "No pod works. *Let time pass* until one takes over.", label: "Next leader" };
+  if (onlyLetsTimePass(history.picture.script)) {
+    return { words: `*Crash ${worker}*, which runs the printer.`, label: `Crash ${worker}`, podToCrash: worker };
+  }
+  if (hasFollowedRequest) return undefined;
+  return { words: "*Follow one request* from a pod to etcd and back.", label: "Next request" };
 }
 
 /**

@@ -6,7 +6,7 @@
 /** A narrower frame has no room for the wide cards of a low picture. */
 const WIDE_FRAME = 960;
 /** How high the frame is with three pods, unless the picture is low. */
-const USUAL_HEIGHTS = { brief: 518, whole: 690 };
+const USUAL_HEIGHTS = { brief: 570, whole: 742 };
 
 const AXIS_AND_FLAGS_HEIGHT = 37;
 /** The rows below those of the pods. */

@@ -1,5 +1,5 @@
 /**
- * What a presenter's remote does in the picture of an election. In a hands-on picture, it presses the darkest button,
+ * What a presenter's remote does in the picture of an election. In a hands-on picture, it presses the main button,
  * and takes those presses back. Otherwise, it moves between the turning points of the recorded run.
  */
 
@@ -15,12 +15,12 @@ export class ElectionRemote {
   /**
    * @param {ElectionSession} session
    * @param {import("./time_bar.js").TimeBar} timeBar
-   * @param {() => HTMLElement | null} findDarkestButton
+   * @param {() => HTMLElement | null} findMainButton
    */
-  constructor(session, timeBar, findDarkestButton) {
+  constructor(session, timeBar, findMainButton) {
     this.session = session;
     this.timeBar = timeBar;
-    this.findDarkestButton = findDarkestButton;
+    this.findMainButton = findMainButton;
     this.#stops = [session.history.picture.step];
   }
 
@@ -41,6 +41,12 @@ export class ElectionRemote {
     return this.session.link.isWaiting || this.#takeBackPress();
   }
 
+  /** Return to the step at which the picture opened. */
+  startAgain() {
+    this.#stops.length = 1;
+    this.#takeBackPress();
+  }
+
   get #pressesButtons() {
     const { showsPast, film, hasNoKernel } = this.session;
     const hasStoppedInPast = showsPast && !film;
@@ -48,7 +54,7 @@ export class ElectionRemote {
   }
 
   #pressButton() {
-    const button = this.findDarkestButton();
+    const button = this.findMainButton();
     if (!button) return false;
     const { step } = this.session.history.picture;
     if (step !== this.#stops.at(-1)) this.#stops.push(step);

@@ -26,7 +26,6 @@ const BUTTON_HINTS = {
  * @property {SendRequest} send
  * @property {boolean} disabled whether nothing can be changed
  * @property {number} pauseSeconds how long a pause lasts
- * @property {{pod?: string, label: string}} [suggested] the button that the picture asks for
  * @property {(label: string) => boolean} shows whether the picture has this button
  */
 
@@ -46,7 +45,7 @@ const BUTTON_HINTS = {
  * @param {number} timeUs
  * @param {CardControls} controls
  */
-export function podCard(pod, history, timeUs, { send, disabled, pauseSeconds, shows, suggested }) {
+export function podCard(pod, history, timeUs, { send, disabled, pauseSeconds, shows }) {
   const { state, note, waitLeft } = podStatus(pod, history, timeUs);
   const isPaused = history.has(pod, "paused", timeUs);
   const isCutOff = history.has(pod, "cut", timeUs);
@@ -61,9 +60,7 @@ export function podCard(pod, history, timeUs, { send, disabled, pauseSeconds, sh
   ];
   const buttons = actions
     .filter(([label]) => shows(label))
-    .map(([label, isDisabled, request]) => {
-      return cardButton(label, isDisabled, () => send(request), suggested?.pod === pod && suggested.label === label);
-    });
+    .map(([label, isDisabled, request]) => cardButton(label, isDisabled, () => send(request)));
   const clockSpeed = history.picture.clocks[pod] ?? USUAL_CLOCK_SPEED;
   const claimsLead = history.has(pod, "works", timeUs) || history.has(pod, "believes", timeUs);
   const hue = claimsLead ? podHue(pod, history) : "none";
@@ -142,8 +139,7 @@ export function serversCard(history, timeUs, { send, disabled, shows }) {
  * @param {string} label
  * @param {boolean} disabled
  * @param {() => void} onClick
- * @param {boolean} [isPrimary]
  */
-function cardButton(label, disabled, onClick, isPrimary = false) {
-  return buttonPart(label, onClick, { isOff: disabled, isPrimary, hint: BUTTON_HINTS[label] });
+function cardButton(label, disabled, onClick) {
+  return buttonPart(label, onClick, { isOff: disabled, hint: BUTTON_HINTS[label] });
 }

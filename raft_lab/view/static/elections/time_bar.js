@@ -1,14 +1,16 @@
 /** The controls for time in the picture of an election, and their keys. */
 
 import { markup } from "../common/dom.js";
-import { iconPart } from "../common/icons.js";
 import { secondsText } from "../common/words.js";
 import { buttonPart } from "../frame/buttons.js";
+import { startAgain } from "../frame/strip.js";
+import { waysPart } from "../frame/ways.js";
 import { WINDOWS_US } from "./election_session.js";
+import { nextTaskAt } from "./focus.js";
 
 const USUAL_PAUSE_SECONDS = 20;
 const PLAY_HINT = "Run in real time (Space)";
-/** The lines of Python that only move in time. Undo skips them. */
+/** The lines of Python that only move in time. Back skips them. */
 const MOVES_IN_TIME = /^electors\.(run|goto)\(/;
 
 export class TimeBar {
@@ -63,31 +65,73 @@ export class TimeBar {
   }
 
   /**
-   * Describe the controls in the band.
+   * Return the instruction and the main button.
    * @param {import("./focus.js").Parts} parts
-   * @param {string} [askedFor] the label of the button that a hands-on picture asks for
+   * @param {() => void} onStartAgain
+   * @returns {import("../frame/strip.js").Strip}
    */
-  describe(parts, askedFor) {
+  strip({ isHandsOn, isBrief }, onStartAgain) {
     const { session } = this;
-    const { history, shownUs } = session;
+    const { history, shownUs, isRunning, hasNoKernel } = session;
+    const tag = history.picture.title || "Try it";
+    if (!isHandsOn || hasNoKernel || isRunning) {
+      const words = isBrief || hasNoKernel
+        ? "*Let time run,* and watch which pod works."
+        : "*Crash, pause or cut off a pod,* and let time run.";
+      return {
+        tag,
+        words,
+        main: { label: isRunning ? "Pause" : "Play", press: () => session.playOrPause(), hint: PLAY_HINT },
+      };
+    }
+    const task = nextTaskAt(history, shownUs, this.hasFollowedRequest);
+    if (!task) {
+      return { tag, words: "*Crash or pause any pod,* and watch the printer.", main: startAgain(onStartAgain) };
+    }
+    const { words, label, podToCrash: pod } = task;
+    const run = this.#runButtons.find((button) => button.label === label)?.run;
+    return { tag, words, main: { label, press: run ?? (() => session.act({ do: "crash", pod })) } };
+  }
+
+  /**
+   * Describe the time and the buttons in the band. A lesson's picture has only those that its task needs.
+   * @param {import("./focus.js").Parts} parts
+   * @param {Value} mainLabel
+   */
+  describe(parts, mainLabel) {
+    const { session } = this;
+    const { history, shownUs, hasNoKernel } = session;
     const { nowUs } = history;
     const toggleMore = () => {
       this.showsMore = !this.showsMore;
       this.repaint();
     };
+    const undo = Boolean(this.#undoableAction()) && !hasNoKernel && (() => session.stopAndSend({ do: "undo" }));
     return markup`
       <div class="re-controls" role="group" aria-label="Time">
+        ${parts.isBrief && this.runButtonsPart(parts, mainLabel)}
         <div class="re-acts">
           <span class="re-when">
             <strong>${secondsText(shownUs)}</strong>${shownUs < nowUs && ` of ${secondsText(nowUs)}`}
           </span>
           <span hidden=${session.followsNow}>${buttonPart("Now", () => session.lookAt(nowUs))}</span>
-          ${this.#undoButton(parts)}
-          <button class="rl-button re-open" aria-expanded="${this.showsMore}" hidden=${!parts.offersMore}
-            click=${toggleMore}>More</button>
+          ${waysPart(history.picture.live ? undefined : undo, parts.offersMore && toggleMore, this.showsMore)}
         </div>
-        ${this.#runButtonsPart(parts, askedFor)}
       </div>`;
+  }
+
+  /**
+   * Describe the ways to let time run, other than the main button.
+   * @param {import("./focus.js").Parts} parts
+   * @param {Value} [mainLabel]
+   */
+  runButtonsPart(parts, mainLabel) {
+    const buttons = this.#runButtons
+      .filter(({ label }) => parts.shows(label) && label !== mainLabel)
+      .map(({ label, key, run }) =>
+        buttonPart(label, run, { isOff: this.session.hasNoKernel, hint: `${label} (${key})` })
+      );
+    return markup`<div class="re-run-buttons">${buttons}</div>`;
   }
 
   /** Describe the settings that come with "More". */
@@ -110,25 +154,6 @@ export class TimeBar {
   }
 
   /**
-   * @param {import("./focus.js").Parts} parts
-   * @param {string} [askedFor]
-   */
-  #runButtonsPart(parts, askedFor) {
-    const { session } = this;
-    const { isRunning, hasNoKernel } = session;
-    const hasPlay = parts.shows("Play") || isRunning || hasNoKernel;
-    const shown = this.#runButtons.filter(({ label }) => parts.shows(label));
-    const buttons = shown.map(({ label, key, run }) => {
-      const isPrimary = !hasPlay && (parts.isHandsOn ? label === askedFor : shown.length === 1);
-      return buttonPart(label, run, { isOff: hasNoKernel, isPrimary, hint: `${label} (${key})` });
-    });
-    const playLabel = markup`
-      <span class="re-play">${iconPart(isRunning ? "pause" : "play")}${isRunning ? "Pause" : "Play"}</span>`;
-    const play = buttonPart(playLabel, () => session.playOrPause(), { isPrimary: true, hint: PLAY_HINT });
-    return markup`<div class="re-run-buttons">${hasPlay && play}${buttons}</div>`;
-  }
-
-  /**
    * Return the user's latest action as a line of Python, or undefined. The start of a pod is part of how the run began,
    * so it cannot be undone.
    */
@@ -136,16 +161,6 @@ export class TimeBar {
     const lines = this.session.history.picture.script.split("\n");
     const action = lines.findLast((line) => line.startsWith("electors.") && !MOVES_IN_TIME.test(line));
     return action?.startsWith("electors.start(") ? undefined : action;
-  }
-
-  /** @param {import("./focus.js").Parts} parts */
-  #undoButton({ isBrief }) {
-    const { session } = this;
-    const action = this.#undoableAction();
-    const isHidden = Boolean(session.history.picture.live) || (isBrief && !action);
-    const look = { isOff: !action || session.hasNoKernel, hint: action && `Take back ${action} (u)` };
-    const button = buttonPart("Undo", () => session.stopAndSend({ do: "undo" }), look);
-    return markup`<span class="re-undo" hidden=${isHidden}>${button}</span>`;
   }
 
   #pauseField() {

@@ -6,8 +6,9 @@ import { initialize } from "../../common/saved_widget.js";
 import { buttonPart, pressedByKey } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { KernelLink } from "../../frame/kernel_link.js";
+import { showStrip } from "../../frame/strip.js";
+import { showWays } from "../../frame/ways.js";
 import { unpackChunk } from "../../run/saved_tape.js";
-import { taskPart } from "../picture.js";
 import { innerLabModel, labWidget } from "./inner_lab.js";
 import { panelsPart } from "./panels.js";
 
@@ -31,6 +32,11 @@ class RuleWithStrip {
    */
   #chosen;
   #isStruck = true;
+  /**
+   * The strips to which Back returns, as arguments of `#show`.
+   * @type {[number | null, boolean][]}
+   */
+  #earlier = [];
   /**
    * While the lab is open, this gives the function that closes it.
    * @type {Promise<() => void> | undefined}
@@ -86,10 +92,21 @@ class RuleWithStrip {
 
   /** @param {number} clause */
   #toggle(clause) {
+    this.#earlier.push([this.#chosen, this.#isStruck]);
     this.#show(clause, clause !== this.#chosen || !this.#isStruck);
     if (this.frame.root.offsetHeight <= this.frame.height) {
       this.frame.root.scrollIntoView({ block: "nearest" });
     }
+  }
+
+  #takeBack() {
+    const [clause, isStruck] = this.#earlier.pop() ?? [this.#chosen, this.#isStruck];
+    this.#show(clause, isStruck);
+    if (clause === null) this.#focusMainButton(); // the band has gone, and Back with it
+  }
+
+  #focusMainButton() {
+    this.frame.strip.querySelector("button")?.focus();
   }
 
   /**
@@ -109,13 +126,15 @@ class RuleWithStrip {
   #paint() {
     const { frame, rule } = this;
     const clause = this.#chosen === null ? undefined : rule.clauses[this.#chosen];
+    const isStruck = Boolean(clause) && this.#isStruck;
+    showStrip(frame, {
+      tag: markup`<span class="strip-name"><b>${rule.name}</b><cite>${rule.source}</cite></span>`,
+      words:
+        markup`<span class="strip-invitation"><em>Click a marked part</em> to strike it out, or to put it back.</span>`,
+      main: { label: isStruck ? "Put it back" : "Strike it out", press: () => this.#toggle(this.#chosen ?? 0) },
+    });
     fill(frame.head)`
       <div class="strip-rule">
-        <p class="strip-name">
-          <b>${rule.name}</b>
-          <span class="strip-invitation">Click a marked part to strike it out, or to put it back.</span>
-          <cite>${rule.source}</cite>
-        </p>
         <p class="strip-text">${rule.pieces.map((piece) => this.#piecePart(piece))}</p>
         <p class="rl-sr">${clause && this.#isStruck ? `Struck out: “${clause.words}”.` : ""}</p>
       </div>`;
@@ -131,10 +150,10 @@ class RuleWithStrip {
       ${panelsPart(strip.panels, svgs, clause)}
       <p class="strip-key">${clause.key}${this.#recipePart(clause)}</p>`;
     frame.caption.show({ headline: strip.headline, reason: strip.reason });
-    const toggle = () => this.#show(this.#chosen, !this.#isStruck);
-    fill(frame.buttons)`
-      ${buttonPart(this.#isStruck ? "Put it back" : "Strike it out", toggle, { isPrimary: true })}
-      ${clause.has_lab && buttonPart("Open in the lab", () => this.#askForLab())}`;
+    showWays(frame, {
+      back: this.#earlier.length > 0 && (() => this.#takeBack()),
+      handles: clause.has_lab && buttonPart("Open in the lab", () => this.#askForLab()),
+    });
   }
 
   /** @param {Clause} clause */
@@ -183,8 +202,9 @@ class RuleWithStrip {
     const { frame } = this;
     const holder = make("div");
     const tag = this.#isStruck ? "Struck out" : "With the whole rule";
-    const back = buttonPart("Back to the rule", () => this.#leaveLab());
-    fill(frame.head)`${taskPart(tag, this.rule.clauses[this.#chosen].switch, back)}`;
+    const main = { label: "Back to the rule", press: () => this.#leaveLab(), isQuiet: true };
+    showStrip(frame, { tag, words: this.rule.clauses[this.#chosen].switch, main });
+    fill(frame.head)``;
     fill(frame.picture)`${holder}`;
     frame.band.hidden = true;
     frame.showDisaster(false);
@@ -200,9 +220,8 @@ class RuleWithStrip {
   #leaveLab() {
     this.#lab?.then((close) => close());
     this.#lab = undefined;
-    fill(this.frame.head)``;
     this.#show(this.#chosen, this.#isStruck);
-    this.frame.buttons.querySelector("button")?.focus();
+    this.#focusMainButton();
     this.frame.root.scrollIntoView({ block: "nearest" });
   }
 }
