@@ -25,3 +25,11 @@ def follow_key_steps(widget: Locator) -> None:
         expect(busy).to_have_count(0, timeout=90_000)
         if not press_next(widget) and not busy.count():
             return
+
+
+def under_more(widget: Locator, name: str) -> Locator:
+    """Open a widget's "More" if it is closed, and return the button with this name."""
+    more = widget.get_by_role("button", name="More", exact=True)
+    if more.get_attribute("aria-expanded") == "false":
+        more.dispatch_event("click")
+    return widget.get_by_role("button", name=name, exact=True)
