@@ -20,10 +20,10 @@ from raft_lab.view.strips.stopwatches import TimeAxis, describe_times
 _PADDING = 8
 _GAP = 2.5
 _HEADING_HEIGHT = 15
-_ROOM_ON_A_CARD = 190  # for the height of a panel
-_LOWEST_ROW = 30
+_LOWEST_ROW = 29
 _HIGHEST_ROW = 46
-_ROW_GAP = 3
+_ROW_GAP = 2
+_MOST_STRETCH = 16  # of a slip
 _TO_BASELINE = 4.3  # from the middle of a line
 _NOTE_HEIGHT = 20
 _TEAR_HEIGHT = 9
@@ -66,26 +66,26 @@ class Panel(NamedTuple):
 class Layout:
     """The places that all panels of a clause share, so that nothing moves when the reader puts the clause back.
 
-    The rows grow until a panel is as high as the `room`.
+    The slips grow until they fill the width of a panel, and until it is as high as the `room`.
     """
 
-    def __init__(self, panels: Sequence[Panel], room: int = _ROOM_ON_A_CARD) -> None:
+    def __init__(self, panels: Sequence[Panel], room: int) -> None:
         rows = [row for panel in panels for row in panel.facts.rows]
-        columns = zip_longest(*map(_widths_of_places, rows), fillvalue=0)
         self.card_width = _CARD_WIDTH if all(row.state is None for row in rows) else _WIDE_CARD_WIDTH
-        self.lefts = list(
-            accumulate((max(column) + _GAP for column in columns), initial=_PADDING + self.card_width + 4)
-        )
         self.has_column = bool(panels[0].facts.column)
         asides = [round(PLAIN.width_of(row.aside)) for row in rows if row.aside]
         self.column_width = max(_COLUMN_WIDTH, *asides) if asides else 0
-        ends = [self._right_of(row, panel) for panel in panels for row in panel.facts.rows]
-        ends += [self.arrow_left(panel) + _ARROW_WIDTH for panel in panels if panel.arrow]
-        has_indexes = any(panel.facts.first_index for panel in panels)
-        if has_indexes:  # they must leave room for the column's heading
-            ends.append(self.lefts[-1] - _INDEX_MARGIN + QUIET.width_of(panels[0].facts.column) - self.column_width)
-        self.width = max(_NARROWEST, round(max(ends)) + self.column_width + _PADDING)
+        columns = [max(column) + _GAP for column in zip_longest(*map(_widths_of_places, rows), fillvalue=0)]
+        first_left = _PADDING + self.card_width + 4
+        self.lefts = list(accumulate(columns, initial=first_left))
+        self.width = max(_NARROWEST, self._needed_width(panels))
+        stretch = min((self.width - self._needed_width(panels)) // max(len(columns), 1), _MOST_STRETCH)
+        self.lefts = list(accumulate((column + stretch for column in columns), initial=first_left))
 
+        has_indexes = any(panel.facts.first_index for panel in panels)
+        heading_left = self.width - _PADDING - QUIET.width_of(panels[0].facts.column)
+        is_crowded = has_indexes and self.lefts[-1] - _INDEX_MARGIN > heading_left
+        self.index_baseline = _HEADING_HEIGHT + (SMALLEST_SIZE if is_crowded else 0)
         tears = {tear for panel in panels for tear in panel.facts.tears}
         watches = [panel.facts.stopwatches for panel in panels if panel.facts.stopwatches]
         self.axis = TimeAxis(watches, _PADDING, self.width - _PADDING) if watches else None
@@ -93,7 +93,7 @@ class Layout:
         sessions = _SESSION_HEIGHT * max(len(panel.facts.sessions) for panel in panels)
         count = _COUNT_HEIGHT if any(panel.tallies for panel in panels) else 0
         customers = _CUSTOMERS_HEIGHT if any(panel.facts.customers for panel in panels) else 0
-        y = _PADDING + (_HEADING_HEIGHT - 4 if self.has_column or has_indexes else 0)
+        y = _PADDING + (self.index_baseline - 4 if self.has_column or has_indexes else 0)
         row_count = len(panels[0].facts.rows)
         free = room - y - _TEAR_HEIGHT * len(tears) - axis - sessions - count - customers
         row_height = min(max(free // max(row_count, 1), _LOWEST_ROW), _HIGHEST_ROW)
@@ -108,6 +108,11 @@ class Layout:
         self.count_top = self.sessions_top + sessions
         self.customers_top = self.count_top + count
         self.height = self.customers_top + customers + 4
+
+    def _needed_width(self, panels: Sequence[Panel]) -> int:
+        ends = [self._right_of(row, panel) for panel in panels for row in panel.facts.rows]
+        ends += [self.arrow_left(panel) + _ARROW_WIDTH for panel in panels if panel.arrow]
+        return round(max(ends)) + self.column_width + _PADDING
 
     def note_left(self, row: Row) -> float:
         """Return where a row's log ends."""
@@ -136,7 +141,7 @@ def _lines_on(slip: PanelSlip) -> tuple[str, str]:
 
 
 def _slip_width(slip: PanelSlip) -> int:
-    return round(max(map(PLAIN.width_of, _lines_on(slip))) * 0.9) + 8
+    return round(max(map(PLAIN.width_of, _lines_on(slip))) * 0.8) + 6
 
 
 def _note_width(words: str) -> float:
@@ -199,7 +204,7 @@ def svg_of(drawing: str, width: float, height: float, **attributes: str) -> str:
 
 def _indexes(facts: Facts, layout: Layout) -> str:
     """Number the places of the logs, above the first row."""
-    y = _HEADING_HEIGHT
+    y = layout.index_baseline
     parts = [label(layout.lefts[0] - 4, y, "entry", layout.card_width, QUIET, "end")]
     for place in range(max(row.places for row in facts.rows)):
         left, right = layout.lefts[place : place + 2]
@@ -249,12 +254,12 @@ def _card(row: Row, width: float, height: int) -> str:
 def _slip(slip: PanelSlip, width: float, height: int) -> str:
     hue, (words, tag) = hue_in_panel(slip.term), _lines_on(slip)
     upper, lower = _middles_of_lines(height)
-    chip_width, chip_height = min(width - 4, PLAIN.width_of(tag) + 10), round(height * 0.42)
+    chip_width, chip_height = min(width - 3, PLAIN.width_of(tag) + 10), round(height * 0.42)
     parts = [
         slip_paper(width, height, hue, slip.is_committed),
         box((width - chip_width) / 2, lower - chip_height / 2, chip_width, chip_height, 4.5, fill=hue.colour),
-        label(width / 2, upper + _TO_BASELINE, words, width - 6, PLAIN if slip.words else QUIET, "middle"),
-        label(width / 2, lower + _TO_BASELINE, tag, width - 7, Font(colour=hue.text), "middle"),
+        label(width / 2, upper + _TO_BASELINE, words, width - 5, PLAIN if slip.words else QUIET, "middle"),
+        label(width / 2, lower + _TO_BASELINE, tag, width - 5, Font(colour=hue.text), "middle"),
     ]
     hue_name = f"pod-{-1 - slip.term}" if slip.term < 0 else str((slip.term - 1) % _HUES)
     return element("g", "".join(parts), data_slip="true", data_hue=hue_name)

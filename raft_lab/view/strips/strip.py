@@ -13,6 +13,9 @@ from raft_lab.view.strips.facts import facts_at, tallies
 from raft_lab.view.strips.panel import Layout, Panel, description_of, drawing_of, svg_of
 from raft_lab.view.strips.recipe import recipe_for
 
+_ROOM_ON_A_CARD = 250  # for the rule and the panels, on a laptop
+_LETTERS_PER_PIXEL = 4  # of the rule's height
+
 
 class Strip(NamedTuple):
     """One run of a clause.
@@ -69,7 +72,7 @@ def strips_of(rule: CourseRule, clause: Clause) -> Strips:
     return Strips(
         Strip(whole, _captions(twins.whole), outcome_in_words(clause, twins), difference),
         Strip(struck, _captions(twins.struck), harm_in_words(clause, twins), clause.reason),
-        Layout([*whole, *struck]),
+        Layout([*whole, *struck], room=_ROOM_ON_A_CARD - len(rule.text) // _LETTERS_PER_PIXEL),
         parting,
         _key(twins.whole, [*whole, *struck]),
         twins.whole.cluster.history[0].world.servers["S1"].configuration.voters,
