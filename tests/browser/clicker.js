@@ -32,7 +32,7 @@
     const { x: left, y: top, width, height } = node.getBoundingClientRect();
     const [x, y] = [left + width / 2, top + height / 2];
     if (!width || !node.contains(document.elementFromPoint(x, y))) return [];
-    const isMain = node.matches(".rl-primary, .rl-tour-button");
+    const isMain = node.matches(".rl-primary, .rl-strip-button");
     const weight = menu?.contains(node) ? 5 : 1 + 2 * isMain;
     return [{ name, x, y, weight, range: node.matches("[type=range], [role=slider]") ? width : 0 }];
   });

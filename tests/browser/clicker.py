@@ -65,13 +65,13 @@ def click_at_random(notebook: Notebook, cell: str, seed: int, presses: int, find
 
 def _play_the_story(widget: Locator) -> dict[str, list[str]]:
     """Play a widget's story, if it has one, and start it again. Return the picture that belongs to each text."""
-    if not widget.locator(".rl-tour:not([hidden])").count():
+    if not widget.locator(".rl-tour").count():
         return {}
     pictures = {}
     for _ in range(_MOST_MOVES):
         sight: Sight = widget.evaluate(_LOOK, True)
         pictures[sight["story"]] = sight["picture"]
-        widget.locator(".rl-tour-button").first.click()  # a wrong choice is not offered again at once
+        widget.locator(".rl-strip-button").first.click()  # a wrong choice is not offered again at once
         if sight["hasEnded"]:
             break
         follow_key_steps(widget)

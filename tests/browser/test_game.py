@@ -39,5 +39,6 @@ def test_a_level_is_played_with_mouse_and_keyboard_and_stays_in_the_saved_notebo
     jupyter.stop_kernels()
     notebook.reload()
     expect(page.locator(".rl-game[data-won]")).to_contain_text("One order. Two payments.")
+    page.locator(".rl-game .rl-more").click()
     page.get_by_role("button", name="Start again").click()
     expect(page.locator(".rl-game .rl-notice")).to_contain_text("run this cell", ignore_case=True)

@@ -16,9 +16,9 @@ pytestmark = pytest.mark.browser
 
 IMPORTS = "from raft_lab import Cluster\nfrom raft_lab.course.scenes import start, tour\n"
 MAIN_CONTROLS = {
-    "start.shop()": ".rl-tour-button",
+    "start.shop()": ".rl-main",
     "start.two_servers_vote()": ".rl-choice input",
-    "Cluster(3).lab()": ".rl-primary",
+    "Cluster(3).lab()": ".rl-main",
     "tour.two_majorities()": ".rl-picture [role=button]",
 }
 

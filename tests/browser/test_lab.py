@@ -135,7 +135,7 @@ def test_widgets_whose_scripts_load_slowly_still_hear_the_kernel(own_page: Page,
     lab = notebook.lab()
 
     expect(lab.root).to_contain_text("Which server will become leader next?")
-    lab.press("Controls")
+    lab.press("More")
     assert lab.press_step() == 1
     notebook.kernel("cluster.step()")
     lab.expect_step(2)

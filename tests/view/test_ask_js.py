@@ -126,7 +126,7 @@ def test_tab_passes_every_checkbox_and_then_leads_to_find_out(lab: LabPage) -> N
         assert stop.evaluate("stop => stop === document.activeElement")
 
 
-def test_an_open_question_has_only_its_own_button_and_the_others_return_with_the_mark(lab: LabPage) -> None:
+def test_an_open_question_has_only_its_own_button_and_the_faults_return_with_the_mark(lab: LabPage) -> None:
     asking = about_ben(lab, show="network")
     assert (lab.buttons(), lab.dark_buttons()) == (["Find out", "Back", "More"], [])
     lab.button("Find out").click(force=True)
@@ -136,15 +136,15 @@ def test_an_open_question_has_only_its_own_button_and_the_others_return_with_the
     assert (lab.buttons(), lab.dark_buttons()) == (["Find out", "Back", "More"], ["Find out"])
 
     asking.find_out()
-    assert lab.buttons() == ["Back", "Play", "Step", "Partition…", "Heal all"]
+    assert lab.buttons() == ["Start again", "Back", "More", "Partition…", "Heal all"]
 
 
 def test_a_reader_can_ask_for_the_controls_and_none_of_them_invites_to_skip_the_guess(lab: LabPage) -> None:
     about_ben(lab, show="ring")
-    lab.button("Controls").press("Enter")
+    lab.button("More").press("Enter")
 
-    assert (lab.buttons(), lab.dark_buttons()) == (["Back", "Play", "Step"], [])
-    expect(lab.button("Back")).to_be_focused()
+    assert (lab.buttons(), lab.dark_buttons()) == (["Step", "Play", "Back", "More"], [])
+    expect(lab.button("More")).to_be_focused()
 
 
 @pytest.mark.parametrize("is_example", [False, True], ids=["decisive run", "example"])

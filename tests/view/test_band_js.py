@@ -122,6 +122,7 @@ def test_the_marks_of_a_crowded_run_neither_overlap_nor_leave_the_timeline(lab: 
         cluster.crash(leader)
         cluster.restart(leader)
     lab.show(Recorded(cluster), width=width, options=STAGE_ONLY)
+    lab.button("More").click()
     lab.page.wait_for_timeout(100)  # the timeline learns its width
     [(start, end)] = lab.page.locator(".rl-scrubber").evaluate_all(EDGES)
     marks = lab.page.locator(".rl-track-mark").evaluate_all(EDGES)
@@ -164,7 +165,7 @@ def test_a_disaster_is_announced_after_half_a_second_of_stillness(lab_apart: Lab
     assert (lab_apart.text(".rl-headline"), is_vermilion(lab_apart)) == ("Two tickets. One seat.", True)
 
 
-def test_watch_again_plays_a_disaster_from_the_start(lab: LabPage) -> None:
+def test_start_again_plays_a_disaster_from_the_start(lab: LabPage) -> None:
     lab.show(Recorded(scenarios.sold_twice()), options=STAGE_ONLY)
     lab.button("Start again").click()
     assert not is_vermilion(lab)
@@ -172,10 +173,10 @@ def test_watch_again_plays_a_disaster_from_the_start(lab: LabPage) -> None:
 
 
 @pytest.mark.parametrize("width", [280, 320, 370])
-def test_watch_again_leaves_room_for_the_other_buttons(lab: LabPage, width: int) -> None:
+def test_the_buttons_fit_the_band_of_a_phone(lab: LabPage, width: int) -> None:
     lab.show(Recorded(scenarios.sold_twice()), options=STAGE_ONLY, width=width)
     [(_, right_of_row)] = lab.page.locator(".rl-keys").evaluate_all(EDGES)
-    buttons = lab.page.locator(".rl-keys button")
+    buttons = lab.page.locator(".rl-keys button:visible")
     assert max(right for _, right in buttons.evaluate_all(EDGES)) <= right_of_row + 1
     assert buttons.evaluate_all("(all) => all.every((one) => one.scrollWidth <= one.clientWidth)")
 

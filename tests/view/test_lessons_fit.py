@@ -30,9 +30,9 @@ CONFUSIONS = """(widget) => {
   const clash = (one) => rivals.find(({ dataset: { index, term, hue } }) => {
     return index === one.dataset.index && term !== one.dataset.term && hue === one.dataset.hue;
   });
-  const dark = visible(".rl-primary:not([aria-disabled], .pic-call)");
+  const dark = visible(":is(.rl-main, .rl-primary):not([aria-disabled], [data-quiet], .pic-call)");
   const isUnanswered = visible(".rl-question:not([data-marked], :has(:checked))").length && !visible(".rl-goal").length;
-  const tellsPast = "told" in widget.dataset;
+  const tellsPast = /Next|Back to the lab/.test(dark[0]?.textContent);
   return [
     ...rivals.filter(clash).map(({ dataset }) => `term ${dataset.term} has the colour of its rival`),
     ...dark.slice(isUnanswered && !tellsPast ? 0 : 1).map((button) => `${button.textContent.trim()} is dark`),

@@ -38,8 +38,9 @@ OVERLAPS = """() => {
 def test_a_lab_with_the_ring_only_has_at_most_ten_controls(lab: LabPage) -> None:
     lab.show(Recorded(Cluster(5, seed=7)), options={"show": chosen_parts("ring")})
     assert lab.page.evaluate(CONTROLS) == [
+        "Step",
         *(f"S{number}, follower, no command yet" for number in range(1, 6)),
-        *("Step on this branch", "Back", "Play", "Step", "More", "Full screen"),
+        *("Play", "Back", "More", "Full screen"),
     ]
 
 
@@ -55,7 +56,7 @@ def test_the_arrow_keys_reach_messages_and_links_only_if_those_can_be_clicked(la
     assert focus_above_the_first_server() == "rl-link"
 
 
-def test_more_shows_everything_and_less_what_there_was(lab: LabPage) -> None:
+def test_more_shows_everything_and_a_second_press_what_there_was(lab: LabPage) -> None:
     lab.show(sample_tapes.election(), options={"show": chosen_parts("ring")})
     few = len(lab.page.evaluate(CONTROLS))
     lab.button("More").click()
@@ -63,7 +64,7 @@ def test_more_shows_everything_and_less_what_there_was(lab: LabPage) -> None:
         assert lab.page.get_by_role("tab", name=name).is_visible()
     for name in ("Propose", "Partition…", "Members…", "Crash S1", "Forward"):
         assert lab.button(name).is_visible()
-    lab.button("Less").click()
+    lab.button("More").click()
     assert len(lab.page.evaluate(CONTROLS)) == few
 
 

@@ -52,7 +52,7 @@ def test_a_reader_writes_raft_and_returns_to_it(open_page):
     answer.write(PLAIN.replace(" and is_up_to_date", ""))
     answer.run()
     pods.run()
-    button = pods.root.locator(".rl-tour-button")
+    button = pods.root.locator(".rl-strip-button")
     while button.inner_text() != "Start again":
         button.press("Enter")
     expect(pods.root).to_contain_text("Both pods print seat 14.")

@@ -78,6 +78,7 @@ export class Tour {
   /** @param {Plan} plan */
   async #loadPreview(plan) {
     this.element.classList.add("rl-tour"); // at once, so that the picture does not move later
+    Object.assign(this.element, { role: "region", ariaLabel: "Task" });
     this.strip = { tag: plan.task, words: "" };
     for (const detour of plan.moves.flatMap((move) => move.detours ?? [])) {
       this.#detourPreviews.set(detour, await unpackSteps([detour.route]).catch(() => []));
