@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -11,7 +12,8 @@ import pytest
 import needs
 from browser.driver import Browser, expect
 from browser.jupyter import Jupyter, running_jupyter
-from browser.notebook import Notebook, waiting_cell, write_notebook
+from browser.notebook import LAPTOP, Notebook, waiting_cell, write_notebook
+from lessons.cells import COURSE, code_cells
 from sim.told import opens
 
 pytestmark = pytest.mark.nightly
@@ -80,4 +82,14 @@ def test_notebook_7_answers_clicks_while_a_cell_runs_and_keeps_the_lab(browser: 
     page.goto("about:blank")
     notebook_7.stop_kernels()
     Notebook(page, notebook_7, path, "notebooks").lab().press("Back")
+    page.close()
+
+
+def test_notebook_7_sets_a_lesson_like_a_book(browser: Browser, notebook_7: Jupyter) -> None:
+    page = browser.new_page(viewport=LAPTOP, reduced_motion="reduce")
+    notebook = Notebook(page, notebook_7, shutil.copy(COURSE[0], notebook_7.root / COURSE[0].name), "notebooks")
+    notebook.run_cell(code_cells(COURSE[0])[0].id)
+
+    expect(page.locator(".raft-lab[data-settled]")).to_have_js_property("offsetWidth", 998)
+    expect(notebook.cell("l1-title").locator("h2 + p").first).to_have_js_property("offsetWidth", 600)
     page.close()
