@@ -78,7 +78,7 @@ def test_every_caption_of_a_story_is_whole_and_the_band_keeps_its_height(lab: La
     lab.page.wait_for_timeout(100)  # the caption learns its size
     seen = lab.page.evaluate("""() => {
       const band = document.querySelector(".rl-band"), seen = [];
-      const caption = band.querySelector(".rl-caption"), back = band.querySelector("[aria-label=Back]");
+      const caption = band.querySelector(".rl-caption"), back = band.querySelector(".rl-back");
       while (!back.ariaDisabled) {
         seen.push([band.offsetHeight, caption.scrollHeight - caption.clientHeight]);
         back.click();
@@ -92,7 +92,7 @@ def test_every_caption_of_a_story_is_whole_and_the_band_keeps_its_height(lab: La
 
 
 def test_the_timeline_tells_the_story_up_to_the_step_on_screen(lab: LabPage) -> None:
-    lab.show(Recorded(scenarios.two_leaders_one_ticket()), options=STAGE_ONLY)
+    lab.show(Recorded(scenarios.two_leaders_one_ticket()), options={"show": ["timeline"]})
     assert marks_on_timeline(lab) == ["leader", "partition", "order", "leader", "order", "ticket"]
     assert lab.page.locator(".rl-track-term text").all_text_contents() == ["term 1", "term 2"]
     lab.page.get_by_label("Step on this branch").fill("0")

@@ -2,6 +2,7 @@
 
 import pytest
 
+from raft_lab.view.site import Site
 from repetitions import repetitions
 from view.every_widget import every_widget
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown, widgets_of
@@ -39,10 +40,9 @@ def departures_of(page, widgets):
 
 @pytest.mark.usefixtures("fast_animations")
 def test_each_kind_of_widget_keeps_to_the_frame(lab):
-    widgets = [
-        (f"{number}: {getattr(one, 'script', type(one).__name__)}", one) for number, one in enumerate(every_widget())
-    ]
-    assert departures_of(lab.page, widgets) == {}
+    widgets = [one for one in every_widget() if not isinstance(one, Site)]  # that is a web page, with nothing to do
+    names = [f"{number}: {getattr(one, 'script', type(one).__name__)}" for number, one in enumerate(widgets)]
+    assert departures_of(lab.page, zip(names, widgets, strict=True)) == {}
 
 
 @pytest.mark.usefixtures("fast_animations")

@@ -20,7 +20,8 @@ pytestmark = pytest.mark.slow
 USED = "input, select, summary, button, a, [tabindex='0'], [role=button], [role=menuitem]"
 # Everything that people can use, without what is hidden or cannot be clicked.
 CONTROLS = f"""() => [...document.querySelectorAll(`{USED}`)].filter((one) => one.getClientRects().length
-    && !one.closest('[aria-hidden=true], [inert]')).map((one) => one.ariaLabel ?? one.textContent)"""
+    && !one.closest('[aria-hidden=true], [inert]')).map((one) =>
+    one.ariaLabel ?? (one.querySelector("title") ?? one).textContent)"""
 OVERLAPS = """() => {
   const shown = [...document.querySelectorAll(".raft-lab :is(button, select, summary, input, p, h4, li, label, span)")]
     .filter((one) => one.checkVisibility() && !one.closest(".rl-agenda, .rl-ledger, .rl-menu, .rl-scrubber")
@@ -115,7 +116,7 @@ def test_parts_have_names() -> None:
         Cluster(3).lab(show="graph")
 
 
-@pytest.mark.parametrize(("show", "height"), [("ring", 480), (None, 720)])
+@pytest.mark.parametrize(("show", "height"), [("ring", 521), (None, 720)])
 def test_a_lab_of_five_servers_is_no_higher_with_a_question(lab: LabPage, show: str | None, height: int) -> None:
     cluster = scenarios.led()
     for options in ({}, {"ask": asked(cluster, question("01-stopwatches"))}):

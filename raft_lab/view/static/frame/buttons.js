@@ -6,13 +6,12 @@ import { markup } from "../common/dom.js";
  * Describe a button. If it is off, it keeps the focus, so that users of the keyboard do not lose their place.
  * @param {Value} label
  * @param {(event: MouseEvent) => unknown} onClick
- * @param {{isOff?: boolean, isPrimary?: boolean, hint?: string, spokenName?: string}} [look] the primary button is the
- *   one to press next. The hint is a tooltip, and screen readers say the spoken name instead of the label.
+ * @param {{isOff?: boolean, hint?: string, spokenName?: string}} [look] the hint is a tooltip, and screen readers say
+ *   the spoken name instead of the label
  */
-export function buttonPart(label, onClick, { isOff = false, isPrimary = false, hint, spokenName } = {}) {
-  const classes = ["rl-button", isPrimary && "rl-primary"];
+export function buttonPart(label, onClick, { isOff = false, hint, spokenName } = {}) {
   return markup`
-    <button class=${classes} title=${hint} aria-label=${spokenName} aria-disabled=${isOff} click=${onClick}>
+    <button class="rl-button" title=${hint} aria-label=${spokenName} aria-disabled=${isOff} click=${onClick}>
       ${label}
     </button>`;
 }

@@ -12,7 +12,7 @@ const PAST = "The story so far";
  */
 export function instructionOf(lab) {
   const { session: { telling }, parts } = lab;
-  const strip = taskOf(lab);
+  const strip = lab.task ?? taskOf(lab);
   if (!telling.progress) return strip;
   const progress = parts.has("clock") ? `key ${telling.progress}` : telling.progress; // a clock counts single steps
   return { ...strip, tag: `${strip.tag} · ${progress}` };
@@ -31,7 +31,7 @@ function taskOf({ session, tour, prediction, narrator, story, transport, model }
     const awaitsGuess = session.guide.action?.isReady === false;
     return questionStrip(prediction.text, awaitsGuess ? "Your prediction · choose an answer first" : undefined);
   }
-  if (story.plan) return { tag: "Without the rule", words: "*Follow the story* to see what goes wrong." };
+  if (story.plan) return { tag: "A rule's story", words: "*Follow the run* from moment to moment." };
   if (narrator.action || transport.isAtDisaster) return { tag: PAST, words: "*See how this happened.*" };
   if (session.isReadOnly) return { tag: "A recording", words: "*Go through the run,* step by step." };
   return { tag: "Try it", words: "*Let the cluster run,* or click a server to act on it." };

@@ -29,6 +29,11 @@ import { showGoal } from "./tasks.js";
 import { Tour } from "./tour.js";
 import { showVerdict } from "./verdict.js";
 
+/**
+ * For a lab that is part of another widget. In that widget's frame, it has a strip only if it is given a task.
+ * @typedef {{label?: string, parent?: WidgetFrame, task?: import("../frame/strip.js").Strip}} Embedding
+ */
+
 /** How much of the picture must be visible before a run starts automatically. */
 const VISIBLE_FRACTION = 0.95;
 /** How long the page gets to come to rest before that. */
@@ -44,7 +49,7 @@ export class Lab {
   /**
    * @param {Model} model
    * @param {HTMLElement} container
-   * @param {{label?: string, parent?: WidgetFrame}} [frameOptions] for a lab that is part of another widget
+   * @param {Embedding} [frameOptions]
    */
   constructor(model, container, frameOptions = {}) {
     const options = model.get("options") ?? {};
@@ -52,6 +57,7 @@ export class Lab {
     const parts = new Parts(options.show, () => this.#arrangeParts(), () => isLed(model));
     const input = new Input(this);
     this.model = model;
+    this.task = frameOptions.task;
     this.session = session;
     this.parts = parts;
     /** @type {WidgetFrame} */
@@ -179,7 +185,7 @@ export class Lab {
 
 export default {
   initialize,
-  /** @param {{model: Model, el: HTMLElement, frameOptions?: {label?: string, parent?: WidgetFrame}}} context */
+  /** @param {{model: Model, el: HTMLElement, frameOptions?: Embedding}} context */
   render({ model, el, frameOptions }) {
     const lab = new Lab(model, el, frameOptions);
     return () => lab.close();

@@ -232,8 +232,8 @@ export class Painter {
    * @param {import("./next_step.js").NextStep} next
    */
   #paintStrip(next) {
-    const { widgetFrame, transport, tour, narrator, story, model } = this.lab;
-    if (model.get("options")?.hasOwnButton || (widgetFrame.options.parent && !story.plan)) return undefined;
+    const { widgetFrame, transport, tour, narrator, task, model } = this.lab;
+    if (model.get("options")?.hasOwnButton || (widgetFrame.options.parent && !task)) return undefined;
     const main = tour.strip && !narrator.action ? undefined : transport.mainMove(next);
     showStrip(widgetFrame, { ...instructionOf(this.lab), ...main && { main, choices: [] } });
     return main;

@@ -202,14 +202,15 @@ class RuleWithStrip {
     const { frame } = this;
     const holder = make("div");
     const tag = this.#isStruck ? "Struck out" : "With the whole rule";
-    const main = { label: "Back to the rule", press: () => this.#leaveLab(), isQuiet: true };
-    showStrip(frame, { tag, words: this.rule.clauses[this.#chosen].switch, main });
+    const controls = buttonPart("Back to the rule", () => this.#leaveLab());
+    const task = { tag, words: this.rule.clauses[this.#chosen].switch, controls };
+    fill(frame.strip)``; // the lab has the strip now
     fill(frame.head)``;
     fill(frame.picture)`${holder}`;
     frame.band.hidden = true;
     frame.showDisaster(false);
     frame.measure();
-    const frameOptions = { label: "The run of this strip", parent: frame };
+    const frameOptions = { label: "The run of this strip", parent: frame, task };
     this.#lab = Promise.resolve(widget.render({ model: innerLabModel(this.model, state), el: holder, frameOptions }));
     await this.#lab;
     this.#paintNotice();
