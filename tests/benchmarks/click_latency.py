@@ -128,7 +128,9 @@ KERNEL_CLICKS = """async ([rounds, restMs]) => {
 RECORDED_MOVES = """async ([rounds]) => {
   const lab = document.querySelector(".raft-lab[data-step]");
   const step = (root) => root.dataset.step;
-  const button = (name) => lab.querySelector(`button[aria-label="${name}"]`);
+  const button = (name) => [...lab.querySelectorAll("button:not([hidden])")].find((one) => {
+    return (one.ariaLabel ?? one.textContent) === name;
+  });
   const range = lab.querySelector("input[type=range]");
   const scrub = (to) => { range.value = String(to); range.dispatchEvent(new Event("input", { bubbles: true })); };
   const moves = {

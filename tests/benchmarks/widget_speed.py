@@ -44,7 +44,7 @@ PICTURES = """(ms) => new Promise((done) => { const gaps = []; let last = perfor
 MADE = """() => { let made = 0; const root = document.querySelector(".raft-lab");
   const watch = new MutationObserver((all) => { for (const one of all) made += one.addedNodes.length; });
   watch.observe(root.querySelector(".rl-body, .rl-stage"), { childList: true, subtree: true });
-  const back = root.querySelector("[aria-label=Back]");
+  const back = root.querySelector(".rl-back");
   const whole = root.querySelectorAll(":is(.rl-body, .rl-stage) *").length;
   for (let n = 0; n < 100; n += 1) back.click();
   return [(made + watch.takeRecords().reduce((sum, one) => sum + one.addedNodes.length, 0)) / 100, whole]; }"""
@@ -117,7 +117,7 @@ def main() -> None:
             print(f"open a tape of {len(tape['steps'])} steps ({name}): median {sorted(times)[2]:.0f} ms of 5")
         for tab in lab.page.get_by_role("tab").all():
             tab.click()
-            median, p95 = lab.page.evaluate(STEPS, "[aria-label=Back]")
+            median, p95 = lab.page.evaluate(STEPS, ".rl-back")
             print(f"one step back, 7 servers, {tab.inner_text()}: median {median:.1f} ms, 95th percentile {p95:.1f} ms")
             made, whole = lab.page.evaluate(MADE)
             print(f"  elements made anew by a step: {made:.1f} of {whole}")

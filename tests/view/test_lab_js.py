@@ -90,8 +90,8 @@ def test_back_and_forward_change_the_picture_before_the_kernel_hears_of_it(lab: 
     lab.show(toy)
     seen = lab.page.evaluate("""() => {
       const root = document.querySelector(".raft-lab"), seen = [];
-      for (const name of ["Back", "Back", "Forward"]) {
-        root.querySelector(`[aria-label="${name}"]`).click();
+      for (const button of [".rl-back", ".rl-back", "[aria-label=Forward]"]) {
+        root.querySelector(button).click();
         seen.push([root.dataset.step, root.querySelector(".rl-sentence").textContent, model.sent.length]);
       }
       return seen; }""")
