@@ -209,8 +209,8 @@ def real_kubernetes(studio: Studio) -> Image.Image:
     studio.page.add_style_tag(content=".jp-Notebook .jp-Cell { width: 1044px; } .jp-InputArea { display: none; }")
     panel = cells.locator(".rl-control-plane")
     for label in ("Crash S", "Order for Ben", "Cut the power", "Order for Cleo", "Ask kubectl"):
-        panel.locator(".rl-tour-button", has_text=label).click()
-    panel.locator(".rl-tour[data-ended]").wait_for()
+        panel.locator(".rl-main", has_text=label).click()
+    panel.locator(".rl-strip[data-ended]").wait_for()
     return studio.shoot(panel)
 
 

@@ -216,7 +216,7 @@ def test_the_button_says_pause_while_time_passes_by_itself(lab: LabPage) -> None
 
     electors = elected()
     picture = Picture(lab, electors)
-    play = lab.page.locator(".re-play")
+    play = lab.page.locator(".rl-main")
     expect(play).to_have_text("Play")
 
     with Live(electors.cluster) as live:
@@ -238,7 +238,7 @@ def test_a_live_cluster_cannot_be_changed_in_its_past(lab: LabPage) -> None:
     electors = elected()
     with Live(electors.cluster, speed=0.01):
         picture = Picture(lab, electors)
-        assert lab.button("Undo").count() == 0
+        assert lab.button("Back").count() == 0
         picture.look(3)
         assert str(lab.text(".re-lately")).endswith("You are looking at the past. Press Now to go on.")
         assert picture.pod("pod-b").get_by_role("button", name="Crash").is_disabled()
@@ -369,7 +369,7 @@ def test_play_asks_for_one_piece_after_another_until_it_is_stopped(lab: LabPage)
         electors.run(0.5)
         picture.told()
         lab.page.wait_for_function("n => model.sent.filter(m => m.do === 'run').length > n", arg=asked)
-    lab.page.locator(".re-play").click()
+    lab.page.locator(".rl-main").click()
     asked = len(lab.sent("run"))
     electors.run(0.5)
     picture.told()
@@ -418,7 +418,7 @@ def test_without_a_kernel_one_can_look_and_nothing_else(lab: LabPage) -> None:
     assert "leads, and works" in picture.sentence
     lab.button("Play").click()  # plays what was recorded
     lab.page.wait_for_function("Number(document.querySelector('.rl-electors').dataset.shown) > 5.4e6")
-    lab.page.locator(".re-play").click()
+    lab.page.locator(".rl-main").click()
 
 
 def test_other_pods_are_another_picture(lab: LabPage) -> None:

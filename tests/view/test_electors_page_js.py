@@ -22,7 +22,7 @@ def test_a_saved_election_plays_offline(browser: Any, tmp_path: Path) -> None:
         page.on("pageerror", lambda error: troubles.append(str(error)))
         page.on("console", lambda line: troubles.append(line.text))
         page.goto(file.as_uri())
-        assert page.locator(".rl-title").text_content() == "<i>Two</i> at once"
+        assert page.locator(".rl-ask-tag").text_content() == "<i>Two</i> at once"
         assert "work at the same time" in page.locator(".rl-caption [aria-live]").inner_text()
         page.locator(".rl-electors").press("Home")
         assert page.locator(".rl-electors").get_attribute("data-shown") == "0"

@@ -3,6 +3,7 @@
 import pytest
 
 from browser.driver import expect
+from browser.key_steps import under_more
 from raft_lab import play
 from raft_lab.course.scenes import etcd, incident, kubernetes, tour
 from view.pace import Timed, page_with_stopped_clock
@@ -26,7 +27,7 @@ def headline(timed):
 
 def headlines_until_the_end(timed):
     """Press the bar's button as long as it leads on. Return the present headline, and the one after each press."""
-    onwards = timed.root.locator(".rl-tour:not([data-ended]) .rl-tour-button, .rl-answer-bar .rl-primary")
+    onwards = timed.root.locator(".rl-main:not([data-quiet])")
     headlines = [headline(timed)]
     while onwards.count():
         timed.click(onwards)
@@ -62,10 +63,10 @@ def test_a_story_has_one_caption_for_each_press(stopped_page, scene):
 )
 def test_an_answer_has_a_few_key_steps_and_the_reader_can_go_back(stopped_page, scene, start):
     timed = Timed(stopped_page, scene())
-    timed.click(button(timed, start))
+    timed.click(under_more(timed.root, start) if start == "Show the answer" else button(timed, start))
     first = headline(timed)
     timed.click(button(timed, "Next"))
-    timed.click(button(timed, "Previous"))
+    timed.click(button(timed, "Back"))
     timed.wait(5000)
 
     assert headline(timed) == first
@@ -76,7 +77,7 @@ def test_an_answer_has_a_few_key_steps_and_the_reader_can_go_back(stopped_page, 
 def test_a_takeover_and_the_way_of_a_request_can_be_read(stopped_page):
     timed = Timed(stopped_page, kubernetes.three_pods_and_a_printer())
     for _ in ("Crash", "Next leader", "Next request"):
-        timed.click(timed.root.locator(".rl-primary"))
+        timed.click(timed.root.locator(".rl-main"))
 
     assert any("that is a majority" in stay.text for stay in timed.stays())
     assert timed.too_fast() == []

@@ -91,7 +91,7 @@ def test_a_stored_entry_is_counted_on_the_disks_of_the_voters():
         reason(joint, "3:a", leader("S1", 3, f"{joint} 3:a"))
         == S2.stores_from(old_copies="2 of 3", new_copies="1 of 4").reason
     )
-    assert reason("1:a", "3:-") == S2.stores_from(when="is_empty_entry", copies="1 of 5").reason
+    assert reason("1:a", "3:-") == S2.stores_from(when="is_no_op", copies="1 of 5").reason
     assert reason("1:a", "3:b 3:c") == S2.stores_from(src="S1", it="them", last_index=3).reason
     assert (
         reason("1:a", "3:session", server=SLOW_DISK) == S2.stores_from(when="waits_for_disk", src="S1", it="it").reason

@@ -97,6 +97,7 @@ class Panel {
       this.send(move.request);
       this.frame.sheet.scrollIntoView({ block: "nearest" }); // the reader may have scrolled during the long start
     };
+    setData(this.frame.strip, { ended: move.is_ending });
     const main = Boolean(move.label) && { label: move.label, press, isQuiet: move.is_ending };
     showStrip(this.frame, { tag: `${task} · ${move.progress}`, words: move.words, main });
     const button = this.frame.strip.querySelector("button");
