@@ -103,8 +103,8 @@ function logsPart({ servers, confirmed }, { entries, labels }, columns) {
   const rows = servers.map(({ name }, position) => {
     const label = labels?.[name] && markup`
       <p class="proof-label" data-label=${labels[name]} style="grid-row: ${position + 3}" role="img"
-        aria-label="${name}: ${labels[name]}">${labels[name]}</p>`;
-    return markup`${label}${rowPart({ servers }, position, entries[name])}`;
+        aria-label="${name}: ${labels[name]}"><span class="rl-sr">${labels[name]}</span></p>`;
+    return markup`${label}${rowPart({ servers }, position, labels?.[name], entries[name])}`;
   });
   return markup`
     <div class="proof-example">
