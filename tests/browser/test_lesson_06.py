@@ -10,6 +10,7 @@ import pytest
 
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
+from browser.key_steps import under_more
 from browser.walking import Lesson
 
 pytestmark = pytest.mark.browser
@@ -54,7 +55,7 @@ def test_a_student_kills_the_leader_and_sells_a_seat_twice_despite_a_lock(page: 
     expect(race).to_contain_text("Two tickets. One seat.")
 
     safe = lesson.cell("l6-txn-lab").locator(".raft-lab")
-    safe.get_by_role("button", name="Show the answer").click()
+    under_more(safe, "Show the answer").click()
     expect(safe).to_contain_text("These workers never sell the seat twice.")
 
     lock = lesson.cell("l6-lock-lab").locator(".raft-lab")

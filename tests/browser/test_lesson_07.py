@@ -104,7 +104,7 @@ def test_the_demo_is_also_served_on_this_machine_alone(own_page: Page, page: Pag
     try:
         page.goto(demo.serve())
         root = page.locator(".rl-demo")
-        expect(root).to_contain_text("Press Reload, and one of the pods will answer.")
+        expect(root).to_contain_text("No pod has been asked yet.")
         root.get_by_role("button", name="Reload").click()
         expect(root.locator(".rd-says")).to_have_text("★ Hello from pod-a, the leader.")
         assert root.get_by_role("button", name="Kill pod-a").is_hidden()

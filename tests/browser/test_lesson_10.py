@@ -17,7 +17,7 @@ def test_a_student_takes_four_calls_and_restores_the_cluster(page: Page, jupyter
 
     log = lesson.cell("l10-two-run")
     log.get_by_role("button", name="etcd-0 lost leader").click()
-    expect(log.locator(".rl-caption")).to_contain_text("Keep looking.")
+    expect(log.locator(".rl-caption")).to_contain_text("This is not the clue.")
     log.get_by_role("button", name="failed to send out heartbeat").click()
     expect(log.locator(".pic-lane", has_text="stalled")).to_be_visible()
     assert "933a" not in log.inner_text()

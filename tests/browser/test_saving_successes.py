@@ -3,6 +3,7 @@
 import pytest
 
 from browser.driver import expect
+from browser.key_steps import under_more
 from browser.notebook import Notebook, close_notebooks, write_notebook
 from raft_lab.course.copies.notebook_files import source_of
 from raft_lab.course.copies.shipped import shipped_code
@@ -65,8 +66,9 @@ def test_a_reached_goal_is_saved(lesson_with):
 
 def test_solved_histories_and_sliders_outlive_a_shutdown(lesson_with, page, jupyter):
     notebook = lesson_with("clients.monday()", "clients.mias_evening()", "clients.noor_attacks_the_lease()")
-    for cell, button in (("cell-1", "impossible"), ("cell-1", "Show me"), ("cell-2", "impossible")):
-        notebook.cell(cell).get_by_role("button", name=button).click()
+    for cell in ("cell-1", "cell-2"):
+        notebook.cell(cell).get_by_role("button", name="impossible").click()
+    under_more(notebook.cell("cell-1"), "Show the answer").click()
     notebook.cell("cell-3").get_by_role("slider", name="runs slow").fill("55")
     await_saved(notebook, '"is_solved": true', times=3)
 

@@ -3,6 +3,7 @@
 import pytest
 
 from browser.driver import Page, expect
+from browser.key_steps import under_more
 from lessons.cells import changed, run_alone, source_of
 from view.gallery import Shown
 
@@ -17,7 +18,7 @@ def test_only_a_lease_gets_cleo_a_ticket_after_a_crash(blank_page: Page, lock: s
     shown = Shown(blank_page, run_alone(changed(source_of("l6-lock-lab"), "customer, lease=lease.id)", lock)))
     expect(shown.root).to_contain_text("Can Cleo still get a ticket?")
 
-    shown.click(shown.root.get_by_role("button", name="Show the answer"))
+    shown.click(under_more(shown.root, "Show the answer"))
 
     expect(shown.root).to_contain_text("crashed")
     expect(shown.root).to_contain_text(answer)

@@ -173,7 +173,7 @@ def shown(lab: LabPage, demo: Demo, theme: str = LIGHT) -> None:
 
 def test_the_page_says_who_answered(lab: LabPage, demo: Demo) -> None:
     shown(lab, demo)
-    assert lab.text(".rl-headline") == "Press Reload, and one of the pods will answer."
+    assert lab.text(".rl-headline") == "No pod has been asked yet."
     for _ in range(2):
         demo.get()
         lab.page.evaluate("state => { model.set('seen', state); }", demo.state)

@@ -3,6 +3,7 @@
 import pytest
 
 from browser.driver import expect
+from browser.key_steps import under_more
 from raft_lab.course import practice
 from raft_lab.course.problems.kinds import KINDS
 from raft_lab.course.progress import answers
@@ -24,6 +25,11 @@ def waiting(shown, kind):
 
 def button(shown, name):
     return shown.root.get_by_role("button", name=name, exact=True)
+
+
+def choose_under_more(shown, name):
+    shown.click(under_more(shown.root, name))
+    shown.click(button(shown, "More"))  # its row lies below the widget
 
 
 def answer(shown, kind, *, is_right):
@@ -116,7 +122,7 @@ def test_kinds_take_turns_except_after_a_mistake_or_a_choice(page):
 def test_a_question_without_a_history_can_follow_an_open_history(page):
     shown = Shown(page, practice("append", "occur", seed=1))
     answer(shown, "append", is_right=True)
-    button(shown, "How did these logs arise?").click()
+    under_more(shown.root, "How did these logs arise?").click()
     button(shown, "Next question").click()
 
     answer(shown, "occur", is_right=True)
@@ -130,12 +136,12 @@ def test_the_run_plays_from_its_first_step_and_ends_with_the_next_question(lab_a
     problem = answer(shown, "win", is_right=True)
     lab_apart.page.clock.install()
     headline = shown.root.locator(".rl-headline")
-    button(shown, "Play the run").click()
+    under_more(shown.root, "Play the run").click()
     for slide in problem.run:
         expect(headline).to_have_text(slide.headline)
         lab_apart.page.clock.fast_forward(4000)
 
-    button(shown, "Play the run").click()
+    under_more(shown.root, "Play the run").click()
     button(shown, "Next question").click()
     lab_apart.page.clock.fast_forward(4000)
 
@@ -164,11 +170,11 @@ def test_a_mistake_gets_its_misconception_and_everything_fits_a_laptop(page, kin
         assert fit_problems(shown.root) == []
         if problem.proof:
             if kind == "lost":
-                shown.click(button(shown, "Show the proof"))
+                choose_under_more(shown, "Show the proof")
             expect(shown.root.get_by_role("listitem")).to_have_text(list(problem.proof))
             assert fit_problems(shown.root) == []
         if problem.history:
-            shown.click(button(shown, "How did these logs arise?"))
+            choose_under_more(shown, "How did these logs arise?")
         for slide in problem.history:
             expect_logs(shown, slide)
             assert fit_problems(shown.root) == []

@@ -60,7 +60,7 @@ def test_a_run_plays_from_the_trick_on_and_leads_back(page):
     Shown(page, proof.nine_tricks())
     press(page, NAMES[6], "Just ask", NAMES[8])
     page.get_by_role("switch").press("Space")
-    press(page, "Play the run")
+    press(page, "More", "Play the run")
     expect(page.locator(".rl-lab[data-step]")).to_be_focused()
 
     page.keyboard.press("End")
@@ -70,14 +70,14 @@ def test_a_run_plays_from_the_trick_on_and_leads_back(page):
     press(page, "Back to the tricks")
 
     expect_caption(page, TRICKS[4].harm)
-    expect(page.get_by_role("button", name="Play the run")).to_be_focused()
+    expect(page.locator(".rl-main")).to_be_focused()
 
 
 def test_a_run_opens_where_the_picture_was(page):
     shown = Shown(page, proof.nine_tricks())
     page.add_style_tag(content="body { padding-block: 900px }")
 
-    press(page, NAMES[6], "Play the run")
+    press(page, NAMES[6], "More", "Play the run")
 
     expect(page.locator(".rl-lab[data-step]")).to_be_visible()
     expect(shown.root).to_be_in_viewport(ratio=0.98)
@@ -147,7 +147,7 @@ def test_the_proof_is_built_by_keyboard_and_its_tick_survives_a_restart(page):
     again = Shown(page, proof.five_lines())
     expect_caption(page, "line 5 keeps it true")
     assert fit_problems(again.root) == []
-    press(page, "Build it again", "Check")
+    press(page, "Start again", "Check")
     expect_caption(page, "Line 1 comes too early.")
 
 
@@ -173,7 +173,7 @@ def test_each_part_of_a_proof_appears_in_its_turn_marks_its_entries_and_fits(pag
         assert size == PHONE or shown.root.bounding_box()["height"] == height
         shown.root.press("ArrowRight")
 
-    press(page, "Start again", "Previous", "Next")
+    press(page, "Start again", "Back", "Next")
     expect_caption(page, parts[1]["headline"])
 
 

@@ -3,6 +3,7 @@
 import pytest
 
 from browser.driver import Page, expect
+from browser.key_steps import under_more
 from raft_lab.course.scenes import clients
 from view.gallery import Shown
 
@@ -22,11 +23,11 @@ def test_the_story_hides_the_sale_at_first_and_keeps_its_place_after_a_reload(bl
     shown = Shown(blank_page, picture)
     expect(shown.root.locator(".pic-gap")).to_be_visible()
 
-    shown.click(shown.root.get_by_role("button", name="Skip to the end"))
+    shown.click(under_more(shown.root, "Skip to the end"))
 
     expect(shown.root.locator(".pic-gap")).to_have_count(0)
     expect(shown.root.locator(".rl-question[data-marked]")).to_be_visible()
     assert blank_page.evaluate("model.get('_memory').is_solved")
 
-    shown.click(shown.root.get_by_role("button", name="Previous"))
+    shown.click(shown.root.get_by_role("button", name="Back"))
     expect(shown.root).to_contain_text("step 3 of 4")

@@ -74,7 +74,7 @@ def test_a_log_hides_its_fault_and_its_question_until_the_keyboard_finds_the_clu
     expect(revealed).to_have_count(0)
     assert problems(lab, ".raft-lab") == []
 
-    press_with_the_keyboard(lab, "Show me")
+    press_with_the_keyboard(lab, "More", "Show the answer")
     expect(lab.page.locator(".pic-lane", has_text="silent")).to_have_count(2)
     expect(lab.page.get_by_role("radio")).to_have_count(3)
     assert problems(lab, ".raft-lab") == []
@@ -84,7 +84,7 @@ def test_a_log_hides_its_fault_and_its_question_until_the_keyboard_finds_the_clu
 def test_the_mailer_misses_three_sales_until_the_keyboard_bumps_the_revision(lab: LabPage, css: str) -> None:
     show(lab, incident.the_mailer_reconnects(), css)
     press_with_the_keyboard(lab, "Find out", "Next", "Next")
-    expect(lab.button("Watch again")).to_be_visible(timeout=60_000)
+    expect(lab.button("Restore with --bump-revision")).to_be_visible(timeout=60_000)
     expect(lab.page.get_by_text("no email")).to_have_count(3)
     assert problems(lab, ".raft-lab") == []
 

@@ -82,12 +82,12 @@ def test_blaming_a_step_tells_on_which_side_the_bug_is(blank_page: Any) -> None:
     def blame(step: int) -> Any:
         page.locator(".rf-suspects button").nth(step).click()
         page.get_by_role("button", name=f"Blame step {step}").click()
-        return page.locator(".rf-inquiry").get_by_role("status")
+        return page.locator(".rf-strip").get_by_role("status")
 
     expect(blame(1)).to_contain_text("Nothing has gone wrong yet.")
     expect(blame(10)).to_contain_text("The mistake has already happened.")
     # No alarm, badge or further part may point to the guilty step.
-    expect(page.locator("[data-disaster], .rl-modified, .rl-more-parts:visible")).to_have_count(0)
+    expect(page.locator("[data-disaster], .rl-modified, .rl-more:visible")).to_have_count(0)
     expect(blame(3)).to_contain_text("Caught!")
     page.get_by_role("button", name="Next bug").click()
     expect(blame(3)).to_contain_text("Nothing has gone wrong yet.")

@@ -58,7 +58,7 @@ def test_the_keyboard_alone_finishes_a_shift_and_every_view_fits(page, name):
     expect(shown.root).to_contain_text("Your shift is over.")
     assert fit_problems(shown.root) == []
 
-    shown.click(button(shown, "Another shift"))
+    shown.click(button(shown, "Start again"))
     expect(shown.root.get_by_text(f"0 of {traps} traps passed")).to_be_visible()
     expect(shown.root.locator(".shift-floor")).to_be_visible()
 
@@ -74,7 +74,7 @@ def test_a_wrong_decision_names_the_belief_and_fits_a_laptop_and_a_phone(page, n
     if strip := decision["strips"].get(mistake["clause"]):
         expect(shown.root.locator(".rl-headline")).to_have_text(strip["blame"])
         assert fit_problems(shown.root) == []
-        shown.click(button(shown, "Show the answer"))
+        shown.click(button(shown, "See the right decision"))
     expect(shown.root.locator(".rl-caption")).to_contain_text(mistake["consequence"] + decision["reason"])
     assert fit_problems(shown.root) == []
 

@@ -102,6 +102,7 @@ def test_one_button_fills_the_screen_and_a_remote_moves_both_runs(page: Any, run
 def test_each_run_lists_only_the_leaders_so_far(page: Any) -> None:
     raft, paxos = page.locator(".rl-pair-leaders").all()
     expect(paxos.get_by_role("listitem")).to_have_text(["S1"])
+    press(page, "More")
     page.locator(".rl-pair-stop").last.click()
     expect(paxos.get_by_role("listitem")).to_have_text(["S1", "S3"])
     expect(raft.get_by_role("listitem")).to_have_text(["S1"])

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 import pytest
 
 from browser.driver import Page, expect
+from browser.key_steps import under_more
 from raft_lab.course.scenes import clients, etcd, incident
 from raft_lab.view.widget import Picture
 from view.fit import fit_problems
@@ -41,7 +42,8 @@ def test_a_picture_sends_only_its_data_to_the_browser() -> None:
 def test_the_longest_log_fits_a_laptop_together_with_its_marked_question(laptop: Page) -> None:
     root = Shown(laptop, incident.every_write_fails()).root
 
-    root.get_by_role("button", name="Show me").click()
+    under_more(root, "Show the answer").click()
+    root.get_by_role("button", name="More").click()  # its row lies below the widget
     root.get_by_role("radio").first.check()
 
     assert fit_problems(root) == []

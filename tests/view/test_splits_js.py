@@ -30,7 +30,7 @@ def test_the_keyboard_sells_a_seat_twice_until_the_joint_step_is_added(blank_pag
         page.get_by_role("button", name=button).press("Enter")
         expect(page.locator(".pic-list:has(+ .pic-shared)")).to_contain_text(shared)
         expect(page.get_by_label(f"{loser} has no ticket")).to_be_visible()
-    expect(page.locator(".pic-stages")).to_contain_text("joint → new")
+    expect(page.locator(".rl-ask-tag")).to_contain_text("joint → new")
 
 
 @pytest.mark.parametrize("is_dark", [False, True])

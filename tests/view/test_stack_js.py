@@ -33,6 +33,7 @@ def test_a_double_click_makes_one_move(lab):
 
 def test_the_reader_can_take_a_single_step_and_then_finish_the_move(lab):
     shown = Shown(lab.page, tour.a_pod_freezes())
+    shown.root.get_by_role("button", name="More").click()
     for label, headline in (
         ("Single step", "pod-a freezes."),
         ("Next", "for over 15 s."),

@@ -42,7 +42,7 @@ def mimebundle(decision: Decision[Any]) -> dict[str, str]:
     title = f"Your shift as {decision.role.title}"
     text = f"{title}. {in_words(sight)} {question}"
     height = _FLOOR_TOP + _FLOOR_HEIGHT + MARGIN
-    task = f"You are {sight.you}. You know only your own state, and what arrives."
+    task = f"You are {sight.you}, and know only what is shown here."
     parts = [
         element("title", escaped(text)),
         box(1, 1, WIDTH - 2, height - 2, 14, fill=PAPER, stroke=LINE),

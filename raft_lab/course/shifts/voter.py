@@ -102,7 +102,7 @@ class Voter(ServerRole[RequestVote]):
     name = "voter"
     title = "a voter"
     lesson = 1
-    arrival = ("A request has arrived.", "Decide as Raft would. A wrong vote can cost Ben his seat.")
+    arrival = ("A request has arrived.", "A wrong vote can cost Ben his seat.")
     traps = _TRAPS
     kind = RequestVote
     you = ("S2",)

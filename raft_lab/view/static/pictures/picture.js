@@ -1,7 +1,8 @@
 /** What the scripts of simple pictures share. Their class in Python is `Picture`, in view/widget.py. */
 
-import { markup } from "../common/dom.js";
+import { setData } from "../common/dom.js";
 import { consume } from "../common/keyboard.js";
+import { showStrip } from "../frame/strip.js";
 
 /** From this width on, a picture has its parts side by side. The style sheets use the same number. */
 export const WIDE = 900;
@@ -28,13 +29,14 @@ export function rendererOf(View) {
 }
 
 /**
- * Describe the reader's task, for the frame's head.
- * @param {string} tag the small words above the task, such as "Try it"
- * @param {Value} task
- * @param {Value} [controls] what is beside the task
+ * Show a move of a story. Like that of a lab's tour, its strip keeps one height, so that the picture does not jump.
+ * @param {import("../frame/frame.js").WidgetFrame} frame
+ * @param {import("../frame/strip.js").Strip} strip
  */
-export function taskPart(tag, task, controls) {
-  return markup`<div class="pic-head"><p class="pic-task"><span class="pic-tag">${tag}</span>${task}</p>${controls}</div>`;
+export function showMove(frame, strip) {
+  frame.strip.classList.add("rl-tour");
+  setData(frame.strip, { ended: Boolean(strip.main && strip.main.isQuiet) });
+  showStrip(frame, strip);
 }
 
 /**

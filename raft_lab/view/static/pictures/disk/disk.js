@@ -9,11 +9,11 @@ import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { SimpleQuestion } from "../../frame/simple_question.js";
-import { showStrip, startAgain } from "../../frame/strip.js";
+import { startAgain } from "../../frame/strip.js";
 import { showWays } from "../../frame/ways.js";
 import { AnswerBar } from "../answer_bar.js";
 import { drawnSliderPart } from "../drawn_slider.js";
-import { rendererOf } from "../picture.js";
+import { rendererOf, showMove } from "../picture.js";
 import { Drawing } from "./drawing.js";
 import { Layout } from "./layout.js";
 
@@ -115,7 +115,7 @@ class DiskPicture {
     const position = this.#position;
     if (this.question) return this.bar.showQuestion(this.question, { step: position, steps: lastPosition });
     const { instruction, button } = this.#moment;
-    showStrip(frame, {
+    showMove(frame, {
       tag: `${this.story.title} · ${this.#isAtEnd ? "the end" : `move ${position + 1} of ${lastPosition}`}`,
       words: instruction,
       main: this.#isAtEnd ? startAgain(() => this.#goTo(0)) : { label: button, press: () => this.#goTo(position + 1) },

@@ -5,9 +5,9 @@ import { fill } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip, startAgain } from "../../frame/strip.js";
+import { startAgain } from "../../frame/strip.js";
 import { drawnSliderPart } from "../drawn_slider.js";
-import { rendererOf } from "../picture.js";
+import { rendererOf, showMove } from "../picture.js";
 import { Drawing } from "./drawing.js";
 import { Layout } from "./layout.js";
 import { CutOffStory, gapOf, PauseStory } from "./stories.js";
@@ -84,7 +84,7 @@ class HandoverPicture {
   #paintStrip({ progress, words, choices }) {
     const moves = choices.map(({ label, place }) => ({ label, press: () => this.#goTo(place) }));
     const buttons = moves.length > 1 ? { choices: moves } : { main: moves[0] ?? startAgain(() => this.#goTo(START)) };
-    showStrip(this.frame, { tag: `${this.story.title} · ${progress}`, words, ...buttons });
+    showMove(this.frame, { tag: `${this.story.title} · ${progress}`, words, ...buttons });
   }
 
   /**

@@ -89,7 +89,7 @@ class LogReading {
   #paintTask() {
     const { head, below, room } = this.frame;
     const question = this.#isSolved && this.question;
-    const task = { tag: this.#isSolved ? "✓ Found" : "Find the clue · click a line", words: `*${this.case.task}*` };
+    const task = { tag: this.#isSolved ? "✓ Found" : "Find the clue", words: `*${this.case.task}*` };
     const isWide = room.width >= WIDE;
     showStrip(this.frame, isWide && question ? question.strip : task);
     fill(head)`${isWide && question && question.element}`;

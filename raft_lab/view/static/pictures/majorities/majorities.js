@@ -72,7 +72,7 @@ class TwoGroups {
       </div>`;
     showStrip(frame, {
       tag: "Try it",
-      words: "*Make both groups win, with no server in both.* Click a server to add or remove it.",
+      words: "*Make both groups win, with no server in both.* Click the servers.",
       controls: groupSwitch,
       main: hasTwoLeaders && startAgain(() => this.#restartWith(this.majority)),
     });

@@ -12,8 +12,7 @@ import { counted, explanationOf, quorumScenePart } from "./quorum_scene.js";
 
 const WHILE_GUESSING = {
   tag: "Your prediction",
-  words:
-    "*With which pairs of sizes is Ben's seat safe in Paxos?* Mark them all, by click or with the arrows and Space.",
+  words: "*With which pairs of sizes is Ben's seat safe in Paxos?* Mark them all.",
 };
 const WITH_RESULTS = { tag: "What the search found", words: "*Choose a pair to see why.*" };
 

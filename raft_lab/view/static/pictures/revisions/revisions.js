@@ -9,9 +9,9 @@ import { recall, remember } from "../../common/memory.js";
 import { listenTo } from "../../common/model.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip } from "../../frame/strip.js";
 import { showWays } from "../../frame/ways.js";
 import { drawnSliderPart } from "../drawn_slider.js";
+import { showMove } from "../picture.js";
 import { handlePart, lanesPart } from "./lanes.js";
 import { Layout } from "./layout.js";
 import { hasCut, INSTRUCTIONS, movesOf, settled } from "./moves.js";
@@ -120,7 +120,7 @@ class RevisionsPicture {
     if (first === latest) words = "There is no earlier revision to look at. *Put a key in your code, to make one.*";
     else if (isAtEnd && !watch) words = "To try a watch here, you need one more revision. *Put a key in your code.*";
     const press = () => this.#goTo(next);
-    showStrip(this.frame, {
+    showMove(this.frame, {
       tag: `Look into the past · ${isAtEnd ? "the end" : `move ${next} of ${moves.length - 1}`}`,
       words,
       main: moves.length > 1 && { label: moves[next].label, press, isQuiet: isAtEnd },

@@ -59,7 +59,7 @@ class Inquiry {
   #stepsPart(run) {
     showStrip(run.lab.widgetFrame, {
       tag: `Bug ${this.#bug + 1} of ${this.films.length}`,
-      words: "*In which step does a server break a rule of Raft?*",
+      words: "*In which step does a server break a rule of Raft?* Choose one.",
       main: this.#mainMove(),
     });
     return markup`
@@ -87,7 +87,7 @@ class Inquiry {
       const { rule } = this.#film[this.#guiltyStep];
       return markup`<b>Caught! Ravi’s bug is in step ${this.#guiltyStep}.</b> It breaks this rule: ${rule}`;
     }
-    if (!this.#blamed.has(this.#step)) return "Choose a step to see the logs after it. Then blame one.";
+    if (!this.#blamed.has(this.#step)) return "The picture shows the logs after the chosen step.";
     const clue = this.#step < this.#guiltyStep ? "Nothing has gone wrong yet." : "The mistake has already happened.";
     return markup`<b>In step ${this.#step}, a correct server would do the same.</b> ${clue}`;
   }
