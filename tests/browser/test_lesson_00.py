@@ -44,7 +44,7 @@ def give_a_part_as_a_talk(lesson: Lesson) -> None:
     seen = [talk.forward() for _ in range(5)]
     key_steps = int(re.search(r"step 1 of (\d+)", seen[-1])[1])
     wanted = [
-        *("move 2 of 3", "move 3 of 3", "the end", "choose an answer first"),
+        *("move 2 of 3", "move 3 of 3", "the end", "guess first"),
         *(f"step {number} of" for number in range(1, key_steps)),
         "What happened",
         *("Every future leader has every committed entry.", "What if the logs differ?"),

@@ -8,10 +8,8 @@ import { markup } from "./dom.js";
  */
 const ICON_STROKES = {
   start: "M4 3v10M13 3.5 6.5 8l6.5 4.5z",
-  back: "M10.5 3.5 4.5 8l6 4.5z",
   forward: "M5.5 3.5l6 4.5-6 4.5z",
   end: "M12 3v10M3 3.5 9.5 8 3 12.5z",
-  play: "M4.5 2.8 13 8l-8.5 5.2z",
   pause: "M5 3v10M11 3v10",
   drop: "M4 4l8 8M12 4l-8 8",
   duplicate: "M3 3h7v7H3zM6 12.8h7V6",
@@ -27,7 +25,7 @@ const ICON_STROKES = {
   right: "M6.5 4l4 4-4 4",
 };
 
-const FILLED_ICONS = new Set(["play", "start", "back", "forward", "end", "release"]);
+const FILLED_ICONS = new Set(["start", "forward", "end", "release"]);
 
 /**
  * Each icon is described only once, so that `fill` sees at once that it has not changed.

@@ -89,7 +89,7 @@ export function headPart(panel, score) {
     <p class="rl-game-flaw" hidden=${!showsFlawOnTop(panel) || Boolean(safety)} data-tip=${
     tipOnTop !== ""
   } role="status">
-      ${tipOnTop || about}
+      ${!safety && (tipOnTop || about)}
     </p>`;
 }
 

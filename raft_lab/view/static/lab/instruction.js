@@ -29,7 +29,7 @@ function taskOf({ session, tour, prediction, narrator, story, transport, model }
   if (prediction.text) {
     if (narrator.leadsOn && session.telling.run.kind === "past") return questionStrip(prediction.text, PAST);
     const awaitsGuess = session.guide.action?.isReady === false;
-    return questionStrip(prediction.text, awaitsGuess ? "Your prediction · choose an answer first" : undefined);
+    return questionStrip(prediction.text, awaitsGuess ? "Your prediction · guess first" : undefined);
   }
   if (story.plan) return { tag: "A rule's story", words: "*Follow the run* from moment to moment." };
   if (narrator.action || transport.isAtDisaster) return { tag: PAST, words: "*See how this happened.*" };
