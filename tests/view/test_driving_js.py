@@ -473,9 +473,9 @@ def test_an_exported_page_plays_scrubs_and_compares_without_network_or_kernel(of
     assert "This is a recording" in offline.locator(".rl-silent").inner_text()
     offline.get_by_role("button", name="Play", exact=True).click()
     offline.locator(f'.raft-lab[data-step="{end.id}"]').wait_for()
+    offline.get_by_role("button", name="More", exact=True).click()
     offline.get_by_label("Step on this branch").fill("1")
     assert lab.get_attribute("data-step") == "1"
-    offline.get_by_role("button", name="More", exact=True).click()
     offline.get_by_role("button", name="More about the timeline").click()
     assert offline.locator(".rl-track-of").count() == 2
     for button in ("Run", "Propose"):

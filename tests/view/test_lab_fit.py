@@ -42,7 +42,7 @@ def test_a_long_goal_saves_room(lab: LabPage) -> None:
     sentence = "A majority of the servers has stored the command. "
     progress = Progress(sentence * 3, sentence, False, ((sentence, False),) * 6)
     lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
-    shown = Shown(lab.page, Cluster(5).lab(goal=lambda cluster: progress))
+    shown = Shown(lab.page, Cluster(3).lab(goal=lambda cluster: progress))
     assert fit_problems(shown.root) == []
 
 
@@ -56,7 +56,7 @@ def fresh_page(browser: Any) -> Iterator[Page]:
 def test_in_full_screen_the_timeline_follows_the_pointer(fresh_page: Page) -> None:
     cluster = Cluster(3)
     cluster.step(12)
-    shown = Shown(fresh_page, cluster.lab())
+    shown = Shown(fresh_page, cluster.lab(show="timeline"))
     shown.click(fresh_page.get_by_role("button", name="Full screen"))
     expect(shown.root).to_have_attribute("data-full-screen", "true")
     shown.settle()

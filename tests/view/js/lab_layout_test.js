@@ -5,8 +5,8 @@ import { boxAround, intersect } from "../../../raft_lab/view/static/cluster_pict
 import { usualPlan } from "../../../raft_lab/view/static/cluster_picture/layout.js";
 import { largestRowsFor } from "../../../raft_lab/view/static/tabs/log_rows.js";
 
-/** What a laptop leaves above the band. */
-const LAPTOP = { width: 996, height: 439 };
+/** What a laptop leaves between the strip and the band. */
+const LAPTOP = { width: 996, height: 387 };
 const PLAIN = { logCount: 3, hasControls: true, hasAside: false };
 
 /**
@@ -26,20 +26,20 @@ Deno.test("on a large screen, the desk is below the band", () => {
   assert.deepEqual(arrangement, { desk: "below-band", fillsRoom: false });
 });
 
-Deno.test("on a laptop, three logs go below the stage, and five beside it", () => {
-  assert.equal(arrangementFor(LAPTOP, PLAIN).desk, "below-picture");
+Deno.test("logs go below the stage if that leaves room for a ring, and else beside it", () => {
+  assert.equal(arrangementFor({ ...LAPTOP, height: 440 }, PLAIN).desk, "below-picture");
   assert.equal(arrangementFor(LAPTOP, { ...PLAIN, logCount: 5 }).desk, "beside-picture");
 });
 
 Deno.test("on a laptop, an aside gets the whole height", () => {
-  for (const logCount of [0, 3, 5]) {
+  for (const logCount of [0, 3]) {
     const arrangement = arrangementFor(LAPTOP, { ...PLAIN, logCount, hasAside: true });
     assert.deepEqual(arrangement, { desk: "below-picture", shape: "slim", fillsRoom: true });
   }
 });
 
 Deno.test("logs that fit nowhere do not come between the stage and the band", () => {
-  assert.equal(arrangementFor(LAPTOP, { ...PLAIN, logCount: 7, hasAside: true }).desk, "below-band");
+  assert.equal(arrangementFor(LAPTOP, { ...PLAIN, logCount: 5, hasAside: true }).desk, "below-band");
   assert.equal(arrangementFor(LAPTOP, { ...PLAIN, logCount: 9 }).desk, "below-band");
 });
 

@@ -10,7 +10,6 @@ const ICON_STROKES = {
   start: "M4 3v10M13 3.5 6.5 8l6.5 4.5z",
   forward: "M5.5 3.5l6 4.5-6 4.5z",
   end: "M12 3v10M3 3.5 9.5 8 3 12.5z",
-  pause: "M5 3v10M11 3v10",
   drop: "M4 4l8 8M12 4l-8 8",
   duplicate: "M3 3h7v7H3zM6 12.8h7V6",
   hold: "M5.5 4v8M10.5 4v8",

@@ -19,7 +19,7 @@ const CONTROLS_HEIGHT = 32;
 const LITTLE_TO_SPARE = 32;
 const STACKED_CONTROLS_HEIGHT = 90;
 /** So many logs stay in the picture even if that makes it a little too high. */
-const MAX_LOGS_THAT_STAY = 5;
+const MAX_LOGS_THAT_STAY = 3;
 const DESK_PADDING = 9;
 /** In a narrower lab, the frame puts the aside above the picture. A window of 1280 px leaves just enough. */
 export const NARROWEST_WITH_COLUMNS = 880;
@@ -31,7 +31,7 @@ const CLIENTS_BELOW_NARROW_LOGS = 130;
 /** As in lab.css: above and below large logs together. */
 export const LOGS_MARGINS = 6;
 /** What large logs need besides their rows. */
-const AWNINGS_HEIGHT = 56;
+const AWNINGS_HEIGHT = 36;
 /** As in desk.css. */
 const NARROWEST_WIDE_DESK = 980;
 
