@@ -16,7 +16,7 @@ pytestmark = pytest.mark.browser
 MOST_PRESSES = 60
 LEADS_ON = """
     .rl-tour:not([data-ended]) .rl-strip-button:visible,
-    .rl-main:text-matches("^(Next|Find out|Check|Back to the lab)$"):visible
+    .rl-main:not([aria-disabled]):text-matches("^(Next|Find out|Check|Back to the lab)$"):visible
 """
 
 
@@ -43,7 +43,7 @@ def watch_everything(timed: Timed) -> None:
     """Follow a lab's past, its story or its prediction, and the run of each answer."""
     for offer in timed.root.get_by_role("button", name="How did this happen?").all():
         timed.click(offer)
-        timed.page.locator("[data-told]").wait_for()
+        timed.page.locator(LEADS_ON).first.wait_for()
         press_on(timed)
     for answer in timed.root.get_by_role("radio").all()[:1]:
         timed.click(answer)
