@@ -42,7 +42,7 @@ def later_ms(page: Page) -> list[float]:
     while len(times) < DECISIONS:
         page.locator("button.shift-option").first.click()
         page.wait_for_timeout(READING_MS)
-        times.append(page.evaluate(MS_UNTIL_PAINTED, [".shift .rl-primary", "button.shift-option"]))
+        times.append(page.evaluate(MS_UNTIL_PAINTED, [".shift .rl-main", "button.shift-option"]))
     return times
 
 

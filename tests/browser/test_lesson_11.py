@@ -15,6 +15,7 @@ pytestmark = pytest.mark.browser
 
 
 def skip_to_the_end(pair: Locator) -> Locator:
+    pair.locator(".rl-pair > .rl-sheet > .rl-band").get_by_role("button", name="More").click()
     pair.get_by_role("button", name=re.compile(r"^Moment \d")).last.click()
     return pair
 
@@ -41,7 +42,7 @@ def test_a_student_compares_paxos_with_raft_and_marks_quorums_with_the_keyboard(
     expect(grid.get_by_role("button", name="2 votes, 2 copies", pressed=True)).to_be_focused()
     expect(grid.locator(".pic-result")).to_have_count(0)
 
-    page.keyboard.press("Tab")
+    page.keyboard.press("Shift+Tab")
     page.keyboard.press("Enter")
     expect(grid).to_contain_text("You got 7 of 16 right.")
     expect(grid).to_contain_text("An election can miss every copy")

@@ -127,7 +127,7 @@ class NotebookTab:
         expect(self.root).to_contain_text("To go on, run this cell.", **SLOWLY)
         if self.practice.respond is answer:
             self.root.get_by_role("radio").first.press("Space")
-        self.root.locator("button.shift-option, .rl-band-buttons button:visible").last.dispatch_event("click")
+        self.root.locator("button.shift-option, .rl-strip-button").last.dispatch_event("click")
         expect(self.root.locator("[data-look=wrong], .rl-caption:has-text('Right')")).to_have_count(0)
         expect(self.root.get_by_role("button", name="Next")).to_have_count(0)
         self.notebook.run_all()
