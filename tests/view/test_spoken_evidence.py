@@ -98,6 +98,6 @@ def test_the_keyboard_reaches_the_servers_before_and_after_a_guess(lab):
     expect(shown.root.get_by_role("button", name="S1, follower")).to_be_focused()
     answer.press("Space")
     shown.settle()
-    lab.page.keyboard.press("Tab")
-    lab.page.keyboard.press("Shift+Tab")
-    expect(shown.root.get_by_role("button", name="S5, follower")).to_be_focused()
+    for stop in (shown.root.get_by_role("button", name="Find out"), answer, shown.root.locator("[data-server=S1]")):
+        lab.page.keyboard.press("Tab")
+        expect(stop).to_be_focused()

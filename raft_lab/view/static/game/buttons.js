@@ -44,14 +44,14 @@ export function buttonsOf(panel) {
     const replay = !state.is_demonstration && move("Replay", { do: "watch challenger" });
     return { main: move("Back to your game", { do: "stop watching" }), more: [replay] };
   }
-  if (phase === "turning point") return { main: move("Go on", { do: "finish rematch" }), more: [onwards] };
+  if (phase === "turning point") return { main: move("Go on", { do: "finish rematch" }), handles: handle(onwards) };
   if (phase === "rematch over") {
     return { main: onwards, handles: handle(challenge), more: [move("Replay", { do: "rematch" }), again] };
   }
   if (phase === "ending") return { main: move("All levels", openMap), back, more: [again] };
   if (phase === "won" && isSettled && isOurs) {
     const main = move(`Now ${rematchName(level)}`, { do: "rematch" });
-    return { main, handles: handle(challenge), more: [onwards, again, friend] };
+    return { main, handles: [challenge, onwards].map(handle), more: [again, friend] };
   }
   const hasTriedAll = tricks.length > 0 && tricks.every(({ is_stopped }) => is_stopped);
   const mustGoBack = isSettled && Boolean(obstacle || advice?.undo);
