@@ -19,10 +19,10 @@ export class Layout {
     this.seatScale = this.isPhone ? 0.85 : 1.15;
     const margin = this.isPhone ? 6 : 14;
     const across = { x: margin, width: width - 2 * margin };
-    const narrowMemoryHeight = this.isPhone ? 130 : 156;
+    const narrowMemoryHeight = this.isPhone ? 130 : 152;
     this.memory = { ...across, y: 10, height: this.isWide ? 124 : narrowMemoryHeight };
     this.memoryBottom = this.memory.y + this.memory.height;
-    this.disk = { ...across, y: this.memoryBottom + GAP_HEIGHT, height: this.isWide ? 146 : 186 };
+    this.disk = { ...across, y: this.memoryBottom + GAP_HEIGHT, height: this.isWide ? 146 : 176 };
     this.height = this.disk.y + this.disk.height + 12;
     /** The middle of the gap between the memory and the disk. */
     this.gapY = this.memoryBottom + GAP_HEIGHT / 2;
