@@ -23,7 +23,8 @@ def skip_to_the_end(pair: Locator) -> Locator:
 def test_a_student_compares_paxos_with_raft_and_marks_quorums_with_the_keyboard(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "11-rafts-relatives")
 
-    expect(skip_to_the_end(lesson.cell("l11-twice-pair")).get_by_text("is told “sold out”")).to_have_count(2)
+    twice = skip_to_the_end(lesson.cell("l11-twice-pair"))
+    expect(twice.get_by_text("is told “sold out”", exact=True)).to_have_count(2)
 
     expect(lesson.cell("l11-choose-answer")).to_contain_text("Ben is turned away at the door")
     verdict = lesson.hand_in("l11-choose-answer", "entries[0]", "max(entries, key=lambda entry: entry.term)")
