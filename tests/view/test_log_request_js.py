@@ -19,6 +19,7 @@ def test_the_reader_follows_a_refusal_a_retry_and_the_repair(blank_page: Page) -
     next(moment for moment in shown.moments() if moment == "marked")
     assert request.get_attribute("aria-label").strip() == f"{opened} term 3 ≠ term 2: refused"
 
+    shown.click(shown.root.get_by_role("button", name="More", exact=True))
     seen = []
     for _ in range(7):  # S3's log is repaired in between
         shown.click(shown.root.get_by_role("button", name="Step", exact=True))

@@ -1,4 +1,4 @@
-"""Every widget has its instruction and its one main button in the same places. See "To add a widget" in view/README.md."""
+"""Every widget has its instruction and its one main button in the same places. See view/README.md."""
 
 import pytest
 

@@ -276,7 +276,9 @@ class GameSession:
         self._advised_after = len(self.play.made) - advice.undo
         self._advice = {"undo": advice.undo, "move": str(move), "pause": pause}
         if advice.undo:
-            self._hint = "Take back your last move." if advice.undo == 1 else f"Take back your last {advice.undo} moves."
+            self._hint = (
+                "Take back your last move." if advice.undo == 1 else f"Take back your last {advice.undo} moves."
+            )
         elif pause is None:
             self._hint = f"Try “{controls.words_for(move)}”. From here, you can win with {_moves(advice.moves_left)}."
         else:
