@@ -8,7 +8,7 @@
   const MARGINS_OF_A_CELL = 30;
   const MARGIN_BELOW = 10;
   const LEAST_ROOM_FOR_WORDS = 60;
-  const QUESTIONS = ".rl-question-title, .rl-tour, .rl-goal-task, .pic-task";
+  const QUESTIONS = ".rl-strip";
 
   const ends = [...document.querySelectorAll(QUESTIONS)].map((element) => element.getBoundingClientRect().bottom);
   const questionEndsAt = Math.ceil(Math.max(0, ...ends));
