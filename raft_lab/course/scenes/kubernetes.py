@@ -2,6 +2,7 @@
 
 from raft_lab.course.scenes.stack import leases
 from raft_lab.course.scenes.stack.elector_chart import two_pods_run as two_pods_run
+from raft_lab.course.scenes.stack.fence import fence_scene
 from raft_lab.course.scenes.stack.handover import handover_picture
 from raft_lab.course.scenes.stack.own_night import MAX_STORY_STEPS, own_night
 from raft_lab.kube import Electors, scenarios
@@ -12,6 +13,7 @@ from raft_lab.view.demo import Demo
 from raft_lab.view.elections.fence import MayWrite
 from raft_lab.view.elections.focus import Focus
 from raft_lab.view.elections.widget import ElectorsLab
+from raft_lab.view.lanes.scene import lanes_picture
 from raft_lab.view.stack.film import stack_picture
 from raft_lab.view.widget import Picture
 
@@ -83,6 +85,11 @@ def the_leader_is_cut_off() -> Picture:
 def a_pause_uses_up_the_gap() -> Picture:
     """Let you drag the leader's pause open until two pods print, and then again with a longer LeaseDuration."""
     return handover_picture(has_pause=True)
+
+
+def the_fence() -> Picture:
+    """Let you drag the leader's pause open until seat 14 is sold twice, and then try again behind a fence."""
+    return lanes_picture(fence_scene())
 
 
 def your_fence(may_write: MayWrite) -> ElectorsLab:

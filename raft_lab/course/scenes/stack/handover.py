@@ -29,6 +29,7 @@ class Handover:
         stops_at: when pod-a stops printing for good.
         seen_at: when pod-b first reads the last renewal.
         starts_at: when pod-b has taken the Lease, and starts printing.
+        tokens: of pod-a and of pod-b. Each is the number of leaders that the Lease has had by then.
     """
 
     lease: int
@@ -36,6 +37,7 @@ class Handover:
     stops_at: float
     seen_at: float
     starts_at: float
+    tokens: tuple[int, int]
 
 
 @cache
@@ -46,6 +48,7 @@ def handover(lease: int, pause: int) -> Handover:
     """
     electors = _just_renewed(lease)
     renewed_us = electors.leases[-1].us
+    first_token = _token(electors)
     electors.run(_MOMENT_S)
     electors.cut("pod-a")
     electors.run(RETRY_PERIOD_S - 2 * _MOMENT_S)
@@ -64,7 +67,13 @@ def handover(lease: int, pause: int) -> Handover:
         stops_at=since_renewal(electors.timeline.intervals(WORKS, "pod-a")[-1].end_us),
         seen_at=since_renewal(read.received_us),
         starts_at=since_renewal(electors.timeline.intervals(WORKS, "pod-b")[0].begin_us),
+        tokens=(first_token, _token(electors)),
     )
+
+
+def _token(electors: Electors) -> int:
+    assert electors.lease is not None
+    return electors.lease.leader_transitions + 1
 
 
 def _just_renewed(lease: int) -> Electors:

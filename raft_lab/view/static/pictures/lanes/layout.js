@@ -1,0 +1,75 @@
+/** Where the rail, the lanes and the ending are. On a phone, the lanes have the whole width, and the ending is below. */
+
+/** @import { Lane, Scene } from "./types.d.ts" */
+
+const NARROW = 760;
+const MARGIN = 8;
+const NAMES_WIDTH = 96;
+const ENDING = { width: 168, height: 84 };
+const TICKS_HEIGHT = 26;
+/** The picture is at least and at most this high. */
+const HEIGHTS = { wide: [350, 420], narrow: [470, 520] };
+/** The distance between a lane's edge and its bars. */
+const PADDING = 3;
+
+export class Layout {
+  /** @type {Record<string, Lane & Box>} */
+  lanes = {};
+
+  /**
+   * @param {Scene} scene
+   * @param {Room} room
+   */
+  constructor({ axis, lanes, sides }, room) {
+    this.axis = axis;
+    this.isNarrow = room.width < NARROW;
+    const [least, most] = this.isNarrow ? HEIGHTS.narrow : HEIGHTS.wide;
+    this.width = room.width;
+    this.height = Math.min(most, Math.max(least, room.height));
+    const [right, bottom] = [this.width - MARGIN, this.height - MARGIN];
+    this.ending = this.isNarrow
+      ? { left: MARGIN, top: bottom - ENDING.height, right, bottom }
+      : { left: right - ENDING.width, top: MARGIN, right, bottom };
+    this.left = this.isNarrow ? MARGIN : MARGIN + NAMES_WIDTH;
+    this.right = this.isNarrow ? right : this.ending.left - MARGIN;
+    this.top = this.isNarrow ? 70 : 52;
+    this.bottom = (this.isNarrow ? this.ending.top : this.height) - TICKS_HEIGHT;
+
+    const { runs } = sides[0];
+    this.rail = { left: this.x(runs[0].at), right: this.x(runs[runs.length - 1].at), y: this.isNarrow ? 23 : 26 };
+    const wanted = lanes.reduce((sum, { height, gap }) => sum + height + gap, -lanes[lanes.length - 1].gap);
+    const stretch = (this.bottom - this.top) / wanted;
+    let { top } = this;
+    for (const lane of lanes) {
+      this.lanes[lane.name] = { ...lane, left: MARGIN, right: this.right, top, bottom: top + lane.height * stretch };
+      top += (lane.height + lane.gap) * stretch;
+    }
+  }
+
+  /** @param {number} time */
+  x(time) {
+    const { begin, end } = this.axis;
+    return this.left + (this.right - this.left) * (time - begin) / (end - begin);
+  }
+
+  /**
+   * Return the box of a stretch of time on a lane, cut to the axis.
+   * @param {{lane: string, begin?: number, end?: number}} stretch
+   * @returns {Box}
+   */
+  box({ lane, begin = -Infinity, end = Infinity }) {
+    const { top, bottom } = this.lanes[lane];
+    const [left, right] = [Math.max(this.left, this.x(begin)), Math.min(this.right, this.x(end))];
+    return { left, right, top: top + PADDING, bottom: bottom - PADDING };
+  }
+
+  /**
+   * Return the height of the edge of a lane that faces another lane.
+   * @param {string} lane
+   * @param {string} towards
+   */
+  edge(lane, towards) {
+    const { top, bottom } = this.box({ lane });
+    return this.lanes[towards].top > top ? bottom : top;
+  }
+}

@@ -1,0 +1,114 @@
+/** The arrows between the lanes, with their words and their fates. */
+
+import { INK, placedPart, SOFT, strokePart } from "../../art/pen.js";
+import { CROSS_PART, TICK_PART } from "../../art/signs.js";
+import { rubberStampPart, stampSize } from "../../art/stamp.js";
+import { BOLD, MEDIUM } from "../../art/text.js";
+import { boxAround } from "../../cluster_picture/geometry.js";
+import { markup } from "../../common/dom.js";
+import { blockPart, blocksOf, pointsBetween } from "./labels.js";
+import { ALARM_INK, numberedTicketPart, STAMP_COLOURS } from "./shapes.js";
+
+/** @import { Labels } from "./labels.js" */
+
+const LOOKS = {
+  faint: { colour: SOFT, width: 1.3, ink: SOFT, weight: MEDIUM },
+  plain: { colour: INK, width: 2, ink: INK, weight: MEDIUM },
+  bold: { colour: INK, width: 3.2, ink: INK, weight: BOLD },
+  harmful: { colour: ALARM_INK, width: 4, ink: ALARM_INK, weight: BOLD },
+};
+/** How far before its lane a message stops at a tear, or at a fence. */
+export const STOPS = { lost: 13, bounced: 26 };
+const SIGN_WIDTH = 21;
+
+export class Arrow {
+  /**
+   * @param {import("./types.d.ts").Message} message
+   * @param {import("./layout.js").Layout} layout
+   * @param {Labels} labels
+   */
+  constructor(message, layout, labels) {
+    const { sender, receiver, begin, end, fate } = message;
+    this.message = message;
+    this.layout = layout;
+    this.labels = labels;
+    const start = { x: layout.x(begin), y: layout.edge(sender, receiver) };
+    const [dx, dy] = [layout.x(end) - start.x, layout.edge(receiver, sender) - start.y];
+    const whole = 1 - (fate === "lost" || fate === "bounced" ? STOPS[fate] : 0) / Math.abs(dy);
+    const first = Math.max(0, (layout.left - start.x) / dx || 0);
+    const last = Math.min(whole, (layout.right - start.x) / dx || 0);
+    [this.from, this.to] = [first, last].map((share) => ({ x: start.x + share * dx, y: start.y + share * dy }));
+    this.turn = Math.atan2(dy, dx) * 180 / Math.PI;
+    this.isInView = first < last;
+    this.isWhole = last === whole;
+    /** The space between the two lanes. */
+    this.bounds = {
+      left: 4,
+      right: layout.right + 4,
+      top: Math.min(start.y, start.y + dy),
+      bottom: Math.max(start.y, start.y + dy),
+    };
+  }
+
+  /** Describe the line and its end. */
+  draw() {
+    const { from, to, message, labels, layout } = this;
+    const { colour, width } = LOOKS[message.look];
+    labels.avoid(from, to);
+    let end = placedPart({ ...to, turn: this.turn }, strokePart("M-8 -5 0 0 -8 5", colour, width));
+    if (message.fate === "lost") end = placedPart(to, strokePart("M-6 -6 6 6M6 -6 -6 6", colour, 3));
+    if (message.fate === "bounced") {
+      const ticket = { x: Math.min(to.x + 46, layout.right - 16), y: to.y - 26 };
+      labels.taken.push(boxAround(ticket, 44, 36));
+      end = markup`
+        ${strokePart(`M${to.x} ${to.y}Q${to.x + 6} ${ticket.y + 4} ${ticket.x - 16} ${ticket.y}`, colour, width)}
+        ${placedPart({ ...ticket, turn: 18, scale: 1.15 }, numberedTicketPart(message.seat ?? ""))}`;
+    }
+    if (this.isWhole) labels.taken.push(boxAround(to, 8, 10));
+    return markup`
+      <g>
+        <line class="pic-arrow" x1=${from.x} y1=${from.y} x2=${to.x} y2=${to.y} stroke=${colour} stroke-width=${width} />
+        ${this.isWhole && end}
+      </g>`;
+  }
+
+  /** Write what the message says. The best place is halfway across the first gap that it crosses. */
+  writeWords() {
+    const { from, to, message, labels, layout } = this;
+    const { ink, weight } = LOOKS[message.look];
+    const blocks = blocksOf(message, { size: layout.isNarrow ? 13 : 15, weight, colour: ink });
+    const tops = Object.values(layout.lanes).flatMap(({ top, bottom }) => [top, bottom]);
+    const ahead = tops.filter((y) => Math.abs(y - from.y) > 8 && (y - from.y) * (to.y - y) > 0);
+    const far = (to.y > from.y ? ahead[0] : ahead.at(-1)) ?? to.y;
+    const best = (from.y + far) / 2;
+    const points = pointsBetween(from, to).sort((a, b) => Math.abs(a.y - best) - Math.abs(b.y - best));
+    labels.write(labels.takeBeside(points, blocks, this.bounds));
+  }
+
+  /** Write what the receiver makes of the message, beside its tip. */
+  writeVerdict() {
+    const { from, to, labels, layout, bounds } = this;
+    const { fate, verdict = "" } = this.message;
+    if (!this.isWhole) return;
+    const nearTip = pointsBetween(to, from).slice(0, 9);
+    if (fate === "bounced") {
+      const style = { size: layout.isNarrow ? 13 : 20, colours: STAMP_COLOURS.saved };
+      const { width, height } = stampSize(verdict, style);
+      const place = labels.takeBeside(nearTip.toReversed(), [{ width: width + 8, height: height + 10 }], bounds);
+      const centre = place && { x: place.box.left + width / 2, y: place.box.top + height / 2 + 5 };
+      labels.parts.push(centre && rubberStampPart(centre, verdict, style));
+    } else if (fate === "refused" || fate === "accepted") {
+      const blocks = blocksOf({ words: verdict }, { size: layout.isNarrow ? 13 : 16 });
+      const shapes = [...blocks, { lines: [], width: 0, height: 18 }].map((block) => ({
+        ...block,
+        width: block.width + SIGN_WIDTH,
+      }));
+      const place = labels.takeBeside(nearTip, shapes, bounds, [[1, 0], [1, 1], [1, -1], [-1, 0], [-1, 1], [-1, -1]]);
+      if (!place) return;
+      const { left, top, bottom } = place.box;
+      labels.parts.push(markup`
+        ${placedPart({ x: left + 8, y: (top + bottom) / 2 }, fate === "refused" ? CROSS_PART : TICK_PART)}
+        ${blockPart(place.shape, { left: left + SIGN_WIDTH, top })}`);
+    }
+  }
+}
