@@ -77,6 +77,11 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     paused.get_by_role("slider", name="The pause").press("End")
     expect(paused).to_contain_text("both pods print for")
 
+    race = lesson.cell("l7-fence-scene")
+    race.get_by_role("slider").press("End")
+    race.get_by_role("button", name="Add a fence").click()
+    expect(race).to_contain_text("REFUSED: TOKEN 1 < 2")
+
     fenced = lesson.cell("l7-fence-lab").locator(".rl-electors")
     expect(fenced.locator(".rl-headline")).to_have_text("10 seats are sold twice.")  # with the draft
     lesson.hand_in("l7-fence-answer", "    allowed = True\n", "    allowed = seen is None or token >= seen\n")

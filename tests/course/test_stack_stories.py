@@ -86,14 +86,6 @@ def test_the_same_crash_sells_the_seat_twice_only_without_the_rule():
     assert (of_cards(kept, "seat"), of_cards(sold_twice, "seat")) == ([14, 0], [14, 14])
 
 
-def test_a_frozen_pod_sells_the_seat_twice_although_raft_breaks_no_promise():
-    story = tour.a_pod_freezes()
-    end = story.frames[-1]
-    assert of_cards(end, "seat") == [14, 14]
-    assert {writes(end, server)[-1] for server in story.cluster.servers} == {("Lease = pod-b", "committed")}
-    assert not any(step.violations for step in story.cluster.history)
-
-
 @pytest.mark.parametrize(
     ("changes", "seats", "of_pods", "has_lost_an_entry"),
     [

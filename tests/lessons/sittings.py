@@ -8,7 +8,7 @@ from raft_lab.course.questions import question
 from raft_lab.game import LEVELS
 
 LAB = re.compile(
-    r"\.lab\(|\b(?:Lab|story_with_tick|(?:box_office|disk|handover|log_reading|mailer|stack|timeline)_picture|"
+    r"\.lab\(|\b(?:Lab|story_with_tick|(?:box_office|disk|handover|lanes|log_reading|mailer|stack|timeline)_picture|"
     r"ElectorsLab|Demo|side_by_side)\("
 )
 WORDS_A_MINUTE = 180

@@ -88,6 +88,7 @@ def every_widget() -> list[Widget]:
         kubernetes.the_demo_of_the_talk(),
         kubernetes.three_pods_and_a_printer(),
         kubernetes.a_pause_uses_up_the_gap(),
+        kubernetes.the_fence(),
         pictures.ravis_bugs(),
         pictures.ravis_test("one vote per term", "durable vote", "current-term commit"),
         proof.nine_tricks(),

@@ -44,7 +44,6 @@ def headlines_until_the_end(timed):
         tour.two_transactions,
         kubernetes.two_elections,
         tour.the_same_crash_twice,
-        tour.a_pod_freezes,
     ],
 )
 def test_a_story_has_one_caption_for_each_press(stopped_page, scene):

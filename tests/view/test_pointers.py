@@ -32,7 +32,7 @@ def test_a_finger_drags_a_server_only_towards_the_other_side(tablet, distance, c
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize("scene", [tour.memory_and_disk, kubernetes.a_pause_uses_up_the_gap])
+@pytest.mark.parametrize("scene", [tour.memory_and_disk, kubernetes.a_pause_uses_up_the_gap, kubernetes.the_fence])
 def test_a_finger_drags_a_handle(tablet, scene):
     root = Shown(tablet, scene()).root
     before = root.get_by_role("slider").input_value()

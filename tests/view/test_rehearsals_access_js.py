@@ -56,13 +56,13 @@ def test_the_keyboard_beats_the_lock_and_axe_finds_nothing_on_the_way(lab: LabPa
 
 @pytest.mark.sample(1)
 @in_both_themes
-def test_the_keyboard_freezes_a_pod_and_axe_finds_nothing_on_the_way(lab: LabPage, css: str) -> None:
-    show(lab, tour.a_pod_freezes(), css)
-    for label in ("Freeze pod-a", "Let pod-b take over", "Wake pod-a"):
+def test_the_keyboard_races_two_pods_and_axe_finds_nothing_on_the_way(lab: LabPage, css: str) -> None:
+    show(lab, tour.two_pods_race(), css)
+    for label in ("Let both read", "Let both write", "Commit them", "Send the answers"):
         press_with_the_keyboard(lab, label)
         expect(lab.page.locator("[data-moving]")).to_have_count(0)
         assert problems(lab, ".raft-lab") == []
-    expect(lab.page.locator(".rl-headline")).to_have_text("Two tickets. One seat.")
+    expect(lab.page.locator(".rl-headline")).to_have_text("pod-a prints seat 14 for Ben.")
 
 
 @in_both_themes

@@ -32,11 +32,11 @@ def test_a_double_click_makes_one_move(lab):
 
 
 def test_the_reader_can_take_a_single_step_and_then_finish_the_move(lab):
-    shown = Shown(lab.page, tour.a_pod_freezes())
+    shown = Shown(lab.page, tour.the_same_crash_twice())
     shown.root.get_by_role("button", name="More").click()
     for label, headline in (
-        ("Single step", "pod-a freezes."),
-        ("Next", "for over 15 s."),
+        ("Single step", "S3 crashes"),
+        ("Next", "S3 does not know that."),
         ("Skip to the end", "One seat."),
     ):
         shown.click(shown.root.get_by_role("button", name=label, exact=True))
@@ -44,9 +44,9 @@ def test_the_reader_can_take_a_single_step_and_then_finish_the_move(lab):
 
 
 def test_a_reopened_story_is_where_the_reader_left_it(lab):
-    story = tour.a_pod_freezes()
+    story = tour.the_same_crash_twice()
     shown = Shown(lab.page, story)
-    shown.click(shown.root.get_by_role("button", name="Freeze pod-a"))
+    shown.click(shown.root.get_by_role("button", name="Take the Lease"))
     story._memory = lab.page.evaluate("model.get('_memory')")
 
-    expect(Shown(lab.page, story).root.locator(".rl-headline")).to_contain_text("has seen no renewal")
+    expect(Shown(lab.page, story).root.locator(".rl-headline")).to_contain_text("S3 does not know that.")

@@ -64,8 +64,10 @@ def test_the_tours_pods_play_without_python(open_page, server):
     server.refused.append("python/")
     story = open_page("00-start-here.html").locator("#tour-frozen-story")
     story.scroll_into_view_if_needed()
-    story.get_by_role("button", name="Freeze pod-a").click()
-    expect(story.locator(".rl-headline")).to_contain_text("has seen no renewal")
+    story.get_by_role("slider").press("End")
+    expect(story).to_contain_text("SOLD TWICE")
+    story.get_by_role("button", name="Add a fence").click()
+    expect(story).to_contain_text("REFUSED")
 
 
 def test_results_wait_for_the_guess_above_them_and_a_missing_chart_says_so(open_page, server):

@@ -34,18 +34,17 @@ def fence_scene() -> Scene:
     sides = (
         Side(
             "No fence",
-            "pod-a leads, but can no longer renew its Lease. *Drag its pause open: can you sell seat 14 twice?*",
+            "pod-a leads, but is cut off, so pod-b will take over. *Drag the pause open: can you sell seat 14 twice?*",
             unfenced,
         ),
         Side(
             "Fence",
-            "Each new leader gets a higher number, its token. The printer refuses lower ones than it has seen. "
-            "*Can any pause still sell seat 14 twice?*",
+            "Now each leader has a number, its token, and the printer refuses old ones. *Can you still sell 14 twice?*",
             fenced,
         ),
     )
     axis = Axis(-1, _END_S, [(second, f"{second} s") for second in range(5, _END_S, 5)])
-    return Scene("Two pods and a printer", lanes, axis, sides, invitation="Add a fence", guide_to="pod-a")
+    return Scene("Two pods and a printer", lanes, axis, sides, start=3, invitation="Add a fence", guide_to="pod-a")
 
 
 class _Sale:

@@ -1,8 +1,7 @@
-"""Stories in which two pods want the Lease: a race, a Raft without one of its rules, and a frozen pod."""
+"""Stories in which two pods want the Lease: a race, and a Raft without one of its rules."""
 
 from raft_lab.course.scenes.stack.keys import led_by_s1, run_until_appended, wait_for
 from raft_lab.kube import Electors
-from raft_lab.kube.api.requests import Update
 from raft_lab.kv import KVServer
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster
@@ -209,42 +208,3 @@ def _let_s3_ask_to_replace_s1(cluster: Cluster) -> None:
 def _finish_election(cluster: Cluster) -> None:
     cluster.run_until(leader=True)
     cluster.run(50)  # until the new leader has repaired its follower's log
-
-
-def frozen_pod() -> Film:
-    """Return the story in which Raft does everything right, and a pod that was frozen still prints a sold seat."""
-    electors = free_lease(lock=_IN_AN_ANNOTATION)
-    pods = TwoPods(electors)
-    film = Film(electors.cluster, pods)
-    for pod in ("pod-a", "pod-b"):
-        electors.start(pod)
-        electors.run(_UNTIL_ANSWERED_S)
-    film.open("pod-a leads, and pod-b is on standby.", "pod-a must renew the Lease every few seconds to keep it.")
-
-    text = "pod-a is about to print seat 14 for Ben. *Freeze it*, as an overloaded machine might."
-    with film.move(text, "Freeze pod-a", "A frozen pod renews nothing. Watch pod-b."):
-        electors.pause("pod-a", 600)
-        electors.run(10)
-        electors.run_until(lambda: isinstance(electors.network.calls[-1].request, Update))
-        film.sum_up(
-            "pod-b has seen no renewal for over 15 s.",
-            "pod-a froze just before it printed seat 14. It has sent nothing since, so pod-b may take over.",
-        )
-    text = "To pod-b, *this silence looks just like a crash*. It has waited long enough to take the Lease."
-    with film.move(text, "Let pod-b take over", "Its write goes through Raft’s log."):
-        electors.run_until(lambda: electors["pod-b"].works)
-        pods.sell()
-        film.sum_up(
-            "pod-b prints seat 14 for Cleo.",
-            "Raft committed pod-b’s name into the Lease, so pod-b leads. Seat 14 was still unsold.",
-        )
-    text = "pod-b has taken the Lease, and sold seat 14 to Cleo. *But pod-a has noticed nothing.*"
-    with film.move(text, "Wake pod-a", "pod-a wakes up, and goes on where it stopped."):
-        electors.resume("pod-a")
-        pods.sell()
-        film.sum_up(
-            "Two tickets. One seat.",
-            "pod-a woke up, and still believed that it led. It printed seat 14 for Ben before it looked at the Lease"
-            " again.",
-        )
-    return film

@@ -1,6 +1,8 @@
 """What is built on Raft: etcd's watches and transactions, and the election of pods in Kubernetes."""
 
 from raft_lab.course.scenes.stack import keys, leases
+from raft_lab.course.scenes.stack.fence import fence_scene
+from raft_lab.view.lanes.scene import lanes_picture
 from raft_lab.view.stack.film import stack_picture
 from raft_lab.view.widget import Picture
 
@@ -30,6 +32,5 @@ def the_same_crash_twice() -> Picture:
 
 
 def a_pod_freezes() -> Picture:
-    """Let you freeze the leading pod, and wake it after another has taken over."""
-    ending = "*This time, Raft lost nothing*: all logs say that pod-b has the Lease. But no log can stop a printer."
-    return stack_picture(leases.frozen_pod(), "Freeze the leading pod", ending, has_api=True)
+    """Let you pause the leading pod until seat 14 is sold twice, and then try again behind a fence."""
+    return lanes_picture(fence_scene())
