@@ -117,8 +117,9 @@ export class Handle {
   /**
    * Show the task, the switch, the caption and the ways.
    * @param {import("../frame/frame.js").WidgetFrame} frame
+   * @param {() => unknown} [back] returns to what came before the handle
    */
-  showIn(frame) {
+  showIn(frame, back) {
     const { title, sides, invitation } = this.challenge;
     const { side, position, tried } = this.place;
     const hasWon = tried[0].some((tested) => this.#isWin(tested));
@@ -136,6 +137,7 @@ export class Handle {
       frame.picture.querySelector("input")?.focus({ preventScroll: true });
     }
     showWays(frame, {
+      back,
       more: [
         { label: "Show the answer", press: () => this.moveTo(this.answer, 0) },
         { label: "Try every position", press: () => this.moveTo(position, side, this.runs.keys()) },
