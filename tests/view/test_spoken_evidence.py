@@ -53,11 +53,6 @@ def test_the_timers_tell_who_will_lead_but_are_not_announced(lab):
     expect(shown.root.locator("[aria-live], [role=status], [role=alert]", has_text="Time left")).to_have_count(0)
 
 
-def test_noors_timers_all_have_the_same_time_left(lab):
-    first, *others = timers_in(Shown(lab.page, election.noor_sets_the_stopwatches())).values()
-    assert others == [first] * 4
-
-
 def test_a_message_says_whose_order_it_carries(lab):
     root = Shown(lab.page, replication.you_deliver_the_messages()).root
     expect(root.get_by_role("button", name="S1 → S2")).to_have_accessible_description("Ben’s order")

@@ -14,11 +14,6 @@ def bens_order_is_erased(cluster: Cluster) -> None:
     run_until_erased(cluster, "S1", cluster["S1"].log.last_index)
 
 
-def five_candidates_again(cluster: Cluster) -> None:
-    """Nobody wins term 1, and all servers start an election for term 2."""
-    run_until(cluster, lambda: all(cluster[name].current_term >= 2 for name in cluster))
-
-
 def s3_answers(cluster: Cluster) -> None:
     """S3 gets S1's request for a vote, and refuses."""
     run_until(cluster, lambda: cluster["S3"].current_term == cluster["S1"].current_term)

@@ -1,26 +1,20 @@
 """The scenes of lesson 05: Mia gets a stale answer, and Dan pays twice."""
 
-from functools import partial
-
 from raft_lab import Cluster, Shop, history_of, without
-from raft_lab.course import read_stories
 from raft_lab.course.leases import lease_picture
 from raft_lab.course.questions import question
-from raft_lab.course.scenes import outcomes
+from raft_lab.course.scenes.races import new_leader, read_index, retry
 from raft_lab.raft import Server
 from raft_lab.sim.scenarios.director import Director, from_now_on
 from raft_lab.sim.scenarios.elections import led
 from raft_lab.view.histories.moments import moments_puzzle
-from raft_lab.view.histories.timeline import timeline_picture
 from raft_lab.view.lab import Lab
-from raft_lab.view.tours import Detour, Move, Tour
+from raft_lab.view.lanes.scene import lanes_picture
 from raft_lab.view.widget import Picture
 
 _ANSWERS_FROM_MEMORY = without(Shop, "read-index round")
-_IGNORES_NUMBERS = without(Shop, "session de-duplication")
 
 
-# --- Mia ---
 def mia_asks_first() -> Lab:
     """Ask what Mia hears from a leader that has been replaced, and that answers from memory."""
     cluster = from_now_on(_ben_buys_behind_the_back_of_s1(_ANSWERS_FROM_MEMORY), expecting="Mia")
@@ -53,13 +47,18 @@ def mias_evening() -> Picture:
 
 
 def a_reply_reaches_s1() -> Picture:
-    """Ask whether a reply that arrives while Mia waits allows S1 to answer her."""
-    return timeline_picture(read_stories.of_an_old_leader(), question("05-reply"))
+    """Let you drag Mia's question to a leader that has been replaced, and that gets a slow reply."""
+    return lanes_picture(read_index.scene())
 
 
 def mia_asks_the_new_leader() -> Picture:
-    """Ask whether a leader may answer Mia right after its election."""
-    return timeline_picture(read_stories.of_a_new_leader(), question("05-new-leader"))
+    """Let you drag Mia's question to a leader that has just been elected."""
+    return lanes_picture(new_leader.scene())
+
+
+def dans_app_tries_again() -> Picture:
+    """Let you drag the leader's crash along Dan's order, first without sessions, and then with them."""
+    return lanes_picture(retry.scene())
 
 
 def noor_attacks_the_lease() -> Picture:
@@ -81,54 +80,3 @@ def _ben_buys_behind_the_back_of_s1(server: type[Server]) -> Cluster:
     cluster.order("Ben", seat=14, server="S3")
     cluster.deliver_all()
     return Director(cluster).heartbeat("S3").lose_all().cluster
-
-
-# --- Dan ---
-
-
-def dans_app_tries_again() -> Lab:
-    """Lead you through Dan's retry, in a shop that ignores the numbers of orders."""
-    waits = Detour(
-        "Keep waiting", _heartbeats_go_by, "Heartbeats come and go, but *no reply comes*. Only S1 was connected to Dan."
-    )
-    moves = (
-        Move(
-            text="S2 has taken over, and seat 14 is Dan's. But he cannot see these logs. *What should his app do?*",
-            label="Try again at S2",
-            run=lambda cluster: cluster.order("Dan", seat="any", server="S2", client="Dan", seq=1),
-            watch="Watch Dan, and the log of S2.",
-            detours=(waits,),
-        ),
-        Move(
-            text="S2 now has *Dan's order twice*, as entries 3 and 5. The retry needs one more copy.",
-            label="Let S3 store it",
-            run=lambda cluster: Director(cluster).lose_to("S1").ask("S2", "S3"),
-            watch="Which seat does Dan get?",
-        ),
-    )
-    ending = "Dan has a ticket for seat 15, but *he paid for seat 14, too*. To Raft, a retry is just another command."
-    cluster = from_now_on(_s1_crashes_with_dans_order(_IGNORES_NUMBERS))
-    _s2_takes_over(cluster)
-    tour = Tour("Get Dan his ticket", moves, ending, outcome=partial(outcomes.customer_has_a_ticket, "Dan"))
-    return cluster.lab(show="large-logs", goal=tour)
-
-
-def _s1_crashes_with_dans_order(server: type[Server]) -> Cluster:
-    """Return a shop in which all servers have Dan's order number 1, but S1 has crashed before it could commit it."""
-    cluster = led(3, server)
-    cluster.propose("hello", "S1", client="Dan", seq=0)  # number 0 opens the session
-    cluster.deliver_all()
-    cluster.order("Dan", seat="any", client="Dan", seq=1)
-    cluster.crash("S1")
-    cluster.deliver_all()
-    return Director(cluster).lose_all().cluster
-
-
-def _s2_takes_over(cluster: Cluster) -> None:
-    Director(cluster).elect("S2", "S3").lose_to("S1").ask("S2", "S3")
-
-
-def _heartbeats_go_by(cluster: Cluster) -> None:
-    for _ in range(2):
-        cluster.heartbeat("S2")
-        Director(cluster).lose_to("S1").ask("S2", "S3")

@@ -2,12 +2,14 @@
 
 from functools import partial
 
-from raft_lab import Cluster, Server, Shop, Timing
+from raft_lab import Cluster, Server, Shop
 from raft_lab.course.majorities import two_majorities_picture
 from raft_lab.course.questions import question
 from raft_lab.course.scenes import outcomes
+from raft_lab.course.scenes.races import timeouts
 from raft_lab.sim import scenarios
 from raft_lab.view.lab import Lab
+from raft_lab.view.lanes.scene import lanes_picture
 from raft_lab.view.tours import Move, Tour
 from raft_lab.view.widget import Widget
 
@@ -29,11 +31,9 @@ def two_groups_of_voters() -> Widget:
     return two_majorities_picture()
 
 
-def noor_sets_the_stopwatches() -> Lab:
-    """Ask who will win if all election timeouts are the same."""
-    cluster = Cluster(5, seed=1, server=Shop, timing=Timing(election_timeout_ms=(150, 150)))
-    cluster.run(100)
-    return cluster.lab(show="ring", speed=4, ask=question("01-same-timeout"))
+def noor_sets_the_stopwatches() -> Widget:
+    """Let the reader spread the election timeouts, until a crashed leader is replaced at the first try."""
+    return lanes_picture(timeouts.scene())
 
 
 def choose_a_candidate() -> Lab:

@@ -1,8 +1,10 @@
 """The scenes of lesson 06: Ada moves her shop to etcd."""
 
+from raft_lab.course.scenes.races import compare_and_swap
 from raft_lab.course.scenes.stack import keys
 from raft_lab.kv import KV, KVServer, Put, create_revision
 from raft_lab.raft import Server
+from raft_lab.view.lanes.scene import lanes_picture
 from raft_lab.view.rehearsals.box_office import box_office_picture
 from raft_lab.view.rehearsals.workers import Hall, Sell
 from raft_lab.view.revisions.picture import revisions_picture
@@ -40,6 +42,11 @@ def box_office(sell: Sell, *, fault: str = "") -> Picture:
         fault: what you can do to a worker that holds a lock: "crash", "freeze", or "" for nothing.
     """
     return box_office_picture(sell, fault=fault)
+
+
+def two_workers_count() -> Picture:
+    """Let you drag one worker's start along another's, first with plain puts, and then with compare-and-swap."""
+    return lanes_picture(compare_and_swap.scene())
 
 
 def the_past_of(store: KV) -> Picture:

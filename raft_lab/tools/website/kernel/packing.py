@@ -61,7 +61,6 @@ ADVANCED = (
     "course/practising.py",
     "course/problems/",
     "course/quorum_questions.py",
-    "course/read_stories.py",
     "course/rules.py",
     "course/runs/lesson_09.py",
     "course/safety/",
