@@ -222,5 +222,5 @@ def test_code_from_a_removed_cell_is_shown_and_downloaded(open_page, tmp_path):
     expect_to_see(page, "l7-experiment-guess", "?")
     expect(page.locator("#l7-experiment-guess input:checked")).to_have_count(0)
     expect(page.locator("#my-work pre")).to_have_text("pods = 5\npods < 7")
-    last = json.loads(download(page, tmp_path, "ada").read_bytes())["cells"][-1]
-    assert (last["id"], last["source"]) == ("l7-own-run", ["pods = 5\n", "pods < 7"])
+    *_, removed, _progress = json.loads(download(page, tmp_path, "ada").read_bytes())["cells"]
+    assert (removed["id"], removed["source"]) == ("l7-own-run", ["pods = 5\n", "pods < 7"])

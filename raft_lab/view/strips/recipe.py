@@ -42,10 +42,12 @@ def recipe_for(rule: CourseRule, clause: Clause) -> Recipe:
     if isinstance(change, Line) and change.starts_the_pods:
         return Recipe(change.where, code)
     if isinstance(change, Line):
-        return Recipe(f"{change.where} {change.struck}. Try it in a cell:", code)
+        return Recipe(f"{change.where} {change.struck}. To try it, copy and run this code:", code)
     if rule.is_extra:  # every cluster lacks it, so say how to turn it on
-        return Recipe(f"rules={json.dumps(clause.setting)} turns it on. Try it without, in a cell:", code)
-    return Recipe("To try it, copy this into a cell:", code)
+        return Recipe(
+            f"rules={json.dumps(clause.setting)} turns it on. To try it without, copy and run this code:", code
+        )
+    return Recipe("To try it, copy and run this code:", code)
 
 
 def _python_for(rule: CourseRule, clause: Clause) -> str:
