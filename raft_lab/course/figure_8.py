@@ -35,7 +35,7 @@ def with_five_servers(server: type[Server] = Shop) -> Cluster:
     Args:
         server: the class of the servers, a `Shop`.
     """
-    director = _before_bens_order(5, "S2", "S3")
+    director = before_bens_order(5, "S2", "S3")
     director.order("Ben", SEAT, "S1").deliver("S1", "S2").lose_all()
     director.say("Ben’s order reaches only S2.", "S1 writes it as entry 2, in term 2. The other three copies are lost.")
     director.elect("S5", "S3", "S4").lose_all()
@@ -46,7 +46,7 @@ def with_five_servers(server: type[Server] = Shop) -> Cluster:
     director.say(
         "Cleo orders the same seat at S5.", "S5 writes her order as its entry 2, in term 3. All copies are lost."
     )
-    _elect_s1_for_term_4(director, "S5", "S4", "S3", "S2")
+    elect_s1_for_term_4(director, "S5", "S4", "S3", "S2")
     director.say(
         "S1 steps down, and then wins term 4.",
         "It has heard of term 3 from S3. S2, S3 and S4 have never seen Cleo’s order, so they vote for S1.",
@@ -67,15 +67,15 @@ def with_three_servers(server: type[Server] = Shop) -> Cluster:
     Args:
         server: the class of the servers, a `Shop`.
     """
-    director = _before_bens_order(3, "S2")
+    director = before_bens_order(3, "S2")
     director.order("Ben", SEAT, "S1").lose_all()
     director.elect("S3", "S2").lose_all().order("Cleo", SEAT, "S3").lose_all()
-    _elect_s1_for_term_4(director, "S3", "S2")
+    elect_s1_for_term_4(director, "S3", "S2")
     director.lose_to("S3").ask("S1", "S2", "AppendEntries")
     return _handed_over(director.cluster, server, "with_three_servers")
 
 
-def _before_bens_order(servers: int, *voters: str) -> Director:
+def before_bens_order(servers: int, *voters: str) -> Director:
     """Begin a run in which these voters have elected S1 for term 2. Mia bought seat 7 in term 1, and has gone home."""
     cluster = Cluster(servers, seed=8, server=_WithoutNoOps)
     director = Director(cluster).elect("S2", *(name for name in cluster if name != "S2")).order("Mia", 7, "S2")
@@ -89,7 +89,7 @@ def _with_diary(world: World, diary: Customers) -> World:
     return replace(world, ghosts=replace(world.ghosts, customers=diary))
 
 
-def _elect_s1_for_term_4(director: Director, *others: str) -> None:
+def elect_s1_for_term_4(director: Director, *others: str) -> None:
     """Let S1 hear from S3 that term 2 is over, and ask these servers for their votes. Ben keeps waiting at S1."""
     director.attempt("heartbeat", "S1").ask("S1", "S3").lose_all()
     director.cluster.swap(with_rules(Shop, "one entry a message"))

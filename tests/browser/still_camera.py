@@ -75,6 +75,8 @@ class Camera:
         """
         page = self.page
         if subject.widget:
+            if story := getattr(subject.widget, "data", {}).get("story"):  # its first page is an empty start
+                subject.widget._memory = {"page": len(story)}
             shown = Shown(page, subject.widget)
             page.locator(".raft-lab[data-settled]").first.wait_for()
             page.add_style_tag(content=_STYLE)

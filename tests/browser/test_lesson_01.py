@@ -75,14 +75,15 @@ def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, 
         page.keyboard.press(key)
     expect(picture.locator(".rl-caption")).to_contain_text("S3 would have to vote twice.")
 
-    expect(lesson.predict("l1-split-lab", "Nobody, in any term")).to_contain_text("Right.")
+    lesson.cell("l1-split-lab").get_by_role("slider").press("End")
+    expect(lesson.cell("l1-split-lab")).to_contain_text("FIRST TRY")
 
-    lab = lesson.lab_in("l1-candidates-lab")
-    for move in ("Let S3 ask for votes", "Let S2 ask for votes"):
-        lab.root.get_by_role("button", name=move).click(timeout=60_000)
-    expect(lab.root).to_contain_text("S2 won", timeout=60_000)
-
-    lesson.expect_wrong_guess("l1-uptodate-ask", "Yes", "ends in a later term")
+    for cell, refusal in (("l1-candidates-lab", "both others refuse"), ("l1-uptodate-ask", "only its own vote")):
+        picture = lesson.cell(cell)
+        picture.get_by_role("slider").press("End")
+        expect(picture).to_contain_text("SOLD TWICE")
+        picture.get_by_role("button", name="Try Raft’s rule").click()
+        expect(picture.locator(".rl-caption")).to_contain_text(refusal)
 
     lesson.cell("l1-part-1-map").get_by_role("link", name="Go on to part 2").click()
     expect(page.locator(".jp-mod-active").get_by_role("heading", name="Part 2")).to_be_in_viewport()

@@ -98,7 +98,12 @@ def test_a_student_cheats_ben_twice_and_then_protects_him(page: Page, jupyter: J
     lesson.see_it_happen("l2-conflict-lab", "Store it in place")
     expect(lesson.lab_in("l2-conflict-lab").root).to_contain_text("LOGS DIFFER")
 
-    lesson.expect_wrong_guess("l2-own-term-lab", "from a later term", "S5 cannot win")
+    figure_8 = lesson.cell("l2-own-term-lab")
+    for move in ("On to term 3", "On to term 4", "Copy Ben’s order", "Crash S1", "Let S5 lead"):
+        figure_8.get_by_role("button", name=move).press("Enter")
+    expect(figure_8).to_contain_text("SOLD TWICE")
+    figure_8.get_by_role("slider").press("End")
+    expect(figure_8).to_contain_text("S5 cannot win")
 
     expect(lesson.lab_in("l2-indexes-lab").root).to_contain_text("next_index 3")
     overwrite_bens_order(lesson)

@@ -72,7 +72,9 @@ def test_a_student_rehearses_and_moves_the_shop(page: Page, jupyter: Jupyter) ->
     picture.get_by_role("button", name="Phase 3:").click()
     expect(picture).to_contain_text("Both sides need the new list")
 
-    expect(lesson.predict("l4-leader-lab", "When the list without it")).to_contain_text("Right.")
+    for cell, result in (("l4-learners-lab", "Ben hardly waits"), ("l4-leader-lab", "only now S1 steps down")):
+        lesson.cell(cell).get_by_role("slider").press("End")
+        expect(lesson.cell(cell)).to_contain_text(result)
 
     move_the_shop(lesson.lab_in("l4-move-puzzle"))
 

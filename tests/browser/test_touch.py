@@ -2,7 +2,7 @@
 
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 import pytest
 
@@ -60,12 +60,12 @@ def choose_voters(cell: Locator) -> None:
     expect(cell).to_contain_text("S3 would have to vote twice.")
 
 
-def choose_candidates(cell: Locator) -> None:
-    for name in ("S3", "S2"):
-        move = cell.get_by_role("button", name=f"Let {name} ask for votes")
-        tap_next_until(cell, move)
-        move.tap()
-    expect(cell).to_contain_text("S2 won")
+def drag_until(result: str) -> Callable[[Locator], None]:
+    def drag_the_handle_to_the_end(cell: Locator) -> None:
+        swipe(cell.locator(".pic-handle circle"), cell.get_by_role("slider").bounding_box()["width"])
+        expect(cell).to_contain_text(result)
+
+    return drag_the_handle_to_the_end
 
 
 def drag_across_the_tear(cell: Locator) -> None:
@@ -86,13 +86,14 @@ PLAYS = {
     "l1-drive-lab": lambda cell: LabOnScreen(cell.locator(".raft-lab[data-step]")).press_step(),
     "l1-heal-ask": guess_and_find_out,
     "l1-majority-picture": choose_voters,
-    "l1-split-lab": guess_and_find_out,
+    "l1-split-lab": drag_until("FIRST TRY"),
     "l1-experiment-guess": guess,
-    "l1-candidates-lab": choose_candidates,
-    "l1-uptodate-ask": guess_and_find_out,
+    "l1-candidates-lab": drag_until("SOLD TWICE"),
+    "l1-uptodate-ask": drag_until("SOLD TWICE"),
     "l4-first-lab": drag_across_the_tear,
     "l4-joint-lab": tear_in_the_last_phase,
-    "l4-leader-lab": guess_and_find_out,
+    "l4-learners-lab": drag_until("Ben hardly waits"),
+    "l4-leader-lab": drag_until("only now S1 steps down"),
     "l4-experiment-guess": guess,
     "l4-move-puzzle": lambda cell: move_the_shop(LabOnScreen(cell.locator(".raft-lab[data-step]"))),
 }

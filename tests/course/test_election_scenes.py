@@ -49,13 +49,3 @@ def test_when_noors_last_try_fails_no_server_shows_cleos_order_as_pending() -> N
     cluster = election._attack_on_bens_seat(Shop)
 
     assert all(cluster[name].commit_index == cluster["S2"].log.last_index for name in cluster)
-
-
-def test_in_the_demo_of_the_talk_s3_is_refused_and_s2_wins() -> None:
-    cluster = election.choose_a_candidate().cluster
-
-    election._ask_for_votes("S3", cluster)
-    assert cluster.leader is None
-
-    election._ask_for_votes("S2", cluster)
-    assert cluster.leader == "S2"

@@ -8,7 +8,6 @@ from raft_lab import AppendEntries, AppendEntriesReply, Cluster, Server, Shop
 from raft_lab.course import APPEND_ENTRIES, BACK_UP, FIGURE_8_RUN
 from raft_lab.course.exercises.feedback.card import card_of
 from raft_lab.course.lessons.lesson_02 import BEN_LOSES_HIS_SEAT
-from raft_lab.course.scenes import replication
 from raft_lab.course.scenes.replication.labs import after_bens_order, serving_ben
 from raft_lab.course.scenes.replication.mos_shop import after_bens_ticket, before_bens_order
 from raft_lab.sim.scenarios import Director
@@ -76,17 +75,10 @@ def test_figure_8_says_when_the_reader_is_too_late() -> None:
 
 
 def test_figure_8_says_so_as_soon_as_the_no_op_is_on_a_majority() -> None:
-    cluster = replication.a_little_later().cluster
+    cluster = BEN_LOSES_HIS_SEAT.begin()
+    Director(cluster).ask("S1", "S3", "AppendEntries", times=3).attempt("heartbeat", "S1").deliver("S1", "S2")
+    cluster.crash("S1")
     assert BEN_LOSES_HIS_SEAT.progress(cluster).summary.startswith("Too late: three servers would refuse")
-
-
-def test_a_little_later_tells_its_whole_story_because_it_comes_before_the_puzzle() -> None:
-    lab = replication.a_little_later()
-    told = [step["headline"] for step in lab.options["prologue"]["past"]["key_steps"]]
-
-    assert (told[1], told[-1]) == ("Ben’s order reaches only S2.", "S1 crashes, and S5 restarts.")
-    assert [name for name in lab.cluster if lab.cluster[name].log.last_term == 4] == ["S1", "S2", "S3"]
-    assert ticket_holders(lab.cluster) == []
 
 
 def test_figure_8_says_when_the_reader_is_too_early() -> None:

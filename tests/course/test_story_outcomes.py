@@ -6,7 +6,7 @@ import pytest
 
 from raft_lab import Shop
 from raft_lab.course.progress import answers
-from raft_lab.course.scenes import election, incident, outcomes, start, tour
+from raft_lab.course.scenes import incident, outcomes, start, tour
 from raft_lab.sim import scenarios
 
 CUT = ("partition", ["S1"], ["S2"])
@@ -94,7 +94,7 @@ def test_a_leader_counts_only_while_it_runs_and_no_server_knows_a_later_term():
 
 STORIES = (
     *(start.shop, start.three_servers, tour.a_leader_crashes, tour.a_sale, tour.the_old_leader_returns),
-    *(tour.a_question, election.choose_a_candidate),
+    tour.a_question,
     incident.a_restore_from_the_backup,
 )
 

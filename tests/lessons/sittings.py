@@ -8,7 +8,7 @@ from raft_lab.course.questions import question
 from raft_lab.game import LEVELS
 
 LAB = re.compile(
-    r"\.lab\(|\b(?:Lab|story_with_tick|(?:box_office|disk|handover|lanes|log_reading|mailer|stack|timeline)_picture|"
+    r"\.lab\(|\b(?:Lab|story_with_tick|(?:box_office|disk|handover|lanes|log_reading|mailer|stack)_picture|"
     r"ElectorsLab|Demo|side_by_side)\("
 )
 WORDS_A_MINUTE = 180
@@ -31,10 +31,15 @@ MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage incl
     "l1-higher-rule": STRIP_MINUTES - RULE_MINUTES,  # the text asks for a click
     "l1-pre-vote-rule": STRIP_MINUTES - RULE_MINUTES,
     "l1-drive-step": 1,
+    "l1-candidates-lab": LAB_MINUTES,
+    "l1-uptodate-ask": LAB_MINUTES,
+    "l2-own-term-lab": 2 * LAB_MINUTES,
     "l2-matching-proof": 2,
     "l2-completeness-proof": 4,
     "l4-first-lab": 2,
     "l4-joint-lab": 3,
+    "l4-learners-lab": LAB_MINUTES,
+    "l4-leader-lab": LAB_MINUTES,
     "l5-monday": 2,
     "l5-evening-history": 1,
     "l6-drive-store": 1,

@@ -77,6 +77,7 @@ def every_widget() -> list[Widget]:
         two_majorities_picture(),
         compaction.ada_cuts_the_log(),
         membership.ada_adds_a_step(),
+        membership.newcomers_copy_the_log(),
         clients.monday(),
         clients.a_reply_reaches_s1(),
         Site(store),

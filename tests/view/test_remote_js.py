@@ -72,6 +72,7 @@ def projector(blank_page: Page) -> Iterator[Page]:
         (tour.the_same_crash_twice, "Two tickets. One seat."),
         (kubernetes.the_leader_is_cut_off, "2 + 10 is less than 15."),
         (kubernetes.a_pause_uses_up_the_gap, "a pause that is too long."),
+        (replication.a_little_later, "S5 still erases Ben’s order, but he has no ticket yet"),
         (kubernetes.the_fence, "The printer refuses pod-a"),
         (replication.why_one_comparison_is_enough, "identical up to entry 3."),
         (lambda: play(3), "no customer is cheated."),

@@ -77,7 +77,7 @@ def test_the_stack_tells_the_terms_and_the_votes(lab):
         assert evidence in spoken
 
 
-@pytest.mark.parametrize("scene", [election.five_servers_start, replication.a_little_later, compaction.mo_cuts_the_log])
+@pytest.mark.parametrize("scene", [election.five_servers_start, replication.two_logs, compaction.mo_cuts_the_log])
 def test_after_a_guess_tab_leads_to_find_out(lab, scene):
     shown = Shown(lab.page, scene())
     shown.root.get_by_role("radio").nth(1).press("Space")

@@ -1,7 +1,7 @@
 """The runs that answer the questions of lesson 01."""
 
 from raft_lab import Cluster
-from raft_lab.course.runs.steps import run_until, run_until_erased
+from raft_lab.course.runs.steps import run_until
 
 
 def first_leader(cluster: Cluster) -> None:
@@ -10,10 +10,6 @@ def first_leader(cluster: Cluster) -> None:
 
 
 def bens_order_is_erased(cluster: Cluster) -> None:
-    """S1 hears from the new leader, and deletes its last entry."""
-    run_until_erased(cluster, "S1", cluster["S1"].log.last_index)
-
-
-def s3_answers(cluster: Cluster) -> None:
-    """S3 gets S1's request for a vote, and refuses."""
-    run_until(cluster, lambda: cluster["S3"].current_term == cluster["S1"].current_term)
+    """S1 and S2 hear from the new leader, and delete Ben's order."""
+    log = cluster["S1"].log
+    run_until(cluster, lambda: not any(cluster[name].log.matches(log.last_index, log.last_term) for name in cluster))

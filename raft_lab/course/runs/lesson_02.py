@@ -24,11 +24,6 @@ def entry_is_refused(cluster: Cluster) -> None:
     )
 
 
-def own_term_protects(cluster: Cluster) -> None:
-    """S5 asks all running servers for their votes in a new term, and loses."""
-    Director(cluster).elect("S5", "S4", "S2", "S3", tries=1)
-
-
 def no_consistency_check(cluster: Cluster) -> None:
     """S2 appends the entries without checking the entry before them."""
     cluster.swap(without(Server, "log consistency check"))

@@ -3,7 +3,6 @@
 from collections.abc import Callable
 
 from raft_lab import Cluster, Shop
-from raft_lab.sim import ActionRefused
 
 _MAX_STEPS = 500  # each run is much shorter, unless its question is asked about another cluster
 
@@ -16,14 +15,6 @@ def run_until(cluster: Cluster, condition: Callable[[], bool]) -> None:
 def run_until_all_have_replied(cluster: Cluster) -> None:
     """Let time pass until no message is in flight."""
     run_until(cluster, lambda: not cluster.messages)
-
-
-def run_until_erased(cluster: Cluster, server: str, index: int) -> None:
-    """Run until a server no longer has the entry that it has at this index now."""
-    if cluster[server].log.last_index < index:
-        raise ActionRefused(f"{server} has no entry {index}")
-    term = cluster[server].log.term(index)
-    run_until(cluster, lambda: not cluster[server].log.matches(index, term))
 
 
 def order(cluster: Cluster, customer: str, seat: int) -> int:

@@ -1,17 +1,14 @@
 """Lesson 01: Noor attacks the shop's elections, and tries to sell seat 14 twice."""
 
-from functools import partial
-
 from raft_lab import Cluster, Server, Shop
 from raft_lab.course.majorities import two_majorities_picture
 from raft_lab.course.questions import question
-from raft_lab.course.scenes import outcomes
+from raft_lab.course.scenes.log_rows import restriction
 from raft_lab.course.scenes.races import timeouts
 from raft_lab.sim import scenarios
 from raft_lab.view.lab import Lab
 from raft_lab.view.lanes.scene import lanes_picture
-from raft_lab.view.tours import Move, Tour
-from raft_lab.view.widget import Widget
+from raft_lab.view.widget import Picture, Widget
 
 
 def five_servers_start() -> Lab:
@@ -36,54 +33,14 @@ def noor_sets_the_stopwatches() -> Widget:
     return lanes_picture(timeouts.scene())
 
 
-def choose_a_candidate() -> Lab:
-    """Let the reader start elections among three servers, one of which has a short log."""
-    moves = (
-        Move(
-            text="S3 lacks Commands 2 and 3. Who would vote for it? *Click S3* to start its election.",
-            label="Let S3 ask for votes",
-            run=partial(_ask_for_votes, "S3"),
-            at="S3",
-            watch="S3 asks for votes. Watch how the others answer.",
-        ),
-        Move(
-            text="S3 was the first to ask, and both others refused. *Click S2* to try another candidate.",
-            label="Let S2 ask for votes",
-            run=partial(_ask_for_votes, "S2"),
-            at="S2",
-            watch="S2 has all three commands, and asks for votes in the next term.",
-        ),
-    )
-    ending = (
-        "S2 won, and S1 could have won too. A request for a vote describes the candidate’s last entry, and "
-        "*a voter refuses a candidate whose log is behind its own*."
-    )
-    title = "From a talk on Raft: find a server that can win"
-    tour = Tour(title, moves, ending, outcome=outcomes.a_server_has_won)
-    return scenarios.voting_criteria().lab(show="large-logs", goal=tour)
+def choose_a_candidate() -> Picture:
+    """Let the reader choose how many sales a candidate has missed, without and with the election restriction."""
+    return restriction.missed_sales_picture()
 
 
-def _ask_for_votes(candidate: str, cluster: Cluster) -> None:
-    """Start an election, and run until the candidate has won or has all replies."""
-    cluster.timeout(candidate)
-    cluster.run_until(lambda: cluster[candidate].is_leader or not cluster.messages)
-
-
-def an_old_leader_asks_for_votes() -> Lab:
-    """Ask whether a voter prefers a longer log to its own, which ends in a later term."""
-    cluster = scenarios.led(3, Shop)
-    director = scenarios.Director(cluster)
-    cluster.partition({"S1"})
-    for seat in (16, 15, 14):
-        director.order("Ben", seat, "S1")
-    director.lose_all().elect("S2", "S3").order("Cleo", 14, "S2")
-    cluster.deliver_all()
-    director.heartbeat("S2").lose_all()
-    cluster.crash("S2")
-    cluster.heal()
-    director.heartbeat("S1").lose_all()  # S3's reply tells S1 that term 1 is over
-    cluster.timeout("S1")
-    return cluster.lab(show="large-logs", ask=question("01-longer-log"))
+def an_old_leader_asks_for_votes() -> Picture:
+    """Let the reader lengthen an old leader's log, while voters compare lengths, and then while they compare terms."""
+    return restriction.long_log_picture()
 
 
 def noors_last_try() -> Lab:

@@ -1,11 +1,9 @@
 """The scenes of lesson 04: the shop moves to new machines."""
 
-from raft_lab import Shop
-from raft_lab.course.questions import question
+from raft_lab.course.scenes.log_rows.learners import learners_picture
+from raft_lab.course.scenes.log_rows.removed_leader import removed_leader_picture
 from raft_lab.course.scenes.splits import stages
 from raft_lab.course.scenes.splits.picture import splits_picture
-from raft_lab.sim import scenarios
-from raft_lab.view.lab import Lab
 from raft_lab.view.widget import Picture
 
 
@@ -19,6 +17,11 @@ def ada_adds_a_step() -> Picture:
     return splits_picture(*stages.PHASES, are_phases=True)
 
 
-def the_leader_has_to_go() -> Lab:
-    """Ask when a leader that removes itself stops leading."""
-    return scenarios.before_the_move(Shop).lab(show="large-logs", ask=question("04-leader"))
+def newcomers_copy_the_log() -> Picture:
+    """Let you choose when three new servers get their vote, and show how long Ben waits."""
+    return learners_picture()
+
+
+def the_leader_has_to_go() -> Picture:
+    """Let you deliver the replies to a leader that removes itself, and count them on both lists."""
+    return removed_leader_picture()

@@ -22,10 +22,6 @@ def has_just_erased(cluster: Cluster, server: str, word: str) -> bool:
     return word in str(list(before(cluster).server(server).log)) and word not in str(list(cluster[server].log))
 
 
-def has_just_committed(cluster: Cluster, server: str) -> bool:
-    return before(cluster).server(server).commit_index < cluster[server].commit_index == cluster[server].log.last_index
-
-
 def votes(cluster: Cluster, server: str) -> int:
     role = cluster[server].role
     return len(role.votes) if isinstance(role, Candidate) else 0

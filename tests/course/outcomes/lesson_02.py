@@ -1,6 +1,6 @@
 """What the runs of lesson 02 must show."""
 
-from course.outcomes.facts import before, votes
+from course.outcomes.facts import before
 from raft_lab.sim import scenarios
 
 SHOWS_THE_ANSWER = {
@@ -8,7 +8,6 @@ SHOWS_THE_ANSWER = {
     "02-check": lambda c: (
         c["S2"].log == before(c).server("S2").log and [m.success for m in c.messages if m.src == "S2"] == [False]
     ),
-    "02-second-try": lambda c: c["S5"].current_term > 4 and votes(c, "S5") == 2 and not c.leader,
 }
 
 WHAT_IT_LEADS_TO = {

@@ -2,10 +2,9 @@
 
 from raft_lab import Cluster, Shop
 from raft_lab.course import APPEND_ENTRIES, my_answer, question
-from raft_lab.course.figure_8 import with_five_servers
+from raft_lab.course.scenes.log_rows.commit_rule import figure_8_picture
 from raft_lab.course.scenes.replication.mos_shop import after_bens_ticket
 from raft_lab.sim import actions, scenarios
-from raft_lab.sim.scenarios import Director
 from raft_lab.view.lab import Lab
 from raft_lab.view.questions import Progress
 from raft_lab.view.widget import Picture
@@ -45,16 +44,9 @@ def _with_request(lab: Lab) -> Lab:
     return lab
 
 
-def a_little_later() -> Lab:
-    """Show Figure 8 (e), in which S1 crashes after its no-op has reached a majority, and ask what S5 can do."""
-    cluster = with_five_servers()
-    director = Director(cluster).ask("S1", "S3", "AppendEntries", times=2)
-    director.say("S1 copies Ben’s order to S3.", "Three of five servers have it. This time, S1 keeps running.")
-    director.ask("S1", "S3", "AppendEntries").attempt("heartbeat", "S1").deliver("S1", "S2")
-    director.say("S1’s no-op reaches S3 and S2.", "S2’s reply is still on its way, so Ben has no ticket yet.")
-    director.attempt("crash", "S1").lose_all().attempt("restart", "S5")
-    director.say("S1 crashes, and S5 restarts.", "All messages in flight are lost. S5 still has Cleo’s order.")
-    return cluster.lab(show="large-logs", ask=question("02-second-try"))
+def a_little_later() -> Picture:
+    """Show Figure 8, and let the reader make S1 crash later and later, until Ben's order is safe."""
+    return figure_8_picture()
 
 
 def your_follower() -> Lab:

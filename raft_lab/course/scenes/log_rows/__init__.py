@@ -1,0 +1,1 @@
+"""Scenes that draw logs as rows, and play one real run for each position of their handle."""
