@@ -27,7 +27,7 @@ class Bar:
     is_large: bool = False
 
     def __str__(self) -> str:
-        return _said_of(self.lane, self.words, self.note)
+        return _said_of(self.lane, self.words or ("leads" if self.has_crown else ""), self.note)
 
 
 @dataclass(frozen=True)

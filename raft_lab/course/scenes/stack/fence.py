@@ -1,6 +1,6 @@
 """A paused leader, its successor and a printer, on lanes.
 
-Real electors decide who leads, and the printer of the rule "Fencing" prints or refuses. The script brings the customers.
+Real electors decide who leads, and the printer of the rule "Fencing" prints or refuses. The script adds customers.
 """
 
 from collections.abc import Iterator
@@ -60,10 +60,10 @@ class _Sale:
     def take_over(self, time: float) -> None:
         """Let pod-b ask for the next free seat."""
         token, arrival = self.tokens["pod-b"], time + _TRIP_S
-        self.next_seats["pod-b"] = seat = self.printer.next_seat(token)
+        self.next_seats["pod-b"] = self.printer.next_seat(token)
         question = f"I have token {token}. Which seat is next?" if self.has_fence else "Which seat is next?"
         self.parts.append(Message("pod-b", "printer", time, arrival, question))
-        self.parts.append(Message("printer", "pod-b", arrival, arrival + _TRIP_S, str(seat)))
+        self.parts.append(Message("printer", "pod-b", arrival, arrival + _TRIP_S))
         if self.has_fence:
             self.parts.append(Fence("printer", arrival, f"refuses tokens below {token} from here on"))
 
@@ -91,6 +91,7 @@ def _run(pause: int, *, has_fence: bool) -> Run:
     sale = _Sale(pods, has_fence=has_fence)
     sale.sell(0.4, "pod-a", "Mia")
     sale.take_over(pods.starts_at)
+    leaderships = _leaderships(pods, sale.next_seats["pod-b"], has_fence=has_fence)
     # If both pods lead, Cleo goes to pod-a: after Ben's visit to pod-b if there is time for that, and else before it.
     first = pods.starts_at + 2
     second = max(first + _BETWEEN_CUSTOMERS_S, wakes_at + 0.5)
@@ -103,23 +104,24 @@ def _run(pause: int, *, has_fence: bool) -> Run:
     refused = [customer for time, pod, customer in visits if not sale.sell(time, pod, customer)]
     for customer in refused:
         sale.sell(second + _BETWEEN_CUSTOMERS_S, "pod-b", customer)
-    parts = [*_leaderships(pods, has_fence=has_fence), *sale.parts]
+    parts = [*leaderships, *sale.parts]
     return Run(wakes_at, f"pause: {pause} s", parts, _ending(pods, sale.printer, is_refused=bool(refused)))
 
 
-def _leaderships(pods: Handover, *, has_fence: bool) -> Iterator[Part]:
+def _leaderships(pods: Handover, free_seat: int, *, has_fence: bool) -> Iterator[Part]:
     old, new = (f"token {token}" if has_fence else "leads" for token in pods.tokens)
     wakes_at = RETRY_PERIOD_S + pods.pause
     leads = Bar("pod-a", -1, pods.stops_at, "solid", old, hue=_HUES["pod-a"], has_crown=True)
     if pods.pause:
         yield replace(leads, end=RETRY_PERIOD_S, words="")
-        yield Bar("pod-a", RETRY_PERIOD_S, wakes_at, "dark", "paused", note="remembers that seat 14 is next")
+        yield Bar("pod-a", RETRY_PERIOD_S, wakes_at, "dark", "paused", note="thinks that 14 is next")
         yield replace(leads, begin=wakes_at, note=f"gives up after {RENEW_DEADLINE_S} s")
     else:
         yield replace(leads, note=f"gives up at {pods.stops_at:g} s")
-    waiting = f"sees no renewal for {pods.lease} s, and then takes over"
+    waiting = f"hears nothing for {pods.lease} s"
     yield Bar("pod-b", pods.seen_at, pods.starts_at, "outline", "waits", note=waiting)
-    yield Bar("pod-b", pods.starts_at, _END_S, "solid", new, hue=_HUES["pod-b"], has_crown=True)
+    note = f"starts at seat {free_seat}"
+    yield Bar("pod-b", pods.starts_at, _END_S, "solid", new, note=note, hue=_HUES["pod-b"], has_crown=True)
     begin, end = sorted((pods.starts_at, pods.stops_at))
     yield Band(begin, end, "both lead" if pods.stops_at > pods.starts_at else "nobody leads")
 

@@ -24,8 +24,8 @@ const BAR_LOOKS = {
   off: { body: "var(--rl-off)", outline: "none", ink: SOFT },
 };
 const FACE_WIDTH = 32;
+const TOOTH_WIDTH = 14;
 const PICKET_WIDTH = 15;
-const ABOVE_OR_BELOW = [[0, -1], [0, 1]];
 
 export class Drawing {
   labels = new Labels();
@@ -40,7 +40,7 @@ export class Drawing {
     this.run = run;
     this.layout = layout;
     this.size = layout.isNarrow ? 13 : 16;
-    this.bounds = { left: 4, right: layout.right + 4, top: layout.rail.y + KNOB_RADIUS, bottom: layout.bottom };
+    this.bounds = { left: 4, right: layout.right + 2, top: layout.rail.y + KNOB_RADIUS, bottom: layout.bottom };
   }
 
   /** @param {string} guideTo the lane at which the handle's line ends */
@@ -55,17 +55,17 @@ export class Drawing {
       this.#all("Bar").map((bar) => this.#barPart(bar)),
       this.#all("Timer").map((timer) => this.#timerPart(timer)),
       this.#all("Timer").map((timer) => this.#duePart(timer)),
-      this.#all("Tear").map((tear) => this.#tearPart(tear)),
       this.#all("Fence").map((fence) => this.#fencePart(fence)),
       shown.map((arrow) => arrow.draw()),
       this.#all("Mark").map((mark) => mark.look === "dot" ? this.#dotPart(mark) : this.#slipPart(mark)),
     ];
+    this.#writeHandle();
+    const tears = this.#all("Tear").map((tear) => this.#tearPart(tear));
     for (const arrow of shown) arrow.writeVerdict();
-    for (const arrow of shown) arrow.writeWords();
+    for (const arrow of shown) arrow.writeWords(shown.some((other) => arrow.follows(other)));
     for (const write of this.#writing) write();
     this.#writeAxis();
-    this.#writeHandle();
-    return [...layers, labels.parts].map((layer) => markup`<g>${layer}</g>`);
+    return [...layers, tears, labels.parts].map((layer) => markup`<g>${layer}</g>`);
   }
 
   /**
@@ -85,9 +85,8 @@ export class Drawing {
     labels.painted.push(lane);
     let who;
     if (layout.isNarrow) {
-      const blocks = blocksOf({ words: name }, { size: 14 }, [Infinity]);
-      const edge = pointsBetween({ x: left + blocks[0].width / 2, y: top }, { x: layout.right, y: top });
-      this.#writing.unshift(() => labels.write(labels.takeBeside(edge, blocks, this.bounds, [[0, -1]])));
+      const [block] = blocksOf({ words: name }, { size: 13, room: 42 }, [42]);
+      who = blockPart(block, { left: left + 2, top: y - block.height / 2 });
     } else if (is_person) {
       const [block] = blocksOf({ words: name, note }, { size: 16, room: 52 }, [Infinity]);
       const face = placedPart({ x: left + 22, y: y + 3, scale: 0.5 }, facePart(name, "calm"));
@@ -103,8 +102,11 @@ export class Drawing {
   #guidePart(lane) {
     const { layout } = this;
     const from = { x: layout.x(this.run.at), y: layout.rail.y };
-    const to = { x: from.x, y: lane ? layout.box({ lane }).bottom : layout.bottom };
-    this.labels.avoid({ x: from.x, y: from.y + KNOB_RADIUS }, { x: from.x, y: layout.top });
+    const to = { x: from.x, y: lane ? layout.box({ lane }).bottom - 2 : layout.bottom };
+    const isBetweenLanes = (/** @type {Point} */ { y }) => {
+      return Object.values(layout.lanes).every(({ top, bottom }) => y < top || bottom < y);
+    };
+    this.labels.pointsOfLines.push(...pointsBetween(from, to).filter(isBetweenLanes));
     return strokePart(`M${from.x} ${from.y}V${to.y}`, ACCENT, 2.5);
   }
 
@@ -125,7 +127,7 @@ export class Drawing {
     const box = this.layout.box(bar);
     if (box.right <= box.left) return undefined;
     const margin = this.layout.isNarrow ? 3 : 7;
-    const inside = { ...box, left: box.left + margin, right: box.right - 3 };
+    const inside = { left: box.left + margin, top: box.top + 1, right: box.right - 3, bottom: box.bottom - 1 };
     this.#writing.push(() => {
       const blocks = blocksOf(bar, { size: bar.is_large ? size * 1.25 : size, colour: ink }, this.#widthsIn(inside));
       const crownWidth = bar.has_crown ? 29 : 0;
@@ -137,9 +139,11 @@ export class Drawing {
           placedPart({ x: left + 12, y: (top + bottom) / 2 }, shapePart(CROWN, ink, "none"));
         const words = blockPart(place.shape, { left: left + crownWidth, top });
         labels.parts.push(markup`<g data-hue=${bar.hue}>${crown}${words}</g>`);
-      } else if (!labels.write(labels.takeInside(inside, blocks), bar.hue)) {
-        this.#writeOutside(box, { words: bar.words });
+        return;
       }
+      const small = blocksOf(bar, { size: Math.max(12, size - 2), colour: ink }, this.#widthsIn(inside));
+      const tight = labels.takeInside({ ...inside, left: box.left + 3, right: box.right }, small);
+      if (!labels.write(tight, bar.hue)) this.#writeOutside(box, { words: bar.words });
     });
     const shape = boxPart({ ...box, left: box.left + 0.5, right: box.right - 0.5 }, body, outline);
     return markup`<g class="pic-bar" data-hue=${bar.hue}>${shape}</g>`;
@@ -156,11 +160,11 @@ export class Drawing {
    * @param {{words?: string, note?: string}} texts
    */
   #writeOutside({ left, top, right, bottom }, texts) {
-    const points = [0.5, 0.25, 0.75, 0, 1].flatMap((share) =>
+    const points = [0.5, 0.25, 0.75].flatMap((share) =>
       [top, bottom].map((y) => ({ x: left + share * (right - left), y }))
     );
     const blocks = blocksOf(texts, { size: Math.min(14, this.size) });
-    this.labels.write(this.labels.takeBeside(points, blocks, this.bounds, [...ABOVE_OR_BELOW, [1, -1], [-1, -1]]));
+    this.labels.write(this.labels.takeBeside(points, blocks, this.bounds, [[0, -1], [0, 1]]));
   }
 
   /**
@@ -182,10 +186,14 @@ export class Drawing {
     if (right <= left) return undefined;
     const [from, to] = [left, right].map((x) => ({ x, y: this.#levelOf(timer, x) }));
     labels.avoid(from, to);
-    const blocks = blocksOf(timer, { size: layout.isNarrow ? 13 : 14, colour: ON_HUE });
+    const blocks = blocksOf(timer, { size: layout.isNarrow ? 12 : 14, colour: ON_HUE });
     const fitting = blocks.filter(({ width, height }) => this.#levelOf(timer, left + width) < bottom - height);
-    const inside = { ...box, left: left + 4, bottom: bottom - 2 };
-    this.#writing.push(() => labels.write(labels.takeInside(inside, fitting, 1), timer.hue));
+    const inside = { ...box, left: left + 3, bottom: bottom - 3 };
+    this.#writing.push(() => {
+      const isWritten = labels.write(labels.takeInside(inside, fitting, 1), timer.hue);
+      const isFirst = this.#all("Timer").find(({ words }) => words === timer.words) === timer;
+      if (!isWritten && isFirst && layout.isNarrow) this.#writeOutside(box, { words: timer.words });
+    });
     return markup`
       <g data-hue=${timer.hue}>
         ${shapePart(`M${left} ${from.y}L${right} ${to.y}V${bottom}H${left}z`, HUE, PEN, 1.2)}
@@ -207,7 +215,7 @@ export class Drawing {
   }
 
   /**
-   * Describe a tear. It lies next to the far lane, so that a slow message can already be past it.
+   * Describe a tear, which its words interrupt. It lies next to the far lane, so that a slow message can already be past it.
    * @param {Parts["Tear"]} tear
    */
   #tearPart(tear) {
@@ -215,11 +223,15 @@ export class Drawing {
     const { left, right } = layout.box(tear);
     const [near, far] = [layout.edge(tear.lane, tear.towards), layout.edge(tear.towards, tear.lane)];
     const y = far + Math.sign(near - far) * STOPS.lost;
+    const blocks = blocksOf(tear, { size: layout.isNarrow ? 12 : 14, colour: SOFT }, [Infinity]);
+    const words = labels.write(labels.takeInside({ left, right, top: y - 9, bottom: y + 9 }, blocks))?.box;
     labels.painted.push({ left, right, top: y - 4, bottom: y + 4 });
-    const blocks = blocksOf(tear, { size: Math.min(14, this.size), colour: SOFT });
-    const points = pointsBetween({ x: right, y }, { x: left, y });
-    this.#writing.push(() => labels.write(labels.takeBeside(points, blocks, this.bounds, ABOVE_OR_BELOW)));
-    return strokePart(`M${left} ${y + 3}${"l7 -6l7 6".repeat(Math.floor((right - left) / 14))}`, SOFT);
+    const teeth = Array.from(
+      { length: Math.floor((right - left) / TOOTH_WIDTH) },
+      (_, index) => left + index * TOOTH_WIDTH,
+    );
+    const free = teeth.filter((x) => !words || x + TOOTH_WIDTH < words.left || words.right < x);
+    return strokePart(free.map((x) => `M${x} ${y + 3}l7 -6l7 6`).join(""), SOFT);
   }
 
   /** @param {Parts["Fence"]} fence */
@@ -255,34 +267,36 @@ export class Drawing {
   }
 
   /**
-   * Describe a slip with a face, a ticket and words. On a phone, the face is above the ticket, and words are outside.
+   * Describe a slip with a face, a ticket and words. A phone has room for a face above the ticket, or for words.
    * @param {Mark} mark
    */
   #slipPart(mark) {
     const { layout, labels } = this;
-    const { face, seat, look, anchor } = mark;
+    const { words, seat, look, anchor } = mark;
+    const face = layout.isNarrow && words ? undefined : mark.face;
     const { top, bottom } = layout.box(mark);
     const isStacked = layout.isNarrow && Boolean(face && seat);
-    const block = layout.isNarrow && (face || seat) ? undefined : blocksOf(mark, { size: this.size - 1 })[0];
-    const seatLeft = 3 + (face && !isStacked ? FACE_WIDTH : 0);
-    const wordsLeft = seatLeft + (seat ? TICKET_WIDTH : 0) + 3;
+    const [block] = blocksOf(layout.isNarrow ? { words } : mark, { size: this.size - 1 });
+    const seatLeft = isStacked ? 0 : 4 + (face ? FACE_WIDTH : 0);
+    const wordsLeft = seatLeft + (seat ? TICKET_WIDTH : 0) + (isStacked ? 0 : 4);
     const width = wordsLeft + (block ? block.width + 6 : 0);
     const wanted = layout.x(mark.begin) - width * { start: 0, middle: 0.5, end: 1 }[anchor];
     const left = Math.max(layout.left, Math.min(wanted, layout.right - width));
     const y = (top + bottom) / 2;
-    const box = boxAround({ x: left + width / 2, y }, width, isStacked ? 56 : Math.min(44, bottom - top));
+    const box = boxAround({ x: left + width / 2, y }, width, Math.min(isStacked ? 56 : 44, bottom - top));
     labels.taken.push(box);
-    if (!block) this.#writing.unshift(() => this.#writeOutside({ ...box, top, bottom }, mark));
     const facePlace = isStacked
-      ? { x: left + width / 2, y: y - 11, scale: 0.34 }
+      ? { x: left + width / 2, y: box.top + 14, scale: 0.3 }
       : { x: left + 19, y: y + 2, scale: 0.4 };
+    const ticketPlace = {
+      x: left + seatLeft + TICKET_WIDTH / 2,
+      ...isStacked ? { y: box.bottom - 12, scale: 0.85 } : { y },
+    };
     return markup`
       <g class="pic-slip">
         ${look === "harmful" ? boxPart(box, CARD, ALARM_INK, 3.5) : boxPart(box, CARD, EDGE)}
         ${face && placedPart(facePlace, facePart(face, "calm"))}
-        ${
-      seat && placedPart({ x: left + seatLeft + TICKET_WIDTH / 2, y: isStacked ? y + 14 : y }, numberedTicketPart(seat))
-    }
+        ${seat && placedPart(ticketPlace, numberedTicketPart(seat))}
         ${block && blockPart(block, { left: left + wordsLeft, top: y - block.height / 2 })}
       </g>`;
   }
@@ -310,11 +324,11 @@ export class Drawing {
   #writeHandle() {
     const { layout, labels, run } = this;
     const { left, right, y } = layout.rail;
-    const blocks = blocksOf({ words: run.handle }, { size: this.size, colour: ACCENT }, [Infinity, 110, 70]);
+    const blocks = blocksOf({ words: run.handle }, { size: this.size, colour: ACCENT }, [Infinity]);
     const bounds = { ...this.bounds, top: 0 };
     labels.taken.push({ left: left - KNOB_RADIUS, right: right + KNOB_RADIUS, top: y - 12, bottom: y + KNOB_RADIUS });
     const ends = [{ x: left - KNOB_RADIUS, y }, { x: right + KNOB_RADIUS, y }];
-    const line = { x: layout.x(run.at), y: (y + KNOB_RADIUS + layout.top) / 2 };
+    const line = { x: layout.x(run.at), y: (y + KNOB_RADIUS + layout.top) / 2 + 1 };
     labels.write(labels.takeBeside([...ends, line], blocks, bounds, [[-1, 0], [1, 0]]));
   }
 }

@@ -1,8 +1,9 @@
 /** Find places for words, where no other words are, and where no arrow crosses them. */
 
-import { BOLD, linesOf, MEDIUM, textPart, textWidth } from "../../art/text.js";
+import { BOLD, linesOf, MEDIUM, SMALLEST_SIZE, textPart, textWidth } from "../../art/text.js";
 import { boxAround, intersect } from "../../cluster_picture/geometry.js";
 import { markup } from "../../common/dom.js";
+import { clamp } from "../../common/numbers.js";
 
 /** @import { TextStyle } from "../../art/text.js" */
 /**
@@ -14,6 +15,8 @@ const LINE_HEIGHT = 1.16;
 /** The distance between the places that are tried, and between the points that stand for a line. */
 const STEP = 4;
 const CLEARANCE = 3;
+export const LEFT_FIRST = [[-1, 0], [1, 0], [-1, -1], [1, 1], [1, -1], [-1, 1]];
+export const RIGHT_FIRST = LEFT_FIRST.map(([dx, dy]) => [-dx, dy]);
 
 export class Labels {
   /** @type {Box[]} */
@@ -60,7 +63,7 @@ export class Labels {
    * @param {Box} bounds
    * @param {number[][]} directions from the point, the best first
    */
-  takeBeside(points, shapes, bounds, directions = [[-1, 0], [1, 0], [-1, -1], [1, 1], [1, -1], [-1, 1]]) {
+  takeBeside(points, shapes, bounds, directions = LEFT_FIRST) {
     for (const distance of [7, 14, 26, 44]) {
       for (const shape of shapes) {
         for (const { x, y } of points) {
@@ -112,7 +115,7 @@ export class Labels {
  * @returns {Block[]}
  */
 export function blocksOf({ words = "", note = "" }, style, widths = [Infinity, 130, 84, 48]) {
-  const noteStyle = { ...style, size: Math.min(14, style.size - 1), weight: MEDIUM };
+  const noteStyle = { ...style, size: clamp(style.size - 1, SMALLEST_SIZE, 14), weight: MEDIUM };
   /** @type {(text: string, width: number, style: Line["style"]) => Line[]} */
   const broken = (text, width, style) => linesOf(text, width, style).map((line) => ({ text: line, style }));
   const blocks = [...new Set([note, ""])].flatMap((shownNote) =>
@@ -122,7 +125,10 @@ export function blocksOf({ words = "", note = "" }, style, widths = [Infinity, 1
       return { lines, width, height: lines.reduce((sum, line) => sum + line.style.size * LINE_HEIGHT, 0) };
     })
   );
-  return blocks.filter(({ lines, width }, index) => lines.length && width !== blocks[index - 1]?.width);
+  return blocks.filter(({ lines, width, height }, index) => {
+    const isRepeated = width === blocks[index - 1]?.width && height === blocks[index - 1].height;
+    return lines.length > 0 && !isRepeated;
+  });
 }
 
 /**

@@ -1,14 +1,14 @@
-/** Where the rail, the lanes and the ending are. On a phone, the lanes have the whole width, and the ending is below. */
+/** Where the rail, the lanes and the ending are. On a phone, the lanes have names instead of cards, and the ending is below. */
 
 /** @import { Lane, Scene } from "./types.d.ts" */
 
 const NARROW = 760;
 const MARGIN = 8;
-const NAMES_WIDTH = 96;
-const ENDING = { width: 168, height: 84 };
+const NAMES_WIDTHS = { wide: 96, narrow: 46 };
+const ENDING = { width: 176, height: 56 };
 const TICKS_HEIGHT = 26;
 /** The picture is at least and at most this high. */
-const HEIGHTS = { wide: [350, 420], narrow: [470, 520] };
+const HEIGHTS = { wide: [350, 420], narrow: [400, 500] };
 /** The distance between a lane's edge and its bars. */
 const PADDING = 3;
 
@@ -30,9 +30,9 @@ export class Layout {
     this.ending = this.isNarrow
       ? { left: MARGIN, top: bottom - ENDING.height, right, bottom }
       : { left: right - ENDING.width, top: MARGIN, right, bottom };
-    this.left = this.isNarrow ? MARGIN : MARGIN + NAMES_WIDTH;
-    this.right = this.isNarrow ? right : this.ending.left - MARGIN;
-    this.top = this.isNarrow ? 70 : 52;
+    this.left = this.isNarrow ? NAMES_WIDTHS.narrow + 2 : NAMES_WIDTHS.wide + MARGIN;
+    this.right = this.isNarrow ? this.width - 4 : this.ending.left - MARGIN;
+    this.top = this.isNarrow ? 62 : 52;
     this.bottom = (this.isNarrow ? this.ending.top : this.height) - TICKS_HEIGHT;
 
     const { runs } = sides[0];
@@ -41,7 +41,13 @@ export class Layout {
     const stretch = (this.bottom - this.top) / wanted;
     let { top } = this;
     for (const lane of lanes) {
-      this.lanes[lane.name] = { ...lane, left: MARGIN, right: this.right, top, bottom: top + lane.height * stretch };
+      this.lanes[lane.name] = {
+        ...lane,
+        left: this.isNarrow ? 2 : MARGIN,
+        right: this.right,
+        top,
+        bottom: top + lane.height * stretch,
+      };
       top += (lane.height + lane.gap) * stretch;
     }
   }

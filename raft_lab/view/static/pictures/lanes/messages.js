@@ -6,7 +6,7 @@ import { rubberStampPart, stampSize } from "../../art/stamp.js";
 import { BOLD, MEDIUM } from "../../art/text.js";
 import { boxAround } from "../../cluster_picture/geometry.js";
 import { markup } from "../../common/dom.js";
-import { blockPart, blocksOf, pointsBetween } from "./labels.js";
+import { blockPart, blocksOf, LEFT_FIRST, pointsBetween, RIGHT_FIRST } from "./labels.js";
 import { ALARM_INK, numberedTicketPart, STAMP_COLOURS } from "./shapes.js";
 
 /** @import { Labels } from "./labels.js" */
@@ -37,14 +37,15 @@ export class Arrow {
     const whole = 1 - (fate === "lost" || fate === "bounced" ? STOPS[fate] : 0) / Math.abs(dy);
     const first = Math.max(0, (layout.left - start.x) / dx || 0);
     const last = Math.min(whole, (layout.right - start.x) / dx || 0);
-    [this.from, this.to] = [first, last].map((share) => ({ x: start.x + share * dx, y: start.y + share * dy }));
+    this.from = { x: start.x + first * dx, y: start.y + first * dy };
+    this.to = { x: start.x + last * dx, y: start.y + last * dy };
     this.turn = Math.atan2(dy, dx) * 180 / Math.PI;
     this.isInView = first < last;
     this.isWhole = last === whole;
     /** The space between the two lanes. */
     this.bounds = {
       left: 4,
-      right: layout.right + 4,
+      right: layout.right + 2,
       top: Math.min(start.y, start.y + dy),
       bottom: Math.max(start.y, start.y + dy),
     };
@@ -64,7 +65,7 @@ export class Arrow {
         ${strokePart(`M${to.x} ${to.y}Q${to.x + 6} ${ticket.y + 4} ${ticket.x - 16} ${ticket.y}`, colour, width)}
         ${placedPart({ ...ticket, turn: 18, scale: 1.15 }, numberedTicketPart(message.seat ?? ""))}`;
     }
-    if (this.isWhole) labels.taken.push(boxAround(to, 8, 10));
+    if (this.isWhole) labels.taken.push(boxAround({ x: to.x, y: to.y - 4 * Math.sign(this.turn) }, 12, 10));
     return markup`
       <g>
         <line class="pic-arrow" x1=${from.x} y1=${from.y} x2=${to.x} y2=${to.y} stroke=${colour} stroke-width=${width} />
@@ -72,17 +73,25 @@ export class Arrow {
       </g>`;
   }
 
-  /** Write what the message says. The best place is halfway across the first gap that it crosses. */
-  writeWords() {
+  /** @param {Arrow} other */
+  follows({ message }) {
+    return message.receiver === this.message.sender && message.end === this.message.begin;
+  }
+
+  /**
+   * Write what the message says. The best place is halfway across the first gap that it crosses.
+   * @param {boolean} isReply then the words go to the right, away from the request
+   */
+  writeWords(isReply) {
     const { from, to, message, labels, layout } = this;
     const { ink, weight } = LOOKS[message.look];
-    const blocks = blocksOf(message, { size: layout.isNarrow ? 13 : 15, weight, colour: ink });
-    const tops = Object.values(layout.lanes).flatMap(({ top, bottom }) => [top, bottom]);
-    const ahead = tops.filter((y) => Math.abs(y - from.y) > 8 && (y - from.y) * (to.y - y) > 0);
+    const blocks = blocksOf(message, { size: layout.isNarrow ? 12 : 15, weight, colour: ink });
+    const edges = Object.values(layout.lanes).flatMap(({ top, bottom }) => [top, bottom]);
+    const ahead = edges.filter((y) => Math.abs(y - from.y) > 8 && (y - from.y) * (to.y - y) > 0);
     const far = (to.y > from.y ? ahead[0] : ahead.at(-1)) ?? to.y;
     const best = (from.y + far) / 2;
     const points = pointsBetween(from, to).sort((a, b) => Math.abs(a.y - best) - Math.abs(b.y - best));
-    labels.write(labels.takeBeside(points, blocks, this.bounds));
+    labels.write(labels.takeBeside(points, blocks, this.bounds, isReply ? RIGHT_FIRST : LEFT_FIRST));
   }
 
   /** Write what the receiver makes of the message, beside its tip. */
@@ -90,20 +99,24 @@ export class Arrow {
     const { from, to, labels, layout, bounds } = this;
     const { fate, verdict = "" } = this.message;
     if (!this.isWhole) return;
-    const nearTip = pointsBetween(to, from).slice(0, 9);
+    const nearTip = pointsBetween(to, from).slice(0, fate === "bounced" ? 9 : 16);
     if (fate === "bounced") {
-      const style = { size: layout.isNarrow ? 13 : 20, colours: STAMP_COLOURS.saved };
+      const style = {
+        size: layout.isNarrow ? 13 : 20,
+        room: (layout.right - layout.left) * 0.44,
+        colours: STAMP_COLOURS.saved,
+      };
       const { width, height } = stampSize(verdict, style);
       const place = labels.takeBeside(nearTip.toReversed(), [{ width: width + 8, height: height + 10 }], bounds);
       const centre = place && { x: place.box.left + width / 2, y: place.box.top + height / 2 + 5 };
       labels.parts.push(centre && rubberStampPart(centre, verdict, style));
     } else if (fate === "refused" || fate === "accepted") {
       const blocks = blocksOf({ words: verdict }, { size: layout.isNarrow ? 13 : 16 });
-      const shapes = [...blocks, { lines: [], width: 0, height: 18 }].map((block) => ({
+      const shapes = (verdict ? blocks : [{ lines: [], width: 0, height: 18 }]).map((block) => ({
         ...block,
         width: block.width + SIGN_WIDTH,
       }));
-      const place = labels.takeBeside(nearTip, shapes, bounds, [[1, 0], [1, 1], [1, -1], [-1, 0], [-1, 1], [-1, -1]]);
+      const place = labels.takeBeside(nearTip, shapes, bounds, [...RIGHT_FIRST, [-1, 2], [-1, -2]]);
       if (!place) return;
       const { left, top, bottom } = place.box;
       labels.parts.push(markup`
