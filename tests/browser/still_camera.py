@@ -75,8 +75,8 @@ class Camera:
         """
         page = self.page
         if subject.widget:
-            if story := getattr(subject.widget, "data", {}).get("story"):  # its first page is an empty start
-                subject.widget._memory = {"page": len(story)}
+            if getattr(subject.widget, "script", "").endswith("/log_rows.js"):  # a story's first page shows no harm
+                subject.widget._memory = {"page": len(subject.widget.story)}
             shown = Shown(page, subject.widget)
             page.locator(".raft-lab[data-settled]").first.wait_for()
             page.add_style_tag(content=_STYLE)

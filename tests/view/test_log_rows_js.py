@@ -65,7 +65,7 @@ def test_every_position_shows_its_run(lab, scene, is_phone):
             press(shown, picture.invitation)
         assert shown.root.evaluate(EVERY_POSITION) == list(map(expected_of, shots))
     assert (phone_problems if is_phone else fit_problems)(shown.root) == []
-    assert problems(lab.page, ".raft-lab") == []
+    assert problems(lab, ".raft-lab") == []
 
 
 def test_the_keyboard_leads_through_figure_8_and_back_into_its_story(lab):

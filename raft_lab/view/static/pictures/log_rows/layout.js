@@ -32,7 +32,8 @@ export class Layout {
     const railY = hasWordsBelowRail ? 40 : 46;
     this.rail = { left: this.isPhone ? 34 : 170, right: width - (this.isPhone ? 34 : 56), y: railY };
 
-    const pitch = this.isLarge ? 72 : 230 / rowCount;
+    const largePitch = this.isWide ? 72 : 62;
+    const pitch = this.isLarge ? largePitch : 230 / rowCount;
     this.pitch = this.isPhone ? Math.min(40, 180 / rowCount) : pitch;
     const spareHeight = this.isWide ? RAIL_HEIGHT / 2 : 0;
     this.top = (hasHandle ? RAIL_HEIGHT : spareHeight) + HEADING_HEIGHT;

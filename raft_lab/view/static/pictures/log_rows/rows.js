@@ -62,7 +62,7 @@ export function logsPart({ rows, counts = [], ballot }, layout) {
   const copies = counts.map(({ index, name, copies }) => {
     const look = 2 * copies > rows.length ? { weight: BOLD } : { colour: SOFT };
     const words = `${layout.isPhone ? "" : `${name} on `}${copies} of ${rows.length}`;
-    const style = { ...look, size: layout.isPhone ? 12 : 15, room: layout.column - 4 };
+    const style = { ...look, size: layout.isPhone ? 12 : 15, room: layout.column - 10 };
     return textPart({ x: layout.xOf(index), y: layout.footerY }, words, { ...style, anchor: "middle" });
   });
   return markup`
