@@ -6,7 +6,7 @@ import pytest
 
 from browser.driver import Axe, Browser, Locator, Page, expect
 from raft_lab import Cluster, course
-from raft_lab.course.scenes import clients, replication
+from raft_lab.course.scenes import replication, tour
 from raft_lab.view.lab.widget import Lab
 from raft_lab.view.questions import Decision, Option, Question
 from raft_lab.view.tours import Move, Tour
@@ -140,7 +140,7 @@ def test_a_lab_that_opens_in_the_middle_of_its_answer_goes_on_from_there(stopped
 
 
 def test_a_scene_that_opens_after_step_0_offers_its_prologue(stopped_page: Page) -> None:
-    reader = Reader(stopped_page, clients.dans_app_tries_again())
+    reader = Reader(stopped_page, tour.the_old_leader_returns())
 
     expect(reader.button("How did this happen?")).to_be_visible()
 

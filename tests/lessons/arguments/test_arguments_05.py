@@ -4,7 +4,6 @@ import pytest
 
 from lessons.cells import changed, run_alone, source_of
 from raft_lab import Cluster, Shop, Timing, check_linearizable
-from raft_lab.course import read_stories
 from raft_lab.sim.scenarios.director import Director
 from raft_lab.sim.scenarios.elections import led
 from raft_lab.sim.shop.orders import Ticket, owners
@@ -12,35 +11,15 @@ from raft_lab.sim.shop.orders import Ticket, owners
 pytestmark = pytest.mark.slow
 
 
-def test_a_reply_to_an_earlier_heartbeat_hides_a_sale():
-    election, ben, mia, heartbeat = read_stories.of_an_old_leader()[2].lanes
-
-    assert heartbeat.begin < election.begin < ben.end < mia.begin < heartbeat.end
-    assert (ben.result, heartbeat.result, mia.result) == ("ticket", "term 1", "free")
-
-
 def test_a_new_heartbeat_reveals_the_election():
-    election, _, mia, heartbeat = read_stories.of_an_old_leader()[4].lanes
+    cluster = led(3, Shop)
+    Director(cluster).elect("S3", "S2").lose_all()
 
-    assert election.end < mia.begin == heartbeat.begin
-    assert (heartbeat.result, mia.result) == ("term 2", "")
+    cluster.ask("Mia", seat=14, server="S1")
+    Director(cluster).ask("S1", "S2")
 
-
-def test_a_sale_after_the_heartbeat_overlaps_the_read():
-    _, ben, mia, heartbeat = read_stories.of_an_old_leader()[3].lanes
-
-    assert mia.begin == heartbeat.begin < ben.begin < ben.end < mia.end
-    assert (ben.result, mia.result) == ("ticket", "free")
-
-
-def test_a_confirmed_leader_is_stale_until_its_no_op_is_committed():
-    _, hasty, careful = read_stories.of_a_new_leader()
-    ben, _, mia, heartbeat, no_op = hasty.lanes
-    assert ben.end < mia.begin < heartbeat.end == mia.end < no_op.end
-    assert (ben.result, heartbeat.result, mia.result) == ("ticket", "term 2", "free")
-
-    _, _, mia, _, no_op = careful.lanes
-    assert (mia.result, mia.end, no_op.result) == ("sold", no_op.end, "commit index 3")
+    assert not cluster["S1"].is_leader
+    assert heard_by("Mia", cluster) != "free"
 
 
 def test_one_round_confirms_all_earlier_reads_but_no_later_one():

@@ -9,8 +9,8 @@ from raft_lab.kv.clauses.store_script import quiet_etcd
 from raft_lab.view.lanes.parts import Bar, Message, Part
 from raft_lab.view.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
 
-POSITIONS = range(50, 391, 20)
-_DELAY_MS, _THINKING_MS, _BEN_STARTS_MS, _END_MS = 45, 96, 30, 900
+POSITIONS = range(40, 381, 20)
+_DELAY_MS, _THINKING_MS, _BEN_STARTS_MS, _END_MS = 40, 116, 30, 910
 _KEY, _VISITS = b"visits", 41
 
 
@@ -34,7 +34,7 @@ def scene() -> Scene:
     """Return the scene in which the reader drags the start of Cleo's worker."""
     plain, checked = ([draw(start, has_rule) for start in POSITIONS] for has_rule in (False, True))
     task = "Each reads the number, and adds one. *Drag Cleo’s start: can you lose a visit?*"
-    second_task = "Now each put names the revision that its worker read. *Can you still lose a visit?*"
+    second_task = "Now a put checks the revision that was read. *Can you still lose a visit?*"
     lanes = Lane("Cleo", "worker", is_person=True), Lane("etcd", "visits"), Lane("Ben", "worker", is_person=True)
     sides = Side("Plain put", task, plain), Side("Compare-and-swap", second_task, checked)
     title, axis = "Two workers count a visit each", Axis(0, _END_MS)
@@ -96,17 +96,17 @@ def _counter(begin: float, end: float, counter: KeyValue, has_rule: bool) -> Bar
 
 
 def _parts_of(attempt: Attempt, has_rule: bool, does_harm: bool) -> Iterator[Part]:
-    worker, read, found, written, has_succeeded, left = attempt
+    worker, read, found, written, has_succeeded, _ = attempt
     old, revision = int(found.value), f"rev. {found.mod_revision}" if has_rule else ""
     put = f"put {old + 1} if {revision}" if has_rule else f"put {old + 1}"
     yield Message(worker, "etcd", read - _DELAY_MS, read, "get")
     yield Message("etcd", worker, read, read + _DELAY_MS)
-    yield Bar(worker, read + _DELAY_MS, written - _DELAY_MS, "outline", f"{old} + 1", note=revision)
+    yield Bar(worker, read + _DELAY_MS, written - _DELAY_MS, "outline", f"{old}+1", note=revision)
     yield Message(worker, "etcd", written - _DELAY_MS, written, put, "harmful" if does_harm else "plain")
     if not has_succeeded:
         told = written + _DELAY_MS
         yield Message("etcd", worker, written, told, look="bold")
-        yield Bar(worker, told, told + _THINKING_MS, "saving", "refused", note=f"rev. {left.mod_revision}")
+        yield Bar(worker, told, told + _THINKING_MS, "saving", "refused", note=f"not {revision}")
 
 
 def _ending(total: int, has_rule: bool, has_retried: bool) -> Ending:
@@ -118,7 +118,7 @@ def _ending(total: int, has_rule: bool, has_retried: bool) -> Ending:
     people = Person("Ben", "happy"), Person("Cleo", "happy")
     if has_retried:
         headline = "etcd refuses the second 42, so Cleo’s worker reads again."
-        reason = "Ben’s put has changed the key’s revision, so her check fails. Now she finds 42, and writes 43."
+        reason = "Ben’s put has changed the key’s revision, so the check fails. The next get finds 42."
         return Ending("saved", "BOTH COUNT", people, headline, reason, result)
     reason = "Both checks pass." if has_rule else "The workers take turns only by luck: neither knows of the other."
     return Ending("calm", "BOTH COUNT", people, "Cleo’s worker reads after Ben’s put, and writes 43.", reason, result)

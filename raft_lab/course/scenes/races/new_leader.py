@@ -15,7 +15,7 @@ _FIRST_CHECK_ONLY = without(Shop, "own-term commit before a read")
 def scene() -> Scene:
     """Return the scene in which the reader drags Mia's question to the new leader."""
     hasty, careful = ([draw(asks, has_rule) for asks in POSITIONS] for has_rule in (False, True))
-    task = "S2 has just been elected. *Drag Mia’s question: can you make S2 call a sold seat free?*"
+    task = "S2 makes the first check. *Drag Mia’s question: can you cause a stale read?*"
     second_task = "Now S2 answers only after it has committed its no-op. *Can you still fool it?*"
     lanes = (
         Lane("Mia", is_person=True, height=42, gap=32),
@@ -24,8 +24,10 @@ def scene() -> Scene:
         Lane("S1", "old leader", height=54),
     )
     sides = Side("First check", task, hasty), Side("Both checks", second_task, careful)
-    axis = Axis(-2 * _DELAY_MS, _END_MS)
-    return Scene("Is the real leader always right?", lanes, axis, sides, start=-1, guide_to="Mia")
+    axis, invitation = Axis(-2 * _DELAY_MS, _END_MS), "Add a check"
+    return Scene(
+        "Is the real leader always right?", lanes, axis, sides, start=-1, invitation=invitation, guide_to="Mia"
+    )
 
 
 def play(asks: float, has_rule: bool) -> Race:
@@ -36,7 +38,8 @@ def play(asks: float, has_rule: bool) -> Race:
     cluster.crash("S1")
     for message in cluster.messages:
         cluster.drop(message)
-    cluster.elect("S2", voters=["S3"])
+    cluster.timeout("S2")
+    cluster.run_until(lambda: cluster["S2"].is_leader)
     race = Race(cluster)
     race.perform((asks, lambda: cluster.ask("Mia", seat=14, server="S2")))
     race.run_to(_END_MS)
@@ -51,13 +54,13 @@ def draw(asks: float, has_rule: bool) -> Run:
     applied = race.when(lambda world: world.servers["S2"].machine.data)
     is_stale = not check_linearizable(race.cluster)
     parts: list[Part] = [
-        Bar("S1", sold, LATER, "off"),
-        Mark("S1", sold, "sold, and then S1 crashes", note="It tells nobody of the commit.", face="Ben", seat="14"),
-        Bar("S2", sold, 0, "outline", "candidate"),
+        Bar("S1", sold, LATER, "off", "crashed, and told nobody of the commit"),
+        Mark("S1", sold, "sold", face="Ben", seat="14"),
+        Bar("S2", sold, 0, "outline", "asks for votes"),
         Bar("S2", 0, applied, "solid", "Its table says “free”", note="Ben’s order is pending", hue=1, has_crown=True),
-        Bar("S2", applied, LATER, "solid", "Its table says “sold”", note="the no-op commits the order", hue=1),
+        Bar("S2", applied, LATER, "solid", "Its table says “sold”", note="the order is committed", hue=1),
         Bar("S3", EARLIER, stored, "outline", "lacks Ben’s order", note="so it cannot store S2’s no-op yet"),
-        Bar("S3", stored, LATER, "outline", "has caught up", note="and stores the no-op: 2 of 3"),
+        Bar("S3", stored, LATER, "outline", "has caught up", note="and stores the no-op"),
         Bar("Mia", asks, heard, "outline", "waits"),
         Message("Mia", "S2", asks, asks, "Is seat 14 free?"),
         *_checks(race, asks, stored),

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from raft_lab import Shop, check_linearizable, without
 from raft_lab.course.scenes.races.race import EARLIER, LATER, Race, Trip, staged_shop
 from raft_lab.raft.messages import AppendEntries, RequestVote, RequestVoteReply
-from raft_lab.view.lanes.parts import Bar, Mark, Message, Part, Tear
+from raft_lab.view.lanes.parts import Band, Bar, Mark, Message, Part, Tear
 from raft_lab.view.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
 
 POSITIONS = range(25, 566, 20)
@@ -17,7 +17,7 @@ _TRUSTS_ANY_REPLY = without(Shop, "ReadIndex: a new round")
 def scene() -> Scene:
     """Return the scene in which the reader drags Mia's question to the old leader."""
     hasty, careful = ([draw(asks, has_rule) for asks in POSITIONS] for has_rule in (False, True))
-    task = "S2 replaces S1. *Drag Mia’s question: can you make S1 call a sold seat free?*"
+    task = "S1 answers at the next reply. *Drag Mia’s question: can you cause a stale read?*"
     second_task = "Now a reply counts only if its heartbeat left after Mia asked. *Can you still fool S1?*"
     lanes = (
         Lane("Mia", is_person=True, height=42, gap=32),
@@ -26,7 +26,7 @@ def scene() -> Scene:
         Lane("S3", "follower", height=46),
     )
     sides = Side("Any reply", task, hasty), Side("New round", second_task, careful)
-    return Scene("Am I still the leader?", lanes, Axis(-25, _END_MS), sides, start=12, guide_to="S1")
+    return Scene("Am I still the leader?", lanes, Axis(-25, _END_MS), sides, start=16, guide_to="S1")
 
 
 def play(asks: float, has_rule: bool) -> Race:
@@ -60,14 +60,14 @@ def draw(asks: float, has_rule: bool) -> Run:
         Tear("S1", "S2", _CUT_MS, "S1 is cut off"),
         *_the_other_side(race),
         *_heartbeats(race, asks, reply),
-        Mark("S2", reply.begin, "“You lead.”", look="dot"),
+        Mark("S2", reply.begin, "replies here:", note="“You lead.”", look="dot"),
         Bar("Mia", asks, heard, "outline", "waits" if answer else "no answer"),
         Message("Mia", "S1", asks, asks, "Is seat 14 free?"),
     ]
     parts += [Message(*trip.way, look="faint") for trip in replies if trip != reply]
     if answer:
         parts += [
-            Message(*reply.way, "slow reply", "harmful" if is_stale else "bold", fate="accepted", verdict="2 of 3"),
+            Message(*reply.way, "slow reply", "harmful" if is_stale else "bold", fate="accepted", verdict="counts"),
             Message("S1", "Mia", heard, heard, f"“{answer}”", "harmful" if is_stale else "plain"),
         ]
         ending = _stale() if is_stale else _allowed(is_new_round=reply.begin == asks + _DELAY_MS)
@@ -82,9 +82,10 @@ def draw(asks: float, has_rule: bool) -> Run:
 def _the_other_side(race: Race) -> Iterator[Part]:
     """Yield the election and the sale, for which S2 and S3 are a majority."""
     voted = race.when(lambda world: world.servers["S3"].voted_for == "S2")
-    yield Bar("S2", race.when_elected("S2"), LATER, "solid", "leads", hue=1, has_crown=True)
-    yield Bar("S3", voted, LATER, "outline", "elects S2, and stores Ben’s order: 2 of 3")
-    yield Mark("S2", race.when_answered("Ben"), "sold", face="Ben", seat="14", anchor="end")
+    yield Bar("S2", race.when_elected("S2"), LATER, "solid", "new leader", hue=1, has_crown=True)
+    yield Bar("S3", voted, LATER, "outline", "makes a majority with S2")
+    yield Mark("S2", race.when_answered("Ben"), "sold", face="Ben", seat="14")
+    yield Band(race.when_answered("Ben"), LATER, "Ben has his ticket")
     for trip in race.trips():
         is_for_the_election = isinstance(trip.message, RequestVote | RequestVoteReply)
         is_for_the_sale = _ORDER_MS <= trip.begin < race.when_answered("Ben")
@@ -118,7 +119,7 @@ def _allowed(is_new_round: bool) -> Ending:
     return Ending("calm", "NOT STALE", people, "Mia hears “free”, and that is allowed.", reason)
 
 
-_MIA_WAITS = Person("Ben", "happy", seat="14"), Person("Mia", "waiting", says="I’ll retry.")
+_MIA_WAITS = Person("Ben", "happy", seat="14"), Person("Mia", "waiting", says="Hello?")
 
 
 def _not_counted(is_sold: bool) -> Ending:

@@ -11,7 +11,7 @@ from raft_lab.sim.world import World
 from raft_lab.view.lanes.parts import Bar, Mark, Message, Part
 from raft_lab.view.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
 
-POSITIONS = range(25, 206, 10)
+POSITIONS = range(25, 206, 15)
 _DELAY_MS = 40
 _ORDER_MS, _ELECTION_MS, _RETRY_MS, _END_MS = 20, 210, 420, 680
 _IGNORES_NUMBERS = without(Shop, "session de-duplication")
@@ -59,7 +59,7 @@ def draw(crash: float, has_rule: bool) -> Run:
     parts: list[Part] = [
         Bar("S1", EARLIER, crash, "solid", "leads", hue=0, has_crown=True),
         Bar("S1", crash, LATER, "off", "crashed"),
-        Bar("S2", race.when_elected("S2"), LATER, "solid", "leads", note="with S3’s vote", hue=1, has_crown=True),
+        Bar("S2", race.when_elected("S2"), LATER, "solid", "leads", note="commits its log", hue=1, has_crown=True),
         Bar("Dan", _ORDER_MS, told + _DELAY_MS, "outline", "waits, and hears nothing" if has_retried else "waits"),
         Message("Dan", "S1", _ORDER_MS, arrives, order, fate="" if has_arrived else "lost"),
         *_first_copy(race, order),
@@ -68,9 +68,10 @@ def draw(crash: float, has_rule: bool) -> Run:
         Mark("Dan", told + _DELAY_MS, seat=ticket.seat),
     ]
     if has_retried:
+        note = "a repeat" if has_rule and has_arrived else "in its log"
         parts += [
             Message("Dan", "S2", _RETRY_MS, _RETRY_MS + _DELAY_MS, f"{order}, again", "bold"),
-            Mark("S2", _RETRY_MS + _DELAY_MS, order, note="in its log", face="Dan"),
+            Mark("S2", _RETRY_MS + _DELAY_MS, order, note=note, face="Dan"),
         ]
     return Run(crash, "S1 crashes", parts, _ending(ticket.seat, seats, has_arrived, has_retried))
 
@@ -96,7 +97,7 @@ def _bill(race: Race, has_rule: bool) -> Iterator[Bar]:
     second = race.when(lambda world: len(_seats_sold(world)) > 1)
     note = f"no. 1 got seat {seats[0]}" if has_rule else f"seat {seats[0]}"
     yield Bar("Dan’s bill", EARLIER, first, "outline", "nothing yet")
-    yield Bar("Dan’s bill", first, second, "saving" if has_rule else "dark", "1 seat", note=note)
+    yield Bar("Dan’s bill", first, second, "solid", "1 seat", note=note)
     if len(seats) > 1:
         yield Bar("Dan’s bill", second, LATER, "harmful", "2 seats", note=" and ".join(seats))
 

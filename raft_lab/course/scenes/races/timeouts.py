@@ -18,7 +18,7 @@ from raft_lab.view.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Si
 SPREADS_MS, DELAYS_MS, SHORTEST_MS = range(0, 151, 10), (20, 50), 150
 _DICE = 232  # with these, a wider spread never does worse
 _LAST_HEARTBEAT_MS, _CRASH_MS = 150, 175  # since the cluster's start
-_BEGIN_MS, _END_MS = -125, 500
+_BEGIN_MS, _END_MS = -125, 445
 
 
 class Countdown(NamedTuple):
@@ -40,8 +40,8 @@ def scene() -> Scene:
         Lane("S1", "old leader", height=48, gap=46),
         Lane("S3", "follower", height=72),
     )
-    axis = Axis(_BEGIN_MS, _END_MS, [(-20, "heartbeats refill the timers")])
-    sides = Side("Near", task, near), Side("Far", second_task, far)
+    axis = Axis(_BEGIN_MS, _END_MS, [(-40, "heartbeats refill the timers")])
+    sides = Side("Near servers", task, near), Side("Far servers", second_task, far)
     return Scene("Why are timeouts random?", lanes, axis, sides, invitation="Slow the network", goal="saved")
 
 
@@ -136,7 +136,7 @@ def _ending(cluster: Cluster, spread: float, delay: float, lead: float) -> Endin
     if not spread:
         reason = "The timers end together, so each server has voted for itself before the other’s request arrives."
     if not winner:
-        ben = Person("Ben", "sad", says="Still closed?")
+        ben = Person("Ben", "sad", says="Closed?")
         return Ending("stuck", "NO LEADER", [ben], "The votes split again and again.", reason)
     tries = cluster[winner].current_term - 1
     if tries > 1:
