@@ -92,13 +92,11 @@ def choose(lab: LabOnScreen, label: str, result: str) -> None:
     expect(task).to_contain_text(result, timeout=120_000)
 
 
-def let_dan_try_again(lab: LabOnScreen) -> None:
-    choose(lab, "Keep waiting", "no reply comes")
-    choose(lab, "Try again at S2", "as entries 3 and 5")
-    expect(lab.root).to_contain_text("Dan’s retry is on")
-    expect(lab.root).not_to_contain_text("…Dan")
-    choose(lab, "Let S3 store it", "he paid for seat 14, too")
-    expect(lab.root).to_contain_text("PAID TWICE")
+def let_dan_try_again(picture: Locator) -> None:
+    picture.get_by_role("slider").fill("5")
+    expect(picture).to_contain_text("PAID TWICE")
+    picture.get_by_role("button", name="Number the orders").click()
+    expect(picture).to_contain_text("only repeats its answer")
 
 
 def begin_the_opening_night(lab: LabOnScreen) -> None:
@@ -125,7 +123,7 @@ def test_a_student_sees_both_customers_harmed_and_repairs_the_shop(page: Page, j
 
     attack_the_lease(lesson.cell("l5-lease-lab"))
 
-    let_dan_try_again(lesson.lab_in("l5-retry-lab"))
+    let_dan_try_again(lesson.cell("l5-retry-lab"))
     expect(lesson.cell("l5-drive-run")).to_contain_text("Mia asks about seat 14 → free")
     begin_the_opening_night(lesson.lab_in("l5-finale-lab"))
     assert lesson.errors() == []

@@ -58,6 +58,12 @@ def test_a_student_kills_the_leader_and_sells_a_seat_twice_despite_a_lock(page: 
     under_more(safe, "Show the answer").click()
     expect(safe).to_contain_text("These workers never sell the seat twice.")
 
+    counter = lesson.cell("l6-count-lab")
+    counter.get_by_role("slider").press("Home")
+    expect(counter).to_contain_text("41 + 2 = 42")
+    counter.get_by_role("button", name="Check the revision").click()
+    expect(counter).to_contain_text("etcd refuses the second 42")
+
     lock = lesson.cell("l6-lock-lab").locator(".raft-lab")
     press(lock, "Ben", "grant", "put lock", "Crash")
     press(lock, "Cleo", "grant", "put lock")
