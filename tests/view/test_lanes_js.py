@@ -77,6 +77,21 @@ def test_the_keyboard_finds_the_harm_and_only_then_gets_the_rule(lab, is_dark):
     assert problems(lab, ".raft-lab") == []
 
 
+def test_a_drag_is_remembered_only_when_the_reader_lets_go(new_page):
+    shown = Shown(new_page, lanes_picture(fence_scene()))
+    knob = shown.root.locator(".pic-handle circle").bounding_box()
+    x, y = knob["x"] + knob["width"] / 2, knob["y"] + knob["height"] / 2
+    new_page.mouse.move(x, y)
+    new_page.mouse.down()
+    new_page.mouse.move(x + 250, y, steps=5)
+    expect(shown.root).to_contain_text("SOLD TWICE")
+    assert new_page.evaluate("model.get('_memory')") == {}
+
+    new_page.mouse.up()
+
+    assert new_page.evaluate("model.get('_memory')")["is_solved"]
+
+
 def test_a_reopened_picture_has_the_signs_of_all_positions_that_were_tried(lab):
     picture = lanes_picture(fence_scene())
     slider = Shown(lab.page, picture).root.get_by_role("slider")

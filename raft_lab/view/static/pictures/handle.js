@@ -101,17 +101,34 @@ export class Handle {
    * @param {Iterable<number>} [passed] further positions that count as tried
    */
   moveTo(position, side = this.place.side, passed = []) {
-    const tried = this.place.tried.with(side, [...new Set([...this.place.tried[side], ...passed, position])]);
-    this.#goTo({ side, position, tried });
+    this.#goTo(this.#placeAt(position, side, passed));
     return true;
+  }
+
+  /**
+   * @param {number} position
+   * @param {number} side
+   * @param {Iterable<number>} passed
+   */
+  #placeAt(position, side, passed = []) {
+    const tried = this.place.tried.with(side, [...new Set([...this.place.tried[side], ...passed, position])]);
+    return { side, position, tried };
   }
 
   /** @param {Handle<Run>["place"]} place */
   #goTo(place) {
     this.place = place;
-    remember(this.model, { handle: place });
-    if (this.#isWin(place.position) && !recall(this.model, "is_solved")) remember(this.model, { is_solved: true });
+    this.#remember();
     this.onChange();
+  }
+
+  #remember() {
+    const isSolved = this.#hasWon || Boolean(recall(this.model, "is_solved"));
+    remember(this.model, { handle: this.place, is_solved: isSolved });
+  }
+
+  get #hasWon() {
+    return this.place.tried[0].some((position) => this.#isWin(position));
   }
 
   /**
@@ -122,7 +139,6 @@ export class Handle {
   showIn(frame, back) {
     const { title, sides, invitation } = this.challenge;
     const { side, position, tried } = this.place;
-    const hasWon = tried[0].some((tested) => this.#isWin(tested));
     const hasSwitch = tried[1]?.length > 0;
     const turnOn = () => this.moveTo(this.#isWin(position) ? position : this.answer, 1);
     const hadFocus = frame.strip.matches(":focus-within");
@@ -130,7 +146,7 @@ export class Handle {
       tag: title,
       words: sides[side].task,
       controls: hasSwitch && this.#switchPart(),
-      main: hasWon && !hasSwitch && sides.length > 1 && { label: invitation, press: turnOn },
+      main: this.#hasWon && !hasSwitch && sides.length > 1 && { label: invitation, press: turnOn },
     });
     // The main button has gone, and the handle is what the reader needs next.
     if (hadFocus && !frame.strip.matches(":focus-within")) {
@@ -186,14 +202,19 @@ export class Handle {
    */
   sliderPart({ left, right, y }) {
     const { runs, run, place, challenge } = this;
-    return drawnSliderPart({
+    const slider = drawnSliderPart({
       label: challenge.sides[place.side].task.replaceAll("*", ""),
       track: { x: left, y: y - TOUCH_SIZE / 2, width: right - left, height: TOUCH_SIZE },
       handleWidth: TOUCH_SIZE,
       max: runs.length - 1,
       value: place.position,
       valueText: `${run.handle}, position ${place.position + 1} of ${runs.length}`,
-      onDrag: (position) => this.moveTo(position),
+      onDrag: (position) => {
+        this.place = this.#placeAt(position, this.place.side);
+        this.onChange();
+      },
     });
+    // Remembering sends a message to the kernel, and may save the notebook. So it waits until the reader lets go.
+    return markup`<div change=${() => this.#remember()}>${slider}</div>`;
   }
 }

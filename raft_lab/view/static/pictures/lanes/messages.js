@@ -65,7 +65,7 @@ export class Arrow {
         ${strokePart(`M${to.x} ${to.y}Q${to.x + 6} ${ticket.y + 4} ${ticket.x - 16} ${ticket.y}`, colour, width)}
         ${placedPart({ ...ticket, turn: 18, scale: 1.15 }, numberedTicketPart(message.seat ?? ""))}`;
     }
-    if (this.isWhole) labels.taken.push(boxAround({ x: to.x, y: to.y - 4 * Math.sign(this.turn) }, 12, 10));
+    if (this.isWhole) labels.taken.push(boxAround({ x: to.x, y: to.y - 4 * Math.sign(this.turn) }, 14, 10));
     return markup`
       <g>
         <line class="pic-arrow" x1=${from.x} y1=${from.y} x2=${to.x} y2=${to.y} stroke=${colour} stroke-width=${width} />
@@ -84,21 +84,25 @@ export class Arrow {
    */
   writeWords(isReply) {
     const { from, to, message, labels, layout } = this;
+    if (!message.words) return;
     const { ink, weight } = LOOKS[message.look];
-    const blocks = blocksOf(message, { size: layout.isNarrow ? 12 : 15, weight, colour: ink });
+    const style = { size: layout.isNarrow ? 12 : 15, weight, colour: ink };
     const edges = Object.values(layout.lanes).flatMap(({ top, bottom }) => [top, bottom]);
     const ahead = edges.filter((y) => Math.abs(y - from.y) > 8 && (y - from.y) * (to.y - y) > 0);
     const far = (to.y > from.y ? ahead[0] : ahead.at(-1)) ?? to.y;
     const best = (from.y + far) / 2;
     const points = pointsBetween(from, to).sort((a, b) => Math.abs(a.y - best) - Math.abs(b.y - best));
-    labels.write(labels.takeBeside(points, blocks, this.bounds, isReply ? RIGHT_FIRST : LEFT_FIRST));
+    /** @param {import("./labels.js").Block[]} blocks */
+    const take = (blocks) => labels.takeBeside(points, blocks, this.bounds, isReply ? RIGHT_FIRST : LEFT_FIRST);
+    const room = 4.1 * style.size; // at worst, the words are condensed
+    labels.write(take(blocksOf(message, style)) ?? take(blocksOf(message, { ...style, room }, [room])));
   }
 
   /** Write what the receiver makes of the message, beside its tip. */
   writeVerdict() {
     const { from, to, labels, layout, bounds } = this;
     const { fate, verdict = "" } = this.message;
-    if (!this.isWhole) return;
+    if (!fate || !this.isWhole) return;
     const nearTip = pointsBetween(to, from).slice(0, fate === "bounced" ? 9 : 16);
     if (fate === "bounced") {
       const style = {
