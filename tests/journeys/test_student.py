@@ -34,8 +34,8 @@ def do_half_of_lesson_01(visit):
     visit.solve("tally")
     visit.page.keyboard.press("Escape")
     visit.page.keyboard.type("xdd")  # these keys cut a cell, and delete one
-    visit.run_cell("l1-split-lab")
-    visit.predict("l1-split-lab", "Nobody, in any term")
+    visit.run_cell("l1-heal-ask")
+    visit.predict("l1-heal-ask", "It is erased")
     visit.await_autosave()
 
 

@@ -24,7 +24,7 @@ function moodFor(fits) {
  * @param {string} customer
  * @param {import("../../art/people.js").Mood} mood
  */
-export function portraitPart(customer, mood) {
+function portraitPart(customer, mood) {
   return markup`
     <svg class="rl-art pic-face" viewBox="-40 -44 80 76" aria-hidden="true">
       ${facePart(customer, mood)}
