@@ -239,7 +239,7 @@ export class Drawing {
     const { layout, labels } = this;
     const { left, right, top, bottom } = layout.box(fence);
     labels.painted.push({ left, right, top: top - STOPS.bounced, bottom: top });
-    const blocks = blocksOf(fence, { size: this.size, colour: ACCENT }, [Infinity, 260, 160]);
+    const blocks = blocksOf(fence, { size: this.size, colour: ACCENT }, [Infinity, 260, 160, 110]);
     const before = ({ width } = blocks[0]) => ({ left: left - width - 16, right: left, top, bottom });
     this.#writing.push(() => blocks.some((block) => labels.write(labels.takeInside(before(block), [block]))));
     const pickets = Array.from({ length: Math.floor((right - left + 4) / PICKET_WIDTH) }, (_, index) => {

@@ -59,7 +59,7 @@ export class Arrow {
     let end = placedPart({ ...to, turn: this.turn }, strokePart("M-8 -5 0 0 -8 5", colour, width));
     if (message.fate === "lost") end = placedPart(to, strokePart("M-6 -6 6 6M6 -6 -6 6", colour, 3));
     if (message.fate === "bounced") {
-      const ticket = { x: Math.min(to.x + 46, layout.right - 16), y: to.y - 26 };
+      const ticket = { x: Math.min(to.x + 46, layout.right - 22), y: to.y - 26 };
       labels.taken.push(boxAround(ticket, 44, 36));
       end = markup`
         ${strokePart(`M${to.x} ${to.y}Q${to.x + 6} ${ticket.y + 4} ${ticket.x - 16} ${ticket.y}`, colour, width)}
@@ -106,8 +106,8 @@ export class Arrow {
     const nearTip = pointsBetween(to, from).slice(0, fate === "bounced" ? 9 : 16);
     if (fate === "bounced") {
       const style = {
-        size: layout.isNarrow ? 13 : 20,
-        room: (layout.right - layout.left) * 0.44,
+        size: layout.isNarrow ? 12 : 20,
+        room: (layout.right - layout.left) * 0.47,
         colours: STAMP_COLOURS.saved,
       };
       const { width, height } = stampSize(verdict, style);
