@@ -2,6 +2,7 @@
 
 from raft_lab import Cluster, Shop
 from raft_lab.course.scenes.log_rows.scene import Rail, Shot, Side, Stretch, Tone, rows_of, rows_picture
+from raft_lab.raft import Configuration
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.view.widget import Picture
@@ -53,7 +54,7 @@ def _shot(cluster: Cluster, headline: str, reason: str) -> Shot:
     rows = rows_of(cluster.world, {"S1": "leader" if leader.is_leader else "removed"})
     for row in rows:
         for entry, (_, stored) in zip(row["entries"], cluster[row["name"]].log, strict=True):
-            if entry["kind"] == "configuration":
+            if isinstance(stored.value, Configuration):
                 entry |= {"kind": "words", "text": _WORDS[stored.value.is_joint]}
     index = leader.log.last_index
     tally = {
