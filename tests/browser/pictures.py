@@ -27,27 +27,24 @@ from course.wrong import WRONG
 from grading.handed_in import cell, notebook
 from manual.examples import examples_of
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.scenes import compaction, election, etcd, kubernetes, membership, replication
+from raft_lab.view.widget import Widget
+from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 
 TESTS = Path(__file__).parents[1]
 WIDTH = 838  # of a README on GitHub
 SHARPNESS = 2
 COLOURS = 256
-TILE = (780, 360)  # a lesson's picture in the README, in which two stand side by side
+TILE = (780, 420)  # a lesson's picture in the README, in which two stand side by side
 GUIDES = ("stepping", "election", "replication", "compaction", "membership", "clients", "store", "pods")
+# For each lesson: a scene, what to press in it, and the box around its one idea, as left, top, right and bottom.
 SCENES = {
-    "election": "election.the_network_heals()",
-    "replication": 'course.FIGURE_8_RUN.play(show="large-logs")',
-    "compaction": "compaction.ada_cuts_the_log()",
-    "membership": "membership.ada_adds_a_step()",
-    "store": """\
-store = KV(3)
-store.put("seat14", "Ben")
-store.put("seat7", "Mia")
-store.put("seat7", "Dan")
-store.delete("seat14")
-store.put("seat7", "Cleo")
-etcd.the_past_of(store)""",
-    "pods": "kubernetes.three_pods_and_a_printer()",
+    "election": (election.the_network_heals, [], (215, 52, 680, 305)),
+    "replication": (replication.a_little_later, ["main"] * 3, (4, 128, 480, 415)),
+    "compaction": (compaction.ada_cuts_the_log, ["End"], (435, 80, 994, 400)),
+    "membership": (membership.ada_adds_a_step, [], (176, 110, 822, 448)),
+    "store": (etcd.two_workers_count, ["Home", "ArrowRight", "ArrowRight"], (4, 112, 600, 432)),
+    "pods": (kubernetes.three_pods_and_a_printer, [], (268, 62, 994, 292)),
 }
 
 _SCREEN = {"device_scale_factor": SHARPNESS, "reduced_motion": "reduce"}
@@ -92,6 +89,21 @@ class Studio:
         self.page.wait_for_timeout(1500)
         return Image.open(io.BytesIO(self.page.screenshot(clip=element.bounding_box()))).convert("RGB")
 
+    def shoot_scene(self, scene: Widget, presses: list[str]) -> Image.Image:
+        """Return a picture of a scene on a laptop, after presses of its "main" button, or of keys on its handle."""
+        page = self.page.context.browser.new_page(**_SCREEN, viewport=NOTEBOOK_ON_A_LAPTOP)
+        shown = Shown(page, scene)
+        for press in presses:
+            if press == "main":
+                page.locator(".rl-main").click()
+            else:
+                page.get_by_role("slider").first.press(press)
+            shown.settle()
+        page.evaluate("document.activeElement.blur()")
+        picture = Image.open(io.BytesIO(shown.root.screenshot())).convert("RGB")
+        page.close()
+        return picture
+
     def command(self, arguments: str) -> None:
         """Run `raft-lab` in the notebooks' folder. Its exit code may say that it has found a mistake."""
         subprocess.run([sys.executable, "-m", "raft_lab", *arguments.split()], cwd=self.jupyter.root, check=False)
@@ -122,18 +134,12 @@ def python(studio: Studio) -> Image.Image:
     return picture
 
 
-def shift(studio: Studio) -> Image.Image:
-    """A voter's decision, and below it the harm of the wrong vote."""
-    cell = studio.run("shift", 'from raft_lab import course\ncourse.practice("voter", seed=2)')
-    style = studio.page.add_style_tag(content=".jp-Notebook .jp-Cell { width: 1000px; }")
-    decision = studio.shoot(cell.locator(".shift"))
-    cell.get_by_role("button", name="Vote").click()
-    cell.get_by_text("Your decision sold seat 14 twice.").wait_for()
-    harm = studio.shoot(cell.locator(".shift"))
-    style.evaluate("style => style.remove()")
-    picture = Image.new("RGB", (decision.width, decision.height + harm.height + 16), "white")
-    picture.paste(decision)
-    picture.paste(harm, (0, decision.height + 16))
+def fence(studio: Studio) -> Image.Image:
+    """A pause that sells a seat twice, and below it the same pause with a fence."""
+    harm, fenced = (studio.shoot_scene(kubernetes.the_fence(), [*["ArrowRight"] * 9, *more]) for more in ([], ["main"]))
+    picture = Image.new("RGB", (harm.width, harm.height + fenced.height + 16), "white")
+    picture.paste(harm)
+    picture.paste(fenced, (0, harm.height + 16))
     return picture
 
 
@@ -183,7 +189,7 @@ def incident(studio: Studio) -> Image.Image:
     return studio.shoot_page("incident.html", down_to=".rl-band", margin=0)
 
 
-def kubernetes(studio: Studio) -> Image.Image:
+def kubectl(studio: Studio) -> Image.Image:
     """The real kubectl reads the Lease, after a paused pod and its successor have both worked."""
     cells = studio.run(
         "kubernetes",
@@ -242,27 +248,17 @@ def guide(name: str, studio: Studio) -> Image.Image:
 
 
 def lesson(name: str, studio: Studio) -> Image.Image:
-    """A scene of a lesson for the README, without the caption and the buttons below it."""
-    cells = studio.run(
-        f"lesson-{name}",
-        "from raft_lab import KV, course\n"
-        "from raft_lab.course.scenes import compaction, election, etcd, kubernetes, membership",
-        SCENES[name],
-    )
-    style = studio.page.add_style_tag(content=".jp-Notebook .jp-Cell { width: 1000px; }")
-    sheet = cells.locator(".rl-sheet")
-    sheet.wait_for()
-    picture = studio.shoot(sheet)
-    height = sheet.locator(".rl-band").bounding_box()["y"] - sheet.bounding_box()["y"]
-    style.evaluate("style => style.remove()")
-    scene = picture.crop((0, 0, picture.width, int(height) * SHARPNESS))
-    return ImageOps.pad(scene, TILE, Image.Resampling.LANCZOS, color="white")
+    """The one idea of a lesson's scene, for the README."""
+    scene, presses, box = SCENES[name]
+    idea = studio.shoot_scene(scene(), presses).crop([edge * SHARPNESS for edge in box])
+    return ImageOps.pad(idea, TILE, Image.Resampling.LANCZOS, color="white")
 
 
 SUBJECTS: dict[str, Callable[[Studio], Image.Image]] = {
     take.__name__.replace("_", "-"): take
-    for take in (python, shift, shortest_run, game, any_language, incident, kubernetes, real_kubernetes, grading)
+    for take in (python, fence, shortest_run, game, any_language, incident, real_kubernetes, grading)
 }
+SUBJECTS["kubernetes"] = kubectl
 SUBJECTS |= {f"guide-{name}": partial(guide, name) for name in GUIDES}
 SUBJECTS |= {f"lesson-{name}": partial(lesson, name) for name in SCENES}
 
