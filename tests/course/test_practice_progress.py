@@ -10,7 +10,7 @@ from course.test_safe_or_not import answer_rightly, boxes, press
 from course.test_shifts import decide, finish
 from raft_lab.course import course_map, practice, safe_or_not
 from raft_lab.course.problems.kinds import KINDS
-from raft_lab.course.progress import answers, journal, notebooks, outline
+from raft_lab.course.progress import answers, journal, notebooks, outline, saving
 from raft_lab.course.progress.outcomes import Outcome, outcomes_in
 from raft_lab.course.shifts.roles import role_named
 
@@ -148,6 +148,28 @@ def test_a_notebook_cannot_name_a_file_outside_of_the_folder(home):
 )
 def test_a_damaged_notebook_has_no_ticks(notebook):
     assert notebooks.ticks_of(notebook) == set()
+
+
+@pytest.mark.parametrize("cell", [7, {"metadata": None}, {"metadata": {"raft_lab_ticks": {"unearned": False}}}])
+@pytest.mark.parametrize("widget", [None, {"state": {"_ticks": None}}, {"state": {"_ticks": {"unearned": []}}}])
+def test_a_damaged_cell_or_widget_leaves_the_other_ticks(cell, widget):
+    notebook = notebook_with({"damaged": widget, "whole": {"state": {"_ticks": {"earned": True}}}})
+    notebook["cells"].insert(0, cell)
+    assert notebooks.ticks_of(notebook) == {"earned"}
+
+
+def test_the_notebook_restores_a_tick_whose_file_is_damaged(home):
+    goal = outline.goal(1, "shift-voter")
+    file = home / "my_raft" / "ticks" / f"{goal.key}.json"
+    file.parent.mkdir(parents=True)
+    file.touch()
+    with new_kernel(home):
+        assert "edited or damaged" in repr(course_map())
+        notebook = notebook_with({"shift": {"state": {"_ticks": {goal.key: True}}}})
+        (home / "01-leader-election.ipynb").write_text(json.dumps(notebook), encoding="utf-8")
+        assert practice("voter").data["passed"] == len(role_named("voter").traps)
+        assert "edited or damaged" not in repr(course_map())
+    assert saving.load(home / "my_raft", goal.key) == saving.Achievement(goal.key)
 
 
 def test_the_traps_of_the_drills_keep_their_ids():

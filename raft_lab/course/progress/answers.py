@@ -129,7 +129,10 @@ def achieved(item: Item) -> Achievement | Unusable | None:
     my_raft = folder.my_raft(item.notebook)
     if my_raft is None:
         return None
-    if saved := saving.load(my_raft, item.key):
+    saved = saving.load(my_raft, item.key)
+    # A file with code may have been edited on purpose, so only a damaged tick is restored.
+    is_damaged_tick = saved is Unusable.CHANGED and _is_puzzle(item)
+    if saved and not is_damaged_tick:
         return saved
     # A notebook has its own record of what was achieved in it, perhaps on another computer.
     for notebook in folder.copies_of_lesson(item.notebook):
@@ -137,7 +140,7 @@ def achieved(item: Item) -> Achievement | Unusable | None:
             with contextlib.suppress(TraceError):  # the notebook still has it
                 saving.save(my_raft, achievement)
             return achievement
-    return None
+    return saved
 
 
 def _achieved_in(notebook: Path, item: Item) -> Achievement | None:

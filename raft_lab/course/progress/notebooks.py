@@ -77,17 +77,22 @@ def _read_progress(file: Path, _version: tuple[int, int]) -> _Progress:
 def ticks_of(notebook: Any) -> set[str]:
     """Return the keys of the ticks and their parts in a notebook's JSON, which may be damaged. This runs no code.
 
-    They are in the states of its widgets or, in a download from the site, in the metadata of a cell.
+    They are in the states of its widgets or, in a download from the site, in the metadata of a cell. A damaged cell
+    or widget does not hide the ticks of the others.
     """
     ticks: set[str] = set()
     with contextlib.suppress(*_DAMAGED):
+        outputs = ""
         for cell in notebook["cells"]:
-            ticks.update(key for key in cell.get("metadata", {}).get("raft_lab_ticks", ()) if isinstance(key, str))
-        outputs = json.dumps([cell.get("outputs") for cell in notebook["cells"]])
+            with contextlib.suppress(*_DAMAGED):
+                outputs += json.dumps(cell.get("outputs"))
+                if isinstance(keys := cell["metadata"]["raft_lab_ticks"], list):
+                    ticks.update(key for key in keys if isinstance(key, str))
         for model_id, widget in notebook["metadata"]["widgets"][_SAVED_WIDGETS]["state"].items():
             if model_id in outputs:  # a widget's state can stay in the file after its output was cleared
-                memory, noted = widget["state"].get("_memory", {}), widget["state"].get("_ticks", {})
-                ticks.update(key for key, earned in noted.items() if earned is True or memory.get(earned))
+                with contextlib.suppress(*_DAMAGED):
+                    memory, noted = widget["state"].get("_memory", {}), widget["state"].get("_ticks", {})
+                    ticks.update(key for key, earned in noted.items() if earned is True or memory.get(earned))
     return ticks
 
 
