@@ -97,12 +97,14 @@ def test_the_earliest_question_overlaps_the_sale_as_the_lesson_says():
 def test_the_new_leaders_table_changes_when_its_no_op_is_committed(has_rule):
     for asks in new_leader.POSITIONS:
         run, race = new_leader.draw(asks, has_rule), new_leader.play(asks, has_rule)
-        _candidate, _free, sold = bars_of(run, "S2")
+        _candidate, free, sold = bars_of(run, "S2")
         lacks, _ = bars_of(run, "S3")
         before, after = (world_at(race, sold.begin + shift).servers["S2"] for shift in (-1, 0))
 
         assert (before.log.last_index, before.commit_index, owners(before.machine.data)) == (3, 1, {})
         assert (after.commit_index, owners(after.machine.data)) == (3, {"14": "Ben"})
+        assert race.when_answered("Ben") < free.begin  # so his order is committed all along, and never pending
+        assert (free.note, sold.note) == ("the order is not applied", "the order is applied")
         assert [world_at(race, lacks.end + shift).servers["S3"].log.last_index for shift in (-1, 0)] == [1, 3]
 
 

@@ -15,7 +15,7 @@ _FIRST_CHECK_ONLY = without(Shop, "own-term commit before a read")
 def scene() -> Scene:
     """Return the scene in which the reader drags Mia's question to the new leader."""
     hasty, careful = ([draw(asks, has_rule) for asks in POSITIONS] for has_rule in (False, True))
-    task = "S2 makes the first check. *Drag Mia’s question: can you cause a stale read?*"
+    task = "S2 answers when S3 replies “You lead”. *Drag Mia’s question: can you cause a stale read?*"
     second_task = "Now S2 answers only after it has committed its no-op. *Can you still fool it?*"
     lanes = (
         Lane("Mia", is_person=True, height=42, gap=32),
@@ -57,8 +57,8 @@ def draw(asks: float, has_rule: bool) -> Run:
         Bar("S1", sold, LATER, "off", "crashed, and told nobody of the commit"),
         Mark("S1", sold, "sold", face="Ben", seat="14"),
         Bar("S2", sold, 0, "outline", "asks for votes"),
-        Bar("S2", 0, applied, "solid", "Its table says “free”", note="Ben’s order is pending", hue=1, has_crown=True),
-        Bar("S2", applied, LATER, "solid", "Its table says “sold”", note="the order is committed", hue=1),
+        Bar("S2", 0, applied, "solid", "Its table says “free”", note="the order is not applied", hue=1, has_crown=True),
+        Bar("S2", applied, LATER, "solid", "Its table says “sold”", note="the order is applied", hue=1),
         Bar("S3", EARLIER, stored, "outline", "lacks Ben’s order", note="so it cannot store S2’s no-op yet"),
         Bar("S3", stored, LATER, "outline", "has caught up", note="and stores the no-op"),
         Bar("Mia", asks, heard, "outline", "waits"),
