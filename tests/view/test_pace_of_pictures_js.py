@@ -38,13 +38,7 @@ def headlines_until_the_end(timed):
 
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(
-    "scene",
-    [
-        etcd.a_page_on_raft,
-        tour.two_transactions,
-        kubernetes.two_elections,
-        tour.the_same_crash_twice,
-    ],
+    "scene", [etcd.a_page_on_raft, tour.two_transactions, kubernetes.two_elections, tour.the_same_crash_twice]
 )
 def test_a_story_has_one_caption_for_each_press(stopped_page, scene):
     timed = Timed(stopped_page, scene())

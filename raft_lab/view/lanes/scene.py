@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import KW_ONLY, asdict, dataclass
 from typing import Literal, TypeVar
 
+from raft_lab.view.lab.encoding.frames import compress
 from raft_lab.view.lanes.parts import Hue, Part
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture
@@ -118,14 +119,12 @@ class Scene:
 def lanes_picture(scene: Scene) -> Picture:
     """Return the widget of a scene. It has all runs, so it needs no kernel. Its attribute `scene` is the scene."""
     first = scene.sides[0]
+    sides = [{"label": side.label, "task": side.task, "runs": list(map(_encoded, side.runs))} for side in scene.sides]
     data = {
         "title": scene.title,
         "lanes": [asdict(lane) for lane in scene.lanes],
         "axis": {"begin": scene.axis.begin, "end": scene.axis.end, "ticks": [list(tick) for tick in scene.axis.ticks]},
-        "sides": [
-            {"label": side.label, "task": side.task, "runs": [_encoded(run) for run in side.runs]}
-            for side in scene.sides
-        ],
+        "sides": compress(sides),  # a saved notebook contains every run
         "start": scene.start % len(first.runs),
         "invitation": scene.invitation,
         "goal": scene.goal,

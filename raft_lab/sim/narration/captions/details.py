@@ -278,11 +278,7 @@ class ServerDetails(Details):
             return ""
         entry = self._step.new.log.entry(self._index)
         if isinstance(entry.value, Noop) and self._lead.kind not in ("stores", "stores_from"):
-            return (
-                "its no-op"
-                if self._is_own(self._index) and self._lead.kind != "peer_stores"
-                else "the no-op"
-            )
+            return "its no-op" if self._is_own(self._index) and self._lead.kind != "peer_stores" else "the no-op"
         return entry_name(entry, self._words)
 
     def _is_own(self, index: int) -> bool:

@@ -3,9 +3,10 @@
  * kernel.
  */
 
+import { packChunk, unpackChunk } from "../common/chunks.js";
+
 const SAVE_AFTER_MS = 1000;
 const STEPS_PER_CHUNK = 256; // these are compressed together
-const BYTES_PER_CALL = 0x8000; // a function cannot take arbitrarily many arguments
 
 /**
  * The session of each saved tape. anywidget gives every view its own model, but they share this value.
@@ -80,30 +81,4 @@ export class SavedTape {
 export async function unpackSteps(chunks) {
   const stepsByChunk = await Promise.all(chunks.map(unpackChunk));
   return stepsByChunk.flat();
-}
-
-/**
- * Return steps as compressed JSON in Base64.
- * @param {Step[]} steps
- * @returns {Promise<string>}
- */
-async function packChunk(steps) {
-  const compressed = new Blob([JSON.stringify(steps)]).stream().pipeThrough(new CompressionStream("deflate"));
-  const bytes = new Uint8Array(await new Response(compressed).arrayBuffer());
-  let binary = "";
-  for (let start = 0; start < bytes.length; start += BYTES_PER_CALL) {
-    binary += String.fromCharCode(...bytes.subarray(start, start + BYTES_PER_CALL));
-  }
-  return btoa(binary);
-}
-
-/**
- * Return the steps, or the other records, in a chunk.
- * @param {string} chunk
- * @returns {Promise<any[]>}
- */
-export function unpackChunk(chunk) {
-  const bytes = Uint8Array.from(atob(chunk), (character) => character.charCodeAt(0));
-  const json = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate"));
-  return new Response(json).json();
 }

@@ -3,12 +3,13 @@
  * session. kernel_sync.js keeps it in agreement with the kernel.
  */
 
+import { unpackChunk } from "../common/chunks.js";
 import { clamp } from "../common/numbers.js";
 import { EarlierSteps } from "./earlier_steps.js";
 import { KernelSync } from "./kernel_sync.js";
 import { EVENT_MARKS } from "./key_steps.js";
 import { Player } from "./player.js";
-import { SavedTape, sessionsByState, unpackChunk, unpackSteps } from "./saved_tape.js";
+import { SavedTape, sessionsByState, unpackSteps } from "./saved_tape.js";
 import { NO_STEP, Tape } from "./tape.js";
 import { Telling } from "./telling.js";
 

@@ -1,10 +1,10 @@
 /** A race on lanes that share a time axis. The picture knows no scene: it draws the run that the handle has chosen. */
 
+import { unpackChunk } from "../../common/chunks.js";
 import { fill } from "../../common/dom.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { Handle } from "../handle.js";
-import { rendererOf } from "../picture.js";
 import { Drawing } from "./drawing.js";
 import { endingPart } from "./ending.js";
 import { Layout } from "./layout.js";
@@ -43,4 +43,12 @@ class LanesPicture {
   }
 }
 
-export default { initialize, render: rendererOf(LanesPicture) };
+/** @param {{model: Model, el: HTMLElement}} context */
+async function render({ model, el }) {
+  const scene = model.get("data");
+  const { frame } = new LanesPicture(el, { ...scene, sides: await unpackChunk(scene.sides) }, model);
+  frame.measure();
+  return () => frame.close();
+}
+
+export default { initialize, render };

@@ -1,5 +1,6 @@
 /** A rule whose clauses the reader can strike out. A strip shows the harm, or the same moves with the whole rule. */
 
+import { unpackChunk } from "../../common/chunks.js";
 import { fill, make, markup } from "../../common/dom.js";
 import { isDisconnected } from "../../common/model.js";
 import { initialize } from "../../common/saved_widget.js";
@@ -8,7 +9,6 @@ import { WidgetFrame } from "../../frame/frame.js";
 import { KernelLink } from "../../frame/kernel_link.js";
 import { showStrip } from "../../frame/strip.js";
 import { showWays } from "../../frame/ways.js";
-import { unpackChunk } from "../../run/saved_tape.js";
 import { innerLabModel, labWidget } from "./inner_lab.js";
 import { panelsPart } from "./panels.js";
 
