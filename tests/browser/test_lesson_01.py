@@ -78,7 +78,7 @@ def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, 
     lesson.cell("l1-split-lab").get_by_role("slider").press("End")
     expect(lesson.cell("l1-split-lab")).to_contain_text("FIRST TRY")
 
-    for cell, refusal in (("l1-candidates-lab", "both others refuse"), ("l1-uptodate-ask", "only its own vote")):
+    for cell, refusal in (("l1-candidates-lab", "so they refuse"), ("l1-uptodate-ask", "only its own vote")):
         picture = lesson.cell(cell)
         picture.get_by_role("slider").press("End")
         expect(picture).to_contain_text("SOLD TWICE")

@@ -81,7 +81,7 @@ def test_the_keyboard_leads_through_figure_8_and_back_into_its_story(lab):
     expect(shown.root.get_by_role("img", name="S4, term 4, votes no")).to_be_visible()
 
     press(shown, "Back")
-    expect(shown.root).to_contain_text("Even the servers with Ben’s order vote for S5.")
+    expect(shown.root).to_contain_text("S2 and S3 have Ben’s order, but still vote for S5.")
 
 
 def test_both_lists_stay_on_the_screen_while_the_leader_goes(lab):

@@ -71,7 +71,7 @@ def _three_terms() -> tuple[Cluster, list[Page]]:
         "S1",
         "Ben and Cleo both want seat 14. *Follow an unlucky day, term by term.*",
         "In term 2, Ben’s order reaches only the leader S1.",
-        "All copies are lost, so Ben has no ticket yet. Mia’s entry is an older sale.",
+        "S1’s messages are lost, so Ben has no ticket yet. Mia’s entry is an older sale.",
         "On to term 3",
     )
     director.elect("S5", "S3", "S4").lose_all().order("Cleo", SEAT, "S5").lose_all()
@@ -108,7 +108,7 @@ def _part_by_part(whole: Shot) -> list[Page]:
     )
     voted = replace(
         copied,
-        headline="Even the servers with Ben’s order vote for S5.",
+        headline="S2 and S3 have Ben’s order, but still vote for S5.",
         reason="A voter compares only the last entries. Ben’s term 2 is older than Cleo’s term 3.",
         parts=election,
     )

@@ -27,7 +27,7 @@ def learners_picture() -> Picture:
         ),
         Side(
             "Raft’s rule",
-            "Now S1 refuses until they have caught up. *Can you still make Ben wait?*",
+            "Now they must catch up before they vote. *Can you still make Ben wait?*",
             [_shot(start, Shop) for start in starts],
         ),
         goal="stuck",

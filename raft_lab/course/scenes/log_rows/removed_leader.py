@@ -20,7 +20,7 @@ _MOMENTS = {
     ),
     "S3 confirms both lists": (
         "The joint entry is committed, and S1 appends the new list.",
-        "S1 now leads a cluster that it does not belong to. It must, because nobody else has the new list yet.",
+        "S1 now leads a cluster that it does not belong to. It goes on, because only S1 has the new list so far.",
     ),
     "S2 confirms the new list": (
         "S1 and S2 have the new list, but only S2 counts.",

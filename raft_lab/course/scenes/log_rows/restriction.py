@@ -69,7 +69,7 @@ def _with_equal_terms(run: Contest) -> Shot:
         reason = "An equal log is good enough. Healthy servers have equal logs, and one of them must be able to win."
         return run.shot("S3 has missed nothing, and gets every vote.", reason, _WITHIN_A_TERM)
     reason = "All three logs end in term 1, so they come from the same leader. The shorter one has missed something."
-    return run.shot("S3’s log is shorter, so both others refuse.", reason, _WITHIN_A_TERM)
+    return run.shot("S1 and S2 have longer logs, so they refuse.", reason, _WITHIN_A_TERM)
 
 
 def long_log_picture() -> Picture:
@@ -113,7 +113,7 @@ def _counting_entries(run: Contest) -> Shot:
         reason = "S1 was cut off, so none of Dan’s orders is a sale. But Cleo has a ticket, and now Ben buys her seat."
         return run.shot("S1’s log is long enough. It wins, and erases Cleo’s order.", reason, _BY_LENGTH)
     reason = "S1 was cut off, and lacks Cleo’s order. But all that time, it could accept orders from Dan."
-    return run.shot("S1’s log is shorter, so both others refuse.", reason, _BY_LENGTH)
+    return run.shot("S2 and S3 have longer logs, so they refuse.", reason, _BY_LENGTH)
 
 
 def _old_leader_asks(run: Contest) -> Shot:

@@ -17,7 +17,7 @@ _TRUSTS_ANY_REPLY = without(Shop, "ReadIndex: a new round")
 def scene() -> Scene:
     """Return the scene in which the reader drags Mia's question to the old leader."""
     hasty, careful = ([draw(asks, has_rule) for asks in POSITIONS] for has_rule in (False, True))
-    task = "S1 answers at the next reply. *Drag Mia’s question: can you cause a stale read?*"
+    task = "S1 answers Mia after any reply. *Drag Mia’s question: can you cause a stale read?*"
     second_task = "Now a reply counts only if its heartbeat left after Mia asked. *Can you still fool S1?*"
     lanes = (
         Lane("Mia", is_person=True, height=42, gap=32),

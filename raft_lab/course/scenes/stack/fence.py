@@ -140,7 +140,7 @@ def _ending(pods: Handover, printer: Printer, *, is_refused: bool) -> Ending:
         old, new = pods.tokens
         headline = "The printer refuses pod-a, so Cleo buys the next seat from pod-b."
         reason = (
-            f"It has seen token {new}, so token {old} is out of date. That takes no clock, so no pause is too long."
+            f"It has seen token {new}, so token {old} is out of date. That needs no clock, so no pause is too long."
         )
         return Ending("saved", "SOLD ONCE", people, headline, reason)
     headline = f"pod-a stops {pods.starts_at - pods.stops_at:.1f} s before pod-b starts."
