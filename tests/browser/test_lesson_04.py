@@ -72,7 +72,7 @@ def test_a_student_rehearses_and_moves_the_shop(page: Page, jupyter: Jupyter) ->
     picture.get_by_role("button", name="Phase 3:").click()
     expect(picture).to_contain_text("Both sides need the new list")
 
-    for cell, result in (("l4-learners-lab", "Ben hardly waits"), ("l4-leader-lab", "only now S1 steps down")):
+    for cell, result in (("l4-learners-lab", "Ben hardly waits"), ("l4-leader-lab", "only now does S1 step down")):
         lesson.cell(cell).get_by_role("slider").press("End")
         expect(lesson.cell(cell)).to_contain_text(result)
 

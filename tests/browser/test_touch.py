@@ -93,7 +93,7 @@ PLAYS = {
     "l4-first-lab": drag_across_the_tear,
     "l4-joint-lab": tear_in_the_last_phase,
     "l4-learners-lab": drag_until("Ben hardly waits"),
-    "l4-leader-lab": drag_until("only now S1 steps down"),
+    "l4-leader-lab": drag_until("only now does S1 step down"),
     "l4-experiment-guess": guess,
     "l4-move-puzzle": lambda cell: move_the_shop(LabOnScreen(cell.locator(".raft-lab[data-step]"))),
 }

@@ -45,7 +45,7 @@ def test_a_pod_writes_only_while_its_elector_leads_and_bounces_only_off_the_fenc
 def test_screen_readers_hear_a_run_in_the_order_of_time():
     _, fenced = runs_of(14)
     assert str(fenced).endswith(
-        "printer: refuses tokens below 2 from here on. printer: Ben, seat 14. "
+        "printer: now refuses tokens below 2. printer: Ben, seat 14. "
         "pod-a to printer: (REFUSED: TOKEN 1 < 2). printer: Cleo, seat 15. Result: sold once."
     )
 

@@ -75,7 +75,15 @@ def _texts_of(path: Path) -> list[str]:
     text = path.read_text(encoding="utf-8")
     if path.suffix != ".ipynb":
         return [text]
-    return ["".join(cell["source"]) for cell in json.loads(text)["cells"] if cell["cell_type"] == "markdown"]
+    return [_text_of(cell) for cell in json.loads(text)["cells"] if cell["cell_type"] == "markdown"]
+
+
+def _text_of(cell: dict) -> str:
+    """A picture that the cell contains leads to the page itself. One that it lacks stays a broken link."""
+    text = "".join(cell["source"])
+    for name in cell.get("attachments", {}):
+        text = text.replace(f"(attachment:{name})", "(#)")
+    return text
 
 
 page_at = cache(Page)

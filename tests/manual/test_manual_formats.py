@@ -33,6 +33,7 @@ def test_the_table_has_the_versions_of_the_code() -> None:
         "saved marks": str(saved.VERSION),
         "grading result": str(results.VERSION),
         "file in `my_raft`": str(saving.FORMAT),
+        "progress in practice": "2",  # names carry no number; tests/course/test_practice_progress.py reads both kinds
         "record in a notebook": re.search(r"record-(\d+)", Record("tally", "").html())[1],
         "quiz": str(codes.VERSION),
     }

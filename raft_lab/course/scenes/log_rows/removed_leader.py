@@ -27,7 +27,7 @@ _MOMENTS = {
         "Later elections will not ask S1, so a copy there protects nothing.",
     ),
     "S3 confirms the new list": (
-        "The new list is committed, and only now S1 steps down.",
+        "The new list is committed, and only now does S1 step down.",
         "S2 and S3 both have the new list, so they can elect a leader without S1.",
     ),
 }

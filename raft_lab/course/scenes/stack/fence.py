@@ -65,7 +65,7 @@ class _Sale:
         self.parts.append(Message("pod-b", "printer", time, arrival, question))
         self.parts.append(Message("printer", "pod-b", arrival, arrival + _TRIP_S))
         if self.has_fence:
-            self.parts.append(Fence("printer", arrival, f"refuses tokens below {token} from here on"))
+            self.parts.append(Fence("printer", arrival, f"now refuses tokens below {token}"))
 
     def sell(self, time: float, pod: str, customer: str) -> bool:
         """Let a pod send its next ticket, and return whether that is printed."""

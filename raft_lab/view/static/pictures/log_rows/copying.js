@@ -57,7 +57,8 @@ export function copyingPart(copying, layout) {
     majorityOf(voters.map(({ name }) => name))
   }.`;
   const longestNew = Math.max(...rows.map(({ terms }) => terms.length % orders_index));
-  const queue = { x: logsLeft + column * (longestNew + orders_index - 1) / 2, y: layout.yOf(rows.length - 2) };
+  const fastest = rows.findLastIndex(({ terms }) => terms.length === longestNew);
+  const queue = { x: logsLeft + column * (longestNew + orders_index - 1) / 2, y: layout.yOf(fastest) };
   const missing = orders_index - 1 - longestNew;
   const heading = is_waiting ? "The logs, while Ben waits" : "The logs, when Ben gets his ticket";
   return markup`
