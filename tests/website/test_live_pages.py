@@ -42,7 +42,7 @@ def test_an_early_click_waits_for_python_and_is_then_answered_in_the_same_pictur
     server.gate.set()
     expect(lab).not_to_have_attribute("data-step", step, **SLOWLY)
     expect(lab).to_have_attribute("data-is-the-recorded-one", "true")
-    assert kilobytes(server) <= 6000
+    assert kilobytes(server) <= 6050  # with the 250 of the first picture
     assert [path.split(".")[0] for path, _ in server.sent if path.endswith(".pack")] == ["python/boot"]
 
 

@@ -46,7 +46,8 @@ class LanesPicture {
 /** @param {{model: Model, el: HTMLElement}} context */
 async function render({ model, el }) {
   const scene = model.get("data");
-  const { frame } = new LanesPicture(el, { ...scene, sides: await unpackChunk(scene.sides) }, model);
+  const sides = await unpackChunk(scene.sides);
+  const frame = new LanesPicture(el, { ...scene, sides }, model).frame; // the site's minifier misorders `{ frame }`
   frame.measure();
   return () => frame.close();
 }
