@@ -199,7 +199,7 @@ def test_find_out_stops_at_the_decisive_step_and_only_then_marks(lab: LabPage, h
 
     assert asking.find_out().startswith("✗ Not quite. Being first does not count.")
     assert asking.tags == ["Your guess", "What happened"]
-    assert lab.step == asking.start + 6
+    assert lab.step == asking.start + 7
     assert lab.dark_buttons() == []
 
     asking.press("ArrowLeft")
@@ -214,7 +214,7 @@ def test_steps_reach_the_mark_too_and_the_guess_is_locked_on_the_way(lab: LabPag
     asking.choose(WRONG)
     assert asking.panel.get_by_label(RIGHT).is_checked()
 
-    for _ in range(5):
+    for _ in range(6):
         assert asking.verdict == ""
         asking.press(".")
 
@@ -227,7 +227,7 @@ def test_play_stops_at_the_decisive_step(lab: LabPage) -> None:
     asking.press(" ")
 
     asking.marked()
-    assert lab.step == asking.start + 6
+    assert lab.step == asking.start + 7
 
 
 def test_a_changed_run_marks_nothing_and_find_out_goes_back(lab: LabPage) -> None:
@@ -286,7 +286,7 @@ def test_with_motion_the_decisive_step_is_on_screen_before_the_mark(lab_apart: L
 
     asking.find_out()
 
-    assert lab_apart.page.evaluate("Math.max(...stepsBeforeMark)") == lab_apart.step == asking.start + 6
+    assert lab_apart.page.evaluate("Math.max(...stepsBeforeMark)") == lab_apart.step == asking.start + 7
 
 
 def test_a_failure_to_save_the_run_does_not_stop_later_saves(lab: LabPage) -> None:
