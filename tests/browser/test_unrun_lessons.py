@@ -36,7 +36,7 @@ MEASURE = """async (questionEndsAt) => {
     const [whole, first, last] = [cell.node, parts[0], parts.at(-1)].map((part) => part.getBoundingClientRect());
     if (isText) {
       const above = notebook.widgets[number - 1]?.model;
-      const isBelowCode = above?.type === "code" && !/^course[.](rule|course_map)[(]/.test(above.sharedModel.source);
+      const isBelowCode = above?.type === "code" && !/^course[.](rule|course_map)[(]/m.test(above.sharedModel.source);
       if (isBelowCode) distances[cell.model.id] = Math.round(sinceQuestion + first.top - whole.top);
       sinceQuestion = whole.bottom - last.bottom;
     } else if (still?.metadata[questionEndsAt]) {
