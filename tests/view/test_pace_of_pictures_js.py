@@ -87,7 +87,12 @@ def test_play_waits_for_each_headline_of_an_election(browser, motion):
         expect(timed.root.get_by_role("group", name="pod-a", exact=True)).to_contain_text("paused")
         timed.wait(3000)
 
-        assert [stay.text for stay in timed.stays()[1:]] == ["pod-a is paused.", "pod-a leads, and works."]
+        _task, _caption, *after_the_press = [stay.text for stay in timed.stays()]
+        assert after_the_press == [
+            "Let time run, and watch which pod works.",
+            "pod-a is paused.",
+            "pod-a leads, and works.",
+        ]
         assert timed.too_fast() == []
 
 
