@@ -86,6 +86,20 @@ class ScenarioMark(Value):
     reason: str = ""
 
 
+class TrapMark(Value):
+    """How a student did with one trap that they have met in a shift.
+
+    Attributes:
+        trap: the trap's id, such as "old-term".
+        was_right_at_first: whether their first answer was right, or None if the notebook does not show that.
+        is_passed: whether the trap needs no more right answers.
+    """
+
+    trap: str
+    was_right_at_first: bool | None
+    is_passed: bool
+
+
 class Mark(Value):
     """The points of one answer, and the reasons. Marks contain no times, so equal answers get equal marks.
 
@@ -119,6 +133,7 @@ class Mark(Value):
         credit: sentences that explain partial credit for these scenarios, and a late penalty.
         story: for a program, the `steps` with the lines that it read and wrote, or with the steps that repeat.
         doubt: the kind of remark in `shown`: "too_many", "untested" or "skipped". It is None for all others.
+        traps: for a shift, the traps that the student has met.
     """
 
     exercise: str
@@ -148,6 +163,7 @@ class Mark(Value):
     credit: str = ""
     story: str = ""
     doubt: Doubt | None = None
+    traps: tuple[TrapMark, ...] = ()
 
     def passed_scenarios(self) -> list[str]:
         """Return the names of the scenarios that the program passed."""
@@ -288,8 +304,9 @@ def fields_of(value: Mark | Result, base: type[Mark] | type[Result]) -> dict[str
 def mark_from_json(fields: Mapping[str, Any]) -> Mark:
     """Return the mark with these saved fields."""
     scenarios = tuple(ScenarioMark(**scenario) for scenario in fields.get("scenarios", ()))  # older files have none
-    converted = {**fields, "steps": tuple(fields["steps"]), "scenarios": scenarios, "doubt": _doubt_in(fields)}
-    return Mark(**converted)
+    traps = tuple(TrapMark(**trap) for trap in fields.get("traps", ()))
+    converted = {"steps": tuple(fields["steps"]), "scenarios": scenarios, "doubt": _doubt_in(fields), "traps": traps}
+    return Mark(**{**fields, **converted})
 
 
 def _doubt_in(fields: Mapping[str, Any]) -> Doubt | None:
