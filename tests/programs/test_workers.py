@@ -142,7 +142,11 @@ def test_ctrl_c_leaves_no_process_and_no_folder_behind(script, tmp_path):
         "if 'init' in line: print(done, flush=True); continue\n"
         f"    open(f'{hanging}/{{os.getpid()}} {{os.getppid()}}', 'w').close(); time.sleep(600)"
     )
-    command = [sys.executable, "-m", "raft_lab", "fuzz", "--server", hangs, "--workers", "2"]
+    patient_lab = (  # on a busy machine, the first worker would otherwise give up before the second has started
+        "import runpy; from raft_lab.tools.programs.processes import process; process.PATIENCE_S = 600; "
+        "runpy.run_module('raft_lab', run_name='__main__')"
+    )
+    command = [sys.executable, "-c", patient_lab, "fuzz", "--server", hangs, "--workers", "2"]
     environment = os.environ | {"TMPDIR": str(temporary), "PYTHONPATH": str(Path(raft_lab.__file__).parents[1])}
 
     def hear_ctrl_c():  # tests that run in the background ignore it
