@@ -4,12 +4,13 @@ import hashlib
 from functools import cache
 from pathlib import Path
 from string import ascii_uppercase
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from raft_lab import __version__
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.safety.changes import MEANING_OF_SAFE, RaftChange, raft_changes
-from raft_lab.course.shifts.dealing import Decision, random_decision
+from raft_lab.course.shifts.ballot import labels_of
+from raft_lab.course.shifts.dealing import random_decision
 from raft_lab.course.shifts.roles import ROLES, role_named
 from raft_lab.course.shifts.still import sight_svg
 from raft_lab.sim.clauses import catalogue
@@ -98,16 +99,10 @@ def _question(quiz_seed: str, role_name: str, trap: int, variant: int) -> Printe
         given=" ".join([*role.arrival, sight.heading] if sight.groups else role.arrival),
         picture=sight_svg(sight),
         text=role.question(decision.situation),
-        options=dict(zip(options, _labels_of(decision), strict=True)),
+        options=dict(zip(options, labels_of(decision), strict=True)),
         right=[letter for letter, option in options.items() if decision.is_right(option)],
         reason=role.reason(decision.situation),
     )
-
-
-def _labels_of(decision: Decision[Any]) -> list[str]:
-    """Return the words of each option. On screen, the scissors show that the first one deletes nothing."""
-    first, *others = (option.label for option in decision.options)
-    return [f"{first}, and delete nothing" if decision.role.tool == "scissors" else first, *others]
 
 
 def _run_of(change: RaftChange) -> list[str]:

@@ -1,0 +1,58 @@
+"""A decision for a room to vote on: a few lettered options, of which exactly one is right."""
+
+from functools import cache
+from string import ascii_uppercase
+from typing import Any, NamedTuple
+
+from raft_lab.course.problems.dice import Dice
+from raft_lab.course.shifts.dealing import Decision, random_decision
+from raft_lab.course.shifts.role import Consequence, Option, Role, Trap
+
+_MOST_OPTIONS = 4  # these fit side by side on a slide
+# Any seed gives a valid ballot. With these, the first runs already have a situation that can take a second to find.
+_SEEDS = {"longer-older-log": 85, "shorter-newer-log": 152, "older-entry": 27, "no-own-commit": 50, "clock-ahead": 6}
+
+
+class Ballot(NamedTuple):
+    """A decision with lettered options.
+
+    Attributes:
+        decision: the situation, and the trap that it tests.
+        options: the words of each option, by its letter.
+        right: the letter of Raft's decision.
+        believed: the letter to which the trap's belief leads.
+        harm: what follows from that option.
+    """
+
+    decision: Decision[Any]
+    options: dict[str, str]
+    right: str
+    believed: str
+    harm: Consequence
+
+
+@cache
+def ballot_for(role: Role[Any], trap: Trap[Any]) -> Ballot:
+    """Return the ballot of a trap, which is always the same."""
+    decision = random_decision(role, trap, Dice("ballot", trap.id, _SEEDS.get(trap.id, 0)))
+    labels = dict(zip(decision.options, labels_of(decision), strict=True))
+    letters = dict(zip(_offered(decision), ascii_uppercase, strict=False))
+    right, believed = next(filter(decision.is_right, letters)), next(filter(decision.is_trapped, letters))
+    options = {letter: labels[option] for option, letter in letters.items()}
+    return Ballot(decision, options, letters[right], letters[believed], role.consequence(decision.situation, believed))
+
+
+def labels_of(decision: Decision[Any]) -> list[str]:
+    """Return the words of each option. In a shift, the scissors show that the first one deletes nothing."""
+    first, *others = (option.label for option in decision.options)
+    return [f"{first}, and delete nothing" if decision.role.tool == "scissors" else first, *others]
+
+
+def _offered(decision: Decision[Any]) -> list[Option]:
+    """Return options with different results. They keep the role's order, which says nothing about the answer."""
+    direct_last = sorted(decision.options, key=lambda option: not option.is_roundabout)
+    distinct = {option.result: option for option in direct_last}.values()
+    needed_first = sorted(
+        distinct, key=lambda one: (not decision.is_right(one), not decision.is_trapped(one), one.is_roundabout)
+    )
+    return sorted(needed_first[:_MOST_OPTIONS], key=decision.options.index)
