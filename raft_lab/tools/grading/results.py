@@ -100,6 +100,13 @@ class TrapMark(Value):
     is_passed: bool
 
 
+class Guess(Value):
+    """A student's prediction in a lesson's first part: its `question`, and whether it was right. It earns no points."""
+
+    question: str
+    is_right: bool
+
+
 class Mark(Value):
     """The points of one answer, and the reasons. Marks contain no times, so equal answers get equal marks.
 
@@ -134,6 +141,7 @@ class Mark(Value):
         story: for a program, the `steps` with the lines that it read and wrote, or with the steps that repeat.
         doubt: the kind of remark in `shown`: "too_many", "untested" or "skipped". It is None for all others.
         traps: for a shift, the traps that the student has met.
+        guesses: for a lesson's first shift, the predictions whose outcome the student has seen. The site saves none.
     """
 
     exercise: str
@@ -164,6 +172,7 @@ class Mark(Value):
     story: str = ""
     doubt: Doubt | None = None
     traps: tuple[TrapMark, ...] = ()
+    guesses: tuple[Guess, ...] = ()
 
     def passed_scenarios(self) -> list[str]:
         """Return the names of the scenarios that the program passed."""
@@ -306,6 +315,7 @@ def mark_from_json(fields: Mapping[str, Any]) -> Mark:
     scenarios = tuple(ScenarioMark(**scenario) for scenario in fields.get("scenarios", ()))  # older files have none
     traps = tuple(TrapMark(**trap) for trap in fields.get("traps", ()))
     converted = {"steps": tuple(fields["steps"]), "scenarios": scenarios, "doubt": _doubt_in(fields), "traps": traps}
+    converted["guesses"] = tuple(Guess(**guess) for guess in fields.get("guesses", ()))
     return Mark(**{**fields, **converted})
 
 
