@@ -14,6 +14,7 @@ from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.reports import page_name
 from raft_lab.tools.grading.submissions.names import LATE
 from raft_lab.tools.grading.waiting import REASONS, Kind, Wait
+from raft_lab.tools.grading.written.page import WRITTEN_PAGE
 from raft_lab.tools.grading.written.table import WRITTEN
 
 _MAX_NAMES = 10
@@ -44,7 +45,8 @@ def _how_to_settle(kind: Kind, waits: list[tuple[str, Wait]], update: Update) ->
         case Kind.WRITTEN:
             answers = counted(update.unmarked, "written answer")
             return (
-                f"Next, fill in the points for {answers} in {folder / WRITTEN}, and run: {own_command('grade', folder)}"
+                f"Next, read {folder / WRITTEN_PAGE}, fill in the points for {answers} in {folder / WRITTEN}, "
+                f"and run: {own_command('grade', folder)}"
             )
         case Kind.TIME:
             advice = f"{_how_to_give_times(update)} Or import the points that grades.csv shows: {anyway}"

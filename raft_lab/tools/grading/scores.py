@@ -55,6 +55,7 @@ class WrittenAnswer(Value):
         days_late: for how many days there is a penalty.
         percent_off: that penalty.
         own_words: the text without a question that the instructor has reworded in the notebook.
+        as_written: these words as Markdown that contains its pictures.
     """
 
     sender: str
@@ -62,6 +63,7 @@ class WrittenAnswer(Value):
     days_late: int = 0
     percent_off: float = 0.0
     own_words: str = ""
+    as_written: str = ""
 
 
 class ScoredMark(Mark):

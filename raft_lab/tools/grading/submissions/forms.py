@@ -20,7 +20,12 @@ from raft_lab.base.files import Unreadable
 from raft_lab.base.values import Value
 from raft_lab.course.copies.notebook_files import is_still
 from raft_lab.course.exercises.record import Record, records_in
-from raft_lab.tools.grading.submissions.written_cells import answer_cell_of, written_answers
+from raft_lab.tools.grading.submissions.written_cells import (
+    answer_cell_of,
+    answers_as_written,
+    with_pasted_pictures,
+    written_answers,
+)
 
 MAX_CODE_CHARS = 400_000  # of all code in a notebook; a lesson has about ten thousand
 MADE_BY_ASSIGN = "# Made by `raft-lab assign`. Keep this file beside the notebook, and do not change it."
@@ -51,6 +56,7 @@ class Cell(Value):
         shown: the results in its saved output, such as "✓ Your …" or "5.0", one in each line.
         records: the answers that checks have recorded in that output.
         answers: if nbgrader takes it for an answer's cell, its `grade_id`; otherwise ''.
+        as_written: a written answer with its pictures. Saved hashes of hand-ins lack it, so the `repr` does, too.
     """
 
     names: tuple[str, ...]
@@ -58,6 +64,7 @@ class Cell(Value):
     shown: str = ""
     records: tuple[Record, ...] = ()
     answers: str = field(default="", compare=False)
+    as_written: str = field(default="", repr=False)
 
 
 def stem_of(name: str) -> str:
@@ -167,9 +174,14 @@ def _of_notebook(text: str) -> Iterator[Cell]:
         records = records_in(json.dumps(output))
         in_labs = [] if records else list(_successes_in_labs(output, notebook))
         yield Cell(names, code, result_shown(code, [output, *in_labs]), records, answers)
-    texts = ((str(cell.get("id")), _source_of(cell)) for cell in cells if isinstance(cell.get("source"), str | list))
-    for name, answer in written_answers(texts).items():
-        yield Cell((answer_cell_of(name), "text"), f"# {json.dumps(answer)}")
+    texts = [
+        (str(cell.get("id")), _source_of(cell), cell) for cell in cells if isinstance(cell.get("source"), str | list)
+    ]
+    whole = answers_as_written(
+        (name, with_pasted_pictures(text, cell.get("attachments"))) for name, text, cell in texts
+    )
+    for name, answer in written_answers((name, text) for name, text, _ in texts).items():
+        yield Cell((answer_cell_of(name), "text"), f"# {json.dumps(answer)}", as_written=whole.get(name, answer))
 
 
 def _without_stills(outputs: object) -> object:

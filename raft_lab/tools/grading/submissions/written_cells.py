@@ -4,9 +4,11 @@ The question's cell is known by an invisible marker, or by its id. The answer is
 and all later ones, up to the next question. So it may be in new cells, or in a cell that has become code.
 """
 
+import base64
 import re
 from collections import defaultdict
 from collections.abc import Iterable
+from urllib.parse import unquote
 
 MAX_ANSWER_CHARS = 10_000
 NAME = r"[A-Za-z0-9-]{1,40}"  # of a question; it becomes a part of a cell's id
@@ -19,6 +21,7 @@ _MARKER = re.compile(rf"<!-- The grader reads your answer to ({NAME}) from here 
 _QUESTION_CELL = re.compile(rf"question-({NAME})-in-words")
 _ANSWER_CELL = re.compile(rf"answer-({NAME})-in-words")
 _PICTURE = re.compile(r"!\[[^\[\]\n]{0,200}\]\((?:attachment|data):[^()\n]*\)")
+_ATTACHMENT = re.compile(r"""attachment:((?:[^\s"'<>()]|\(\w*\))+)""")
 
 
 def marker_of(name: str) -> str:
@@ -39,8 +42,14 @@ def answer_cell_of(name: str) -> str:
 def written_answers(cells: Iterable[tuple[str, str]]) -> dict[str, str]:
     """Return the text that belongs to each question in a notebook. `cells` has each cell's id and text.
 
-    That text still contains the question itself, unless the student has deleted it.
+    That text still contains the question itself, unless the student has deleted it. A sentence replaces each picture.
     """
+    texts = answers_as_written(cells)
+    return {name: shortened(_PICTURE.sub("[The notebook has a picture here.]", text)) for name, text in texts.items()}
+
+
+def answers_as_written(cells: Iterable[tuple[str, str]]) -> dict[str, str]:
+    """Return the same texts in full, and with their pictures."""
     paragraphs: dict[str, list[str]] = defaultdict(list)
     last_question = ""
     for cell_id, source in cells:
@@ -52,16 +61,33 @@ def written_answers(cells: Iterable[tuple[str, str]]) -> dict[str, str]:
             name = last_question
         if name:
             paragraphs[name].append(_without_our_words(source))
-    return {name: _shortened("\n\n".join(filter(None, texts))) for name, texts in paragraphs.items()}
+    return {name: "\n\n".join(filter(None, texts)) for name, texts in paragraphs.items()}
+
+
+def with_pasted_pictures(source: str, attachments: object) -> str:
+    """Return a cell's text with the bytes of each pasted picture in place of its name, where that first occurs."""
+    unused = {unquote(name): forms for name, forms in attachments.items()} if isinstance(attachments, dict) else {}
+
+    def embedded(address: re.Match[str]) -> str:
+        forms = unused.pop(unquote(address[1]), None)
+        for media_type, lines in forms.items() if isinstance(forms, dict) else ():
+            content = "".join(map(str, lines)) if isinstance(lines, list) else str(lines)
+            if "<" in content:  # an SVG picture may be saved as text
+                content = base64.b64encode(content.encode(errors="replace")).decode()
+            if media_type.startswith("image/"):
+                return f"data:{media_type};base64,{''.join(content.split())}"
+        return address[0]
+
+    return _ATTACHMENT.sub(embedded, source)
 
 
 def _without_our_words(source: str) -> str:
     text = source.replace(HEADING, "").replace(INSTRUCTION, "").replace(PLACEHOLDER, "")
-    text = CLOSING_CALL.sub("", _MARKER.sub("", text))
-    return _PICTURE.sub("[The notebook has a picture here.]", text).strip()
+    return CLOSING_CALL.sub("", _MARKER.sub("", text)).strip()
 
 
-def _shortened(answer: str) -> str:
+def shortened(answer: str) -> str:
+    """Return an answer in a form that can be saved, and that is not too long to read."""
     savable = answer.encode(errors="replace").decode()  # without halves of surrogate pairs
     if len(savable) <= MAX_ANSWER_CHARS:
         return savable

@@ -7,4 +7,6 @@ The files:
     answers.py     the mark for a written answer, whose text submissions/written_cells.py has found
     table.py       which points and comments written.csv gives to which answer
     sheet.py       that file, as spreadsheets save it
+    page.py        written.html, on which the instructor reads the answers
+    markup.py      keeps an answer from running or fetching anything there
 """

@@ -41,6 +41,11 @@ class AnswerId(NamedTuple):
         """Return the id of this answer."""
         return cls(hash_of(question, sender)[:8], hash_of(question, " ".join(text.split()))[:8])
 
+    @property
+    def in_table(self) -> str:
+        """The id as the table has it. With letters, no spreadsheet takes it for a number."""
+        return f"w{self.of_sender}x{self.of_text}"
+
 
 class Given(NamedTuple):
     """What the instructor has given for an answer: its points before any late penalty, and a comment."""
@@ -99,25 +104,40 @@ def is_asked_in(notebook: Path, name: str, question: str) -> bool:
     return any(without_accidental_markup(question) in text for text in _texts_for(name, cells))
 
 
+def as_written_in(hand_in: Submission, mark: Mark) -> str:
+    """Return the answer that a mark is about, in full and with its pictures."""
+    found = [
+        (cell.as_written, file.name) for file in hand_in.notebooks for cell in _cells_for(mark.exercise, file.cells)
+    ]
+    return _joined(_answers_among(found, mark.situation))
+
+
+def _cells_for(name: str, cells: Iterable[Cell]) -> list[Cell]:
+    return [cell for cell in cells if cell.names == (answer_cell_of(name), "text")]
+
+
 def _texts_for(name: str, cells: Iterable[Cell]) -> list[str]:
     """Return what a notebook has for the question with this name. `code_cells` has wrapped it in a comment."""
-    ours = (cell for cell in cells if cell.names == (answer_cell_of(name), "text"))
-    return [json.loads(cell.source.removeprefix("# ")) for cell in ours]
+    return [json.loads(cell.source.removeprefix("# ")) for cell in _cells_for(name, cells)]
+
+
+def _answers_among(found: Iterable[tuple[str, str]], question: str) -> dict[str, str]:
+    """Return the file of each different answer. `found` has the texts with the question, and their files."""
+    as_asked = without_accidental_markup(question)
+    return {answer: file for text, file in found if (answer := text.replace(as_asked, "").strip())}
+
+
+def _joined(answers: Mapping[str, str]) -> str:
+    labelled = [f"[In {file}:]\n{text}" for text, file in answers.items()]
+    return "\n\n".join(labelled if len(answers) > 1 else answers)
 
 
 def _unread_mark(hand_in: Submission, name: str, question: str) -> Mark:
     mark = Mark(name, 0.0, 0.0, passed=False, summary=_NO_ANSWER, layer=BY_HAND, situation=question, started=False)
-    as_asked = without_accidental_markup(question)
-    found = [
-        (text.replace(as_asked, "").strip(), file.name)
-        for file in hand_in.notebooks
-        for text in _texts_for(name, file.cells)
-    ]
-    answers = {text: file for text, file in found if text}
-    if answers:
-        labelled = [f"[In {file}:]\n{text}" for text, file in answers.items()]
-        text = "\n\n".join(labelled if len(answers) > 1 else answers)
-        return replace(mark, summary=NOT_READ_YET, source=text, notebook=", ".join(answers.values()), started=True)
+    found = [(text, file.name) for file in hand_in.notebooks for text in _texts_for(name, file.cells)]
+    if answers := _answers_among(found, question):
+        files = ", ".join(answers.values())
+        return replace(mark, summary=NOT_READ_YET, source=_joined(answers), notebook=files, started=True)
     if found:
         return replace(mark, notebook=found[0][1])
     has_other_answers = any(file.cells for file in hand_in.notebooks)  # unreadable files are reported as such

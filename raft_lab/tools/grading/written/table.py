@@ -25,7 +25,7 @@ from raft_lab.tools.grading.written.sheet import Line, as_text_cell, read_sheet
 
 WRITTEN = "written.csv"
 
-_ID = re.compile(r"w([0-9a-f]{8})x([0-9a-f]{8})(?:r[\d.]+)*")  # with letters, no spreadsheet takes it for a number
+_ID = re.compile(r"w([0-9a-f]{8})x([0-9a-f]{8})(?:r[\d.]+)*")
 _SPREADSHEETS_ERROR = re.compile(r"#(NAME\?|VALUE!|WERT!|REF!|DIV/0!|N/A)|Err:\d{3}")
 _MAX_NAMES = 5
 _NO_COMMENT = "-"
@@ -193,7 +193,7 @@ class WrittenTable:
         """Return how many answers need points."""
         return sum(
             answer not in self.given and not all(mark.corrected for _, mark in uses)
-            for answer, uses in _uses_of_answers(results).items()
+            for answer, uses in uses_of_answers(results).items()
         )
 
     def disputed_points(self, results: ScoredResults) -> Iterator[tuple[str, str, float]]:
@@ -208,7 +208,7 @@ class WrittenTable:
         """Yield a remark if the table has points that do not count, because a correction gives others."""
         students = [
             uses[0][0].sender
-            for answer, uses in _uses_of_answers(results).items()
+            for answer, uses in uses_of_answers(results).items()
             if answer in self.given
             and all(mark.corrected and mark.points != self.given[answer].points for _, mark in uses)
         ]
@@ -219,7 +219,7 @@ class WrittenTable:
         """Return our own cells for each answer that may count."""
         given_by_sender = {answer.of_sender: given for answer, given in self.given.items()}
         lines = {}
-        for answer, uses in _uses_of_answers(results).items():
+        for answer, uses in uses_of_answers(results).items():
             written, mark = min(uses, key=lambda use: use[0].days_late)
             notes = []
             if all(mark.corrected for _, mark in uses):
@@ -238,7 +238,7 @@ class WrittenTable:
         return lines
 
 
-def _uses_of_answers(results: ScoredResults) -> dict[AnswerId, list[tuple[WrittenAnswer, ScoredMark]]]:
+def uses_of_answers(results: ScoredResults) -> dict[AnswerId, list[tuple[WrittenAnswer, ScoredMark]]]:
     """Return the marks for which each answer may count, question by question. A group's answer has several."""
     marks = [mark for result in results.results if not result.is_excused for mark in result.marks]
     uses = defaultdict(list)
@@ -257,7 +257,7 @@ def _history_in(line: Line) -> list[str]:
 
 
 def _id_of(answer: AnswerId, line: Line) -> str:
-    return "r".join([f"w{answer.of_sender}x{answer.of_text}", *_history_in(line)])
+    return "r".join([answer.in_table, *_history_in(line)])
 
 
 def _has_points(lines: Mapping[AnswerId, Line], answer: AnswerId) -> bool:

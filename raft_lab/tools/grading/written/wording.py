@@ -18,7 +18,7 @@ Wording = Mapping[str, Sequence[str]]
 """For each question's name, the lines that the instructor has written into its cells."""
 
 _IN_ITALICS = re.compile(r"\*[^*]+\*|_[^_]+_")
-_LABEL_OF_A_FILE = re.compile(r"^(\[In .*:\]\n)", re.MULTILINE)  # see `_unread_mark` in answers.py
+_LABEL_OF_A_FILE = re.compile(r"^(\[In .*:\]\n)", re.MULTILINE)  # see `_joined` in answers.py
 
 
 def wording_in(folder: Path, questions: Mapping[str, str]) -> Wording:
@@ -68,7 +68,10 @@ def with_own_words(result: ScoredResult, wording: Wording) -> ScoredResult:
 
     def cleaned(mark: ScoredMark) -> ScoredMark:
         lines = wording.get(mark.exercise, ())
-        answers = tuple(replace(answer, own_words=own_words(answer.text, lines)) for answer in mark.written_answers)
+        answers = tuple(
+            replace(answer, own_words=own_words(answer.text, lines), as_written=own_words(answer.as_written, lines))
+            for answer in mark.written_answers
+        )
         return replace(mark, source=own_words(mark.source, lines), written_answers=answers)
 
     return replace(result, marks=tuple(map(cleaned, result.marks)))

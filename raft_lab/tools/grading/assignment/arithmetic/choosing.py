@@ -18,7 +18,7 @@ from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result, fields_of, is_written, waits_for_points
 from raft_lab.tools.grading.scores import NO_ANSWERS, Account, ScoredMark, WrittenAnswer
 from raft_lab.tools.grading.submissions.submission import Submission
-from raft_lab.tools.grading.written.answers import UNMARKED_VERSION
+from raft_lab.tools.grading.written.answers import UNMARKED_VERSION, as_written_in
 
 THE_LATEST = "The exercise was handed in more than once; the latest answer on time counts."
 BEST_AFTER_PENALTY = "The exercise was handed in more than once; the best result after the late penalty counts."
@@ -132,8 +132,9 @@ def _is_marked_text(attempt: _Attempt) -> bool:
 
 
 def _as_written_answer(attempt: _Attempt) -> WrittenAnswer:
-    lateness = attempt.hand_in.lateness
-    return WrittenAnswer(attempt.hand_in.sender, attempt.mark.source, lateness.days_late, lateness.percent_off)
+    hand_in, late, mark = attempt.hand_in, attempt.hand_in.lateness, attempt.mark
+    whole = as_written_in(hand_in.files, mark)
+    return WrittenAnswer(hand_in.sender, mark.source, late.days_late, late.percent_off, as_written=whole)
 
 
 def _has_answer(hand_in: Submission, mark: Mark, task: Task | None) -> bool:

@@ -4,6 +4,7 @@ from raft_lab.tools.grading.assignment.commands.updating import CHANGES, SAVED, 
 from raft_lab.tools.grading.assignment.commands.wrong_folder import STUDENTS
 from raft_lab.tools.grading.assignment.received.downloads import DOWNLOADS
 from raft_lab.tools.grading.assignment.settings.settings import CLASS_LIST, SETTINGS_FILE
+from raft_lab.tools.grading.written.page import WRITTEN_PAGE
 from raft_lab.tools.grading.written.table import WRITTEN
 
 GRADES = "grades.csv"
@@ -16,7 +17,7 @@ REMARKS = "remarks.txt"
 
 RESULT_TABLES = (GRADES, GRADEBOOK, MISTAKES, CHANGES, SKIPPED, WRITTEN)
 _FROM_ASSIGNING = (SETTINGS_FILE, CLASS_LIST, STUDENTS, "source")
-_FROM_GRADING = (*RESULT_TABLES, REPORTS, FEEDBACK, LECTURE, REMARKS, DOWNLOADS, SAVED)
+_FROM_GRADING = (*RESULT_TABLES, REPORTS, FEEDBACK, LECTURE, WRITTEN_PAGE, REMARKS, DOWNLOADS, SAVED)
 
 
 def is_reserved(name: str) -> bool:

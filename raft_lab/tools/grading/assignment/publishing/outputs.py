@@ -22,6 +22,7 @@ from raft_lab.tools.grading.reporting.reports import class_page, page_name, stud
 from raft_lab.tools.grading.results import OWN_GRADESCOPE, Results
 from raft_lab.tools.grading.scores import assignment_title, is_held_back
 from raft_lab.tools.grading.submissions.names import folder_name
+from raft_lab.tools.grading.written.page import WRITTEN_PAGE, written_page
 
 BYTE_ORDER_MARK = "\ufeff"  # Excel needs it to read accents
 CLASS_PAGE = "index.html"
@@ -70,6 +71,8 @@ def stage(
     """Stage all outputs, and return remarks about files from earlier runs. `stage_gradescope` explains `student`."""
     for file, text in outputs.tables(results, roster).items():
         transaction.write(file, text)
+    if answers := written_page(results):
+        transaction.write(outputs.table.with_name(WRITTEN_PAGE), answers)
     counted = results.handed_in()
     if lecture := lecture_page(counted, outputs.title):
         transaction.write(outputs.lecture, lecture)
