@@ -40,6 +40,12 @@ def add_command(commands: Commands) -> None:
         help="the lessons to include (default: all; then the capstone does not count)",
     )
     parser.add_argument(
+        "--part",
+        type=whole_number(1, 2),
+        metavar="1|2",
+        help="only this part of lessons 01 to 07. In part 1, a finished shift earns 2 points for taking part",
+    )
+    parser.add_argument(
         "--exercises",
         metavar="A,B",
         help="the tasks that count, by name (default: all of the lessons, except challenges and extra tasks)",

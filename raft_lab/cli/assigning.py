@@ -24,6 +24,7 @@ from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, l
 from raft_lab.tools.grading.classroom.dates import in_words, read_deadline
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.own.loading import course_of
+from raft_lab.tools.grading.parts import file_for
 from raft_lab.tools.grading.privacy import kept_private
 from raft_lab.tools.grading.quiz.handing_out import KEY, assign_quiz, sheets_of_others
 from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS
@@ -36,7 +37,7 @@ from raft_lab.tools.grading.written.answers import is_asked_in
 from raft_lab.tools.grading.written.questions import questions_by_lesson
 
 # Names of options
-_FOR_CODE = ("exercises", "written", "program", "levels", "partial_credit", "group_work")
+_FOR_CODE = ("part", "exercises", "written", "program", "levels", "partial_credit", "group_work")
 _FOR_GRADING = (*_FOR_CODE, "quiz", "paper", "roster", "deadline", "title", "latest")
 
 
@@ -86,7 +87,7 @@ def _check_options(options: argparse.Namespace) -> None:
     if options.seed < 0:
         raise RaftLabError("the seed must not be negative")
     if options.program:
-        _refuse(options, ("lessons", "exercises", "written"), "--program is graded by --levels")
+        _refuse(options, ("lessons", "part", "exercises", "written"), "--program is graded by --levels")
     if options.paper and not options.quiz:
         raise RaftLabError("--paper is a part of a quiz, so it needs --quiz and --roster CLASS.csv")
     if options.quiz:
@@ -113,6 +114,7 @@ def _settings_in(options: argparse.Namespace, lessons: list[str]) -> dict[str, A
     """Return the fields of `Settings` that the options name. Of the lessons, only those with tasks are given."""
     fields = {
         "lessons": tuple(lessons),
+        "part": options.part,
         "exercises": tuple(comma_separated(options.exercises or "")),
         "program": tuple(options.program),
         "levels": level_numbers(options.levels),
@@ -147,17 +149,20 @@ def _carry_out(plan: Plan, options: argparse.Namespace) -> None:
 def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
     settings, course = plan.settings, plan.course
     lessons = lessons_of(settings, course)
-    wanted = [*options.lessons, *settings.lessons, *lessons] if settings.lessons or settings.exercises else []
+    has_chosen = settings.lessons or settings.exercises or settings.part
+    wanted = [*options.lessons, *settings.lessons, *lessons] if has_chosen else []
     seed = _seed_for_nbgrader(plan, options, lessons)
     written = questions_by_lesson(settings.written, lessons)
     counting = settings.max_points(course)
     tasks = [task for lesson in lessons for task in course.tasks_of(lesson)]
+    tasks = [task for task in tasks if settings.part in (0, course.part_of(task.name))]
     challenges = [task.name for task in tasks if task.is_challenge and task.name in counting]
-    _write_notebooks(plan.folder, wanted, plan.tasks, seed, written, challenges, next(iter(settings.stamps), ""))
+    stamp = next(iter(settings.stamps), "")
+    _write_notebooks(plan.folder, wanted, plan.tasks, seed, written, challenges, stamp, settings.part)
 
     lines = [_what_to_give(plan)]
     for lesson, questions in written.items():
-        notebook = plan.folder / "students" / f"{lesson}.ipynb"
+        notebook = plan.folder / "students" / file_for(lesson, settings.part)
         for name, text in questions.items():
             if is_asked_in(notebook, name, text):
                 lines.append(f"Lesson {course.short_name(lesson)} ends with the question {name}: {text}")
@@ -191,10 +196,20 @@ def _write_notebooks(
     written: Mapping[str, Mapping[str, str]] | None = None,
     challenges: Collection[str] = (),
     stamp: str = "",
+    part: int = 0,
 ) -> None:
     originals = lessons_to_hand_out(say)
     files = assign(
-        originals, out, wanted, seed, tasks=tasks, say=say, written=written, challenges=challenges, stamp=stamp
+        originals,
+        out,
+        wanted,
+        seed,
+        tasks=tasks,
+        say=say,
+        written=written,
+        challenges=challenges,
+        stamp=stamp,
+        part=part,
     )
     notebooks = sorted({file.name for file in files if file.suffix == ".ipynb"})
     for remark in about_rewording_in_the_copy(originals, notebooks):
@@ -278,7 +293,8 @@ def _overview(plan: Plan) -> Iterator[str]:
         content = f"is a program: {counted(len(points), 'level')}"
     else:
         lessons = [course.short_name(lesson) for lesson in lessons_of(settings, course)]
-        content = f"has {inflected(len(lessons), 'lesson')} {names(lessons)}: {counted(len(points), 'task')}"
+        part = f"part {settings.part} of " if settings.part else ""
+        content = f"has {part}{inflected(len(lessons), 'lesson')} {names(lessons)}: {counted(len(points), 'task')}"
     total = sum(points.values())
     students = f", {counted(len(plan.class_list.people), 'student')}" if plan.class_list else ""
     yield f"{settings.title} {content}, {in_points(total)}{students}."

@@ -10,6 +10,7 @@ from raft_lab.base.browser import IN_BROWSER, on_a_page
 from raft_lab.base.lessons_folder import has_the_originals
 
 NAME = "my_raft"
+ENDING_OF_PART_2 = "-part-2"  # of a notebook's name, if an assignment has only the lesson's second part
 THIS_LESSON = "this-lesson.txt"  # on a page of the site, this file has the name of its lesson
 _SET_BY_NBGRADER = "NBGRADER_EXECUTION"  # while it runs a notebook, to validate or to grade it
 _RUNNING_NOTEBOOK = "JPY_SESSION_NAME"  # Jupyter sets this variable to the path of a kernel's notebook

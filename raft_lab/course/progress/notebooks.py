@@ -74,11 +74,12 @@ def _read_progress(file: Path, _version: tuple[int, int]) -> _Progress:
     return _Progress({record.task: record for record in passed}, ticks_of(notebook))
 
 
-def ticks_of(notebook: Any) -> set[str]:
+def ticks_of(notebook: Any, *, even_if_cleared: bool = False) -> set[str]:
     """Return the keys of the ticks and their parts in a notebook's JSON, which may be damaged. This runs no code.
 
     They are in the states of its widgets or, in a download from the site, in the metadata of a cell. A damaged cell
-    or widget does not hide the ticks of the others.
+    or widget does not hide the ticks of the others. A widget's state can stay in the file after its output was
+    cleared. It then counts only with `even_if_cleared`.
     """
     ticks: set[str] = set()
     with contextlib.suppress(*_DAMAGED):
@@ -89,7 +90,7 @@ def ticks_of(notebook: Any) -> set[str]:
                 if isinstance(keys := cell["metadata"]["raft_lab_ticks"], list):
                     ticks.update(key for key in keys if isinstance(key, str))
         for model_id, widget in notebook["metadata"]["widgets"][_SAVED_WIDGETS]["state"].items():
-            if model_id in outputs:  # a widget's state can stay in the file after its output was cleared
+            if even_if_cleared or model_id in outputs:
                 with contextlib.suppress(*_DAMAGED):
                     memory, noted = widget["state"].get("_memory", {}), widget["state"].get("_ticks", {})
                     ticks.update(key for key, earned in noted.items() if earned is True or memory.get(earned))

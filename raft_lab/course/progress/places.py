@@ -6,7 +6,7 @@ from urllib.parse import quote
 from raft_lab.base.browser import on_a_page
 from raft_lab.course.lessons import catalog
 from raft_lab.course.progress import folder, notebooks
-from raft_lab.course.progress.outline import Item
+from raft_lab.course.progress.outline import Item, stop_of
 
 PART_2 = re.compile(r"Part 2\b")
 """How the heading of a lesson's second part begins."""
@@ -47,7 +47,9 @@ def anchor_of(task: str) -> str:
 
 def address_of(item: Item) -> str:
     """Return the address of an exercise's heading, or else of its lesson. Return '' if the student does not have it."""
-    address = address_of_lesson(item.notebook)
+    address = address_of_lesson(item.notebook + folder.ENDING_OF_PART_2)
+    if not address or item.name in stop_of(item.notebook[:2]).part_1:
+        address = address_of_lesson(item.notebook)
     if address and on_a_page():  # a page has no notebooks in which to look for headings
         return f"{address}#{anchor_of(item.name)}" if item.task else address
     return _at_heading(address, heading_of(item)) if address else ""

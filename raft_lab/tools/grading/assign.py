@@ -16,6 +16,7 @@ copy the draft is a comment in front of the solution.
 import json
 import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from itertools import filterfalse
 from os import PathLike
 from pathlib import Path
 from typing import Any
@@ -39,8 +40,9 @@ from raft_lab.tools.grading.own.loading import OwnCourse, read_tasks
 from raft_lab.tools.grading.own.solutions import files_for, files_for_own
 from raft_lab.tools.grading.own.trial import try_out
 from raft_lab.tools.grading.own.used_files import UsedFiles
+from raft_lab.tools.grading.parts import file_for, only_part
 from raft_lab.tools.grading.privacy import kept_private
-from raft_lab.tools.grading.register import OURS, Course
+from raft_lab.tools.grading.register import FIRST_PARTS, OURS, Course
 from raft_lab.tools.grading.seeds import warnings_about
 from raft_lab.tools.grading.stamps import stamped, stamps_in
 from raft_lab.tools.grading.students_pages import OUR_PAGES, pages_for_students
@@ -68,6 +70,7 @@ def assign(
     written: Mapping[str, Mapping[str, str]] | None = None,
     challenges: Collection[str] = (),
     stamp: str = "",
+    part: int = 0,
 ) -> list[Path]:
     """Write the students' and the instructors' copies of lessons into a course folder.
 
@@ -92,6 +95,7 @@ def assign(
             once?"}}`. Only the students' copies get them. To grade them, name them in the settings' `[written]`.
         challenges: the names of the challenges that count, such as `["chunks"]`. The copies lack all others.
         stamp: eight hexadecimal digits that mark the students' notebooks as those of one assignment.
+        part: 1 or 2 to hand out only that part of lessons 01 to 07. nbgrader then gets no copies.
 
     Returns:
         All files of the assignment, including those that were there already.
@@ -113,28 +117,31 @@ def assign(
         raise RaftLabError(f"`challenges` must be a list of names from {', '.join(known)}, but it is {challenges!r}")
     handed_out = course.handed_out(challenges)
     texts = _texts_by_path(lessons, out, wanted, seed, page, own, handed_out, say)
+    if part:
+        texts = _with_only_part(texts, out, part)
     for lesson, questions in (written or {}).items():
-        copy = out / "students" / f"{lesson}.ipynb"
+        copy = out / "students" / file_for(lesson, part)
         if copy not in texts:
             raise RaftLabError(f"`written` has questions for {lesson!r}, but no assigned notebook has that name")
         texts[copy] = text_of(with_questions(json.loads(texts[copy]), questions))
-    for copy in texts.keys() & {out / "students" / f"{lesson}.ipynb" for lesson in course.lessons}:
-        texts[copy] = _with_stamp(texts[copy], copy, stamp)
-    for path in texts:  # check all files before the first one is written
-        if not path.is_file():
-            refuse_unwritable(path)
+    for copy in texts.keys() & {out / "students" / file_for(lesson, part) for lesson in course.lessons}:
+        texts[copy] = _with_stamp(texts[copy], copy, stamp, part)
+    for path in filterfalse(Path.is_file, texts):  # check all files before the first one is written
+        refuse_unwritable(path)
     for name in challenges:
-        _refuse_copies_without(course.tasks[name], out)
+        _refuse_copies_without(course.tasks[name], out, part)
     graded = _graded(lessons, wanted, course)
     if own:
         try_out(own, graded, seed, say)
-    _warn_about_seed(seed, [task for lesson in graded for task in handed_out.tasks_of(lesson)], out, say)
+    checked = [task for lesson in graded for task in handed_out.tasks_of(lesson)]
+    _warn_about_seed(seed, [task for task in checked if part in (0, course.part_of(task.name))], out, say)
 
     kept = [str(path) for path, text in texts.items() if _differs(path, text)]
     with kept_private(out):
         for path, text in texts.items():
             _write_if_missing(path, text)
-        _write_if_missing(out / "nbgrader_config.py", CONFIG)
+        if not part:
+            _write_if_missing(out / "nbgrader_config.py", CONFIG)
     add_editor_settings(out / "students")
     if kept:
         say(
@@ -162,11 +169,22 @@ def seed_in_sources(out: Path, names: Collection[str], course: Course) -> int | 
     return None
 
 
-def _with_stamp(text: str | bytes, copy: Path, stamp: str) -> str | bytes:
+def _with_only_part(texts: Mapping[Path, str | bytes], out: Path, part: int) -> dict[Path, str | bytes]:
+    """Return only the students' files, with one part of each lesson that has two."""
+    if part not in (1, 2):
+        raise RaftLabError(f"`part` must be 1 or 2, but it is {part!r}")
+    kept = {path: text for path, text in texts.items() if path.is_relative_to(out / "students")}
+    for lesson in FIRST_PARTS:
+        if whole := kept.pop(out / "students" / f"{lesson}.ipynb", None):
+            kept[out / "students" / file_for(lesson, part)] = text_of(only_part(json.loads(whole), lesson, part))
+    return kept
+
+
+def _with_stamp(text: str | bytes, copy: Path, stamp: str, part: int) -> str | bytes:
     """Return the text for a students' notebook. A `copy` that is there already keeps its own stamp, or has none."""
     if copy.is_file():
         stamp = min(stamps_in([_present_text(copy)]), default="")
-    return text_of(stamped(json.loads(text), stamp)) if stamp else text
+    return text_of(stamped(json.loads(text), stamp, with_shifts=part == 1)) if stamp else text
 
 
 def _source_of(lesson: str, out: Path) -> Path:
@@ -307,9 +325,9 @@ def _present_text(path: Path) -> str:
     return path.read_text(encoding="utf-8-sig", errors="replace")
 
 
-def _refuse_copies_without(challenge: Task, out: Path) -> None:
+def _refuse_copies_without(challenge: Task, out: Path, part: int) -> None:
     """Check that no copy from an earlier call lacks a challenge, whose points would then be out of reach."""
-    copies = (out / "students" / f"{challenge.lesson}.ipynb", _source_of(challenge.lesson, out))
+    copies = (out / "students" / file_for(challenge.lesson, part), _source_of(challenge.lesson, out))
     if lacking := [str(copy) for copy in copies if copy.is_file() and challenge.called not in _present_text(copy)]:
         raise RaftLabError(
             f"the challenge {challenge.name} is missing from {' and '.join(lacking)}. "

@@ -14,11 +14,19 @@ from raft_lab.base.values import Value
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.progress import outline
 from raft_lab.tools.programs.level_mixes import LEVELS
 
 LEVEL_OF = {f"level-{level.number}": level for level in LEVELS}
 """The exercises for programs."""
 _LEVEL_POINTS = dict.fromkeys(LEVEL_OF, 5.0)
+FIRST_PARTS = {stop.notebook: stop.part_1 for stop in outline.stops() if stop.has_two_parts}
+"""The names of the shifts and tasks in part 1, for each lesson that has two parts."""
+SHIFTS = {
+    item.name: item for stop in outline.stops() for item in stop.items if item.name in stop.part_1 and not item.task
+}
+"""The goal of each shift. Shifts count only in an assignment of first parts, or if they are named."""
+_SHIFT_POINTS = dict.fromkeys(SHIFTS, 2.0)
 IF_IT_IS_YOURS = "If it is one of your own, add --tasks with your file"
 
 
@@ -68,8 +76,8 @@ class Course:
 
     @property
     def points(self) -> dict[str, float]:
-        """The most points that each task and each level can earn."""
-        return {name: task.points for name, task in self.tasks.items()} | dict(self.level_points)
+        """The most points that each shift, task and level can earn."""
+        return _SHIFT_POINTS | {name: task.points for name, task in self.tasks.items()} | dict(self.level_points)
 
     @property
     def default_tasks(self) -> dict[str, Task]:
@@ -102,10 +110,22 @@ class Course:
         """Return the tasks of the lesson with this name."""
         return [task for task in self.tasks.values() if task.lesson == lesson]
 
-    def title_of(self, name: str) -> str:
-        """Return the title of a task or level, or the name itself if there is none."""
+    def lesson_of(self, name: str) -> str:
+        """Return the lesson that has a task or a shift, or '' for any other name."""
         if name in self.tasks:
-            return self.tasks[name].title
+            return self.tasks[name].lesson
+        return SHIFTS[name].notebook if name in SHIFTS else ""
+
+    def part_of(self, name: str) -> int:
+        """Return which part of its lesson has a task or a shift, or 0 if that lesson has no parts."""
+        if first_part := FIRST_PARTS.get(self.lesson_of(name)):
+            return 1 if name in first_part else 2
+        return 0
+
+    def title_of(self, name: str) -> str:
+        """Return the title of a task, shift or level, or the name itself if there is none."""
+        if titled := self.tasks.get(name) or SHIFTS.get(name):
+            return titled.title
         return str(LEVEL_OF.get(name, name))
 
     def short_name(self, lesson: str) -> str:

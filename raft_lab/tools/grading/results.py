@@ -58,12 +58,14 @@ class Doubt(StrEnum):
     TOO_MANY = auto()
     UNTESTED = auto()
     SKIPPED = auto()
+    UNSAVED = auto()
 
 
 _REASONS_TO_CHECK = {
     Doubt.TOO_MANY: "there are too many to grade them all",
     Doubt.UNTESTED: "they got no points although no case showed a mistake",
     Doubt.SKIPPED: "they seem to be in a file that was not graded",
+    Doubt.UNSAVED: "the notebook does not show how the shift went",
 }
 _DOUBTS_IN_OLD_FILES = {  # by the words with which `shown` begins there. Never reword them.
     "There are too many answers to grade": Doubt.TOO_MANY,
@@ -139,7 +141,7 @@ class Mark(Value):
         scenarios: for a program, how it did in each named scenario of the level.
         credit: sentences that explain partial credit for these scenarios, and a late penalty.
         story: for a program, the `steps` with the lines that it read and wrote, or with the steps that repeat.
-        doubt: the kind of remark in `shown`: "too_many", "untested" or "skipped". It is None for all others.
+        doubt: the kind of remark in `shown`: "too_many", "untested", "skipped", "unsaved", or else None.
         traps: for a shift, the traps that the student has met.
         guesses: for a lesson's first shift, the predictions whose outcome the student has seen. The site saves none.
     """

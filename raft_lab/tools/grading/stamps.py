@@ -1,7 +1,7 @@
 """Tell the notebooks of one assignment from those of another that has the same tasks.
 
-A stamp is random, so it reveals nothing. It is a comment in the locked cell above each answer, because code outlasts
-every editor and every export, while metadata and the ids of cells do not.
+A stamp is random, so it reveals nothing. It is a comment in the locked cell above each answer, and in a shift's cell,
+because code outlasts every editor and every export, while metadata and the ids of cells do not.
 """
 
 import copy
@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from raft_lab.course.copies.notebook_files import Json, source_of
+from raft_lab.tools.grading.submissions.progress import shifts_in
 
 _COMMENT = "# raft_lab assignment "
 _STAMP = re.compile(rf"{_COMMENT}([0-9a-f]{{8}})\b")
@@ -27,10 +28,11 @@ def stamps_in(texts: Iterable[str]) -> tuple[str, ...]:
     return tuple(sorted({stamp for text in texts for stamp in _STAMP.findall(text)}))
 
 
-def stamped(notebook: Json, stamp: str) -> Json:
-    """Return a stamped copy of a notebook that has the cells for grading."""
+def stamped(notebook: Json, stamp: str, with_shifts: bool = False) -> Json:
+    """Return a stamped copy of a notebook that has the cells for grading. A first part may have only shifts."""
     notebook = copy.deepcopy(notebook)
     for cell in notebook["cells"]:
-        if cell["metadata"].get("nbgrader", {}).get("grade_id", "").endswith("-setup"):
+        is_shift = with_shifts and cell["cell_type"] == "code" and shifts_in(source_of(cell))
+        if is_shift or cell["metadata"].get("nbgrader", {}).get("grade_id", "").endswith("-setup"):
             cell["source"] = f"{source_of(cell)}\n{_COMMENT}{stamp}".splitlines(keepends=True)
     return notebook

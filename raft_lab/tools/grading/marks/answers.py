@@ -20,7 +20,7 @@ _WHILE_LOOP = re.compile(r"^[ \t]*while\b", re.MULTILINE)
 
 def answers_in(notebook: Notebook, task: Task, count: int, grading: Grading) -> Work[Found]:
     """Find up to `count` different answers. All tasks of a lesson ask for the same job, so it is done only once."""
-    without_output = tuple(Cell(cell.names, cell.source) for cell in notebook.cells)
+    without_output = tuple(Cell(cell.names, cell.source) for cell in notebook.without_progress().cells)
     of_the_lesson = tuple(
         other.name
         for other in grading.course.tasks_of(task.lesson)

@@ -31,9 +31,10 @@ from raft_lab.tools.grading.marks.jobs import (
     JudgeProgram,
     Work,
 )
+from raft_lab.tools.grading.marks.shifts import mark_of_shift
 from raft_lab.tools.grading.marks.shown import compared_with_output, records_of, shows_a_result
 from raft_lab.tools.grading.marks.skipped_answers import with_skipped_answer
-from raft_lab.tools.grading.register import OURS, Course
+from raft_lab.tools.grading.register import OURS, SHIFTS, Course
 from raft_lab.tools.grading.results import NOTHING_HANDED_IN, TOO_MANY, Doubt, Mark
 from raft_lab.tools.grading.sandbox.sandbox import SILENCE_S
 from raft_lab.tools.grading.submissions.notebooks import Notebook
@@ -91,6 +92,8 @@ def grade_answer(
 
 def work_for_mark(submission: Submission, exercise: str, grading: Grading) -> Work[Mark]:
     """Compute the same mark as `grade_answer`, but leave the jobs to the caller."""
+    if exercise in SHIFTS:
+        return mark_of_shift(_nothing_handed_in(submission, exercise, grading.course), submission)
     mark = yield from _best_mark(submission, exercise, grading)
     return with_skipped_answer(mark, submission, grading.course)
 

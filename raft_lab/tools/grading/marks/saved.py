@@ -61,7 +61,8 @@ class SavedMarks:
 
     def _packed(self, mark: Mark) -> dict[str, Any]:
         """Save a mark's run, and return the mark's fields with the key of that run."""
-        fields = _fields_of(mark) | {"scenarios": [_fields_of(scenario) for scenario in mark.scenarios]}
+        fields = _fields_of(mark)
+        fields |= {name: list(map(_fields_of, fields[name])) for name in ("scenarios", "traps", "guesses")}
         if mark.run is not None:
             key = fields["run"] = result_keys.hash_of(json.dumps(mark.run))
             if key not in self._values:

@@ -20,6 +20,7 @@ from raft_lab.base.files import Unreadable
 from raft_lab.base.values import Value
 from raft_lab.course.copies.notebook_files import is_still
 from raft_lab.course.exercises.record import Record, records_in
+from raft_lab.tools.grading.submissions.progress import PROGRESS_CELL, progress_in, widgets_in
 from raft_lab.tools.grading.submissions.written_cells import (
     answer_cell_of,
     answers_as_written,
@@ -43,8 +44,6 @@ _MAX_RESULT_CHARS = 300
 _MAX_TEXT_CHARS = 5_000  # characters that are read of a text cell, which may contain a whole picture
 _DEFINITION = re.compile(r"^[ \t]*(def|class) \w+[(:]", re.MULTILINE)
 _POINTS = re.compile(r'"text/plain": \[?"(\d+\.?\d*)"')
-_WIDGET_VIEW = "application/vnd.jupyter.widget-view+json"
-_WIDGET_STATE = "application/vnd.jupyter.widget-state+json"
 
 
 class Cell(Value):
@@ -174,6 +173,8 @@ def _of_notebook(text: str) -> Iterator[Cell]:
         records = records_in(json.dumps(output))
         in_labs = [] if records else list(_successes_in_labs(output, notebook))
         yield Cell(names, code, result_shown(code, [output, *in_labs]), records, answers)
+    if progress := progress_in(notebook, cells):
+        yield Cell(PROGRESS_CELL, progress)
     texts = [
         (str(cell.get("id")), _source_of(cell), cell) for cell in cells if isinstance(cell.get("source"), str | list)
     ]
@@ -191,19 +192,10 @@ def _without_stills(outputs: object) -> object:
 
 def _successes_in_labs(output: object, notebook: dict[str, Any]) -> Iterator[str]:
     """Yield the ✓ of each solved puzzle in a cell's output. In early versions, only the widget's state has it."""
-    for item in output if isinstance(output, list) else ():
-        model = _value_at(item, "data", _WIDGET_VIEW, "model_id")
-        state = _value_at(notebook, "metadata", "widgets", _WIDGET_STATE, "state", str(model), "state")
-        summary = str(_value_at(state, "progress", "summary"))
+    for state in widgets_in(output, notebook):
+        summary = str(_mapping(state.get("progress")).get("summary"))
         if summary.startswith("Solved, "):
             yield f"✓ {summary}"
-
-
-def _value_at(value: Any, *keys: str) -> Any:
-    """Return the value under these keys in nested JSON objects, or None."""
-    for key in keys:
-        value = _mapping(value).get(key)
-    return value
 
 
 def _is_of_a_quiz(cell: dict[str, Any]) -> bool:

@@ -14,6 +14,7 @@ from raft_lab.tools.grading.submissions.downloads import Zipped
 from raft_lab.tools.grading.submissions.folders import File
 from raft_lab.tools.grading.submissions.forms import CONFLICT, DOCUMENT, MADE_BY_ASSIGN, READ, Cell, code_cells, stem_of
 from raft_lab.tools.grading.submissions.names import students_named_in
+from raft_lab.tools.grading.submissions.progress import PROGRESS_CELL, Progress, progress_from, shifts_in
 
 MAX_NOTEBOOKS = 200  # the most notebooks that are read for one student
 TOO_MANY_FILES = f"the submission has more than {MAX_NOTEBOOKS} files, so this one and any later ones were skipped"
@@ -60,6 +61,20 @@ class Notebook(Value):
     def is_unreadable(self) -> bool:
         """Whether nothing at all could be read."""
         return bool(self.trouble) and not self.cells
+
+    @property
+    def progress(self) -> Progress:
+        """What it has saved about its shifts and predictions."""
+        saved = (progress_from(cell.source) for cell in self.cells if cell.names == PROGRESS_CELL)
+        return next(saved, Progress([], [], {}))
+
+    def has_shift(self, name: str) -> bool:
+        """Return whether one of its cells opens this shift."""
+        return any(name in shifts_in(cell.source) for cell in self.cells)
+
+    def without_progress(self) -> "Notebook":
+        """Return the file as it matters where no shift counts. Saved tables know hand-ins by that content."""
+        return replace(self, cells=tuple(cell for cell in self.cells if cell.names != PROGRESS_CELL))
 
     def complaint(self) -> str:
         """Return the `trouble` as a whole sentence."""

@@ -10,7 +10,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.classroom.roster import Roster
-from raft_lab.tools.grading.register import OURS, Course, cells_of_others
+from raft_lab.tools.grading.register import OURS, SHIFTS, Course, cells_of_others
 from raft_lab.tools.grading.submissions.folders import File, Folders
 from raft_lab.tools.grading.submissions.notebooks import Notebook, read_notebooks
 from raft_lab.tools.grading.submissions.one_student import files_of
@@ -37,6 +37,15 @@ class Submission(Value):
         files = (*self.notebooks, *self.skipped)
         parts = [(file.name, file.trouble, False, file.cells, file.files, None) for file in files]
         return hashlib.sha256(repr((self.student, parts)).encode()).hexdigest()
+
+    def notebooks_for(self, names: Collection[str], course: Course) -> list[Notebook]:
+        """Return the notebooks that have any of these tasks or shifts."""
+        with_tasks = [
+            file for name in names if name in course.tasks for file in self.notebooks_with(course.tasks[name], course)
+        ]
+        return with_tasks + [
+            file for name in names if name in SHIFTS for file in self.notebooks if file.has_shift(name)
+        ]
 
     def notebooks_with(self, task: Task, course: Course = OURS) -> list[Notebook]:
         """Return the notebooks that have the answer's cell or mention the exercise, else the first of that lesson."""

@@ -43,8 +43,8 @@ def with_surprises(
 def _by_lesson(marks: Sequence[ScoredMark], course: Course) -> dict[str, list[ScoredMark]]:
     by_lesson: dict[str, list[ScoredMark]] = {}
     for mark in marks:
-        if task := course.tasks.get(mark.exercise):
-            by_lesson.setdefault(task.lesson, []).append(mark)
+        if lesson := course.lesson_of(mark.exercise):
+            by_lesson.setdefault(lesson, []).append(mark)
     return by_lesson
 
 
@@ -55,7 +55,9 @@ def _about_untouched_notebooks(
 
     def is_answered(mark: ScoredMark) -> bool:
         """In an unchanged notebook, what looks like an attempt is the instructor's edit. Only its outputs can count."""
-        return bool(mark.account.share) if mark.notebook in unchanged else mark.started
+        return (
+            bool(mark.account.share) if mark.notebook in unchanged and mark.exercise in course.tasks else mark.started
+        )
 
     for lesson, own in _by_lesson(marks, course).items():
         if all(mark.notebook and not (is_answered(mark) or mark.corrected) for mark in own):

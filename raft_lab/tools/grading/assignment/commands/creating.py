@@ -147,8 +147,8 @@ def title_from(folder: Path) -> str:
 
 def lessons_of(settings: Settings, course: Course) -> list[str]:
     """Return the names of the lessons that have the assignment's tasks."""
-    tasks = (course.tasks[name] for name in settings.assigned(course) if name in course.tasks)
-    return list(dict.fromkeys(task.lesson for task in tasks))
+    lessons = set(map(course.lesson_of, settings.assigned(course)))
+    return [lesson for lesson in course.lessons if lesson in lessons]
 
 
 def _text_in(folder: Path) -> str:
@@ -186,7 +186,8 @@ def _tasks_in_notebooks(plan: Plan) -> list[Task]:
     if settings.lessons:
         lessons += plan.course.chosen(settings.lessons)
     course = plan.course.handed_out(settings.assigned(plan.course))
-    return [task for task in course.tasks.values() if task.lesson in lessons]
+    tasks = [task for task in course.tasks.values() if task.lesson in lessons]
+    return [task for task in tasks if settings.part in (0, course.part_of(task.name))]
 
 
 def _add_to_earlier(plan: Plan, earlier: Settings, given: Mapping[str, Any]) -> None:

@@ -31,7 +31,7 @@ from raft_lab.tools.grading.own.trial import try_before_grading
 from raft_lab.tools.grading.quiz.marking import mark_quiz
 from raft_lab.tools.grading.quiz.owners import Owners
 from raft_lab.tools.grading.quiz.secret import read_secret
-from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.register import SHIFTS, Course
 from raft_lab.tools.grading.results import Result
 from raft_lab.tools.grading.sandbox.consent import has_consent, refuse_unprotected, remember_consent
 from raft_lab.tools.grading.sandbox.fork_server import NOT_HERE
@@ -40,6 +40,7 @@ from raft_lab.tools.grading.seeds import failed_tasks, unfair_tasks, warnings_ab
 from raft_lab.tools.grading.submissions.forms import code_cells
 from raft_lab.tools.grading.submissions.left_out import Reason
 from raft_lab.tools.grading.submissions.names import plain
+from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.workers import start_workers
 from raft_lab.tools.grading.written.answers import AnswerId, Given, texts_in
@@ -104,16 +105,20 @@ class Facts(NamedTuple):
 
     def _unchanged_by_student(self) -> dict[str, set[str]]:
         """Return the names of the notebooks that have only the code of `students/`, in all of a student's hand-ins."""
+
+        def code_of(notebook: Notebook) -> list[str]:
+            return [cell.source for cell in notebook.without_progress().cells]
+
         handed_out = []
         for file in (self.home / STUDENTS).glob("*.ipynb"):
             with suppress(Unreadable, OSError):
-                handed_out.append([cell.source for cell in code_cells(file.name, file.read_bytes())])
+                handed_out.append(code_of(Notebook(file.name, code_cells(file.name, file.read_bytes()))))
         unchanged: dict[str, set[str]] = defaultdict(set)
         changed: dict[str, set[str]] = defaultdict(set)
         owners = self.owners()
         for hand_in in self.hand_ins:
             for notebook, student in product(hand_in.notebooks, owners[hand_in.student]):
-                names = unchanged if [cell.source for cell in notebook.cells] in handed_out else changed
+                names = unchanged if code_of(notebook) in handed_out else changed
                 names[student].add(notebook.name)
         return {student: names - changed[student] for student, names in unchanged.items()}
 
@@ -202,6 +207,9 @@ def marks_for(
 
     @contextmanager
     def start() -> Iterator[Executor | None]:
+        if SHIFTS.keys() >= set(exercises):  # no student's code runs, so this needs no sandbox
+            yield None
+            return
         if os.name != "posix" and not machines.dask:
             raise RaftLabError(NOT_HERE)
         if settings.own_tasks:

@@ -23,7 +23,7 @@ from raft_lab.tools.grading.assignment.received.downloads import Download
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import as_csv
 from raft_lab.tools.grading.long_lists import listed
-from raft_lab.tools.grading.register import OURS, Course
+from raft_lab.tools.grading.register import OURS, SHIFTS, Course
 from raft_lab.tools.grading.result_keys import grader_version
 from raft_lab.tools.grading.stamps import stamps_in
 from raft_lab.tools.grading.submissions.cache import CachedReader
@@ -121,8 +121,7 @@ def hand_ins(
             without_worksheet.append(download.path)
         packed = newest_date_in(download.path) if worksheets else None
         for submission in contents.submissions:
-            notebooks = tuple(_unless_foreign(file, stamps, course, exercises) for file in submission.notebooks)
-            own = replace(submission, notebooks=notebooks)
+            own = _for_this_assignment(submission, stamps, course, exercises)
             everything += arrivals(own, download, fitting or worksheets, are_stale=not fitting, packed=packed)
         skipped += contents.skipped
         remarks += contents.remarks
@@ -148,15 +147,18 @@ def hand_ins(
     return HandIns(submissions, roster, list(dict.fromkeys(remarks)), skipped, doubtful, without_worksheet)
 
 
-def _unless_foreign(file: Notebook, stamps: Collection[str], course: Course, exercises: Collection[str]) -> Notebook:
-    """Return a file, but without its code if it has tasks of this assignment and the stamp of another."""
-    found = stamps_in(cell.source for cell in file.cells)
-    if not found or set(found).intersection(stamps):
-        return file
-    alone = Submission("", (file,))
-    if not any(alone.notebooks_with(course.tasks[name], course) for name in exercises if name in course.tasks):
-        return file
-    return replace(file, cells=(), trouble="it is from another assignment", other_stamps=found)
+def _for_this_assignment(
+    work: Submission, stamps: Collection[str], course: Course, exercises: Collection[str]
+) -> Submission:
+    """Set aside files with tasks of this assignment and the stamp of another. Drop progress that cannot count."""
+
+    def kept(file: Notebook) -> Notebook:
+        found = stamps_in(cell.source for cell in file.cells)
+        if found and set(found).isdisjoint(stamps) and file in work.notebooks_for(exercises, course):
+            return replace(file, cells=(), trouble="it is from another assignment", other_stamps=found)
+        return file if SHIFTS.keys() & exercises else file.without_progress()
+
+    return replace(work, notebooks=tuple(map(kept, work.notebooks)), skipped=tuple(map(kept, work.skipped)))
 
 
 def _read(
@@ -241,8 +243,7 @@ def _is_other_homework(submission: Submission, course: Course, exercises: Collec
     """Return whether a submission has cells for answers, but nothing for this assignment."""
     cells = [cell for file in submission.notebooks for cell in file.cells]
     has_a_quiz = any("quiz_puzzle(" in cell.source for cell in cells)
-    tasks = [course.tasks[name] for name in exercises if name in course.tasks]
-    if (course.is_quiz and has_a_quiz) or any(submission.notebooks_with(task, course) for task in tasks):
+    if (course.is_quiz and has_a_quiz) or submission.notebooks_for(exercises, course):
         return False
     answer_cells = {task.cell for task in OURS.tasks.values()}
     return has_a_quiz or any(cell.answers or answer_cells.intersection(cell.names) for cell in cells)

@@ -10,7 +10,7 @@ from raft_lab.base.values import FrozenMap, Value
 from raft_lab.tools.grading.grader import known_names
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.quiz.marking import QUIZ
-from raft_lab.tools.grading.register import LEVEL_OF, Course
+from raft_lab.tools.grading.register import FIRST_PARTS, LEVEL_OF, SHIFTS, Course
 from raft_lab.tools.grading.written.questions import POINTS as WRITTEN_POINTS
 
 SETTINGS_FILE = "assignment.toml"
@@ -64,6 +64,7 @@ class Settings(Value):
     Attributes:
         title: names the assignment on its pages, and its column in Canvas.
         lessons: the numbers or names of the lessons that count. Without lessons and exercises, all but the capstone do.
+        part: 1 or 2 if only that part of each lesson is assigned, and otherwise 0. In part 1, the shifts count.
         exercises: single tasks that count. If it has some tasks of one of the `lessons`, only those count.
             A challenge or an extra task counts only if it is named here, and adds to its lesson's other tasks.
         extra_tasks: whether extra tasks count like their lessons' other tasks. Settings from version 1 lack this
@@ -92,6 +93,7 @@ class Settings(Value):
 
     title: str = ""
     lessons: tuple[str, ...] = ()
+    part: int = 0
     exercises: tuple[str, ...] = ()
     extra_tasks: bool = True
     version: str = THIS_VERSION
@@ -148,14 +150,26 @@ class Settings(Value):
         usual = set(course.default_tasks)
         if self.extra_tasks:
             usual |= set(course.extra_tasks)
+        if self.part:
+            self._refuse_other_parts(course)
+            usual = {name for name in (*usual, *SHIFTS) if course.part_of(name) == self.part}
         if not self.lessons:
             return known_names(self.exercises or usual, course)
         names = list(self.exercises)
         for lesson in course.chosen(self.lessons):
-            of_lesson = [task.name for task in course.tasks_of(lesson) if task.name in usual or task.is_capstone]
+            of_lesson = [name for name in usual if course.lesson_of(name) == lesson]
+            of_lesson += [task.name for task in course.tasks_of(lesson) if task.is_capstone]
             if set(self.exercises).isdisjoint(of_lesson):  # otherwise, `exercises` has chosen among them
                 names += of_lesson
         return known_names(names, course)
+
+    def _refuse_other_parts(self, course: Course) -> None:
+        for lesson in course.chosen(self.lessons) if self.lessons else ():
+            if lesson not in FIRST_PARTS:
+                raise RaftLabError(f"{lesson} has no parts, so it needs an assignment of its own")
+        for name in self.exercises:
+            if name in course.points and course.part_of(name) != self.part:
+                raise RaftLabError(f"{name} is not in part {self.part} of a lesson")
 
     def max_points(self, course: Course) -> dict[str, float]:
         """Return what each task that counts is worth, in the course's order."""

@@ -47,8 +47,8 @@ _NEEDS = {
     "extensions": "deadline",
 }
 _EXCLUDES = {
-    "quiz": ("lessons", "exercises", "own_tasks", "program", "seed", "group_work", "written"),
-    "program": ("lessons", "exercises", "written"),
+    "quiz": ("lessons", "part", "exercises", "own_tasks", "program", "seed", "group_work", "written"),
+    "program": ("lessons", "part", "exercises", "written"),
 }
 
 

@@ -60,6 +60,12 @@ def _seed(value: object) -> int:
     return value
 
 
+def _part(value: object) -> int:
+    if type(value) is not int or value not in (1, 2):
+        raise WrongValue("1 or 2 without quotes")
+    return value
+
+
 def _count(value: object) -> int:
     if type(value) is not int or not 0 <= value <= MAX_NUMBER:
         raise WrongValue(f"a whole number from 0 to {MAX_NUMBER:,} without quotes")
@@ -105,6 +111,7 @@ QUESTION: Reader = _text
 TOP_LEVEL: dict[str, Reader] = {
     "title": _text,
     "lessons": _lessons,
+    "part": _part,
     "exercises": _names,
     "extra_tasks": _switch,
     "own_tasks": _path,
