@@ -65,6 +65,7 @@ WORK = {
     "fuzz": ["--seeds", 1, "--actions", 20],
     "check-history": [SAVED / "history" / "cluster.json"],
     "export": [SAVED / "runs" / "figure_8.json", "-o", "run.html"],
+    "slides": ["slides.html", "--traps", "old-term"],
     "replay": ["s1.log", "-o", "log.html"],
     "lease": ["15s", "10s", "2s", "--no-release-on-cancel", "--request-timeout", 5, "--time-to-stop", 0],
     "assign": ["course", "--lessons", "01"],

@@ -77,6 +77,7 @@ WRITERS = {  # the kind of file that each writes, and how to call it
     "RuleWithStrip.save_svg": ("picture", lambda file: course.rule("Joint consensus: each list").save_svg(file)),
     "serve kubernetes --kubeconfig": ("kubeconfig", serve_kubernetes),  # tests/serve/test_kubeconfig.py has the command
     "export --output": ("page", command("export", "input.json", "-o")),
+    "slides page": ("page", command("slides", "--traps", "old-term")),
     "check-history --picture": ("page", command("check-history", "history.json", "--picture")),
     "replay --output": ("page", command("replay", "input.log", "-o")),
     "fuzz --save": ("run", command(*FAILING_FUZZ)),

@@ -22,6 +22,7 @@ from raft_lab.cli import (
     replay,
     serve,
     site,
+    slides,
 )
 from raft_lab.cli.output import INTERRUPTED, complain, flush, write_utf_8
 
@@ -42,7 +43,8 @@ def build_parser() -> argparse.ArgumentParser:
     )
     parser.add_argument("--version", action="version", version=f"raft-lab {__version__}")
     commands = parser.add_subparsers(dest="command", required=True)
-    for module in (lessons, fuzz, check_history, export, replay, lease, site, assign, grade_arguments, correct, serve):
+    for_instructors = (site, slides, assign, grade_arguments, correct)
+    for module in (lessons, fuzz, check_history, export, replay, lease, *for_instructors, serve):
         module.add_command(commands)
     for command in commands.choices.values():
         if command.epilog:  # its examples

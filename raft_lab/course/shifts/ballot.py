@@ -43,16 +43,16 @@ def ballot_for(role: Role[Any], trap: Trap[Any]) -> Ballot:
 
 
 def labels_of(decision: Decision[Any]) -> list[str]:
-    """Return the words of each option. In a shift, the scissors show that the first one deletes nothing."""
+    """Return the words of each option. Without the scissors of a shift, the first must say that it deletes nothing."""
     first, *others = (option.label for option in decision.options)
     return [f"{first}, and delete nothing" if decision.role.tool == "scissors" else first, *others]
 
 
 def _offered(decision: Decision[Any]) -> list[Option]:
     """Return options with different results. They keep the role's order, which says nothing about the answer."""
-    direct_last = sorted(decision.options, key=lambda option: not option.is_roundabout)
-    distinct = {option.result: option for option in direct_last}.values()
-    needed_first = sorted(
-        distinct, key=lambda one: (not decision.is_right(one), not decision.is_trapped(one), one.is_roundabout)
-    )
-    return sorted(needed_first[:_MOST_OPTIONS], key=decision.options.index)
+    last_first = decision.options[::-1]  # later options delete less or commit more, which makes them more tempting
+    needed = (decision.role.decide(decision.situation), decision.trap.believer(decision.situation))
+    by_result: dict[object, Option] = {}
+    for option in sorted(last_first, key=lambda one: (one.result not in needed, one.is_roundabout)):
+        by_result.setdefault(option.result, option)
+    return sorted(list(by_result.values())[:_MOST_OPTIONS], key=decision.options.index)

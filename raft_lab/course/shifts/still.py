@@ -48,16 +48,17 @@ def mimebundle(decision: Decision[Any]) -> dict[str, str]:
         box(1, 1, WIDTH - 2, height - 2, 14, fill=PAPER, stroke=LINE),
         label(MARGIN, 24, title, _FLOOR_WIDTH, Font(is_bold=True, colour=ACCENT)),
         label(MARGIN, 45, task, WIDTH - 2 * MARGIN, Font(16, is_bold=True)),
-        placed(MARGIN, _FLOOR_TOP, box(0, 0, _FLOOR_WIDTH, _FLOOR_HEIGHT, 12, fill=FLOOR), _floor(sight)),
+        placed(MARGIN, _FLOOR_TOP, box(0, 0, _FLOOR_WIDTH, _FLOOR_HEIGHT, 12, fill=FLOOR), _floor(sight).drawing),
         placed(_ASIDE_LEFT, _FLOOR_TOP, _aside(question, decision)),
     ]
     return {"text/plain": text, "image/svg+xml": svg_of("".join(parts), WIDTH, height, role="img")}
 
 
-def sight_svg(sight: Sight) -> str:
-    """Draw only what the reader sees, on white, for a sheet that has the question and the options beside it."""
-    drawing = element("title", escaped(in_words(sight))) + _floor(sight, repeated=PLAIN)
-    return svg_of(drawing, _FLOOR_WIDTH, _FLOOR_HEIGHT, role="img")
+def sight_svg(sight: Sight, *, is_cropped: bool = False) -> str:
+    """Draw only what the reader sees, for a sheet or a slide. Unless they are cropped, all are equally high."""
+    floor = _floor(sight, repeated=PLAIN)
+    drawing = element("title", escaped(in_words(sight))) + floor.drawing
+    return svg_of(drawing, _FLOOR_WIDTH, floor.height if is_cropped else _FLOOR_HEIGHT, role="img")
 
 
 def _aside(question: str, decision: Decision[Any]) -> str:
@@ -70,7 +71,7 @@ def _aside(question: str, decision: Decision[Any]) -> str:
     return stacked(*blocks, gap=8).drawing
 
 
-def _floor(sight: Sight, repeated: Font = BOLD) -> str:
+def _floor(sight: Sight, repeated: Font = BOLD) -> Block:
     """Draw what the reader sees. A note that says the same as the one before it gets the font `repeated`."""
     letter = _letter(sight.letter) if sight.letter else Block()
     top = letter.height + 34
@@ -92,7 +93,8 @@ def _floor(sight: Sight, repeated: Font = BOLD) -> str:
     for row, group in enumerate(sight.groups):
         members = ", ".join(f"{server} ✓" if server in group.have else server for server in group.servers)
         parts.append(label(_LOG_LEFT, top + 76 + row * _ROW, f"{group.name}: {members}", 4 * _COLUMN, Font(14)))
-    return "".join(parts)
+    rows = len(sight.confirmations or sight.groups)
+    return Block("".join(parts), top + max(30 + 17 * len(sight.facts), 76 + rows * _ROW if rows else 58))
 
 
 def _notes(sight: Sight, repeated: Font) -> str:

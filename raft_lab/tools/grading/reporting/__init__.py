@@ -3,9 +3,10 @@
 The files:
 
     similar.py          students who gave the same answers
+    beliefs.py          the traps that the class missed in its shifts, and who has finished
     misconceptions.py   the class's mistakes, grouped by the rule that they break
     reports.py          web pages for students and for the instructor
-    lecture.py          slides about the frequent mistakes
+    lecture.py          slides about the most-missed traps and the frequent mistakes
     anonymous_code.py   a student's code, as these slides show it
     templating.py       fills the files in templates/
     outdated.py         the pages that earlier runs have left behind

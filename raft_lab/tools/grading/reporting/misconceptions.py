@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from raft_lab.tools.grading.classroom.tables import as_csv
 from raft_lab.tools.grading.marks.drafts import is_the_draft
+from raft_lab.tools.grading.reporting.beliefs import ROLE_OF, is_excused
 from raft_lab.tools.grading.results import (
     BEFORE_A_REMARK,
     MISTAKE_COLUMNS,
@@ -17,7 +18,6 @@ from raft_lab.tools.grading.results import (
     caught_by,
     is_written,
 )
-from raft_lab.tools.grading.scores import ScoredResult
 
 
 class Misconception(NamedTuple):
@@ -40,7 +40,7 @@ def misconceptions(results: Results) -> list[Misconception]:
     """Return the mistakes of a class, the most frequent first. Excused students and drafts are left out."""
     groups: dict[tuple[str, str, bool], dict[str, Mark]] = defaultdict(dict)
     for result in results.results:
-        if isinstance(result, ScoredResult) and result.is_excused:
+        if is_excused(result):
             continue
         for mark in result.marks:
             if mark.passed and BEFORE_A_REMARK in mark.summary:
@@ -65,5 +65,7 @@ def table_of_misconceptions(results: Results) -> str:
 
 def _shows_a_mistake(mark: Mark, result: Result) -> bool:
     """Work that is missing, late, unreadable or untested says nothing about what a student has understood."""
+    if mark.exercise in ROLE_OF:  # an unfinished shift is no mistake, and beliefs.py counts its traps
+        return False
     was_checked = result.has_submission and mark.started and not is_written(mark) and mark.doubt is not Doubt.UNTESTED
     return was_checked and not mark.passed and mark.summary not in (TOO_LATE, *result.unread)

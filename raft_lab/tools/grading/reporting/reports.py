@@ -10,6 +10,14 @@ from dataclasses import replace
 
 from raft_lab.base.words import inflected
 from raft_lab.tools.grading.register import LEVEL_OF, OURS, Course
+from raft_lab.tools.grading.reporting.beliefs import (
+    commonest_beliefs,
+    is_excused,
+    tallies,
+    traps_to_review,
+    turnouts,
+    wrong_predictions,
+)
 from raft_lab.tools.grading.reporting.misconceptions import misconceptions
 from raft_lab.tools.grading.reporting.similar import BY_CHANCE, equal_to_published, same_answers
 from raft_lab.tools.grading.reporting.templating import rendered, style_of
@@ -64,7 +72,7 @@ def _report(result: Result, course: Course, assignment: str, run_numbers: Mappin
         result=result,
         assignment=assignment,
         surprises=surprises_in(result),
-        is_excused=_is_excused(result),
+        is_excused=is_excused(result),
         on_platform=result.on_platform if isinstance(result, ScoredResult) else "",
         about_empty_hand_in=about_empty_hand_in(result),
         is_incomplete=isinstance(result, ScoredResult) and bool(result.waits),
@@ -75,6 +83,7 @@ def _report(result: Result, course: Course, assignment: str, run_numbers: Mappin
         explained=_explained(result),
         run_numbers=run_numbers,
         asides_of=_asides_of,
+        traps_to_review=traps_to_review,
         broken_property=broken_property,
         graded_with=Results((result,)).graded_with,
     )
@@ -100,7 +109,7 @@ def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool 
 
     counted = results.handed_in()
     title = assignment_title(results)
-    not_excused = replace(counted, results=tuple(result for result in counted.results if not _is_excused(result)))
+    not_excused = replace(counted, results=tuple(result for result in counted.results if not is_excused(result)))
     graded = [result for result in not_excused.results if _has_work(result)]
     submission_count = sum(result.has_submission for result in results.results)
     body = rendered(
@@ -118,6 +127,10 @@ def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool 
         median=statistics.median(result.points for result in graded) if graded else 0,
         note_counts=Counter(note for result in counted.results for note in _notes_on(result)),
         passed_by=Counter(mark.exercise for result in graded for mark in result.marks if mark.passed),
+        beliefs=commonest_beliefs(counted),
+        tallies=tallies(counted),
+        turnouts=list(turnouts(counted)),
+        predictions=wrong_predictions(counted),
         misconceptions=misconceptions(not_excused),
         has_lecture=has_lecture,
         is_any_waiting=any(isinstance(result, ScoredResult) and result.waits for result in results.results),
@@ -130,7 +143,7 @@ def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool 
         results=counted.results,
         points_of=_points_of,
         notes_on=_notes_on,
-        is_excused=_is_excused,
+        is_excused=is_excused,
         scenarios_passed=counted.scenarios_passed,
         same_answers=same_answers(counted),
         equal_to_published=equal_to_published(counted),
@@ -144,10 +157,6 @@ def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool 
 
 def _has_work(result: Result) -> bool:
     return result.has_submission or any(mark.corrected for mark in result.marks)
-
-
-def _is_excused(result: Result) -> bool:
-    return isinstance(result, ScoredResult) and result.is_excused
 
 
 def _needs_a_look(result: Result) -> bool:
@@ -165,7 +174,7 @@ def _written_answers(results: Results) -> dict[str, dict[str, Mark]]:
 
 def _notes_on(result: Result) -> list[str]:
     """Return a word for each thing besides the answers that may have changed a student's points."""
-    if _is_excused(result):
+    if is_excused(result):
         return ["excused"]
     notes = [] if result.has_submission else ["no submission"]
     if isinstance(result, ScoredResult):

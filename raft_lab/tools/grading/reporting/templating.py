@@ -6,6 +6,8 @@ from pathlib import Path
 import jinja2
 
 from raft_lab.base.words import in_points
+from raft_lab.course.shifts.ballot import ballot_for
+from raft_lab.course.shifts.still import sight_svg
 from raft_lab.tools.grading.plain_text import words_and_code
 from raft_lab.tools.grading.results import Mark, is_written, waits_for_points
 
@@ -17,6 +19,7 @@ _TEMPLATES = jinja2.Environment(
     trim_blocks=True,
     lstrip_blocks=True,
 )
+_TEMPLATES.globals.update(ballot_for=ballot_for, sight_svg=functools.partial(sight_svg, is_cropped=True))
 _TEMPLATES.filters["number"] = lambda points: f"{points:g}"
 _TEMPLATES.filters["in_points"] = in_points
 _TEMPLATES.filters["words_and_code"] = words_and_code

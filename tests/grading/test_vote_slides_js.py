@@ -1,0 +1,87 @@
+"""The slides to vote on, and the beliefs on the class page, in a browser."""
+
+import pytest
+
+from browser.driver import Axe, expect
+from browser.notebook import LAPTOP
+from grading.test_beliefs import BELIEF_OF, TRAPS, class_of, finished
+from raft_lab.tools.grading.reporting.beliefs import Tally
+from raft_lab.tools.grading.reporting.lecture import lecture_page, slides_page
+from raft_lab.tools.grading.reporting.reports import class_page
+
+pytestmark = pytest.mark.browser
+
+PROJECTOR = {"width": 1280, "height": 720}
+CLASS = class_of(*[finished("old-term")] * 12, *[finished("new-term", "equal-logs")] * 8, *[finished()] * 10)
+
+FAULTS_OF_THE_SLIDE = """() => {
+  const slide = document.querySelector(".slide:not([inert])");
+  const box = (element) => element.getBoundingClientRect();
+  const inside = (a, b) => a.left > b.left - 1 && a.right < b.right + 1 && a.top > b.top - 1 && a.bottom < b.bottom + 1;
+  const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  const words = (element) => { const range = new Range(); range.selectNodeContents(element); return box(range); };
+  const screen = new DOMRect(0, 0, innerWidth, innerHeight), buttons = box(document.querySelector("nav"));
+  const faults = [];
+  for (const part of slide.querySelectorAll(":not(svg *, b, i, span)")) {
+    if (!inside(box(part), box(part.parentElement)) || !inside(box(part), screen)) faults.push(part.textContent);
+    if (part.scrollWidth > part.clientWidth + 1 || overlap(words(part), buttons)) faults.push(part.textContent);
+  }
+  for (const svg of slide.querySelectorAll("svg")) {
+    const { y, height } = svg.getBBox();
+    if (y + height > svg.viewBox.baseVal.height) faults.push("the picture is cut off");
+    if (svg.getScreenCTM().a < innerWidth / 1280 * (slide.matches(".answer") ? 1.1 : 1.4)) faults.push("small picture");
+  }
+  return faults.map((fault) => `${slide.ariaLabel}: ${fault}`);
+}"""
+
+
+@pytest.mark.parametrize("window", [PROJECTOR, {"width": 1024, "height": 768}])
+def test_no_slide_of_any_trap_overflows(browser, window):
+    page = browser.new_page(viewport=window)
+    page.set_content(slides_page("Raft", [Tally(role, trap, ("",) * 300, 300) for role, trap in TRAPS.values()]))
+    faults = []
+    for _ in range(page.locator(".slide").count()):
+        faults += page.evaluate(FAULTS_OF_THE_SLIDE)
+        page.keyboard.press("PageDown")
+    expect(page.locator(".slide").last).to_be_visible()
+    assert faults == []
+
+
+def test_the_answer_comes_only_after_the_discussion(browser):
+    page = browser.new_page(viewport=PROJECTOR)
+    page.set_content(lecture_page(CLASS, "Week 1"))
+    trap = TRAPS["old-term"][1]
+    for step in ("Vote", "Discuss"):
+        expect(page.get_by_role("region")).to_have_accessible_name(f"Decision 1 of 3: {step}")
+        expect(page.get_by_role("listitem")).to_have_text(["A Vote", "B Refuse"])
+        spoken = page.locator("body").aria_snapshot()
+        assert [words for words in (trap.name, trap.belief, trap.lesson, "40%") if words in spoken] == []
+        page.keyboard.press("PageDown")
+
+    answer = page.get_by_role("region")
+    expect(answer).to_be_focused()
+    expect(answer.get_by_role("heading", level=1)).to_have_text("B Refuse")
+    for words in (trap.belief, trap.lesson, "40%", "12 of 30", "two leaders"):
+        expect(answer).to_contain_text(words)
+
+    page.keyboard.press("PageUp")
+    page.get_by_role("button", name="Back").click()
+    expect(page.get_by_role("region")).to_have_accessible_name("Decision 1 of 3: Vote")
+
+
+@pytest.mark.parametrize("theme", ["light", "dark"])
+def test_each_kind_of_slide_is_accessible(browser, theme):
+    page = browser.new_page(viewport=PROJECTOR, color_scheme=theme)
+    page.set_content(lecture_page(CLASS, "Week 1"))
+    for _ in ("vote", "discuss", "answer", "harm"):
+        assert Axe().run(page).response["violations"] == []
+        page.keyboard.press("PageDown")
+
+
+def test_the_class_page_begins_with_the_beliefs(browser):
+    page = browser.new_page(viewport=LAPTOP)
+    page.set_content(class_page(CLASS, {}, has_lecture=True))
+    for trap in ("old-term", "new-term", "equal-logs"):
+        expect(page.get_by_role("heading", name=BELIEF_OF[trap])).to_be_in_viewport(ratio=1)
+    expect(page.get_by_role("link", name="Slides")).to_be_in_viewport()
+    expect(page.get_by_text("points for taking part")).to_have_count(1)
