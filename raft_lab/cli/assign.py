@@ -105,7 +105,7 @@ def add_command(commands: Commands) -> None:
         nargs="?",
         const=_LAST_LESSON,
         metavar="LESSON",
-        help=f"with --quiz, also make a sheet to print for each student, up to this lesson (default: {_LAST_LESSON})",
+        help=f"make an exam to print for each student, up to this lesson (default: {_LAST_LESSON})",
     )
     parser.add_argument(
         "--sheet",

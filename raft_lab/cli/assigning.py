@@ -20,7 +20,9 @@ from raft_lab.tools.grading.assignment.commands.creating import Plan, lessons_of
 from raft_lab.tools.grading.assignment.commands.old_folders import convert_old_files
 from raft_lab.tools.grading.assignment.commands.own_copy import clashing_files, edited_copies, edited_originals
 from raft_lab.tools.grading.assignment.commands.updating import CHANGE_THE_SEED
+from raft_lab.tools.grading.assignment.commands.wrong_folder import refuse_part_of_assignment
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, level_numbers
+from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.classroom.dates import in_words, read_deadline
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.own.loading import course_of
@@ -28,7 +30,7 @@ from raft_lab.tools.grading.parts import file_for
 from raft_lab.tools.grading.privacy import kept_private
 from raft_lab.tools.grading.quiz.handing_out import KEY, assign_quiz, sheets_of_others
 from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS
-from raft_lab.tools.grading.quiz.paper import write_papers
+from raft_lab.tools.grading.quiz.paper import LESSON_ON_CLIENTS, write_papers
 from raft_lab.tools.grading.quiz.printed import write_sheet
 from raft_lab.tools.grading.quiz.secret import FILE_NAME
 from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, about_the_column
@@ -50,6 +52,9 @@ def run(options: argparse.Namespace) -> None:
         say(remark)
     if options.sheet:
         _assign_sheet(options)
+        return
+    if options.paper and not _has_puzzles(options):
+        _assign_paper_alone(options)
         return
     _check_options(options)
     ungraded = _lessons_without_tasks(options)
@@ -88,8 +93,6 @@ def _check_options(options: argparse.Namespace) -> None:
         raise RaftLabError("the seed must not be negative")
     if options.program:
         _refuse(options, ("lessons", "part", "exercises", "written"), "--program is graded by --levels")
-    if options.paper and not options.quiz:
-        raise RaftLabError("--paper is a part of a quiz, so it needs --quiz and --roster CLASS.csv")
     if options.quiz:
         if not options.roster:
             raise RaftLabError("a quiz needs both --quiz and --roster CLASS.csv")
@@ -263,12 +266,33 @@ def _hand_out_quiz(plan: Plan, last_lesson_on_paper: int | None) -> list[str]:
     lines.append(f"Give each student only their own sheet. {out / HANDOUT} says who gets which.")
     lines.append(f"Keep {out / KEY} and {out / FILE_NAME} private. Without the secret, you cannot grade the quiz.")
     if last_lesson_on_paper:
-        files = write_papers(plan.class_list, out, last_lesson_on_paper)
-        lines.append(f"The part on paper is {files.sheet}, for the whole class. Open it in a browser, and print it.")
-        lines.append(f"Keep its key, {files.key}. You mark that part by hand, and grading does not count its points.")
+        lines += _hand_out_papers(plan.class_list, out, last_lesson_on_paper)
     elif any(out.glob("paper-*.html")):
         lines.append("The sheets on paper are as they were. If your class has changed, run this again with --paper.")
     return lines
+
+
+def _has_puzzles(options: argparse.Namespace) -> bool:
+    """Return whether an exam on paper comes with puzzles. A quiz that has them already keeps them."""
+    return bool(options.quiz) and (options.paper >= LESSON_ON_CLIENTS or (options.out / SHEETS).exists())
+
+
+def _assign_paper_alone(options: argparse.Namespace) -> None:
+    if not options.roster:
+        raise RaftLabError("--paper needs --roster CLASS.csv")
+    _refuse(options, ("lessons", "tasks", "seed", *_FOR_CODE, "deadline", "title", "latest"), "this exam is on paper")
+    class_list = ClassList(options.roster, encoding=options.encoding or "")
+    refuse_part_of_assignment(options.out)
+    with kept_private(options.out):
+        say("\n".join(_hand_out_papers(class_list, options.out, options.paper)))
+    if options.quiz:
+        say(f"There are no puzzles, because they need lesson {LESSON_ON_CLIENTS:02}. To add them, leave out --paper.")
+
+
+def _hand_out_papers(class_list: ClassList, out: Path, last_lesson: int) -> Iterator[str]:
+    files = write_papers(class_list, out, last_lesson)
+    yield f"The sheets on paper are in {files.sheet}, for the whole class. Open that file in a browser, and print it."
+    yield f"Keep their key, {files.key}. You mark them by hand, and grading does not count their points."
 
 
 def _assign_sheet(options: argparse.Namespace) -> None:

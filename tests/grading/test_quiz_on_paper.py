@@ -1,4 +1,4 @@
-"""`raft-lab assign --quiz --paper` adds a sheet to print for each student, and one key."""
+"""`raft-lab assign --paper` makes a sheet to print for each student, and one key."""
 
 import re
 from html import unescape
@@ -79,13 +79,45 @@ def test_a_label_changes_only_with_the_questions_and_no_key_is_replaced(
     assert label_in(first.key) == label_in(with_ben.key) != label_in(later.key)
 
 
-def test_paper_needs_a_quiz_and_changes_none_of_its_files(quiz: Path) -> None:
+def test_paper_changes_no_file_of_an_existing_quiz(quiz: Path) -> None:
     class_of(quiz, "Ada")
     command = ["assign", str(quiz / "out"), "--roster", str(quiz / "class.csv")]
-    assert main([*command, "--paper"]) == 1
     assert main([*command, "--quiz"]) == 0
     before = {file: file.read_bytes() for file in quiz.glob("out/**/*.*") if file.is_file()}
     assert not list(quiz.glob("out/paper-*"))
     assert main([*command, "--quiz", "--paper", "02"]) == 0
     assert len(list(quiz.glob("out/paper-*"))) == 2
     assert {file: file.read_bytes() for file in before} == before
+
+
+@pytest.mark.parametrize("options", [["--paper"], ["--paper", "4"], ["--quiz", "--paper", "4"]])
+def test_an_exam_on_paper_alone_or_before_lesson_05_has_no_puzzles(quiz: Path, options: list[str]) -> None:
+    class_of(quiz, "Ada")
+    command = ["assign", str(quiz / "out"), "--roster", str(quiz / "class.csv"), *options]
+    assert main(command) == 0
+    assert main(command) == 0
+    names = sorted(re.sub(r"-[0-9a-f]{6}", "", file.name) for file in (quiz / "out").iterdir())
+    assert names == [".gitignore", "paper-key.html", "paper.html", FILE_NAME]
+
+
+def test_puzzles_can_be_added_to_an_exam_on_paper(quiz: Path) -> None:
+    class_of(quiz, "Ada")
+    command = ["assign", str(quiz / "out"), "--paper", "5"]
+    assert main(command) == 1
+    assert main([*command, "--roster", str(quiz / "class.csv")]) == 0
+    assert main([*command, "--roster", str(quiz / "class.csv"), "--quiz"]) == 0
+    assert len(list(quiz.glob("out/students/*.ipynb"))) == 1
+    assert len(list(quiz.glob("out/paper-*"))) == 2
+
+
+@pytest.mark.parametrize(("lesson", "pages"), [(1, 2), (2, 2), (3, 2), (4, 2), (5, 2), (6, 4), (7, 4)])
+def test_each_printed_page_has_questions_with_their_points(quiz: Path, browser, lesson: int, pages: int) -> None:
+    page = browser.new_page()
+    page.goto(paper.write_papers(class_of(quiz, "Ada", "Ben"), quiz, lesson).sheet.as_uri())
+    for size in ("A4", "Letter"):
+        assert len(re.findall(rb"/Type /Page\b", page.pdf(format=size))) == 2 * pages
+    assert page.locator(".sheet:has(section)").count() == 2 * pages
+    points = [int(text.split()[0]) for text in page.locator("section .points").all_inner_texts()]
+    decisions = sum(role_named(name).lesson <= lesson for name in ROLES)
+    assert points == 2 * ([1] * decisions + [3, 3, 3])
+    assert f"{decisions + 9} points" in page.locator("header").first.inner_text()

@@ -4,7 +4,7 @@
     owners.py        which student a sheet was made for
     sheets.py        a student's notebook
     handing_out.py   `raft-lab assign --quiz`: the sheets, the list to hand them out, and the key
-    paper.py         `--paper`: questions to print for each student, which the instructor marks by hand
+    paper.py         `--paper`: questions to print for each student, with or without puzzles. They are marked by hand
     answers.py       the codes and the moves in a notebook that was handed in
     replay.py        whether moves solve a puzzle, and why
     marking.py       `raft-lab grade`: which moves count, and on which puzzle

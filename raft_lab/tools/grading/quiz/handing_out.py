@@ -80,7 +80,7 @@ def assign_quiz(class_list: ClassList, out: Path, progress: bool = False) -> lis
     refuse_unwritable(out / SHEETS, folder=True)
     refuse_to_replace(out / HANDOUT, _OWN_HANDOUT)
     refuse_to_replace(out / KEY, _OWN_KEY)
-    secret = _secret_in(out)
+    secret = secret_in(out)
     owners = Owners(class_list, secret, out)
     present = {owners.student_with(codes[0].owner): (file, codes) for file, codes in _sheets_in(out / SHEETS, secret)}
     (out / SHEETS).mkdir(exist_ok=True)
@@ -110,7 +110,7 @@ def sheets_of_others(sheets: list[Sheet], out: Path) -> list[Path]:
     return sorted(set((out / SHEETS).glob(_NOTEBOOKS)) - {own.file for own in sheets})
 
 
-def _secret_in(out: Path) -> Secret:
+def secret_in(out: Path) -> Secret:
     """Return the secret of a folder, which gets one if it has no notebooks yet."""
     file = out / FILE_NAME
     if not file.exists() or file.stat().st_size == 0:

@@ -1,7 +1,8 @@
-"""The part of a quiz that is on paper: a decision from each shift, and changes to Raft that may be safe or not."""
+"""A quiz on paper: a decision from each shift, and changes to Raft that may be safe or not."""
 
 import hashlib
 from functools import cache
+from itertools import islice
 from pathlib import Path
 from string import ascii_uppercase
 from typing import NamedTuple
@@ -15,14 +16,21 @@ from raft_lab.course.shifts.roles import ROLES, role_named
 from raft_lab.course.shifts.still import sight_svg
 from raft_lab.sim.clauses import catalogue
 from raft_lab.tools.grading.classroom.class_list import ClassList
+from raft_lab.tools.grading.quiz.handing_out import secret_in
 from raft_lab.tools.grading.quiz.owners import Owners
-from raft_lab.tools.grading.quiz.printed import TEMPLATES, Printed, label_for, write_pages
-from raft_lab.tools.grading.quiz.secret import Secret, read_secret
+from raft_lab.tools.grading.quiz.printed import Printed, label_for, write_pages
+from raft_lab.tools.grading.quiz.secret import Secret
+from raft_lab.tools.grading.reporting.templating import rendered
 from raft_lab.view.strips.strip import strips_of
 
 _CHANGES = 3  # on each sheet
 _VARIANTS = 5  # of each trap in one quiz. Finding a situation can take a second, so students share them.
 _PLACE = 0  # no puzzle has it, so the paper's seeds tell nothing about the puzzles
+_QUESTIONS_ON_EACH_PAGE = {1: (2, 2), 3: (3, 3), 4: (4, 3), 5: (4, 4), 6: (4, 5), 7: (3, 3, 2, 2), 8: (3, 3, 3, 2)}
+"""By the number of decisions. With an even number of pages, two students never share a leaf of paper."""
+
+LESSON_ON_CLIENTS = 5
+"""The last lesson that the puzzles need."""
 
 
 class PrintedDecision(NamedTuple):
@@ -49,6 +57,12 @@ class Paper(NamedTuple):
         shown = [(question.picture, question.text, question.options) for question in self.questions]
         return label_for(shown, [change.text for change in self.changes])
 
+    def pages(self) -> list[list[tuple[int, PrintedDecision | RaftChange]]]:
+        """Return the questions on each page, with their numbers. A page's free room is for the answers."""
+        questions: list[PrintedDecision | RaftChange] = [*self.questions, *self.changes]
+        numbered = enumerate(questions, start=1)
+        return [list(islice(numbered, count)) for count in _QUESTIONS_ON_EACH_PAGE[len(self.questions)]]
+
 
 def paper_for(secret: Secret, owner_tag: str, last_lesson: int) -> Paper:
     """Return one student's questions about the lessons up to `last_lesson`."""
@@ -71,17 +85,16 @@ def write_papers(class_list: ClassList, out: Path, last_lesson: int) -> Printed:
     The files are named after their content. So another class list or version of raft_lab never replaces a key.
 
     Raises:
-        RaftLabError: `out` has no secret, or a file cannot be written, or it was edited.
+        RaftLabError: `out` has notebooks but no secret, or a file cannot be written, or it was edited.
     """
-    secret = read_secret(out)
+    secret = secret_in(out)
     owners = Owners(class_list, secret, out)
     papers = {student: paper_for(secret, owners.tag_of(student), last_lesson) for student in class_list.people}
     used = {change for paper in papers.values() for change in paper.changes}
     changes = [change for change in raft_changes() if change in used]
     shared = {"papers": papers, "meaning_of_safe": MEANING_OF_SAFE, "last_lesson": f"{last_lesson:02}"}
-    template = TEMPLATES.get_template("paper.html")
-    sheets = template.render(shared, is_key=False)
-    key = template.render(shared, is_key=True, changes=changes, run_of=_run_of, version=__version__)
+    sheets = rendered("paper.html", **shared, is_key=False, has_clients=last_lesson >= LESSON_ON_CLIENTS)
+    key = rendered("paper.html", **shared, is_key=True, changes=changes, run_of=_run_of, version=__version__)
     label = hashlib.sha256((sheets + key).encode()).hexdigest()[:6]
     files = Printed(out / f"paper-{label}.html", out / f"paper-{label}-key.html")
     write_pages({files.key: key, files.sheet: sheets}, is_private=True)

@@ -3,8 +3,6 @@
 from pathlib import Path
 from typing import NamedTuple
 
-import jinja2
-
 from raft_lab import __version__
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable, write_whole
@@ -14,14 +12,8 @@ from raft_lab.course.problems.problem import Problem
 from raft_lab.course.problems.still import slide_svg
 from raft_lab.tools.grading.privacy import make_private
 from raft_lab.tools.grading.quiz.owners import SHEETS
+from raft_lab.tools.grading.reporting.templating import rendered
 
-TEMPLATES = jinja2.Environment(
-    loader=jinja2.FileSystemLoader(Path(__file__).parent),
-    autoescape=True,
-    undefined=jinja2.StrictUndefined,
-    trim_blocks=True,
-    lstrip_blocks=True,
-)
 _LABEL_LETTERS = "BCDFGHJKLMNPQRSTVWXZ"  # without vowels, they spell no words
 
 
@@ -53,11 +45,10 @@ def write_sheet(out: Path, count: int, seed: int) -> Printed:
     """
     label = label_for(count, seed)
     files = Printed(out / SHEETS / f"sheet-{label}.html", out / f"key-{label}.html")
-    template = TEMPLATES.get_template("printed.html")
     shared = {"problems": sheet_problems(count, seed), "label": label, "svg": slide_svg}
     pages = {
-        files.sheet: template.render(shared, is_key=False),
-        files.key: template.render(shared, is_key=True, seed=seed, version=__version__),
+        files.sheet: rendered("printed.html", **shared, is_key=False),
+        files.key: rendered("printed.html", **shared, is_key=True, seed=seed, version=__version__),
     }
     write_pages(pages)
     make_private(out)

@@ -1,9 +1,6 @@
 """Make the page on which the instructor reads all written answers. It has one for each line of `written.csv`."""
 
-from pathlib import Path
-
-import jinja2
-
+from raft_lab.tools.grading.reporting.templating import rendered
 from raft_lab.tools.grading.results import Results, is_written
 from raft_lab.tools.grading.scores import ScoredResults, reasons_to_look
 from raft_lab.tools.grading.written.markup import as_safe_html
@@ -18,8 +15,8 @@ def written_page(results: Results) -> str:
     questions = {mark.exercise: mark for result in results.results for mark in result.marks if is_written(mark)}
     if not (questions and isinstance(results, ScoredResults)):
         return ""
-    source = Path(__file__).with_name("page.html").read_text(encoding="utf-8")
-    return jinja2.Template(source, autoescape=True, undefined=jinja2.StrictUndefined, trim_blocks=True).render(
+    return rendered(
+        "written.html",
         title=results.title,
         questions=questions,
         answers=uses_of_answers(results),
