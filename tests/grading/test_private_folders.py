@@ -57,12 +57,17 @@ def check_that_only_the_students_copies_are_public() -> None:
         "--lessons 00",
         "--program raft.py",
         "--sheet 1",
-        "--quiz --paper 1 --roster class.csv",
+        "--quiz --paper 5 --roster class.csv",
     ],
 )
 def test_all_that_assign_makes_is_private(options):
     succeed("assign", "hw1", *options.split())
     check_that_only_the_students_copies_are_public()
+
+
+def test_an_exam_on_paper_alone_is_private():
+    succeed("assign", "exam", "--paper", 1, "--roster", "class.csv")
+    assert not readable_by_others(Path("exam"))
 
 
 @needs_a_sandbox

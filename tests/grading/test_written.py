@@ -118,7 +118,7 @@ def imported(folder):
 def test_a_total_is_incomplete_until_the_answer_has_points(homework):
     code = GRADED["may-write"].points
     assert "A &lt;b&gt;fence&lt;/b&gt; costs $5 or $6." in page(homework, "Ada")
-    assert "A model answer." in page(homework, "index")
+    assert 'href="../written.html#why-07"' in page(homework, "index")
     assert "A model answer." not in page(homework, "Ada")
     assert "incomplete" in lines_of(homework / "grades.csv")[0]["remarks"]
     assert "so far</h1>" in page(homework, "Ada")

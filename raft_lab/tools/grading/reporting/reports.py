@@ -39,7 +39,6 @@ from raft_lab.tools.grading.scores import (
     surprises_in,
 )
 from raft_lab.tools.grading.submissions.names import file_name
-from raft_lab.tools.grading.written.questions import our_question
 
 FEW = 5  # the class page hides longer lists of names until they are opened
 
@@ -138,7 +137,6 @@ def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool 
         too_late=[one.student for one in graded if isinstance(one, ScoredResult) and one.has_uncounted_files],
         reasons_to_look=reasons_to_look,
         written=_written_answers(not_excused),
-        our_question=our_question,
         exercises=counted.exercises,
         results=counted.results,
         points_of=_points_of,
