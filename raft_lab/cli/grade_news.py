@@ -24,6 +24,7 @@ from raft_lab.tools.grading.classroom.deadlines import missing_from_download
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.canvas_feedback import uploads_to_answer
 from raft_lab.tools.grading.reporting.moodle_feedback import without_page_in_moodle
+from raft_lab.tools.grading.reporting.lecture import beliefs_on_slides
 from raft_lab.tools.grading.reporting.reports import page_name
 from raft_lab.tools.grading.results import Doubt, Mark, Result
 from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, is_held_back, reasons_to_look
@@ -201,6 +202,8 @@ def _overview(update: Update) -> Iterator[str]:
     if corrected:
         sentences.append(f"{counted(len(corrected), 'correction still applies', 'corrections still apply')}.")
     yield " ".join([*sentences, f"See {update.facts.home / REPORTS / CLASS_PAGE}."])
+    if beliefs_on_slides(results):
+        yield f"The slides about the commonest false beliefs are in {update.outputs.lecture}."
     if results is not update.results:
         yield f"Nobody handed in the other lessons. The gradebook counts them only if {SETTINGS_FILE} names them."
 

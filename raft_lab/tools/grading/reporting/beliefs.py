@@ -12,7 +12,8 @@ from raft_lab.course.shifts.roles import ROLES, role_named
 from raft_lab.tools.grading.results import Mark, Result, Results
 from raft_lab.tools.grading.scores import ScoredResult
 
-MIN_FOR_PERCENTAGES = 20  # below that, one student makes more than five percent
+MAX_BELIEFS = 3  # each takes about five minutes of a lecture
+MIN_FOR_PERCENTAGES = 20  # below that, one student changes a share by more than five points
 ROLE_OF = {f"shift-{name}": name for name in ROLES}  # by the name of its task
 
 
@@ -44,7 +45,7 @@ class Turnout(NamedTuple):
         role: whose shift it is.
         finished: the students who passed all its traps.
         stopped: for each of the others who began it, how many traps they passed.
-        absent: the students who did not begin it.
+        absent: the students who did not begin it, or whose notebook is missing, unreadable or too late.
         stuck_at: for the name of each trap, how many students missed it, and stopped before they passed it.
     """
 
@@ -68,12 +69,12 @@ def tallies(results: Results) -> list[Tally]:
     return sorted(found, key=lambda tally: (-len(tally.missed), tally.met))
 
 
-def commonest_beliefs(results: Results, count: int = 3) -> list[Tally]:
+def commonest_beliefs(results: Results) -> list[Tally]:
     """Return the most-missed trap of each of the commonest beliefs. Some traps share their belief."""
     by_belief: dict[str, Tally] = {}
     for tally in tallies(results):
         by_belief.setdefault(tally.trap.belief, tally)
-    return [tally for tally in by_belief.values() if tally.missed][:count]
+    return [tally for tally in by_belief.values() if tally.missed][:MAX_BELIEFS]
 
 
 def turnouts(results: Results) -> Iterator[Turnout]:

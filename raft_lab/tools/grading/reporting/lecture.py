@@ -33,9 +33,14 @@ class _Example(NamedTuple):
     code: str
 
 
+def beliefs_on_slides(results: Results) -> list[Tally]:
+    """Return the traps on which the room votes."""
+    return [tally for tally in commonest_beliefs(results) if len(tally.missed) >= MIN_STUDENTS]
+
+
 def lecture_page(results: Results, title: str) -> str:
     """Return the slides as HTML, or '' if no trap was missed often, and no frequent mistake fits on a slide."""
-    beliefs = [tally for tally in commonest_beliefs(results) if len(tally.missed) >= MIN_STUDENTS]
+    beliefs = beliefs_on_slides(results)
     examples = list(_examples(results))[:MAX_MISTAKES]
     return slides_page(title, beliefs, examples) if beliefs or examples else ""
 
