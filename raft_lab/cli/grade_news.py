@@ -23,8 +23,8 @@ from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.deadlines import missing_from_download
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.canvas_feedback import uploads_to_answer
-from raft_lab.tools.grading.reporting.moodle_feedback import without_page_in_moodle
 from raft_lab.tools.grading.reporting.lecture import beliefs_on_slides
+from raft_lab.tools.grading.reporting.moodle_feedback import without_page_in_moodle
 from raft_lab.tools.grading.reporting.reports import page_name
 from raft_lab.tools.grading.results import Doubt, Mark, Result
 from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, is_held_back, reasons_to_look
