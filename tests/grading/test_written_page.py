@@ -57,6 +57,11 @@ def test_a_picture_that_the_notebook_lacks_is_named(attachments):
     assert re.search("<mark>.*attachment:a.png</mark>", html)
 
 
+def test_signs_are_shown_as_jupyter_shows_them_or_as_they_were_typed():
+    html = as_safe_html("<term> &lt;b&gt; $a_1 * b_1 * c$")
+    assert html == "<p>&lt;term&gt; &lt;b&gt; <code>$a_1 * b_1 * c$</code></p>\n"
+
+
 def test_two_cells_can_give_their_pictures_the_same_name():
     first = answer_cell("![](attachment:image.png)", {"image.png": {"image/png": "AAAA"}})
     second = answer_cell("![](attachment:image.png)", {"image.png": {"image/png": "BBBB"}})

@@ -40,6 +40,9 @@ class _Inert(mistune.HTMLRenderer):
         super().__init__(escape=True)
         self._pictures = pictures
 
+    def text(self, text: str) -> str:
+        return mistune.safe_entity(text)  # as in Jupyter, &lt; is shown as <
+
     def image(self, text: str, url: str, title: str | None = None) -> str:
         if url in self._pictures:
             return f'<img src="{self._pictures.pop(url)}" alt="A picture in the answer">'
@@ -55,7 +58,7 @@ class _Inert(mistune.HTMLRenderer):
         return self.paragraph(self.inline_html(html.strip()))
 
     def inline_math(self, text: str) -> str:
-        return self.codespan(text)
+        return self.codespan(f"${text}$")
 
     def block_math(self, text: str) -> str:
         return self.block_code(text)
