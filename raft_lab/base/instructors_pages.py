@@ -12,6 +12,7 @@ NOT_FOR_STUDENTS = (FORMER_INSTRUCTORS_PAGE, "lecture-notes.md", "your-own-tasks
 
 ABOUT_TEACHING = (
     "teaching.md",
+    "before-the-lecture.md",
     "grading.md",
     "gradebook.md",
     "grading-programs.md",
