@@ -77,6 +77,7 @@ def played(
                     _play(shift, met, None)
             states[name] = {"state": copy.deepcopy(shift.get_state(["_ticks", "is_personal", "data"]))}
             shift.close()
+            cell["outputs"] = []
             if not on_site:
                 cell["execution_count"] = len(states)
                 data = {VIEW: {"model_id": name, "version_major": 2, "version_minor": 0}, "text/plain": "Your shift"}

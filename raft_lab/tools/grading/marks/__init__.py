@@ -11,6 +11,7 @@ The files:
     sharing.py          does equal jobs of different students once
     saved.py            keeps marks between runs
     choices.py          the mark of a multiple-choice question
+    shifts.py           the mark of a shift
     unknown_tasks.py    tasks in a submission that the course does not have
     uncounted.py        a capstone that was started, but is not graded
     shown.py            the results that a notebook's saved output shows

@@ -12,6 +12,7 @@ The files:
     zip_entries.py    an entry of either kind of zip file
     forms.py          the code cells of a notebook, a script or an exported page
     written_cells.py  the text that answers a written question
+    progress.py       what a notebook has saved about its shifts and predictions
     notebooks.py      one student's notebooks
     program_files.py  one student's programs
     skipped_files.py  one student's texts and backups, which are not graded

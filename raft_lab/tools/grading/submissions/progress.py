@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.course.copies.notebook_files import is_still
 from raft_lab.course.progress.notebooks import ticks_of
+from raft_lab.tools.grading.register import SHIFTS
 
 PROGRESS_CELL = ("",)
 """The `names` of the cell that stands for a notebook's progress once it is read. No real cell has an empty name."""
@@ -32,21 +33,23 @@ class Progress(NamedTuple):
 
 def shifts_in(code: str) -> list[str]:
     """Return the names of the shifts that some code opens, such as "shift-voter"."""
-    return [f"shift-{role}" for role in _SHIFT.findall(code)]
+    return [f"shift-{role}" for role in _SHIFT.findall(code) if f"shift-{role}" in SHIFTS]
 
 
 def progress_in(notebook: dict[str, Any], cells: list[dict[str, Any]]) -> str:
     """Return a notebook's `Progress` as a comment, or '' if it has none."""
     keys = sorted(filter(_KEY_OF_A_SHIFT.fullmatch, ticks_of(notebook, even_if_cleared=True)))
     progress = Progress(keys, [], {})
+    is_from_the_site = any(isinstance(_value_at(cell, "metadata", "raft_lab_ticks"), list) for cell in cells)
     is_part_1 = True
     for cell in cells:
         is_part_1 = is_part_1 and not str(cell.get("id")).endswith("-part-2")
         outputs = cell["outputs"] if isinstance(cell.get("outputs"), list) else []
         states = list(widgets_in(outputs, notebook))
-        is_as_handed_out = outputs and all(map(is_still, outputs)) and not cell.get("execution_count")
+        is_cleared = not (outputs or is_from_the_site)  # the site removes a shift's stored picture
+        was_run = cell.get("execution_count") or not all(map(is_still, outputs))
         is_saved = any(state.get("is_personal") and isinstance(state.get("_ticks"), dict) for state in states)
-        if cell.get("cell_type") == "code" and not (is_as_handed_out or is_saved):
+        if cell.get("cell_type") == "code" and (is_cleared or was_run) and not is_saved:
             progress.unsaved.extend(shifts_in(str(cell.get("source"))))
         if is_part_1:
             progress.guesses.update(filter(None, map(_guess_in, states)))
