@@ -4,6 +4,7 @@ A journal only grows, so the progress in all files of a hand-in is merged. A shi
 has passed every trap. If there is a sign that the files do not tell the whole story, the mark gets a doubt.
 """
 
+from collections import ChainMap
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -73,10 +74,5 @@ def _guesses(files: Sequence[Notebook], shift: str) -> tuple[Guess, ...]:
     """Return a lesson's predictions for its first shift, and none for another."""
     if shift != next(name for name, goal in SHIFTS.items() if goal.notebook == SHIFTS[shift].notebook):
         return ()
-    guesses = {
-        question: is_right
-        for file in files
-        if file.has_shift(shift)
-        for question, is_right in file.progress.guesses.items()
-    }
+    guesses = ChainMap(*(file.progress.guesses for file in files if file.has_shift(shift)))
     return tuple(Guess(*guess) for guess in guesses.items())
