@@ -310,3 +310,57 @@ def test_a_log_without_the_electors_lines_still_shows_its_longest_wait_for_a_lea
     (tmp_path / "a.log").write_text(given, encoding="utf-8")
     (tmp_path / "b.log").write_text(log(("09:31:12", TOOK)), encoding="utf-8")
     assert "Waited for 3.5s" in " ".join(str(lease_report(tmp_path)).split())
+
+
+# --- Today's client-go -------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("message", "sentence"),
+    [
+        ('"Lease is marked as \'end of term\'" lock="shop/billing"', "It was asked to give way"),
+        ("lock is marked as 'end of term': shop/billing", "It was asked to give way"),
+        ('"Lease has expired" lock="shop/billing"', "It saw that shop/billing had expired."),
+        ("lock has expired: shop/billing", "It saw that shop/billing had expired."),
+        ('"Lease lock not found" lock="shop/billing" err="not found"', "It did not find shop/billing."),
+        ("lease lock not found: shop/billing", "It did not find shop/billing."),
+        ('"Failed to acquire lease" lock="shop/billing"', "It did not get shop/billing."),
+        ('"Conflict when releasing lease, retrying" lock="shop/billing"', "An attempt to release shop/billing failed."),
+    ],
+)
+def test_each_message_of_the_elector_is_part_of_the_story(message, sentence):
+    story, _, _ = read(log(("09:00:00", TOOK), ("09:00:02", message)))
+    assert story.events[1].lease == "shop/billing"
+    assert story.events[1].sentence.startswith(sentence)
+    assert not story.has_loss
+
+
+def test_a_leader_that_gives_way_is_explained_before_its_deadline():
+    marked = [(f"09:00:0{second}", "lock is marked as 'end of term': shop/billing") for second in (2, 4, 6)]
+    report = lease_report(log(*marked, ("09:00:08", "failed to renew lease shop/billing: context deadline exceeded")))
+    text = " ".join(repr(report).split())
+    assert "3 such lines" in text
+    assert text.index("stops renewing on purpose") < text.index("a time limit ran out")
+    assert "The API server coordinates this election" in text
+
+
+def test_another_program_s_lease_that_has_expired_is_not_the_elector_s():
+    story, _, _ = read(log(("09:00:00", TOOK)) + "\nI0412 09:00:01.000000 1 vault.go:7] the token's lease has expired")
+    assert len(story.events) == 1
+
+
+@pytest.mark.parametrize(
+    "durations", [("900ms", "600ms", "200ms"), ("10s", "15s", "2s"), ("15s", "10s", "0s"), ("9h", "8h", "1ms")]
+)
+def test_unusable_durations_in_a_log_leave_its_story(durations):
+    flags = 'leaseDuration="{}" renewDeadline="{}" retryPeriod="{}"'.format(*durations)
+    report = lease_report(log(("09:00:00", flags), ("09:00:01", TOOK), ("09:10:00", GAVE_UP)))
+    assert report.stories[0].has_loss
+    assert report.origins["retry_period"] == "assumed"
+
+
+def test_durations_in_a_log_give_way_to_one_that_the_user_gives():
+    text = log(("09:00:00", 'leaseDuration="15s" renewDeadline="10s" retryPeriod="2s"'), ("09:00:01", TOOK))
+    report = lease_report(text, lease_duration=6)
+    assert (report.settings.lease_duration, report.origins["renew_deadline"]) == (6, "assumed")
+    assert any("set aside" in remark for remark in report.remarks)

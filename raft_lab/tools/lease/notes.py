@@ -9,6 +9,13 @@ _MAX_NOTES = 4
 _NAMES = re.compile(r'https?://[^\s"]*|[\w.-]+/[\w.-]+')  # a URL or the name of a lease may contain any word
 _THROTTLING = r"client-side throttling|Throttling request"
 _NOTES = {
+    r"end of term": (
+        "means that the API server prefers another pod, in a coordinated election. "
+        "The leader then stops renewing on purpose, until its RenewDeadline runs out."
+    ),
+    r"(?:Lease|lock) has expired": "means that a pod waits for the API server to name a holder.",
+    r"[Ll]ease lock not found": "means that the API server answered, and had no such Lease.",
+    r"Conflict when releasing": "means that the Lease had changed since the pod read it. The pod then tries again.",
     _THROTTLING: (
         "means that the program's own rate limiter (QPS and Burst) delayed a request. "
         "Other requests delay the elector only if it shares their limiter. By default, controller-runtime's does not."

@@ -9,6 +9,7 @@ from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import names, printable
+from raft_lab.kube.election.elector import BadConfig
 from raft_lab.kube.election.settings import Settings
 from raft_lab.kube.pasted.documents import Pasted
 from raft_lab.kube.pasted.objects import HOW_TO_PRINT, MAX_TEXT_CHARS, PastedLock, locks_among, locks_in, parts_in
@@ -29,6 +30,7 @@ CALLED = NAMES | {
     "time_to_stop": "the time to stop",
 }
 """The six settings that matter, as fields of `Settings` and in words."""
+_COORDINATED = "The API server coordinates this election, so its figures may differ from this report's"
 _MAX_NAMES = 8  # of Leases in a message
 _URL_OF_A_LOCK = re.compile(
     r"https?://\S{1,700}?/(?:leases|endpoints|configmaps)/[a-z0-9.-]+(\?[\w=&.]*)?"
@@ -108,19 +110,25 @@ class Sources:
         """Return the settings, the origin of each one that was found, and where assumed durations come from.
 
         Raises:
-            BadConfig: client-go refuses these durations.
+            BadConfig: client-go refuses these durations, and no log is the source of any.
         """
         chosen, origins = {}, {}
         for setting, found in self.values.items():
-            origin, value = min(reversed(found), key=lambda pair: list(Origin).index(pair[0]))
-            chosen[setting], origins[setting] = value, origin
-            others = [
-                f"{_shown(other)} ({where})" for where, other in found if other != value and where is not Origin.ASSUMED
-            ]
-            if others:
-                self.remarks.append(f"This report uses {_shown(value)} for {CALLED[setting]}, not {names(others)}.")
+            origins[setting], chosen[setting] = min(reversed(found), key=lambda pair: list(Origin).index(pair[0]))
         logged_timeout = chosen["request_timeout"] if origins.get("request_timeout") is Origin.LOG else 0
-        durations, source = completed(chosen, logged_timeout)
+        try:
+            durations, source = completed(chosen, logged_timeout)
+        except BadConfig as refusal:
+            logged = [setting for setting in NAMES if origins.get(setting) is Origin.LOG]
+            if not logged:
+                raise
+            self.remarks.append(f"The durations in the log are set aside, because this report {refusal}.")
+            self.values = {setting: found for setting, found in self.values.items() if setting not in logged}
+            return self.settle()
+        for setting, value in chosen.items():
+            found = [(where, other) for where, other in self.values[setting] if where is not Origin.ASSUMED]
+            if others := [f"{_shown(other)} ({where})" for where, other in found if other != value]:
+                self.remarks.append(f"This report uses {_shown(value)} for {CALLED[setting]}, not {names(others)}.")
         return Settings(**(chosen | durations)), origins, source
 
     def _add_listed(self, durations: list[Any]) -> None:
@@ -232,6 +240,8 @@ class Sources:
         if leases and not any(map(self._is_chosen, leases)):
             raise BadRecord(f"the lease {self.name!r} was not recognized in {log.name}, only {_some(leases)}")
         self.logs += split_by_pod(log._replace(lines=chosen), file)
+        if any(line.kind in (LeaseLineKind.SAW_SUCCESSOR, LeaseLineKind.SAW_EXPIRY) for _, line in chosen):
+            self.remarks.append(f"{_COORDINATED}.")
         for _, line in chosen:
             if not line.lease and len(leases) > 1:
                 continue
@@ -332,5 +342,5 @@ def _described(lock: PastedLock) -> str:
         how_often = "once" if record.leader_transitions == 1 else f"{record.leader_transitions:,} times"
         sentence += f". It has changed hands {how_often}"
     if record.strategy:
-        sentence += ". The API server coordinates this election, so its figures may differ from this report's"
+        sentence += f". {_COORDINATED}"
     return f"{sentence}."

@@ -20,12 +20,16 @@ _SENTENCES = {
     LeaseLineKind.TOOK: "It took {lease}.",
     LeaseLineKind.RENEWED: "It renewed {lease}.",
     LeaseLineKind.SAW_HOLDER: "It saw another holder of {lease}.",
+    LeaseLineKind.NOT_TAKEN: "It did not get {lease}.",
+    LeaseLineKind.SAW_SUCCESSOR: "It was asked to give way to another holder of {lease}.",
+    LeaseLineKind.SAW_EXPIRY: "It saw that {lease} had expired.",
+    LeaseLineKind.SAW_NO_LEASE: "It did not find {lease}.",
     LeaseLineKind.REQUEST_FAILED: "A request for {lease} failed.",
-    LeaseLineKind.RELEASE_FAILED: "It could not release {lease}.",
+    LeaseLineKind.RELEASE_FAILED: "An attempt to release {lease} failed.",
     LeaseLineKind.GAVE_UP: "It gave up renewing {lease}.",
     LeaseLineKind.REPORTED_LOSS: "It reported that it had lost the election.",
 }
-_REPEATING = (LeaseLineKind.RENEWED, LeaseLineKind.SAW_HOLDER, LeaseLineKind.REQUEST_FAILED)
+_TURNS = (LeaseLineKind.WAITS, LeaseLineKind.TOOK, LeaseLineKind.RELEASE_FAILED)
 _WITHOUT_ERROR = (LeaseLineKind.WAITS, LeaseLineKind.TOOK, LeaseLineKind.RENEWED)
 
 
@@ -113,7 +117,7 @@ def _grouped(lines: list[Numbered]) -> list[tuple[Numbered, Similar]]:
     for numbered in lines:
         number, line = numbered
         message = message_of(line.text)
-        if line.kind not in _REPEATING:
+        if line.kind in _TURNS or line.kind.is_loss:
             current.clear()
         # A wording leaves out names with digits, but another holder is news.
         key = (line.lease, message.quote if line.kind is LeaseLineKind.SAW_HOLDER else message.wording)

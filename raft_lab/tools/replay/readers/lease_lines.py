@@ -21,6 +21,10 @@ class LeaseLineKind(Enum):
     TOOK = auto()
     RENEWED = auto()  # only in verbose logs
     SAW_HOLDER = auto()  # another pod has the lease; only in verbose logs
+    NOT_TAKEN = auto()  # only in verbose logs
+    SAW_SUCCESSOR = auto()  # in a coordinated election, the API server prefers another pod; only in verbose logs
+    SAW_EXPIRY = auto()  # only in a coordinated election
+    SAW_NO_LEASE = auto()
     REQUEST_FAILED = auto()
     RELEASE_FAILED = auto()
     GAVE_UP = auto()
@@ -59,11 +63,15 @@ _WORDINGS = {
     LeaseLineKind.TOOK: r"successfully acquired lease",
     LeaseLineKind.RENEWED: r"successfully renewed lease",
     LeaseLineKind.SAW_HOLDER: r"(?:lock|lease) is held (?:by|and)",
+    LeaseLineKind.NOT_TAKEN: r"failed to acquire lease",
+    LeaseLineKind.SAW_SUCCESSOR: r"(?:lock|lease) is marked as 'end of term':?",
+    LeaseLineKind.SAW_EXPIRY: r"(?:lock|lease) has expired:?",
+    LeaseLineKind.SAW_NO_LEASE: r"lease lock not found:?",
     LeaseLineKind.REQUEST_FAILED: (
         r"error retrieving (?:resource|lease) lock|failed to update (?:lock|lease)"
         r"|error initially creating (?:leader election record|lease lock)"
     ),
-    LeaseLineKind.RELEASE_FAILED: r"failed to release (?:lock|lease)",
+    LeaseLineKind.RELEASE_FAILED: r"failed to release (?:lock|lease)|conflict when releasing lease",
     LeaseLineKind.GAVE_UP: r"failed to renew lease",
     LeaseLineKind.REPORTED_LOSS: r"leader ?election lost",
 }
