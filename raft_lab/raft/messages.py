@@ -3,10 +3,12 @@
 from dataclasses import field
 from typing import TypeAlias, get_args
 
+from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.values import NEVER, ShownValue
 from raft_lab.raft.log import Entry, Snapshot
 
 
+@guides_guesses(is_in_every_step=True)
 class Envelope(ShownValue):
     """What every message has. To declare a message of your own, subclass it, without a decorator.
 

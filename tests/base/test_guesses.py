@@ -27,6 +27,7 @@ OBJECTS = {
     "State": "cluster['S1']",
     "Log": "cluster['S1'].log",
     "Entry": "cluster['S1'].log.entry(1)",
+    "Envelope": "cluster.history[1].transition.sent[0]",
     "Snapshot": "cluster['S1'].log.snapshot",
     "Configuration": "cluster['S1'].configuration",
     "Tables": "cluster.tables",

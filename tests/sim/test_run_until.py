@@ -288,3 +288,15 @@ def test_a_refused_goto_does_not_change_the_way_forward():
     with pytest.raises(ActionRefused):
         cluster.goto(other)
     assert cluster.tape.onward(cluster.tape.start) is present
+
+
+def test_it_stops_when_a_kind_of_message_is_in_flight():
+    cluster = led()
+    cluster.crash("S3")
+    cluster.run_until(cluster.propose("set x 1"))
+    cluster.run(100)
+    cluster.compact("S1")
+    cluster.restart("S3")
+    step = cluster.run_until("InstallSnapshot")
+    assert [type(message).__name__ for message in step.transition.sent] == ["InstallSnapshot"]
+    assert cluster["S3"].log.snapshot.last_included_index == 0

@@ -72,7 +72,7 @@ def test_a_worker_that_never_ends_is_refused_with_advice():
 
 
 def test_a_watch_is_refused_with_advice():
-    with pytest.raises(RaftLabError, match="has no watches"):
+    with pytest.raises(RaftLabError, match=r"has no watches.*Write the lock yourself"):
         box_office_picture(lambda store, hall, customer: store.watch("lock"))
 
 

@@ -342,7 +342,7 @@ class Clock(Simulation):
 
     def run_until(
         self,
-        condition: Proposal | ReadHandle | Transfer | Callable[[Self], bool] | Callable[[], bool] | None = None,
+        condition: Proposal | ReadHandle | Transfer | Callable[[Self], bool] | Callable[[], bool] | str | None = None,
         *,
         leader: bool | str | None = None,
         committed: str | None = None,
@@ -357,7 +357,8 @@ class Clock(Simulation):
 
         Args:
             condition: what `propose`, `read`, `reconfigure` or `transfer_leadership` has returned. It can also be a
-                function of the cluster, or a function without arguments.
+                function of the cluster, a function without arguments, or a kind of message that should be in flight,
+                such as "InstallSnapshot".
             leader: True for "a server leads, and a majority knows it", False for "no server leads", or the name of
                 the server that should lead. With True, a leader that is cut off counts only if the others are not
                 going to replace it.

@@ -6,6 +6,8 @@ from collections.abc import Callable
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.raft.messages import is_of_kind
+from raft_lab.raft.own_messages import USUAL_KINDS
 from raft_lab.sim.cluster.awaited import NEEDS_A_CHANGE, Awaited, Lull, latest_proposals, why_it_failed
 from raft_lab.sim.cluster.handles import Handle
 from raft_lab.sim.cluster.request_goals import CommandCommitted, end_of
@@ -31,6 +33,8 @@ def goal_of(cluster: Simulation, condition: Any, leader: Any, committed: Any) ->
         return end_of(condition, cluster)
     if isinstance(condition, list | tuple) and any(isinstance(item, Handle) for item in condition):
         raise ValueError("run_until waits for one request at a time: for write in writes: cluster.run_until(write)")
+    if isinstance(condition, str) and condition in USUAL_KINDS:
+        return _Condition(cluster, lambda: any(is_of_kind(message, condition) for message in cluster.messages))
     if condition is not None:
         return _Condition(cluster, condition_of(condition, cluster, "cluster", "cluster['S1'].commit_index >= 2"))
     if committed is not None:

@@ -141,7 +141,10 @@ class _Replay:
         return None
 
     def watch(self, *_: object) -> NoReturn:
-        raise RaftLabError("The box office has no watches, which store.lock needs too. Ask again after store.wait(1).")
+        raise RaftLabError(
+            "The box office has no watches, so store.lock never works there. "
+            "Write the lock yourself, as lesson 06 does: try a transaction in a loop, with store.wait(1) between tries."
+        )
 
     def _count_call(self) -> None:
         self._calls += 1
