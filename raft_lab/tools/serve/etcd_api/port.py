@@ -77,11 +77,6 @@ class ClientPort:
         self.metrics = Metrics(member)
         self._closing = contextlib.ExitStack()
 
-    @property
-    def grpc_port(self) -> int:
-        """A TCP port that answers gRPC. If the gRPC server has only a socket, that is the client port itself."""
-        return self.port if isinstance(self.grpc_address, Path) else self.grpc_address
-
     async def open(self, port: int) -> None:
         """Begin to answer at this port, or raise `PortTaken`."""
         try:
