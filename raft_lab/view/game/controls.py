@@ -44,7 +44,6 @@ def encode_level(level: Level) -> Json:
         "number": level.number if is_ours(level) else None,
         "title": words.title,
         "flaw": words.flaw,
-        "moral": words.moral,
         "remedy": words.remedy,
         "goal": level.goal.text,
         "rule": rule and {"name": title_of(rule.name), "section": rule.section},

@@ -108,7 +108,6 @@ interface GameLevel {
   number: number | null;
   title: string;
   flaw: string;
-  moral: string;
   remedy: string;
   goal: string;
   rule: { name: string; section: string } | null;
