@@ -33,7 +33,7 @@ def _runs_our_code(frame: FrameType) -> bool:
 
 def is_called_by_user() -> bool:
     """Return whether the function that asks this was called directly by code outside this package."""
-    return _is_the_users(sys._getframe(2))
+    return not _runs_our_code(_outside_wrappers(sys._getframe(2)))
 
 
 def is_discarded_by_user() -> bool:
@@ -53,10 +53,6 @@ def is_followed_by(methods: Collection[str]) -> bool:
     later = (instruction for instruction in dis.get_instructions(caller.f_code) if instruction.offset > caller.f_lasti)
     in_that_line = (one for one in later if one.positions and one.positions.lineno == caller.f_lineno)
     return any(instruction.argval in methods for instruction in in_that_line)
-
-
-def _is_the_users(caller: FrameType) -> bool:
-    return not _runs_our_code(_outside_wrappers(caller))
 
 
 def _outside_wrappers(caller: FrameType) -> FrameType:
