@@ -205,7 +205,7 @@ def test_a_double_click_makes_one_move_and_a_screen_reader_hears_the_picture(new
     assert game.session.play.line == "Ben to S1, timer S2"
     game.open(10, "timer S2 pause 1")
     assert "voted for S2" in game.page.locator("[data-place=S3]").get_attribute("aria-label")
-    assert "A message from S3 to S2 is on its way" in game.page.locator("ul.rl-game-unseen").text_content()
+    assert "A message from S3 to S2 is on its way" in game.page.locator("ul.rl-sr").text_content()
 
 
 def test_the_keyboard_alone_wins_and_goes_on_to_the_next_level(new_game: NewGame) -> None:

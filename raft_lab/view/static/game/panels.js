@@ -182,7 +182,7 @@ function tricksPart({ state: { tricks }, isNarrow }) {
  */
 export function winningMovePart({ state: { winning_move, level }, isSettled }) {
   const isShown = winning_move !== "" && !level.is_for_visitors;
-  const look = isShown ? "rl-game-winning-move" : "rl-game-unseen";
+  const look = isShown ? "rl-game-winning-move" : "rl-sr";
   return markup`<p class=${look} role="status" aria-busy=${String(!isSettled)}>${winning_move}</p>`;
 }
 
@@ -239,9 +239,9 @@ function moveParts(panel, isShown) {
   return panel.state.line.map(({ words, refusal }, number) => {
     const isStruck = refusal !== "" && number <= present;
     return markup`
-      <li class=${!isShown(number) && "rl-game-unseen"} aria-current=${number === present && "step"}
+      <li class=${!isShown(number) && "rl-sr"} aria-current=${number === present && "step"}
         data-ahead=${number > present} title=${isStruck && refusal}>
-        ${isStruck ? markup`<s>${words}</s><span class="rl-game-unseen"> not possible</span>` : words}
+        ${isStruck ? markup`<s>${words}</s><span class="rl-sr"> not possible</span>` : words}
       </li>`;
   });
 }

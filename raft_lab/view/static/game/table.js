@@ -166,7 +166,7 @@ export class Table {
       <div>${chosen && chosen.kind !== "customer" && this.#choicePart(chosen, arrangement)}</div>
       <div role="status">${!chosen && !this.#unfolded && !this.#drag && bubble}</div>
       <svg class="rl-art rl-game-marks" viewBox="0 0 ${layout.width} ${height}" aria-hidden="true">${this.#dragPart()}</svg>
-      <ul class="rl-game-unseen">${unseen.map((words) => markup`<li>${words}</li>`)}</ul>`;
+      <ul class="rl-sr">${unseen.map((words) => markup`<li>${words}</li>`)}</ul>`;
   }
 
   /**
