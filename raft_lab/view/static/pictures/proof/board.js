@@ -101,7 +101,7 @@ export function rowPart({ servers, message }, position, label = "", marked = [])
       <svg class="rl-art" width=${CARD.width} height=${CARD.height} data-hue=${
     hueOf(term)
   } aria-hidden="true">${card}</svg>
-      <ol class="proof-list" style="grid-column: span ${log.length || 1}">${
+      <ol style="grid-column: span ${log.length || 1}">${
     log.map((entry, at) => entryPart(entry, marked.includes(at + 1)))
   }</ol>
       ${message?.dst === name && messagePart(message)}
@@ -114,9 +114,7 @@ function messagePart({ src, entries }) {
   return markup`
     <div class="proof-message" role="group" aria-label="A message on its way">
       <p>← from ${src}</p>
-      ${
-    entries.length ? markup`<ol class="proof-list">${entries.map((entry) => entryPart(entry))}</ol>` : "Vote for me?"
-  }
+      ${entries.length ? markup`<ol>${entries.map((entry) => entryPart(entry))}</ol>` : "Vote for me?"}
     </div>`;
 }
 

@@ -55,7 +55,7 @@ class IllustratedProof {
     const newClaim = data.lines.find((line) => line.parts[0] === part)?.claim;
     fill(frame.picture)`
       <div class="proof-illustrated">
-        <ol class="proof-list proof-steps">${data.lines.map((line, at) => this.#linePart(line, at + 1))}</ol>
+        <ol class="proof-steps">${data.lines.map((line, at) => this.#linePart(line, at + 1))}</ol>
         ${logsPart(data.moments[part.moment], part, this.longestLog)}
         <p class="rl-sr" aria-live="polite" aria-atomic="true">${position > 0 && `${newClaim ?? ""} ${part.why}`}</p>
       </div>`;

@@ -168,7 +168,7 @@ class Lines {
     };
     showStrip(frame, { tag, words, main: moves[this.#phase] });
     fill(frame.picture)`
-      <ol class="proof-list proof-lines" data-phase=${this.#phase}>
+      <ol class="proof-lines" data-phase=${this.#phase}>
         ${this.#lines.map((line, position) => this.#linePart(line, position))}
       </ol>`;
     frame.caption.show(caption);

@@ -241,9 +241,7 @@ class Tricks {
     const groups = findings.map(({ goal, question, answer }) =>
       markup`
       <p class="proof-finding" data-found=${this.#isFound(goal)}>${this.#isFound(goal) ? answer : question}</p>
-      <ul class="proof-list">${
-        tricks.filter((trick) => trick.goal === goal).map((trick) => this.#trickPart(trick))
-      }</ul>`
+      <ul>${tricks.filter((trick) => trick.goal === goal).map((trick) => this.#trickPart(trick))}</ul>`
     );
     return markup`<div key="overview">${groups}</div>`;
   }
