@@ -100,6 +100,15 @@ def test_an_exam_on_paper_alone_or_before_lesson_05_has_no_puzzles(quiz: Path, o
     assert names == [".gitignore", "paper-key.html", "paper.html", FILE_NAME]
 
 
+def test_grading_an_exam_on_paper_says_to_mark_it_by_hand(quiz: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    class_of(quiz, "Ada")
+    arguments = [str(quiz / "out"), "--roster", str(quiz / "class.csv")]
+    assert main(["assign", *arguments, "--paper", "4"]) == 0
+    assert main(["grade", *arguments]) == 1
+    assert "has only an exam on paper" in capsys.readouterr().err
+    assert not (quiz / "out/assignment.toml").exists()
+
+
 def test_puzzles_can_be_added_to_an_exam_on_paper(quiz: Path) -> None:
     class_of(quiz, "Ada")
     command = ["assign", str(quiz / "out"), "--paper", "5"]

@@ -25,6 +25,7 @@ from raft_lab.tools.grading.assignment.settings.settings import (
 from raft_lab.tools.grading.assignment.settings.settings_file import MAX_SETTINGS_BYTES, has_settings, read_text
 from raft_lab.tools.grading.assignment.settings.settings_text import with_setting
 from raft_lab.tools.grading.classroom.tables import in_utf_8, is_utf_8
+from raft_lab.tools.grading.quiz.owners import SHEETS
 from raft_lab.tools.grading.quiz.secret import FILE_NAME, read_secret
 from raft_lab.tools.grading.submissions.forms import as_version_1_read_it
 from raft_lab.tools.grading.written.table import WRITTEN
@@ -40,6 +41,8 @@ def is_quiz_without_settings(folder: Path) -> bool:
 
 def add_settings_to_quiz(folder: Path, roster: Path | None, encoding: str) -> str:
     """Turn a quiz of version 1.0 into an assignment, and return a remark."""
+    if any(folder.glob("paper-*.html")) and not (folder / SHEETS).exists():
+        raise RaftLabError(f"{folder} has only an exam on paper. Mark its sheets by hand, with the key in that folder.")
     if not roster:
         raise RaftLabError(f"{folder} is a quiz without {SETTINGS_FILE}. Add its class list once: --roster CLASS.csv")
     read_secret(folder)
