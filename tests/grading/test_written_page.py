@@ -10,8 +10,10 @@ import pytest
 
 from grading.term_files import RIGHT, lines_of, succeed
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.classroom.tables import as_csv
 from raft_lab.tools.grading.submissions.forms import code_cells
 from raft_lab.tools.grading.submissions.written_cells import MAX_ANSWER_CHARS, PLACEHOLDER, answer_cell_of
+from raft_lab.tools.grading.written.answers import AnswerId
 from raft_lab.tools.grading.written.markup import as_safe_html
 from raft_lab.tools.grading.written.questions import named_questions, our_question
 from systems import needs_a_sandbox
@@ -128,6 +130,56 @@ def test_the_page_has_each_line_of_the_table_beside_the_model_answer(folder, tmp
     succeed("grade", folder, tmp_path / "again")  # the first download now comes from the cache
     pictures = re.findall(r'base64,([^"]+)', (folder / "written.html").read_text(encoding="utf-8"))
     assert sorted(pictures) == ["BBBB", PNG]
+
+
+def give_points(folder, points):
+    """Give these points to all answers that have none, and grade again."""
+    lines = [line | {"points": line["points"] or points} for line in lines_of(folder / "written.csv")]
+    (folder / "written.csv").write_text(as_csv([list(lines[0]), *(line.values() for line in lines)]), encoding="utf-8")
+    succeed("grade", folder)
+
+
+def drawing(content):
+    return "![log](attachment:a.png)", {"a.png": {"image/png": content}}
+
+
+@pytest.mark.slow
+@needs_a_sandbox
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [(drawing(PNG), drawing("BBBB")), (["x" * MAX_ANSWER_CHARS + " No."], ["x" * MAX_ANSWER_CHARS + " Yes."])],
+    ids=["picture", "end"],
+)
+def test_an_answer_needs_new_points_if_only_its_picture_or_its_end_changes(folder, tmp_path, first, second):
+    hand_in(folder, tmp_path / "in/ada" / LESSON, *first)
+    succeed("grade", folder, tmp_path / "in")
+    give_points(folder, "1")
+    [marked] = lines_of(folder / "written.csv")
+
+    hand_in(folder, tmp_path / "again/ada" / LESSON, *second)
+    assert "1 grade waits" in succeed("grade", folder, tmp_path / "again")
+    old, new = lines_of(folder / "written.csv")
+    assert (old["id"], old["points"], new["points"]) == (marked["id"], "1", "")
+
+    give_points(folder, "3")
+    assert lines_of(folder / "grades.csv")[0]["why-07"] == "3"
+    assert "[version" not in (folder / "reports/ada.html").read_text(encoding="utf-8")
+
+
+@pytest.mark.slow
+@needs_a_sandbox
+def test_an_id_that_was_made_without_the_picture_stays_but_fits_no_second_picture(folder, tmp_path):
+    old_id = AnswerId.of("why-07", "ada", "[The notebook has a picture here.]").in_table
+    table = f"student,question,answer,points,comment,id\nada,why-07,,2,,{old_id}\n"
+    (folder / "written.csv").write_text(table, encoding="utf-8")
+    hand_in(folder, tmp_path / "in/ada" / LESSON, *drawing(PNG))
+    succeed("grade", folder, tmp_path / "in")
+    assert [line["id"] for line in lines_of(folder / "written.csv")] == [old_id]
+    assert lines_of(folder / "grades.csv")[0]["why-07"] == "2"
+
+    hand_in(folder, tmp_path / "again/ada" / LESSON, *drawing("BBBB"))
+    assert "1 grade waits" in succeed("grade", folder, tmp_path / "again")
+    assert [line["points"] for line in lines_of(folder / "written.csv")] == ["2", "", ""]
 
 
 @pytest.fixture

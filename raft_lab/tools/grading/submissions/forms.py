@@ -175,13 +175,10 @@ def _of_notebook(text: str) -> Iterator[Cell]:
         yield Cell(names, code, result_shown(code, [output, *in_labs]), records, answers)
     if progress := progress_in(notebook, cells):
         yield Cell(PROGRESS_CELL, progress)
-    texts = [
-        (str(cell.get("id")), _source_of(cell), cell) for cell in cells if isinstance(cell.get("source"), str | list)
-    ]
-    whole = answers_as_written(
-        (name, with_pasted_pictures(text, cell.get("attachments"))) for name, text, cell in texts
-    )
-    for name, answer in written_answers((name, text) for name, text, _ in texts).items():
+    readable = [(str(cell.get("id")), cell) for cell in cells if isinstance(cell.get("source"), str | list)]
+    pasted = ((name, with_pasted_pictures(_source_of(cell), cell.get("attachments"))) for name, cell in readable)
+    whole = answers_as_written(pasted)
+    for name, answer in written_answers((name, _source_of(cell)) for name, cell in readable).items():
         yield Cell((answer_cell_of(name), "text"), f"# {json.dumps(answer)}", as_written=whole.get(name, answer))
 
 

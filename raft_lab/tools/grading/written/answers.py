@@ -1,11 +1,11 @@
 """Make the mark of a written answer. It has the text, and no points until the instructor gives some.
 
 These points belong to one text of one student. So they stay when the notebook is handed in again, and never pass to
-another text.
+another text. A text lacks the pictures, and the end of a very long answer. So it then ends with a hash of the whole.
 """
 
 import json
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple, Self
@@ -18,7 +18,7 @@ from raft_lab.tools.grading.results import BY_HAND, NOT_READ_YET, Mark
 from raft_lab.tools.grading.submissions.forms import Cell, code_cells
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of
-from raft_lab.tools.grading.written.wording import own_words
+from raft_lab.tools.grading.written.wording import VERSION, own_words
 
 UNMARKED_VERSION = "The answer was marked, but another version of it has no points yet."
 _NO_ANSWER = "The notebook has no text below this question."
@@ -62,6 +62,7 @@ def written_mark(
     max_points: float,
     given: Mapping[AnswerId, Given],
     wording: Sequence[str],
+    old_ids: Collection[AnswerId],
 ) -> Mark:
     """Return a hand-in's mark for a written question, before any late penalty.
 
@@ -73,8 +74,10 @@ def written_mark(
         max_points: what it is worth.
         given: the instructor's points for all answers.
         wording: the lines that the instructor has written into the question's cells.
+        old_ids: see `text_in`.
     """
-    mark = replace(_unread_mark(hand_in, name, question), max_points=max_points)
+    text = text_in(hand_in, sender, name, question, old_ids)
+    mark = replace(_unread_mark(hand_in, name, question), max_points=max_points, source=text)
     if not mark.started:
         return mark
     answer = AnswerId.of(name, sender, mark.source)
@@ -88,11 +91,13 @@ def written_mark(
     return replace(mark, points=points, passed=points == max_points, summary=summary)
 
 
-def texts_in(hand_in: Submission, questions: Mapping[str, str]) -> Iterator[tuple[str, str]]:
-    """Yield the name of each question that a hand-in answers, with that answer."""
-    for name, question in questions.items():
-        if text := _unread_mark(hand_in, name, question).source:
-            yield name, text
+def text_in(hand_in: Submission, sender: str, name: str, question: str, old_ids: Collection[AnswerId]) -> str:
+    """Return the text from which an answer's id is made, or ''. The `old_ids` were made without a hash of the whole."""
+    mark = _unread_mark(hand_in, name, question)
+    whole = as_written_in(hand_in, mark)
+    if whole == mark.source or AnswerId.of(name, sender, mark.source) in old_ids:
+        return mark.source
+    return mark.source + VERSION.format(hash_of(ascii(whole.split()))[:8])
 
 
 def is_asked_in(notebook: Path, name: str, question: str) -> bool:
@@ -101,24 +106,19 @@ def is_asked_in(notebook: Path, name: str, question: str) -> bool:
         cells = code_cells(notebook.name, notebook.read_bytes())
     except Unreadable:
         return False
-    return any(without_accidental_markup(question) in text for text in _texts_for(name, cells))
+    return any(without_accidental_markup(question) in text for text, _ in _versions_in(cells, name))
 
 
 def as_written_in(hand_in: Submission, mark: Mark) -> str:
     """Return the answer that a mark is about, in full and with its pictures."""
-    found = [
-        (cell.as_written, file.name) for file in hand_in.notebooks for cell in _cells_for(mark.exercise, file.cells)
-    ]
+    found = [(whole, file.name) for file in hand_in.notebooks for _, whole in _versions_in(file.cells, mark.exercise)]
     return _joined(_answers_among(found, mark.situation))
 
 
-def _cells_for(name: str, cells: Iterable[Cell]) -> list[Cell]:
-    return [cell for cell in cells if cell.names == (answer_cell_of(name), "text")]
-
-
-def _texts_for(name: str, cells: Iterable[Cell]) -> list[str]:
-    """Return what a notebook has for the question with this name. `code_cells` has wrapped it in a comment."""
-    return [json.loads(cell.source.removeprefix("# ")) for cell in _cells_for(name, cells)]
+def _versions_in(cells: Iterable[Cell], name: str) -> list[tuple[str, str]]:
+    """Return what a notebook has for a question: as text, which `code_cells` has put in a comment, and as written."""
+    answers = (cell for cell in cells if cell.names == (answer_cell_of(name), "text"))
+    return [(json.loads(cell.source.removeprefix("# ")), cell.as_written) for cell in answers]
 
 
 def _answers_among(found: Iterable[tuple[str, str]], question: str) -> dict[str, str]:
@@ -134,7 +134,7 @@ def _joined(answers: Mapping[str, str]) -> str:
 
 def _unread_mark(hand_in: Submission, name: str, question: str) -> Mark:
     mark = Mark(name, 0.0, 0.0, passed=False, summary=_NO_ANSWER, layer=BY_HAND, situation=question, started=False)
-    found = [(text, file.name) for file in hand_in.notebooks for text in _texts_for(name, file.cells)]
+    found = [(text, file.name) for file in hand_in.notebooks for text, _ in _versions_in(file.cells, name)]
     if answers := _answers_among(found, question):
         files = ", ".join(answers.values())
         return replace(mark, summary=NOT_READ_YET, source=_joined(answers), notebook=files, started=True)

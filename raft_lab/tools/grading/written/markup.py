@@ -7,7 +7,6 @@ browser runs no script of an SVG file, and loads nothing for it.
 
 import re
 from html import escape
-from itertools import count
 from urllib.parse import unquote
 
 import mistune
@@ -22,10 +21,9 @@ _MAX_ADDRESS_CHARS = 200
 def as_safe_html(markdown: str) -> str:
     """Return an answer as HTML. Its pictures are taken out first, so that they do not count towards its length."""
     pictures: dict[str, str] = {}
-    numbers = count()
 
     def taken_out(picture: re.Match[str]) -> str:
-        name = f"picture:{next(numbers)}"
+        name = f"picture:{len(pictures)}"
         pictures[name] = picture[0]
         return name
 

@@ -17,6 +17,8 @@ from raft_lab.tools.grading.submissions.written_cells import answer_cell_of, wri
 Wording = Mapping[str, Sequence[str]]
 """For each question's name, the lines that the instructor has written into its cells."""
 
+VERSION = "\n[version {}]"  # ends an answer whose text is not all of it
+_VERSION = re.compile(r"\n\[version \w{8}\]$")
 _IN_ITALICS = re.compile(r"\*[^*]+\*|_[^_]+_")
 _LABEL_OF_A_FILE = re.compile(r"^(\[In .*:\]\n)", re.MULTILINE)  # see `_joined` in answers.py
 
@@ -46,9 +48,7 @@ def _asks(name: str, cell_id: str, source: str) -> bool:
 
 def own_words(answer: str, wording: Sequence[str]) -> str:
     """Return an answer without the instructor's lines. If the student repeats one of them, the repetition stays."""
-    if not wording:
-        return answer
-    first, *rest = _LABEL_OF_A_FILE.split(answer)
+    first, *rest = _LABEL_OF_A_FILE.split(_VERSION.sub("", answer))
     parts = []
     for label, text in [("", first), *zip(rest[::2], rest[1::2], strict=True)]:
         if words := _without_lines(text, wording):

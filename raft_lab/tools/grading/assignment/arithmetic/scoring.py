@@ -39,6 +39,7 @@ def scored(
     given: Mapping[AnswerId, Given] = FrozenMap(),
     wording: Mapping[str, Sequence[str]] = FrozenMap(),
     doubtful_times: Collection[Submission] = (),
+    old_ids: Collection[AnswerId] = (),
 ) -> ScoredResults:
     """Return the grade of each student on the class list, followed by those of unknown students.
 
@@ -51,6 +52,7 @@ def scored(
         given: the instructor's points for written answers.
         wording: the instructor's words in the written questions that students got.
         doubtful_times: the hand-ins whose reported time may be that of other files.
+        old_ids: the written answers whose ids do not depend on their pictures.
 
     Raises:
         RaftLabError: an extension or a correction names no single student, or a correction has too many points.
@@ -65,7 +67,7 @@ def scored(
         sender = sender_of(hand_in, roster)
         result = with_partial_credit(checked) if settings.partial_credit else checked
         written = (
-            written_mark(hand_in, sender, name, text, weights[name], given, wording.get(name, ()))
+            written_mark(hand_in, sender, name, text, weights[name], given, wording.get(name, ()), old_ids)
             for name, text in questions.items()
         )
         result = replace(result, marks=(*result.marks, *written))

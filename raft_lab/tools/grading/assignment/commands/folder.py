@@ -197,10 +197,9 @@ class Assignment:
         if not settings.written:
             return facts
         self._transaction.watch(folder / WRITTEN)
-        weights = settings.max_points(self.course)
-        self._written = WrittenTable(
-            folder / WRITTEN, folder / SAVED / WRITTEN, facts.written_answers(), weights, self._encoding
-        )
+        weights, tables = settings.max_points(self.course), (folder / WRITTEN, folder / SAVED / WRITTEN)
+        facts = facts.with_old_ids("".join(file.read_text("latin-1") for file in tables if file.is_file()))
+        self._written = WrittenTable(*tables, facts.written_answers(), weights, self._encoding)
         self._news += self._written.remarks
         return facts._replace(given=self._written.given)
 

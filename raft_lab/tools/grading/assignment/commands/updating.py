@@ -5,13 +5,13 @@ answers that have no saved mark. The rest is arithmetic.
 """
 
 import os
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from contextlib import contextmanager, suppress
 from itertools import product
 from pathlib import Path, PurePosixPath
-from typing import NamedTuple
+from typing import NamedTuple, Self
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable
@@ -43,8 +43,8 @@ from raft_lab.tools.grading.submissions.names import plain
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.workers import start_workers
-from raft_lab.tools.grading.written.answers import AnswerId, Given, texts_in
-from raft_lab.tools.grading.written.wording import wording_in
+from raft_lab.tools.grading.written.answers import AnswerId, Given, text_in
+from raft_lab.tools.grading.written.wording import own_words, wording_in
 
 SAVED = ".saved"
 CHANGES = "changes.csv"
@@ -61,6 +61,7 @@ class Facts(NamedTuple):
         handed_in: the students' files, and the class list.
         home: the folder that the paths in the settings are relative to. For a quiz, this is where its secret is.
         given: the instructor's points for written answers.
+        old_ids: the written answers whose ids do not depend on their pictures.
     """
 
     settings: Settings
@@ -68,6 +69,7 @@ class Facts(NamedTuple):
     handed_in: HandIns
     home: Path
     given: Mapping[AnswerId, Given] = FrozenMap()
+    old_ids: Collection[AnswerId] = ()
 
     @property
     def roster(self) -> Roster | None:
@@ -89,18 +91,28 @@ class Facts(NamedTuple):
 
     def written_answers(self) -> dict[AnswerId, tuple[str, str]]:
         """Return the question and the sender of each written answer, whether or not it counts."""
-        answers = {}
-        for hand_in in self.hand_ins:
+        return {answer: (name, sender) for answer, name, sender, _ in self._texts()}
+
+    def with_old_ids(self, ids: str) -> Self:
+        """Keep those of a table's `ids` that were made without pictures, unless one fits different pictures."""
+        old = {new: AnswerId.of(name, sender, own_words(text, ())) for new, name, sender, text in self._texts()}
+        versions = Counter(old.values())
+        saved = (one for new, one in old.items() if one.of_text in ids and new.in_table not in ids)
+        return self._replace(old_ids={one for one in saved if versions[one] == 1})
+
+    def _texts(self) -> Iterator[tuple[AnswerId, str, str, str]]:
+        for hand_in, (name, question) in product(self.hand_ins, self.settings.written.items()):
             sender = sender_of(hand_in, self.roster)
-            for question, text in texts_in(hand_in, self.settings.written):
-                answers[AnswerId.of(question, sender, text)] = question, sender
-        return answers
+            if text := text_in(hand_in, sender, name, question, self.old_ids):
+                yield AnswerId.of(name, sender, text), name, sender, text
 
     def scored(self, marked: Sequence[Result]) -> ScoredResults:
         """Return the grades that follow from the result of each hand-in."""
         wording = wording_in(self.home / STUDENTS, self.settings.written) if self.settings.written else {}
         doubtful = self.handed_in.doubtful_times
-        results = scored(self.hand_ins, marked, self.settings, self.roster, self.course, self.given, wording, doubtful)
+        results = scored(
+            self.hand_ins, marked, self.settings, self.roster, self.course, self.given, wording, doubtful, self.old_ids
+        )
         return with_surprises(results, self._skipped_by_student(), self._unchanged_by_student())
 
     def _unchanged_by_student(self) -> dict[str, set[str]]:
