@@ -47,6 +47,11 @@ def test_a_trap_counts_only_for_those_with_a_known_first_attempt():
     assert (second.missed, second.met) == ((), 2)
 
 
+def test_the_report_says_why_there_are_no_slides():
+    assert "because nobody missed a trap" in class_page(class_of(finished()), {})
+    assert "because no two students missed the same trap" in class_page(class_of(finished("old-term")), {})
+
+
 def test_an_excused_student_is_not_counted():
     results = Results((Result("Ada", "1", (finished(),)), ScoredResult("Ben", "2", (finished(),), is_excused=True)))
     assert {tally.met for tally in tallies(results)} == {1}

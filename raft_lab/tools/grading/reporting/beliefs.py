@@ -62,9 +62,8 @@ def tallies(results: Results) -> list[Tally]:
     for role, marks in _shifts(results):
         attempts = {(student, one.trap): one.was_right_at_first for student in marks for one in marks[student].traps}
         for trap in role.traps:
-            met = [student for student in marks if attempts.get((student, trap.id)) is not None]
-            missed = tuple(student for student in met if not attempts[student, trap.id])
-            if met:
+            if met := [student for student in marks if attempts.get((student, trap.id)) is not None]:
+                missed = tuple(student for student in met if not attempts[student, trap.id])
                 found.append(Tally(role, trap, missed, len(met)))
     return sorted(found, key=lambda tally: (-len(tally.missed), tally.met))
 

@@ -10,14 +10,8 @@ from dataclasses import replace
 
 from raft_lab.base.words import inflected
 from raft_lab.tools.grading.register import LEVEL_OF, OURS, Course
-from raft_lab.tools.grading.reporting.beliefs import (
-    commonest_beliefs,
-    is_excused,
-    tallies,
-    traps_to_review,
-    turnouts,
-    wrong_predictions,
-)
+from raft_lab.tools.grading.reporting import beliefs
+from raft_lab.tools.grading.reporting.beliefs import is_excused
 from raft_lab.tools.grading.reporting.misconceptions import misconceptions
 from raft_lab.tools.grading.reporting.similar import BY_CHANCE, equal_to_published, same_answers
 from raft_lab.tools.grading.reporting.templating import rendered, style_of
@@ -82,7 +76,7 @@ def _report(result: Result, course: Course, assignment: str, run_numbers: Mappin
         explained=_explained(result),
         run_numbers=run_numbers,
         asides_of=_asides_of,
-        traps_to_review=traps_to_review,
+        traps_to_review=beliefs.traps_to_review,
         broken_property=broken_property,
         graded_with=Results((result,)).graded_with,
     )
@@ -126,10 +120,10 @@ def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool 
         median=statistics.median(result.points for result in graded) if graded else 0,
         note_counts=Counter(note for result in counted.results for note in _notes_on(result)),
         passed_by=Counter(mark.exercise for result in graded for mark in result.marks if mark.passed),
-        beliefs=commonest_beliefs(counted),
-        tallies=tallies(counted),
-        turnouts=list(turnouts(counted)),
-        predictions=wrong_predictions(counted),
+        beliefs=beliefs.commonest_beliefs(counted),
+        tallies=beliefs.tallies(counted),
+        turnouts=list(beliefs.turnouts(counted)),
+        predictions=beliefs.wrong_predictions(counted),
         misconceptions=misconceptions(not_excused),
         has_lecture=has_lecture,
         is_any_waiting=any(isinstance(result, ScoredResult) and result.waits for result in results.results),

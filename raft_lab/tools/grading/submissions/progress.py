@@ -72,17 +72,13 @@ def widgets_in(outputs: object, notebook: dict[str, Any]) -> Iterator[dict[str, 
 
 def _guess_in(state: dict[str, Any]) -> tuple[str, bool] | None:
     """Return the question of a lab or a picture, and whether the guess was right, once the outcome was shown."""
-    match state:
-        case {"_memory": {"question": {"text": str(question), "result": _}, "has_guessed_right": bool(is_right)}}:
-            pass
-        case {
-            "_memory": {"guess": {"mark": {"isRight": bool(is_right)}}},
-            "data": {"question": {"text": str(question)}},
-        }:
-            pass
-        case _:
-            return None
-    return question[:_MAX_QUESTION_CHARS].encode(errors="replace").decode(), is_right
+    question, is_right = _value_at(state, "_memory", "question"), _value_at(state, "_memory", "has_guessed_right")
+    if not (isinstance(question, dict) and "result" in question):  # a picture saves its guess in other places
+        question = _value_at(state, "data", "question")
+        is_right = _value_at(state, "_memory", "guess", "mark", "isRight")
+    if isinstance(text := _value_at(question, "text"), str) and isinstance(is_right, bool):
+        return text[:_MAX_QUESTION_CHARS].encode(errors="replace").decode(), is_right
+    return None
 
 
 def _value_at(value: Any, *keys: str) -> Any:

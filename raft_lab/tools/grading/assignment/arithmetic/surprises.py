@@ -55,9 +55,8 @@ def _about_untouched_notebooks(
 
     def is_answered(mark: ScoredMark) -> bool:
         """In an unchanged notebook, what looks like an attempt is the instructor's edit. Only its outputs can count."""
-        return (
-            bool(mark.account.share) if mark.notebook in unchanged and mark.exercise in course.tasks else mark.started
-        )
+        is_draft = mark.notebook in unchanged and mark.exercise in course.tasks
+        return bool(mark.account.share) if is_draft else mark.started
 
     for lesson, own in _by_lesson(marks, course).items():
         if all(mark.notebook and not (is_answered(mark) or mark.corrected) for mark in own):
