@@ -3,6 +3,7 @@
 import inspect
 import linecache
 import tomllib
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
@@ -19,7 +20,7 @@ RIGHT_ANSWERS = {"unsafe": ("Not safe",), "stuck": ("Gets stuck",), "safe": ("No
 def changed(name):
     """Return the servers that have the change with this name."""
     change = CHANGES[name]
-    return edited_page(*change["edits"]) if "edits" in change else _subclass(change["code"])
+    return edited_page(*change["edits"]) if "edits" in change else subclass(change["code"])
 
 
 def edited_page(*edits):
@@ -31,8 +32,9 @@ def edited_page(*edits):
     return as_server(_run_as_cell(source, {})["Raft"])
 
 
-def _subclass(code):
-    known = {"replace": replace, "FrozenMap": FrozenMap, "Server": raft_lab.Server}
+def subclass(code):
+    """Return the last class that this code defines. It needs no imports."""
+    known = {"Callable": Callable, "replace": replace, "FrozenMap": FrozenMap, "Server": raft_lab.Server}
     for module in (clients, log, machine, membership, messages, state):
         known |= {name: value for name, value in vars(module).items() if not name.startswith("_")}
     *_, last_defined = _run_as_cell(code, known).values()

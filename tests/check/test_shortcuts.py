@@ -4,7 +4,7 @@ import pytest
 
 from check.changes import changed
 from raft_lab import Cluster, Server, fuzz, with_rules
-from raft_lab.check.compare.shortcuts import shortcuts_in
+from raft_lab.check.compare.shortcuts import shortcuts_in, shortcuts_of
 from raft_lab.check.compare.situations.situation import Situation, make_state
 from raft_lab.check.directed_runs import beyond, restarts, troubles
 from raft_lab.check.fuzz import what_if
@@ -130,3 +130,39 @@ def test_hurrying_only_a_learner_is_no_shortcut():
     event = Receive(TimeoutNow("S2", "S1", 1))
 
     assert shortcuts_in(server, Situation(only_voter, event), server.step(only_voter, event)) == {}
+
+
+class CommitsAtHeartbeats(Server):
+    volatile = {"is_beating": False}
+
+    def may_commit(self, index):
+        return self.is_beating and super().may_commit(index)
+
+    def on_heartbeat_timeout(self):
+        self.is_beating = True
+        self.advance_commit_index()
+        self.is_beating = False
+        super().on_heartbeat_timeout()
+
+
+class CommitsAtEachRead(CommitsAtHeartbeats):
+    def begin_read(self, role, id, follower=""):
+        self.commit_index = self.log.last_index
+        super().begin_read(role, id, follower)
+
+
+def deeds_around_a_read(server):
+    cluster = Cluster(3, server=server)
+    cluster.elect("S1")
+    for command in ("set x 1", "set x 2"):
+        cluster.propose(command)
+        cluster.read("S1")
+        cluster.deliver_all()
+        cluster.heartbeat("S1")
+    steps = cluster.history[1:]
+    return {found.deed for step in steps for found in shortcuts_of(step.parent.world, step.action, step.transition, 0)}
+
+
+def test_committing_later_is_no_shortcut_but_committing_sooner_is():
+    assert deeds_around_a_read(CommitsAtHeartbeats) == set()
+    assert "commits further entries" in deeds_around_a_read(CommitsAtEachRead)

@@ -91,6 +91,23 @@ def test_waiting_for_the_heartbeat_is_slower(only_directed_runs):
     assert worst_delay(make_plan(without(Server, "durable vote"), 0, None, None)) is None
 
 
+class RefusesChanges(Server):
+    def on_change_configuration(self, wanted):
+        self.answer(Rejected(self.leader_id, "the members are fixed"))
+
+
+class IgnoresChanges(Server):
+    def on_change_configuration(self, wanted):
+        pass
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("server", [RefusesChanges, IgnoresChanges])
+def test_a_change_of_members_that_never_happened_is_not_measured(server, only_directed_runs):
+    only_directed_runs(troubles.followers_leave)
+    assert worst_delay(make_plan(server, 0, None, None)) is None
+
+
 @pytest.mark.slow
 def test_a_broken_inner_rule_is_no_verdict(only_directed_runs):
     only_directed_runs(directed.second_campaign)

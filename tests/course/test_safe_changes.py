@@ -1,10 +1,12 @@
 """The safe changes of "Safe or not?": no checker finds harm, and each class does what its text says."""
 
+import inspect
 from collections.abc import Callable
 from typing import Any
 
 import pytest
 
+from check.changes import subclass
 from raft_lab import Cluster, Shop, explore, fuzz, without
 from raft_lab.check.fuzz.mixes import MIXES, Mix
 from raft_lab.check.fuzz.recovery.liveness import GOALS
@@ -89,10 +91,33 @@ def test_random_runs_at_worst_stall(change: RaftChange, seeds: int) -> None:
     assert EVENTS[change.subject] <= set(report.seen)
 
 
-@pytest.mark.nightly
-@each_safe_change
+def as_a_student_writes_it(change: RaftChange) -> type[Server]:
+    """Return the change as a subclass of `Server`. Only such a class is also searched for shortcuts."""
+    if change.clauses:
+        return without(Server, *change.clauses)
+    return subclass(inspect.getsource(change.server).replace("(Shop)", "(Server)"))
+
+
+def each_safe_change_with_a_sample(*sample: str) -> pytest.MarkDecorator:
+    changes = [change for change in raft_changes() if change.is_safe]
+    marks = {change: pytest.mark.slow if change.name in sample else pytest.mark.nightly for change in changes}
+    return pytest.mark.parametrize("change", [pytest.param(one, marks=marks[one], id=one.name) for one in changes])
+
+
+def assert_that_fuzz_agrees(server: type[Server]) -> None:
+    report = fuzz(server, progress=False)
+    assert report.answer in ("No harm found", "Slower", "Gets stuck"), report
+    assert "may be unsafe" not in str(report)
+
+
+@each_safe_change_with_a_sample()
 def test_the_search_for_harm_finds_none(change: RaftChange) -> None:
-    assert str(fuzz(server_of(change), progress=False)).startswith(("No harm found", "Slower", "Gets stuck"))
+    assert_that_fuzz_agrees(server_of(change))
+
+
+@each_safe_change_with_a_sample("Waiting for all copies", "Reading through the log")
+def test_fuzz_agrees_with_a_student_who_writes_the_change(change: RaftChange) -> None:
+    assert_that_fuzz_agrees(as_a_student_writes_it(change))
 
 
 def test_a_candidate_skips_a_term() -> None:

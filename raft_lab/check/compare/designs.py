@@ -1,10 +1,11 @@
 """Make the Raft with which a class is compared. Where Raft leaves a choice to the whole class, it chooses the same."""
 
 import functools
+from collections.abc import Callable
 from dataclasses import replace
 
 from raft_lab.check.compare.situations.situation import JOINT, THREE, entries, make_state
-from raft_lab.raft import Configuration, Entry, Log, Server, Snapshot, State
+from raft_lab.raft import Configuration, Entry, Event, Log, Outcome, Server, Snapshot, State
 from raft_lab.sim.switches.switching import with_rules
 
 
@@ -50,3 +51,24 @@ def plain_raft(rules: tuple[str, ...], compact_above: int | None, design: type[S
     if compact_above is None:
         return raft
     return type("Raft", (raft,), {"compact_above": compact_above})
+
+
+def step_of_free_leader(raft: type[Server], state: State, event: Event, now: int, commit_limit: int) -> Outcome:
+    """Return the step of a leader that takes two safe liberties, and otherwise does what `raft` does.
+
+    It commits only up to `commit_limit`, because a leader may commit as late as it likes. And its reads do not wait for
+    its no-op if all entries of earlier terms are committed.
+    """
+    leader = raft(state, now)
+
+    def quorum_min(value: Callable[[str], int]) -> int:
+        reached = raft.quorum_min(leader, value)
+        return min(reached, commit_limit) if value == leader.match_index else reached
+
+    def may_take_read_index() -> bool:
+        return raft.may_take_read_index(leader) or leader.log.matches(leader.commit_index + 1, leader.current_term)
+
+    vars(leader).update(quorum_min=quorum_min, may_take_read_index=may_take_read_index)  # only for this one step
+    leader._handle(event)
+    leader.advance_commit_index()  # it may catch up on what it has put off in earlier steps
+    return leader._outcome(state)

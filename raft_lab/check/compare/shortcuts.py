@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import names
-from raft_lab.check.compare.designs import alike
+from raft_lab.check.compare.designs import alike, step_of_free_leader
 from raft_lab.check.compare.differences import is_compared
 from raft_lab.check.compare.situations.situation import Crash, Situation, kind_of
 from raft_lab.check.compare.wording import situation_in_words
@@ -63,6 +63,8 @@ def shortcuts_in(server: type[Server], situation: Situation, own: Outcome) -> di
     try:
         raft = explained("configuration failed", alike, server)
         usual = Outcome(raft.crashed(old)) if isinstance(event, Crash) else raft.step(old, event, situation.now)
+        if old.is_leader and own != usual and not isinstance(event, Crash):
+            usual = step_of_free_leader(raft, old, event, situation.now, own.state.commit_index)
     except (LookupError, AssertionError, HandlerError):  # there is no step of Raft to compare with
         return {}
     if own == usual:
@@ -76,7 +78,7 @@ def shortcuts_in(server: type[Server], situation: Situation, own: Outcome) -> di
     )
     deeds = (*_decisions(old, own.state, usual.state), *_promises(own, usual), *_losses(old, own, usual.state))
     shortcuts = [Shortcut(deed, is_in_figure_2, server.rules_on) for deed in deeds]
-    about_reads = (*_with_reads(own, usual), *_with_leases(old, own, usual))
+    about_reads = (*_with_reads(old, own, usual), *_with_leases(old, own, usual))
     shortcuts += [Shortcut(deed, False, server.rules_on) for deed in about_reads]
     return dict.fromkeys(shortcuts, situation)
 
@@ -145,7 +147,7 @@ def _losses(old: State, outcome: Outcome, usual: State) -> Iterator[str]:
         yield "has other data after the same entries"
 
 
-def _with_reads(own: Outcome, usual: Outcome) -> Iterator[str]:
+def _with_reads(old: State, own: Outcome, usual: Outcome) -> Iterator[str]:
     if not _released_reads(own) <= _released_reads(usual):
         yield "lets a read be answered now"
     repeats_a_round = any(_confirms_more(message, usual, "round") for message in own.messages)
@@ -153,9 +155,12 @@ def _with_reads(own: Outcome, usual: Outcome) -> Iterator[str]:
         yield "confirms a later round of heartbeats, on which reads rely"
     if isinstance(own.state.role, Leader) and isinstance(usual.state.role, Leader):
         usual_reads = {read.id: read for read in usual.state.role.reads}
-        for read in own.state.role.reads:
+        unchanged = old.role.reads if isinstance(old.role, Leader) else ()  # a repeated request has the same id
+        for read in (read for read in own.state.role.reads if read not in unchanged):
             usual_read = usual_reads.get(read.id, read)
-            if read.round < usual_read.round or 0 < read.index < (usual_read.index or own.state.log.last_index):
+            waits_for_a_new_entry = read.index > old.log.last_index  # its commit confirms the leader, as a round does
+            is_early_round = read.round < usual_read.round and not waits_for_a_new_entry
+            if is_early_round or 0 < read.index < (usual_read.index or own.state.log.last_index):
                 yield "lets a read wait for an earlier entry or round of heartbeats"
 
 

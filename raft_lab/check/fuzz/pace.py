@@ -1,6 +1,7 @@
 """Measure how soon a class recovers from each trouble, beside Raft. The times are simulated, so they never vary."""
 
 import functools
+from collections import Counter
 from contextlib import suppress
 from statistics import mean
 
@@ -13,7 +14,10 @@ from raft_lab.check.fuzz.generation.performances import Performance, performance
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.recovery.liveness import PROGRESS, recover
 from raft_lab.check.fuzz.replaying import after_trouble
-from raft_lab.raft import Server
+from raft_lab.raft import Outcome, Server
+from raft_lab.raft.state import Rejected
+from raft_lab.sim import World
+from raft_lab.sim.actions import Compact, Propose, Read, Reconfigure, TransferLeadership
 from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.traits import ServerTraits
 
@@ -21,6 +25,7 @@ SLOWER = 1.4  # from this many times Raft's average on, a class counts as slower
 FIRST_TRIES = 3  # with other random timeouts each. They only tell where more tries are worth making.
 TRIES = 24
 PATIENCE = 1500  # timers and messages for one recovery
+_Request = Propose | Read | Reconfigure | TransferLeadership | Compact
 
 
 class Delay(Value):
@@ -52,10 +57,34 @@ def worst_delay(plan: Plan) -> Delay | None:
 
 
 def _delay(directed_run: Performance, raft: type[Server], tries: int) -> Delay | None:
-    ms, usual_ms = _average_ms(directed_run, tries), _average_ms(directed_run._replace(server=raft), tries)
+    usual_run = directed_run._replace(server=raft)
+    ms, usual_ms = _average_ms(directed_run, tries), _average_ms(usual_run, tries)
     if ms is None or not usual_ms or ms < SLOWER * usual_ms:
         return None
+    if not _accepted_requests(usual_run) <= _accepted_requests(directed_run):  # then the trouble has not happened
+        return None
     return Delay(directed_run.play.__doc__ or "", ms, usual_ms, tries)
+
+
+def _accepted_requests(directed_run: Performance) -> Counter[tuple[type, str]]:
+    """Count the requests of each kind that each server has neither refused nor ignored."""
+    _, run = _played(directed_run)
+    return Counter(
+        (type(step.action), step.action.actor)
+        for step in run.steps
+        if isinstance(step.action, _Request)
+        and step.outcome != Outcome(step.old)
+        and not any(isinstance(answer, Rejected) for answer in step.outcome.answers)
+    )
+
+
+def _played(directed_run: Performance) -> tuple[World, HarmTrial]:
+    """Return the world in which a directed run begins, and the run at its end."""
+    run = HarmTrial(directed_run.server, directed_run.size, Baseline.of(directed_run.server))
+    start = run.world
+    with suppress(Harmed, Broken):  # the directed run itself has reported that
+        directed_run.play(run)
+    return start, run
 
 
 def _unchanged(server: type[Server]) -> type[Server]:
@@ -70,10 +99,7 @@ def _unchanged(server: type[Server]) -> type[Server]:
 @functools.lru_cache(maxsize=128)
 def _average_ms(directed_run: Performance, tries: int) -> float | None:
     """Return how long a recovery takes on average, or None if one of them does not succeed."""
-    run = HarmTrial(directed_run.server, directed_run.size, Baseline.of(directed_run.server))
-    start = run.world
-    with suppress(Harmed, Broken):  # the directed run itself has reported that
-        directed_run.play(run)
+    start, run = _played(directed_run)
     stepper = after_trouble(start, run, run.names).stepper
     if stepper.world.cuts:  # then the command need not reach all running servers
         return None

@@ -96,7 +96,7 @@ def _explain_server_step(step: ServerStep, on_tape: "Step | None", tells_conditi
     if is_outside_raft(step):
         return _explain_outside_raft(step)
     facts = backup_event(step, _silence_ms(on_tape)) if has_backup(step.before.behaviour) else _facts(step)
-    facts = with_own_fields(step, [*facts, *own_messages_sent(step)])
+    facts = with_own_fields(step, [*facts, *own_messages_sent(step)]) or bare_facts(step)
     if step.traits.is_page:
         facts = true_of_page(step, facts)
     elif step.traits.rules_off:

@@ -112,10 +112,9 @@ def _read(step: ServerStep, how: str) -> list[Fact]:
 
 def _waiting_read(step: ServerStep, how: str) -> list[Fact]:
     old = step.old
-    facts = []
-    if step.done.sent:
-        would_use_a_lease = how == "lease" and "Lease reads: answering from memory" not in step.traits.rules_off
-        facts.append(step.fact("has_no_lease" if would_use_a_lease else "takes_read"))
+    would_use_a_lease = how == "lease" and "Lease reads: answering from memory" not in step.traits.rules_off
+    asks_the_others = "has_no_lease" if would_use_a_lease else "takes_read"
+    facts = [step.fact(asks_the_others if step.done.sent else "holds_read"), *changes(step)]
     reads = step.new.role.reads if isinstance(step.new.role, Leader) else ()
     has_read_index = bool(reads) and reads[-1].index != 0  # a leader without the rule takes one too early
     if has_read_index:

@@ -97,6 +97,7 @@ def _election_result(step: ServerStep) -> Fact:
     if configuration.is_joint:
         new_votes, old_votes = votes & configuration.voters, votes & configuration.old
         return step.fact("leads_joint", term=term, votes=new_votes, old_votes=old_votes)
+    votes &= configuration.voters  # a server that is being removed votes for itself, but that does not count
     return step.fact("leads_alone" if votes == {step.name} else "leads", term=term, votes=votes)
 
 

@@ -124,11 +124,15 @@ def _victory(last: ServerStep, refusals: list[ServerStep], so_far: Sequence[Step
         votes = f"As a candidate, it had {counted(len(old_role.votes), 'vote')}. {_need(last.old, world)}"
         reason = f"{votes} {message.src} says no, but on that reply {name} acts as if it had won."
         return Caption(f"{name} makes itself the leader of term {last.new.current_term}.", reason)
-    voters = (old_role.votes | {message.src}) - {name}
+    counted_votes = old_role.votes | {message.src}
+    lack = _lack_of_votes(counted_votes, last)
+    if not (lack or isinstance(last.quorums, OwnQuorums)):  # it has not needed the votes of servers outside its lists
+        counted_votes &= last.old.configuration.voters | last.old.configuration.old
+    voters = counted_votes - {name}
     headline = f"{name} wins term {last.new.current_term}."
-    own_vote = "its own vote and " if name in old_role.votes else ""
+    own_vote = "its own vote and " if name in counted_votes else ""
     votes = f"It counts {own_vote}{'the vote' if len(voters) == 1 else 'the votes'} of {listed(voters)}."
-    count = _lack_of_votes(old_role.votes | voters, last) or own_list(name, world)
+    count = lack or own_list(name, world)
     parts = [
         votes,
         _what_it_lacks(last, voters),
