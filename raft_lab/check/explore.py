@@ -442,7 +442,7 @@ class _Exploration:
         start = self.system.start
         if violation is not None:
             counterexample = Counterexample(start, self.search.labels, violation, shortest=True, origin=self.origin)
-            return replace(report, counterexample=counterexample)
+            return replace(report, counterexample=counterexample._revealing())
         if self.search.stopped is Stop.FOUND:
             return replace(report, found=Run(start, self.search.labels, self.origin))
         return report

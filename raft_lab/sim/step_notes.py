@@ -3,9 +3,28 @@
 A note lasts as long as its step.
 """
 
+from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
 from raft_lab.sim.tape import Step
+
+
+class Departure(NamedTuple):
+    """How a step of a found run differs from Raft's.
+
+    Attributes:
+        about: what differs, such as "log".
+        words: whole sentences that say how.
+        is_in_caption: whether they are part of the step's own caption. Otherwise, only a key step tells them.
+    """
+
+    about: str
+    words: str
+    is_in_caption: bool = False
+
+
+departures: WeakKeyDictionary[Step, Departure] = WeakKeyDictionary()
+"""The steps of a found run that differ from Raft's; see `check/compare/departures.py`."""
 
 captions: WeakKeyDictionary[Step, tuple[str, str]] = WeakKeyDictionary()
 """The headline and the reason of each step that a scene has made a key step."""
@@ -18,6 +37,12 @@ endings: WeakKeyDictionary[Step, int] = WeakKeyDictionary()
 
 stories: WeakKeyDictionary[Step, tuple[int, ...]] = WeakKeyDictionary()
 """For the first step of a clause's run, the numbers of the steps that its strip shows. Each has a caption."""
+
+
+def mark_of(step: Step | None) -> str:
+    """Return what a step's own caption says about its difference from Raft, or ''."""
+    departure = departures.get(step) if step else None
+    return departure.words if departure and departure.is_in_caption else ""
 
 
 def copy_caption(original: Step, copy: Step) -> None:

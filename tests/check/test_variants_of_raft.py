@@ -73,13 +73,18 @@ def test_the_run_of_a_stale_read_is_not_linearizable(server, options):
         ("Sessions: no second execution", "is_same_request"),
         ("Sessions: older numbers", "is_older_request"),
         ("Sessions expire: unknown sessions", "is_same_request"),
-        ("Sessions: in snapshots", "leaves_out_session"),
     ],
 )
 def test_the_story_of_a_wrong_session_has_the_deciding_fact(clause, fact):
     steps = fuzz(without(Server, clause), progress=False).counterexample.cluster().history
 
     assert {"is_first_in_session", fact} <= {told.kind for step in steps for told in step.sentence.facts}
+
+
+def test_the_story_of_a_snapshot_without_sessions_marks_that_snapshot():
+    run = fuzz(without(Server, "Sessions: in snapshots"), progress=False).counterexample
+
+    assert "The snapshot should contain the state machine with its client sessions" in str(run)
 
 
 class AppliesAhead(Server):

@@ -326,7 +326,7 @@ CHECKS = {
     "refusal_arrives": lambda s, f: not s.m.vote_granted and s.m.src == f["src"],
     "leads": lambda s, f: (
         became(s, f)
-        and f["votes"] == votes_of(s)
+        and f["votes"] == votes_of(s) & s.old.configuration.voters
         and s.old.configuration.has_quorum(first_votes(s))
         and not s.old.configuration.old
     ),
@@ -486,7 +486,6 @@ CHECKS = {
     "is_first_in_session": lambda s, f: (s.action.client, s.action.seq) == (f["client"], 0),
     "is_same_request": lambda s, f: s.action.seq == f["seq"] and f["seq"] in known_numbers(s, f["client"]),
     "is_older_request": lambda s, f: s.action.seq == f["seq"] < f["latest"] in known_numbers(s, f["client"]),
-    "leaves_out_session": lambda s, f: f["client"] not in s.new.log.snapshot.machine.sessions,
     "appends_for_later": lambda s, f: appends(s, f) and not s.done.sent,
     "refuses_propose": lambda s, f: reason(s, f) and s.new.log == s.old.log and not s.old.is_leader,
     "leader_refuses_command": lambda s, f: reason(s, f) and s.new.log == s.old.log and s.old.is_leader,
@@ -515,6 +514,7 @@ CHECKS = {
         len([a for a in s.done.answers if isinstance(a, ReadDone)])
         == (1 if f["reads"] == "a read" else int(f["reads"].split()[0]))
     ),
+    "holds_read": lambda s, f: not s.done.sent and not s.done.answers,
     "has_no_lease": lambda s, f: s.action.how == "lease" and asks_others(s),
     "reads_alone": lambda s, f: (
         any(isinstance(a, ReadDone) for a in s.done.answers) and s.old.configuration.has_quorum({s.name})

@@ -133,7 +133,7 @@ def test_a_false_caption_is_noticed(lie):
 def test_every_kind_of_fact_has_a_caption_unless_it_only_adds_to_another():
     only_add = {"restarts_timer", "names_leader", "keeps_tail", "lease_outlived", "passes_on", "sends_sale"}
     only_add |= {"sends_waiting", "may_break", "is_removed", "is_no_voter", "lost_majority", "asked_to_take_over"}
-    only_add |= {"is_first_in_session", "is_same_request", "is_older_request", "leaves_out_session"}
+    only_add |= {"is_first_in_session", "is_same_request", "is_older_request"}
     only_add |= {"has_votes", "has_pre_votes", "has_joint_votes", "has_joint_pre_votes", "has_no_quorum"}
     only_add |= {kind for kind in WORDS if kind.startswith(("because_", "although_", "vote_carries_"))}
     only_add |= {"owns_term", "skips_to_own_term", "takes_foreign_term", "proposes_them_again", "keeps_rest"}

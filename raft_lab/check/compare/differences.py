@@ -9,7 +9,7 @@ import functools
 import itertools
 from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import field, replace
-from typing import Any, NamedTuple, TypeGuard, cast
+from typing import Any, NamedTuple, TypeGuard
 
 from raft_lab.base.cell_progress import note_work
 from raft_lab.base.errors import FailureKind, HandlerError
@@ -37,8 +37,8 @@ from raft_lab.guard.checks import mistake
 from raft_lab.guard.explaining import explained
 from raft_lab.raft import AppendEntries, Log, Server, Snapshot, base
 from raft_lab.raft.own_messages import is_own
-from raft_lab.raft.state import ElectionTimeout, Event, Outcome, Receive, State
-from raft_lab.sim import Action, World
+from raft_lab.raft.state import ElectionTimeout, Event, Outcome, Receive
+from raft_lab.sim import Action, World, actions
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.tape import Step
@@ -425,24 +425,6 @@ def _announced(server: type[Server], situations: Iterator[Situation]) -> Iterato
         yield from batch
 
 
-class _SituationRecorder:
-    """A behaviour that does what another one does, and records each situation."""
-
-    def __init__(self, server: type[Server]) -> None:
-        self.server = server
-        self.initial = server.initial
-        self.timers = server.timers
-        self.situations: list[Situation] = []
-
-    def step(self, state: State, event: Event, now: int = 0) -> Outcome:
-        self.situations.append(Situation(state, event, now))
-        return self.server.step(state, event, now)
-
-    def crashed(self, state: State) -> State:
-        self.situations.append(Situation(state, Crash()))
-        return self.server.crashed(state)
-
-
 def departure(step: Step) -> Difference | None:
     """Return what a server does at one step of a run that Raft would not do, or None.
 
@@ -456,20 +438,15 @@ def departure(step: Step) -> Difference | None:
     if not _is_server_class(server):
         return None
     now = step.schedule.timing.local(step.action.actor, step.schedule.now_us)
-    for situation in situations_in(before, step.action, now):
-        if mismatch := difference(server, situation):
-            return mismatch
-    return None
+    situation = situation_of(before, step.action, now)
+    return None if situation is None else difference(server, situation)
 
 
-def situations_in(world: World, action: Action, now: int) -> list[Situation]:
-    """Return the states and events that an action hands to the class of the servers.
-
-    Args:
-        world: the world before the action.
-        action: the action. It is performed, but its result is not used.
-        now: the time on the clock of the server that acts.
-    """
-    recorder = _SituationRecorder(cast("type[Server]", world.behaviour))
-    action.perform(replace(world, behaviour=recorder), now)
-    return recorder.situations
+def situation_of(world: World, action: Action, now: int = 0) -> Situation | None:
+    """Return the state and the event that an action hands to a server whose clock shows `now`, if there are any."""
+    if isinstance(action, actions.Crash):
+        return Situation(world.servers[action.actor], Crash())
+    event = Receive(action.message) if isinstance(action, actions.Deliver) else getattr(action, "event", None)
+    if event is None or isinstance(action, actions.Wipe):
+        return None
+    return Situation(world.servers[action.actor], event, now)

@@ -82,6 +82,10 @@ class Verdict(Value):
     code: tuple[CodeLine, ...] = field(default=(), compare=False, kw_only=True)
     _way_out: str = field(default="", compare=False, kw_only=True)  # HTML with our answer, folded; see `way_out.py`
 
+    def __post_init__(self) -> None:
+        if self.counterexample is not None:  # a search may have found it, and would give the answer away
+            object.__setattr__(self, "counterexample", self.counterexample._revealing(False))
+
     @property
     def headline(self) -> str:
         """The summary after its sign, ✓ or ✗."""

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING
 
 from raft_lab.base.words import counted, names
 from raft_lab.raft import base
-from raft_lab.sim import actions
+from raft_lab.sim import actions, step_notes
 from raft_lab.sim.actions import Action
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
-from raft_lab.sim.narration.captions.choice import Caption, caption_of, during, leading_fact
+from raft_lab.sim.narration.captions.choice import Caption, caption_of, during, leading_fact, with_curly_apostrophes
 from raft_lab.sim.narration.captions.conditions import condition, only_goes_on
 from raft_lab.sim.narration.captions.details import Details, ServerDetails
 from raft_lab.sim.narration.captions.opening import opening_fact
@@ -53,7 +53,11 @@ def narrate(
         program = ServerTraits(before.behaviour).program
         if program and not isinstance(action, actions.Crash | actions.Pause | actions.Wake):
             return program.explain(ServerStep(before, action, done))
-        return _explain_server_step(ServerStep(before, action, done), on_tape, tells_conditions)
+        mark = step_notes.mark_of(on_tape)
+        sentence = _explain_server_step(ServerStep(before, action, done), on_tape, tells_conditions and not mark)
+        if mark:  # it replaces the usual reason, which is one of Raft's
+            return replace(sentence, text=f"{sentence.text} {mark}", reason=with_curly_apostrophes(mark))
+        return sentence
     return _explain_environment(before, action, done, on_tape)
 
 

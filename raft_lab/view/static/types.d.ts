@@ -346,6 +346,8 @@ interface Step {
   share?: string | null;
   /** The last piece of that line, if it ends at this step. */
   shareEnd?: string;
+  /** Whether its reason says how it differs from Raft. Not even a disaster hides that. */
+  isMarked?: boolean;
   /** Why no link can lead through this step, if that is so. */
   noLink?: string;
   /** Whether it happened because it was due. */

@@ -1,5 +1,7 @@
 """What the reader is told about commands, reads, handovers, and the answers that clients get."""
 
+from dataclasses import replace
+
 from raft_lab import Server, Shop, with_quorums, with_rules, without
 from raft_lab.kv import KVServer
 from raft_lab.raft import Accepted, Applied, Command, Machine, ReadDone, Rejected, State
@@ -264,9 +266,18 @@ def test_a_read_waits_for_the_others_and_at_first_for_a_commit_in_the_leaders_te
         assert kinds(read(early)) == ["takes_read", "takes_read_early"]
     assert kinds(read(led("2:a 3:-", 1, server=without(Server, "own-term commit before a read")))) == ["takes_read"]
     assert kinds(read(led("2:a 3:-", 1, reads=(PendingRead("r0", 1, index=1),)))) == ["takes_read", "takes_read_early"]
-    assert kinds(read(led("2:{2}", 1))) == ["takes_read_early"]
+    assert kinds(read(led("2:{2}", 1))) == ["holds_read", "takes_read_early"]
     assert kinds(read(led("2:a", 2))) == ["takes_read"]  # it has lost a committed entry
     assert kinds(read(world())) == ["refuses_read"]
+
+
+def test_a_read_that_waits_for_the_next_heartbeat_has_a_caption():
+    class BatchesReads(Server):
+        def begin_read(self, role, id, follower=""):
+            self.role = replace(role, reads=(PendingRead(id, role.round + 1),))
+
+    told = read(led(server=BatchesReads))
+    assert (told.text, caption(told)) == (S2.holds_read().text, S2.holds_read().caption)
 
 
 def test_a_read_that_is_ignored_gets_no_reason():

@@ -223,6 +223,11 @@ def test_a_caption_lists_at_most_five_votes_and_only_those_that_count():
     )
 
 
+def test_a_server_that_is_being_removed_is_not_among_its_own_voters():
+    told = explain(world(candidate("S2", 3, "1:{134}", votes="3"), size=4), vote("S1", 3))
+    assert told.text == in_words(S2.vote_arrives(src="S1"), S2.leads(term=3, votes="S1 and S3"), S2.appends_noop())
+
+
 def test_a_leader_of_a_joint_configuration_names_both_majorities():
     told = explain(world(candidate("S2", 3, "1:{123}{245}", votes="4"), size=5), vote("S1", 3))
     assert S2.leads_joint(term=3, old_votes="S1 and S2", votes="S2 and S4").phrase in told.text

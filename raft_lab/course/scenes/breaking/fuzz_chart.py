@@ -48,7 +48,11 @@ class FuzzChart(Picture):
     def _show_finding(self, report: FuzzReport, runs: int) -> None:
         for finding in report.findings:
             if finding.counterexample:
-                self._update(runs=runs, actions=finding.actions, **film_and_tape(finding.counterexample.cluster()))
+                self._update(
+                    runs=runs,
+                    actions=finding.actions,
+                    **film_and_tape(finding.counterexample._revealing(False).cluster()),
+                )
                 return
 
     def _update(self, **changes: object) -> None:

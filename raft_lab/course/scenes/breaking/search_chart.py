@@ -55,6 +55,6 @@ def chart(report: Report) -> Picture | Report:
         "film": [],
     }
     if report.counterexample:
-        search |= film_and_tape(_continued_to_harm(report.counterexample.cluster()))
+        search |= film_and_tape(_continued_to_harm(report.counterexample._revealing(False).cluster()))
     text = f"{search['headline']}\n{as_text(search['film'])}".strip()
     return Picture("pictures/searches/search.js", search, text, report=report)

@@ -29,12 +29,3 @@ def _latest_number(step: ServerStep, client: str) -> int | None:
     machines = (old.machine, ghosts.machine(ghosts.committed.last_index))
     numbers += [machine.sessions[client].seq for machine in machines if client in machine.sessions]
     return max(numbers, default=None)
-
-
-def sessions_left_out(step: ServerStep) -> Iterator[Fact]:
-    """Say whose sessions a server's own snapshot lacks, although it covers all that the server has applied."""
-    snapshot = step.new.log.snapshot
-    if snapshot.last_included_index != step.new.last_applied:
-        return
-    if lost := [client for client in step.new.machine.sessions if client not in snapshot.machine.sessions]:
-        yield step.fact("leaves_out_session", client=min(lost))

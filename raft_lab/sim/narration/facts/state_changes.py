@@ -12,7 +12,6 @@ from raft_lab.sim.narration.facts.paxos_elections import term_ownership
 from raft_lab.sim.narration.facts.paxos_logs import paxos_log_changes
 from raft_lab.sim.narration.facts.rival_leaders import meets_rival
 from raft_lab.sim.narration.facts.server_step import ServerStep
-from raft_lab.sim.narration.facts.sessions import sessions_left_out
 from raft_lab.sim.narration.wording import Entries, Fact
 from raft_lab.sim.own_quorums import OwnQuorums
 
@@ -139,7 +138,7 @@ def _votes_received(step: ServerStep) -> frozenset[str]:
 def compaction(step: ServerStep) -> list[Fact]:
     """Say that the server has taken a snapshot of its own, if it has."""
     if _has_later_snapshot(step) and not isinstance(step.message, rpc.InstallSnapshot):
-        return [step.fact("compacts", index=step.new.log.snapshot.last_included_index), *sessions_left_out(step)]
+        return [step.fact("compacts", index=step.new.log.snapshot.last_included_index)]
     return []
 
 

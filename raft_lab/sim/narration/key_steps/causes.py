@@ -1,15 +1,22 @@
 """Find the steps on which the outcome of a run depends."""
 
+import functools
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import Any
 
+from raft_lab.base.authorship import is_ours
 from raft_lab.raft import Candidate, Leader, Server, State, messages as rpc
+from raft_lab.raft.derived_classes import modified
+from raft_lab.raft.own_messages import is_own
 from raft_lab.raft.state import Applied, ReadDone
-from raft_lab.sim import actions
+from raft_lab.sim import actions, step_notes
+from raft_lab.sim.copies import Copy
 from raft_lab.sim.narration.key_steps.episodes import at_server
-from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.tape import Step
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition
 
 _LATEST_DEPARTURES = 2  # a mistake may repeat at every step; these and the first one are enough to show it
@@ -37,15 +44,16 @@ def influences(run: Sequence[Step]) -> set[Step]:
 
 
 def turns_of(run: Sequence[Step]) -> set[Step]:
-    """Return the steps at which a run that breaks a promise goes wrong. Other runs have none."""
+    """Return the steps at which a run breaks a promise, and the most telling ones in which it differs from Raft."""
     harmful = [step for step in run if step.violations]
-    if not harmful:
-        return set()
-    departures = [step for step in run if departs_from_raft(step)]
-    until_harm = run[: run.index(harmful[0]) + 1]
-    without_effect = set(until_harm) - influences(until_harm)  # such as a wrong vote that the winner has not counted
+    noted = {step: step_notes.departures[step].about for step in run if step in step_notes.departures}
+    departures = list(noted) or [step for step in run if harmful and departs_from_raft(step)]
+    first_of_each_kind = {noted.get(step): step for step in reversed(departures)}
+    until_harm = run[: run.index(harmful[0]) + 1] if harmful and departures else ()
+    # A step without effect is, for example, a wrong vote that the winner has not counted.
+    without_effect = set(until_harm) - influences(until_harm) if until_harm else set()
     effective_last = sorted(departures, key=lambda step: step not in without_effect)
-    return {harmful[0], harmful[-1], *departures[:1], *effective_last[-_LATEST_DEPARTURES:]}
+    return {*harmful[:1], *harmful[-1:], *first_of_each_kind.values(), *effective_last[-_LATEST_DEPARTURES:]}
 
 
 def departs_from_raft(step: Step) -> bool:
@@ -60,27 +68,46 @@ def departs_from_raft(step: Step) -> bool:
 def usual_effect(step: Step) -> Transition | None:
     """Return what our own server does in the place of the one that acts, or None if it cannot take that place."""
     acting = at_server(step)
-    if acting is None or isinstance(step.action, actions.Wipe):
+    if acting is None or isinstance(step.action, actions.Wipe) or not _means_to_be_ours(acting.traits):
         return None
-    traits = acting.traits
-    if traits.is_relative or traits.program or traits.is_read_from_logs:
-        return None
-    ours = Shop if traits.sells_tickets else Server
     clock_us = step.schedule.timing.local(acting.name, step.schedule.now_us)
     try:
-        effect = acting.action.perform(replace(acting.before, behaviour=with_rules(ours, *traits.rules_on)), clock_us)
-    except Exception:  # a mistake, or another state machine, can leave a state that our handlers never meet
+        return acting.action.perform(replace(acting.before, behaviour=_ours_for(acting.traits.server)), clock_us)
+    except Exception:  # a mistake can leave a state that our handlers never meet
         return None
-    if traits.has_machine_of(ours):
-        return effect
-    state = replace(effect.world.servers[acting.name], machine=acting.new.machine)  # other data is no departure
-    return replace(effect, world=replace(effect.world, servers=effect.world.servers.with_item(acting.name, state)))
+
+
+def _means_to_be_ours(traits: ServerTraits) -> bool:
+    """Return whether the servers are a change to our Raft or Paxos, and run in this process."""
+    server = traits.server
+    if traits.program or traits.is_read_from_logs or traits.is_sandboxed or not isinstance(server, type):
+        return False
+    return bool(modified(server)) and not (has_backup(server) or issubclass(server, Copy))
+
+
+@functools.lru_cache(maxsize=16)
+def _ours_for(server: type[Server]) -> type[Server]:
+    """Return our Raft or Paxos with the optional rules, the snapshots and the state machine of a class."""
+    designs = (cls for cls in server.__mro__ if vars(cls).get("is_paxos") or vars(cls).get("another_machine"))
+    design: Any = with_rules(next(filter(is_ours, designs), Server), *server.rules_on)
+
+    class Ours(design):  # type: ignore[misc]  # the base class is known only now
+        compact_above = server.compact_above
+
+        def _receive(self, m: rpc.Message) -> None:
+            if not is_own(m):  # Raft has no handler for a user's message, so it changes nothing
+                super()._receive(m)
+
+        def _run_program(self, data: Any, op: Any) -> tuple[Any, Any]:
+            return server(server.initial(self.id, self.log))._run_program(data, op)
+
+    return Ours
 
 
 def _essence(effect: Transition, name: str) -> tuple[object, ...]:
     """Return what matters for safety in a step. Which entries a leader sends, and when, does not."""
     state = effect.world.servers[name]
-    promises = [promise_in(message) for message in effect.sent]
+    promises = [_promise_in(message) for message in effect.sent]
     answers = [type(answer) for answer in effect.answers if isinstance(answer, Applied | ReadDone)]
     standing = (state.current_term, state.voted_for, type(state.role), _support(state))
     return (
@@ -94,7 +121,7 @@ def _essence(effect: Transition, name: str) -> tuple[object, ...]:
     )
 
 
-def promise_in(message: rpc.Message) -> object:
+def _promise_in(message: rpc.Message) -> object:
     """Return what a reply promises: a vote, or the log up to an index. Return None for other messages."""
     match message:
         case rpc.RequestVoteReply(vote_granted=True):

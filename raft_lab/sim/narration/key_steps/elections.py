@@ -35,22 +35,6 @@ def election_caption(last: ServerStep, so_far: Sequence[Step]) -> Caption | None
     return Caption(headline, sentences([said_yes, *_refusals(refusals, name), _need(candidate, world)]))
 
 
-def vote_caption(last: ServerStep, so_far: Sequence[Step]) -> Caption | None:
-    """Tell one vote by what the voter has sent, because its own record may be wrong. Return None if it gives none."""
-    request = last.message
-    if not (isinstance(request, rpc.RequestVote) and _grants_vote(last)):
-        return None
-    replies = [message for step in so_far for message in step.transition.sent if _is_vote(message)]
-    others = {reply.dst for reply in replies if (reply.src, reply.term) == (last.name, request.term)}
-    if last.old.current_term == request.term and last.old.voted_for:
-        others.add(last.old.voted_for)
-    earlier = ["itself" if name == last.name else name for name in others - {request.src}]
-    reason = (
-        f"It has already voted for {listed(earlier)} in that term." if earlier else f"{request.src} has asked for it."
-    )
-    return Caption(f"{last.name} gives {request.src} its vote for term {request.term}.", reason)
-
-
 def _is_vote(message: rpc.Message) -> bool:
     return isinstance(message, rpc.RequestVoteReply) and message.vote_granted
 

@@ -6,7 +6,7 @@ from raft_lab.base.words import names
 from raft_lab.raft import Log, Noop, Snapshot
 from raft_lab.sim.narration.captions.choice import Caption
 from raft_lab.sim.narration.facts.server_step import ServerStep, entry_at
-from raft_lab.sim.narration.key_steps.phrases import contents, listed, log_end, numbered, sentences, they, voters_of
+from raft_lab.sim.narration.key_steps.phrases import contents, listed, numbered, sentences, they, voters_of
 from raft_lab.sim.own_quorums import OwnQuorums
 from raft_lab.sim.world import World
 
@@ -128,16 +128,6 @@ def logs_in_words(world: World) -> str:
         return ""
     logs = [f"{they(servers, 'has', 'have')} {terms}" for terms, servers in by_terms.items()]
     return f"The logs, with a term for each entry: {'; '.join(logs)}."
-
-
-def log_change(step: ServerStep) -> str:
-    """Say what a step makes of a server's log."""
-    old, new = step.old.log, step.new.log
-    if max(len(old), len(new)) > _MAX_TERMS_SHOWN or new.first_index > 1:
-        return f"Afterwards, {step.name}'s log {log_end(new.last_index, new.last_term)}."
-    if old == new:
-        return f"{step.name} leaves its log as it is: {_terms_of(old)}."
-    return f"{step.name}'s log changes from {_terms_of(old)} to {_terms_of(new)}."
 
 
 def _terms_of(log: Log) -> str:

@@ -4,16 +4,17 @@ from collections.abc import Sequence
 
 from raft_lab.base.words import names
 from raft_lab.raft import Candidate, Noop, messages as rpc
+from raft_lab.sim import step_notes
 from raft_lab.sim.narration.captions.choice import Caption, with_curly_apostrophes
 from raft_lab.sim.narration.captions.conditions import running_leaders
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.key_steps import clients, logs
-from raft_lab.sim.narration.key_steps.causes import usual_effect
-from raft_lab.sim.narration.key_steps.elections import election_caption, other_leader, vote_caption
+from raft_lab.sim.narration.key_steps.causes import departs_from_raft
+from raft_lab.sim.narration.key_steps.elections import election_caption, other_leader
 from raft_lab.sim.narration.key_steps.episodes import Episode, Kind, at_server
 from raft_lab.sim.narration.key_steps.outages import outage_caption
 from raft_lab.sim.narration.key_steps.phrases import numbered, sentences, they
-from raft_lab.sim.narration.key_steps.turns import acceptance_caption, particulars
+from raft_lab.sim.narration.key_steps.turns import circumstances
 from raft_lab.sim.narration.narrator import narrate
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.tape import Step
@@ -30,19 +31,26 @@ def caption_for(episode: Episode, so_far: Sequence[Step]) -> Caption:
     if not steps:
         return own
     last = steps[-1]
+    noted = filter(None, map(step_notes.departures.get, episode.steps if episode.is_turn else [episode.last]))
+    departure = next(noted, None)  # it need not be the last step: a restart follows a crash that has lost too much
     if not _shows_all_of_raft(last.before):
         is_new_leader = last.traits.is_relative and last.diff.starts_leading_term
         rival = other_leader(last.new, so_far[-1].world) if is_new_leader else ""
-        return Caption(own.headline, sentences([own.reason, rival]))
-    summary = _summary(episode.kind, steps, own, so_far)
-    usual = usual_effect(episode.last) if episode.is_turn else None
-    if usual:  # a sum of several steps would hide what this one server does
-        summary = vote_caption(last, so_far) or acceptance_caption(last, usual, own) or summary
-        if isinstance(last.message, rpc.InstallSnapshot) and usual.world.servers[last.name].log == last.new.log:
-            summary = own  # the log is not where this step differs
-    headline, reason = map(with_curly_apostrophes, summary or own)
-    details = map(with_curly_apostrophes, particulars(last, usual, so_far) if usual else ())
-    return Caption(headline, sentences([reason, *(detail for detail in details if detail not in reason)]))
+        reason = with_curly_apostrophes(departure.words) if departure else own.reason
+        return Caption(own.headline, sentences([reason, rival]))
+    differs = departure is not None or (episode.is_turn and departs_from_raft(episode.last))
+    is_request = isinstance(last.message, rpc.RequestVote | rpc.AppendEntries)
+    # A sum of several steps would hide what this one server does.
+    summary = None if differs and is_request else _summary(episode.kind, steps, own, so_far)
+    headline, reason = summary or own
+    context = circumstances(last, so_far) if episode.is_turn else []
+    if departure is None:
+        parts = [reason, *context]
+    elif departure.is_in_caption:
+        parts = [*context, departure.words]
+    else:  # the usual reason for a request assumes a correct receiver
+        parts = [*context, departure.words] if is_request else [reason, *context, departure.words]
+    return Caption(with_curly_apostrophes(headline), sentences(map(with_curly_apostrophes, parts)))
 
 
 def _own_caption(step: Step) -> Caption:

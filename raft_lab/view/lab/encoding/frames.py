@@ -22,6 +22,7 @@ from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.sim.cluster.history import step_code
 from raft_lab.sim.saved import links, share
 from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.step_notes import mark_of
 from raft_lab.sim.switches.names import switches
 from raft_lab.sim.tape import Step, Tape
 from raft_lab.sim.traits import ServerTraits
@@ -264,6 +265,7 @@ def encode_step(step: Step) -> Json:
         **recipe,
         "shareEnd": share.ending(step),
         "marks": marks(step),
+        **({"isMarked": True} if mark_of(step) else {}),
         **({"customer": customer} if customer else {}),
         **encode_client_traffic(step),
         **state,

@@ -26,7 +26,8 @@ export function captionOfStep(session, stepId, alarm, aside) {
   const remark = guide.remark?.step === stepId && !(hasGoal && guide.isOpen) ? guide.remark : undefined;
   const own = wordsOf(tape.step(stepId));
   let words = keyStep ?? { headline: remark?.headline || own.headline, reason: remark?.words ?? own.reason };
-  if (disaster && isAnnouncing && !(keyStep && tellsAStrip)) words = announcementOf(disaster, keyStep, verdict);
+  const cause = keyStep ?? (tape.step(stepId).isMarked ? own : undefined);
+  if (disaster && isAnnouncing && !(keyStep && tellsAStrip)) words = announcementOf(disaster, cause, verdict);
   if (isImminent) words = { headline: "", reason: "" };
   // The name of a missing rule could give the answer away, so a title takes its place until the reader has guessed.
   const hidesChanges = Boolean(title) && guide.isOpen && !hasGoal;

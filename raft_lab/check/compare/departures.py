@@ -1,0 +1,90 @@
+"""Give each step of a finished run to Raft's own handler, too, and note on the step where the results differ.
+
+Every such step gets a note, because a harmless difference can come before the harmful one. No note names a cause: the
+comparison of one step cannot prove that.
+"""
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import fields
+from itertools import product
+
+from raft_lab.check.compare.case import Case, Contrast, compare_values
+from raft_lab.check.compare.claims import CLAIMS
+from raft_lab.check.compare.differences import situation_of
+from raft_lab.raft import Outcome, messages as rpc
+from raft_lab.raft.own_messages import is_own
+from raft_lab.sim import Step, Transition, step_notes
+from raft_lab.sim.narration.key_steps.causes import usual_effect
+from raft_lab.sim.traits import ServerTraits
+
+_ABOUT_REPLIES = ("vote", "answer")  # claims that mean nothing for a message of the class's own
+_NOT_ON_A_PAGE = ("reads", "notes", "other fields")  # claims about fields that a page does not have
+_LEFT_OPEN: dict[type, tuple[str, ...]] = {  # fields in which the claims allow a choice
+    rpc.AppendEntries: ("prev_log_index", "prev_log_term", "entries", "leader_commit", "reads"),
+    rpc.AppendEntriesReply: ("conflict_index",),
+}
+
+
+def note_departures(run: Sequence[Step], *, reveals_raft: bool) -> None:
+    """Note the steps in which a server differs from Raft. Only with `reveals_raft` do the notes say what Raft does."""
+    # A choice that Raft leaves to a whole design is worth a note only if nothing else differs.
+    for step, about, contrast in list(_departures(run, is_free=True)) or _departures(run, is_free=False):
+        traits = ServerTraits(step.world.behaviour)
+        if reveals_raft:
+            mark = f"This step differs from {traits.algorithm}. {contrast.expected} {contrast.found}"
+            step_notes.departures[step] = step_notes.Departure(about, mark, is_in_caption=True)
+        elif step.action and not (contrast.is_habit or traits.is_relative):
+            step_notes.departures[step] = step_notes.Departure(about, _deed(contrast, step.action.actor))
+
+
+def _deed(contrast: Contrast, name: str) -> str:
+    """Return only what the server does, as a sentence of its own."""
+    deed = contrast.found.removeprefix("with your code, ").replace("your code", name).replace("your ", f"{name}'s ")
+    return f"In this step, {deed}"
+
+
+def _departures(run: Sequence[Step], is_free: bool) -> Iterator[tuple[Step, str, Contrast]]:
+    """Yield each step that differs from Raft's, with the most important claim that fails in it."""
+    for step in run:
+        usual = usual_effect(step)
+        if usual is None or step.parent is None or step.action is None:
+            continue
+        situation = situation_of(step.parent.world, step.action)
+        expected, actual = _outcome(usual, step.action.actor), _outcome(step.transition, step.action.actor)
+        if situation is None or expected == actual:
+            continue
+        case, of_raft = Case(situation, expected, actual, is_free), Case(situation, expected, expected, is_free)
+        if failed := _first_failure(case, of_raft, ServerTraits(step.world.behaviour)):
+            yield step, *failed
+
+
+def _outcome(effect: Transition, name: str) -> Outcome:
+    return Outcome(effect.world.servers[name], effect.sent, bool(effect.timer_reset), effect.answers)
+
+
+def _first_failure(case: Case, of_raft: Case, traits: ServerTraits) -> tuple[str, Contrast] | None:
+    left_out = _NOT_ON_A_PAGE if traits.is_page else _ABOUT_REPLIES if is_own(case.message) else ()
+    for about, claim in (*CLAIMS.items(), ("other fields", _other_fields)):
+        # An earlier mistake can leave a state that a claim cannot read, or in which even Raft's step fails it.
+        with suppress(LookupError, StopIteration, AssertionError):
+            if about not in left_out and (contrast := claim(case)) and not claim(of_raft):
+                return about, contrast
+    return None
+
+
+def _other_fields(case: Case) -> Contrast | None:
+    """Compare the fields of messages that no claim covers, such as the entries in a vote of Paxos."""
+    for usual, own in product(case.expected.messages, case.actual.messages):
+        if (type(usual), usual.dst) != (type(own), own.dst) or own in case.expected.messages:
+            continue
+        left_open = _LEFT_OPEN.get(type(own), ()) if case.is_free else ()
+        for name in (field.name for field in fields(own) if field.name not in left_open):
+            subject = f"The field {name} of the {type(own).__name__} to {own.dst}"
+            if contrast := compare_values(subject, *(_in_words(getattr(m, name)) for m in (usual, own))):
+                return contrast
+    return None
+
+
+def _in_words(value: object) -> str:
+    return f"[{', '.join(map(str, value))}]" if isinstance(value, tuple) else str(value)
