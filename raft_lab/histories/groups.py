@@ -33,10 +33,10 @@ def independent_groups(operations: Iterable[Operation], model: Model) -> list[li
 
     group_of_key: dict[Any, _Group] = {}
     for operation, keys in zip(relevant, touched_keys, strict=True):
-        if keys:
-            _add(operation, keys, group_of_key)
+        if keys and len(keys) == 1 and keys[0] in group_of_key:
+            group_of_key[keys[0]].operations.append(operation)
         else:  # operations without any key share the group of the key None
-            _add(operation, (None,), group_of_key)
+            _add(operation, keys or (None,), group_of_key)
     distinct_groups = dict.fromkeys(group_of_key.values())
     return sorted((group.operations for group in distinct_groups), key=len)
 

@@ -1,76 +1,86 @@
 """Look ahead in the search: notice that a value has been overwritten although a later operation reads it.
 
 Without this, the search notices such a dead end only when it reaches that read, after it has tried every order of the
-operations in between. Sets of operations are bit masks here, as in `search.py`: bit n stands for operation number n.
+operations in between. `search.py` explains how operations are numbered, and the masks of the placed ones.
 """
 
+import functools
+from bisect import bisect_left
 from collections.abc import Sequence
+from itertools import accumulate
+from math import inf
 from typing import Any
 
-from raft_lab.histories.models.model import ANY, LONGER, Model
+from raft_lab.histories.models.model import ANY, LONGER, SAME, Model
 from raft_lab.histories.operation import Operation
 
 LOOKAHEAD = 16
 """How many of the next operations the search examines to notice a dead end. More of them seldom save time."""
 
 
+def is_about_one_value(operations: Sequence[Operation], model: Model) -> bool:
+    """Return whether the model knows the effects of operations, and all of these touch the same single key."""
+    if model.effect is None:
+        return False
+    distinct_keys = set(map(model.keys, operations))
+    return len(distinct_keys) == 1 and len(distinct_keys.pop() or ()) == 1
+
+
 class LostValues:
     """Knows which operations on a single key write which values, and which operations observe a value."""
 
-    def __init__(self, operations: Sequence[Operation], model: Model) -> None:
+    def __init__(self, answered: Sequence[Operation], unanswered: Sequence[Operation], model: Model) -> None:
         assert model.effect is not None
-        self._operations = operations
+        self._answered = answered
         self._model = model
-        self._writers: dict[Any, int] = {}  # for each effect (see `Model.effect`), the operations that have it
-        self._observers = 0  # the operations whose results show the key's value
-        self._sources: dict[Any, int] = {}  # the results of `_sources_of`
-        for number, operation in enumerate(operations):
-            effect = model.effect(operation)
-            self._writers[effect] = self._writers.get(effect, 0) | (1 << number)
-            if _observes_a_value(operation):
-                self._observers |= 1 << number
+        effects = [model.effect(operation) for operation in [*answered, *unanswered]]
+        self._writers: dict[Any, list[int]] = {}  # for each effect (see `Model.effect`), the operations that have it
+        for number, effect in enumerate(effects):
+            self._writers.setdefault(effect, []).append(number)
         self._has_appends = LONGER in self._writers
+        self._observers = [number for number, operation in enumerate(answered) if _observes_a_value(operation)]
+        sources_of = functools.cache(self._sources_of)
+        self._sources = [(number, sources_of(_value_seen_by(answered[number]))) for number in self._observers]
 
-    @staticmethod
-    def can_be_noticed(operations: Sequence[Operation], model: Model) -> bool:
-        """Return whether the model knows the effects of operations, and all of these touch the same single key."""
-        if model.effect is None:
-            return False
-        distinct_keys = {model.keys(operation) for operation in operations}
-        if len(distinct_keys) != 1:
-            return False
-        keys = distinct_keys.pop()
-        return keys is not None and len(keys) == 1
+        # For each count of returns, the latest call among the operations that had replaced the value by then
+        calls = (-inf if effects[n] in (ANY, SAME, LONGER) else one.called for n, one in enumerate(answered))
+        self._latest_overwrites = list(accumulate(calls, max, initial=-inf))
+        self._returns = [operation.returned or 0 for operation in answered]
 
-    def is_dead_end(self, state: Any, unplaced: int) -> bool:
-        """Return whether one of the next unplaced operations observed a value that the key can never have again."""
+    def doomed(self, state: Any, base: int, placed_answered: int, placed_unanswered: int) -> int | None:
+        """Return the number of one of the next operations that observed a value that the key can never have again."""
         assert self._model.reply is not None
-        observers = self._observers & unplaced
-        for _ in range(min(LOOKAHEAD, observers.bit_count())):
-            lowest_bit = observers & -observers  # take the observer with the lowest number out of the mask
-            observers ^= lowest_bit
-            observer = self._operations[lowest_bit.bit_length() - 1]
-            result_now = self._model.reply(state, observer)
-            if self._can_become(result_now, observer.result):
-                continue  # the present value explains it
-            # The argument of a cas is (old, new), and a successful cas has observed the old value.
-            observed = observer.argument[0] if observer.kind == "cas" else observer.result
-            can_still_be_written = self._sources_of(observed) & unplaced
-            if not can_still_be_written:
-                return True
-        return False
+        first = bisect_left(self._observers, base)
+        none_placed_from = base + placed_answered.bit_length()
+        for number, (answered, unanswered) in self._sources[first : first + LOOKAHEAD]:
+            if (answered and answered[0] >= none_placed_from) or unanswered & ~placed_unanswered:
+                continue
+            if not placed_answered >> (number - base) & 1 and not _has_unplaced(answered, base, placed_answered):
+                observer = self._answered[number]
+                if not self._can_become(self._model.reply(state, observer), observer.result):
+                    return number
+        return None
 
-    def _sources_of(self, value: Any) -> int:
-        """Return the operations that can leave `value`, or leave something that appends can turn into it."""
-        if value not in self._sources:
-            sources = self._writers.get(ANY, 0)
-            # With appends, any written value may be the beginning of `value`. Without them, it must be `value` itself.
-            candidates = self._writers.keys() if self._has_appends else [value]
-            for written in candidates:
-                if self._can_become(written, value):
-                    sources |= self._writers.get(written, 0)
-            self._sources[value] = sources
-        return self._sources[value]
+    def is_stale(self, number: int) -> bool:
+        """Return whether an operation observed a value that was overwritten before it began, in every order."""
+        observer = self._answered[number]
+        answered, unanswered = self._sources_of(_value_seen_by(observer))
+        if unanswered or not _observes_a_value(observer):
+            return False
+        last_written = self._returns[answered[0]] if answered else -inf
+        return self._latest_overwrites[bisect_left(self._returns, observer.called)] > last_written
+
+    def _sources_of(self, value: Any) -> tuple[list[int], int]:
+        """Return the operations that can leave `value`, or leave something that appends can turn into it.
+
+        The answered ones come as their numbers, the highest first, and the others as a mask.
+        """
+        # With appends, any written value may be the beginning of `value`. Without them, it must be `value` itself.
+        effects = [one for one in self._writers if self._can_become(one, value)] if self._has_appends else [value]
+        numbers = sorted(number for effect in (ANY, *effects) for number in self._writers.get(effect, ()))
+        count = len(self._answered)
+        unanswered = sum(1 << (number - count) for number in numbers if number >= count)
+        return [number for number in reversed(numbers) if number < count], unanswered
 
     def _can_become(self, value: Any, goal: Any) -> bool:
         """Return whether `value` is `goal`, or appends can turn it into `goal`."""
@@ -85,10 +95,21 @@ class LostValues:
         return bool(goal[: len(value)] == value)
 
 
+def _has_unplaced(descending: list[int], base: int, placed_answered: int) -> bool:
+    for number in descending:
+        if number < base:
+            break
+        if not placed_answered >> (number - base) & 1:
+            return True
+    return False
+
+
 def _observes_a_value(operation: Operation) -> bool:
     """Return whether the result shows which value the key had. A successful cas shows that it had the old value."""
-    if operation.unknown:
-        return False
     if operation.kind == "cas":
         return bool(operation.result)
     return operation.kind in ("read", "get")
+
+
+def _value_seen_by(observer: Operation) -> Any:
+    return observer.argument[0] if observer.kind == "cas" else observer.result

@@ -136,6 +136,10 @@ class _Explanation:
         """Return the other results that the operation could have had, at any point in any order of the others."""
         if not isinstance(self.search, OrderSearch) or self.model.reply is None:
             return []
+        if self.search.unread and any(
+            other.kind == "append" for other in [*self.search.unread, *self.search.operations]
+        ):
+            return []  # the unread values may have been joined in any order
         states = self.search.states_before(self.search.furthest)
         results = dict.fromkeys(self._reply(self.model.reply(state, self.impossible)) for state in states)
         return [result for result in results if result != self._reply(self.impossible.result)]
@@ -153,13 +157,13 @@ class _Explanation:
 
 def _text_that_looks_like_another_value(history: History) -> str:
     """Return a text in the history that looks like another value without its quotes, such as "1" and 1, or ''."""
-    words: set[str] = set()
+    values: set[tuple[type, Any]] = set()  # with their types, because True equals 1
     for operation in history.operations:
         # Kinds such as "read (versioned)" and "txn (etcd)" contain versions or revisions, and a drain numbers its
         # steps. These numbers are not values, and neither are a shop's seats.
         if operation.kind.endswith(")") or operation.kind == "drain" or order_in(operation):
             continue
-        for value in (operation.key, operation.argument, operation.result):
-            words.update(_QUOTED_STRING_OR_WORD.findall(value_text(value, quotes=True)))
+        values.update((type(value), value) for value in (operation.key, operation.argument, operation.result))
+    words = {word for _, value in values for word in _QUOTED_STRING_OR_WORD.findall(value_text(value, quotes=True))}
     also_in_quotes = [word for word in words if f'"{word}"' in words]
     return min(also_in_quotes, default="")

@@ -20,14 +20,18 @@ bit 0, which gives 0b11. Then `base` moves past both operations to 4, and `place
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from dataclasses import dataclass
+from itertools import accumulate, compress
 from math import inf
-from typing import Any
+from operator import attrgetter
+from typing import Any, TypeAlias
 
-from raft_lab.histories.lost_values import LOOKAHEAD, LostValues
+from raft_lab.histories.lost_values import LOOKAHEAD, LostValues, is_about_one_value
 from raft_lab.histories.models.model import Model
 from raft_lab.histories.operation import Operation
+from raft_lab.histories.unanswered import sort_unanswered
 
 _DOES_NOT_FIT = -1  # in place of the number of a state
+_Order: TypeAlias = "tuple[int, _Order] | None"  # the latest operation's number and the order before it, so no copies
 
 
 @dataclass(slots=True)
@@ -39,7 +43,7 @@ class _Node:
     Attributes:
         untried_answered: a mask like `placed_answered`.
         untried_unanswered: a mask like `placed_unanswered`.
-        order_length: how many operations are placed.
+        order: the placed operations.
     """
 
     base: int
@@ -48,7 +52,7 @@ class _Node:
     state: int
     untried_answered: int
     untried_unanswered: int
-    order_length: int
+    order: _Order
 
 
 class OrderSearch:
@@ -59,55 +63,60 @@ class OrderSearch:
         operations: the operations, by their numbers.
         returns: the moments at which the answered operations returned, by their numbers.
         steps: how many times the search has tried to place an operation.
-        furthest: the highest `base` so far. If the search fails, this operation fits nowhere.
-        best_order: the numbers of the operations in the order that has got that far.
+        furthest: the highest `base` so far. After `locate_failure`, this operation fits nowhere.
+        unread: the operations without an answer whose values the search does not try; see `unanswered.py`.
         found_order: whether an order explains all results; None while the search is not finished.
         failed: whether it is known that there is no such order.
     """
 
     def __init__(self, operations: Sequence[Operation], model: Model) -> None:
-        answered = [operation for operation in operations if not operation.unknown]
-        answered.sort(key=lambda operation: (operation.returned, operation.called))
-        unanswered = [operation for operation in operations if operation.unknown]
+        answered = [operation for operation in operations if operation.returned is not None]
+        answered.sort(key=attrgetter("returned", "called"))
+        kinds, self.unread = sort_unanswered(operations, model)
+        unanswered = [operation for kind in kinds for operation in kind]
         self.model = model
         self.operations = answered + unanswered
         self.returns = [operation.returned for operation in answered if operation.returned is not None]
         self.steps = 0
         self.furthest = -1
-        self.best_order: list[int] = []
         self.found_order: bool | None = None
         self.failed = False
 
         self._answered_count = len(answered)
-        self._all_operations = (1 << len(operations)) - 1
+        self._best_order: _Order = None
 
         # The operations that can be placed next, as one mask for each value of `base`. An operation can be next only
-        # if it was called before operation `base` returned. The shift makes bit 0 stand for operation `base`.
-        reads = sum(1 << number for number, operation in enumerate(answered) if model.reads(operation))
-        candidates = self._called_before_each_return(answered)
-        self._next_reads = [(mask & reads) >> base for base, mask in enumerate(candidates)]
-        self._next_writes = [(mask & ~reads) >> base for base, mask in enumerate(candidates)]
-        self._next_unanswered = self._called_before_each_return(unanswered)
+        # if it was called before operation `base` returned.
+        reads = [model.reads(operation) for operation in answered]
+        self._next_reads = self._called_before_each_return(answered, reads, shift=1)
+        self._next_writes = self._called_before_each_return(answered, [not is_read for is_read in reads], shift=1)
+        self._next_unanswered = self._called_before_each_return(unanswered, [True] * len(unanswered), shift=0)
 
-        # The model's states and their numbers, and for each operation, which state it turns into which
+        # Unanswered operations of one kind are placed in their order, and all do what the first one does.
+        self._firsts = sum(1 << place for place in accumulate(map(len, kinds), initial=0))
+        self._stand_ins = answered + [kind[0] for kind in kinds for _ in kind]
+
+        # The model's states and their numbers, and which state an operation turns a state into
         self._states: list[Any] = [model.initial]
         self._state_numbers: dict[Any, int] = {model.initial: 0}
-        self._next_states: list[dict[int, int]] = [{} for _ in self.operations]
+        self._next_states: dict[tuple[int, int], int] = {}
 
-        self._lost_values: LostValues | None = None
-        if LostValues.can_be_noticed(operations, model):
-            self._lost_values = LostValues(self.operations, model)
+        self._lost_values = LostValues(answered, unanswered, model) if is_about_one_value(operations, model) else None
 
         # For each `(base, placed_answered, state)` that the search has reached, the `placed_unanswered` of each visit
         self._visited: dict[tuple[int, int, int], list[int]] = {}
-        self._order: list[int] = []  # the numbers of the placed operations
+        self._dead_ends: list[tuple[int, int, int, int, int, _Order]] = []  # `_doomed`, and the arguments of `_enter`
         self._stack: list[_Node] = []  # the nodes to which the search can backtrack
-        self._enter(base=0, placed_answered=0, placed_unanswered=0, state=0)
+        self._enter(base=0, placed_answered=0, placed_unanswered=0, state=0, order=None)
 
     @property
-    def looks_ahead(self) -> bool:
-        """Whether the search leaves dead ends early. If so, `furthest` may be before the operation that is wrong."""
-        return self._lost_values is not None or self.model.too_late is not None
+    def best_order(self) -> list[int]:
+        """The numbers of the operations in the order that has got to `furthest`."""
+        numbers, order = [], self._best_order
+        while order:
+            number, order = order
+            numbers.append(number)
+        return numbers[::-1]
 
     def run(self, max_steps: int, until: float = inf) -> None:
         """Continue for at most `max_steps` steps. Stop early if all returns up to the moment `until` are explained."""
@@ -124,6 +133,17 @@ class OrderSearch:
             else:
                 self._stack.pop()
 
+    def locate_failure(self, max_steps: int, until: float = inf) -> None:
+        """After a failure, move `furthest` on to the impossible operation. The arguments are those of `run`.
+
+        The search has left its dead ends early. Now it follows those that may lead further than it has got.
+        """
+        self.found_order = None
+        for doomed, base, placed_answered, placed_unanswered, state, order in reversed(self._dead_ends):
+            if doomed >= self.furthest:
+                self._enter(base, placed_answered, placed_unanswered, state, order)
+        self.run(max_steps, until)
+
     def states_before(self, number: int) -> list[Any]:
         """Return the model's states in all visited nodes in which this answered operation could be placed next."""
         earliest_base = bisect_left(self.returns, self.operations[number].called)
@@ -134,27 +154,34 @@ class OrderSearch:
             is_placed = placed_answered & (1 << (number - base))
             if not is_placed:
                 states.add(state)
-        return [self._states[state] for state in sorted(states)]
+        found = [self._states[state] for state in sorted(states)]
+        unread = [operation for operation in self.unread if operation.called <= self.returns[number]]
+        return found + [self.model.step(state, operation)[1] for operation in unread for state in found]
 
-    def _called_before_each_return(self, operations: Sequence[Operation]) -> list[int]:
-        """For each answered operation, return a mask of the `operations` that were called before it returned."""
-        not_yet_called = sorted(range(len(operations)), key=lambda number: operations[number].called, reverse=True)
+    def _called_before_each_return(self, operations: Sequence[Operation], wanted: list[bool], shift: int) -> list[int]:
+        """For each answered operation, return a mask of the wanted `operations` that were called before it returned.
+
+        Each mask is shifted by `shift` against the one before. With 1, bit 0 stands for that answered operation.
+        """
+        calls = [operation.called for operation in operations]
+        not_yet_called = sorted(compress(range(len(calls)), wanted), key=calls.__getitem__, reverse=True)
         masks = []
         mask = 0
-        for returned in self.returns:
-            while not_yet_called and operations[not_yet_called[-1]].called <= returned:
-                mask |= 1 << not_yet_called.pop()
+        for base, returned in enumerate(self.returns):
+            while not_yet_called and calls[not_yet_called[-1]] <= returned:
+                mask |= 1 << (not_yet_called.pop() - base * shift)
             masks.append(mask)
+            mask >>= shift
         return masks
 
     def _state_after(self, number: int, state: int) -> int:
         """Return the state after an operation, or `_DOES_NOT_FIT` if it cannot have had its result in `state`."""
-        next_state = self._next_states[number].get(state)
-        if next_state is not None:
-            return next_state
-        fits, model_state = self.model.step(self._states[state], self.operations[number])
-        next_state = self._number_of(model_state) if fits else _DOES_NOT_FIT
-        self._next_states[number][state] = next_state
+        next_state = self._next_states.get((number, state))
+        if next_state is None:
+            before = self._states[state]
+            fits, after = self.model.step(before, self._stand_ins[number])
+            next_state = _DOES_NOT_FIT if not fits else state if after is before else self._number_of(after)
+            self._next_states[number, state] = next_state
         return next_state
 
     def _number_of(self, model_state: Any) -> int:
@@ -167,7 +194,6 @@ class OrderSearch:
 
     def _try_next_operation(self, node: _Node) -> None:
         """Try to place one more operation. Answered ones come first, and of those, the one that returns first."""
-        del self._order[node.order_length :]  # undo what earlier attempts from this node have placed
         self.steps += 1
         placed_answered = node.placed_answered
         placed_unanswered = node.placed_unanswered
@@ -188,19 +214,24 @@ class OrderSearch:
         is_unanswered = number >= self._answered_count
         if is_unanswered and state == node.state:
             return  # an unanswered operation that changes nothing explains nothing
-        self._order.append(number)
-        self._enter(node.base, placed_answered, placed_unanswered, state)
+        self._enter(node.base, placed_answered, placed_unanswered, state, (number, node.order))
 
-    def _enter(self, base: int, placed_answered: int, placed_unanswered: int, state: int) -> None:
+    def _enter(self, base: int, placed_answered: int, placed_unanswered: int, state: int, order: _Order) -> None:
         """Put a node on the stack, unless it completes the order, is a dead end, or has been visited before."""
-        base, placed_answered = self._place_fitting_reads(base, placed_answered, state)
+        base, placed_answered, order = self._place_fitting_reads(base, placed_answered, state, order)
         if base > self.furthest:
             self.furthest = base
-            self.best_order = self._order.copy()
+            self._best_order = order
         if base == self._answered_count:
             self.found_order = True
             return
-        if self._is_dead_end(base, placed_answered, placed_unanswered, state):
+        doomed = self._doomed(base, placed_answered, placed_unanswered, state)
+        if doomed is not None and not self.failed:
+            self._dead_ends.append((doomed, base, placed_answered, placed_unanswered, state, order))
+            if self._lost_values and self._lost_values.is_stale(doomed):
+                self.found_order, self.failed = False, True
+            return
+        if doomed is not None and doomed < self.furthest:
             return
 
         # An earlier visit that had placed a subset of these unanswered operations had every choice that this one has.
@@ -212,14 +243,15 @@ class OrderSearch:
         earlier_visits.append(placed_unanswered)
 
         untried_answered = self._next_writes[base] & ~placed_answered
-        untried_unanswered = self._next_unanswered[base] & ~placed_unanswered
-        node = _Node(
-            base, placed_answered, placed_unanswered, state, untried_answered, untried_unanswered, len(self._order)
-        )
+        next_of_each_kind = (self._firsts | placed_unanswered << 1) & ~placed_unanswered
+        untried_unanswered = self._next_unanswered[base] & next_of_each_kind
+        node = _Node(base, placed_answered, placed_unanswered, state, untried_answered, untried_unanswered, order)
         self._stack.append(node)
 
-    def _place_fitting_reads(self, base: int, placed_answered: int, state: int) -> tuple[int, int]:
-        """Place all reads that fit the state, and return the new `base` and `placed_answered`.
+    def _place_fitting_reads(
+        self, base: int, placed_answered: int, state: int, order: _Order
+    ) -> tuple[int, int, _Order]:
+        """Place all reads that fit the state, and return the new `base`, `placed_answered` and `order`.
 
         Reads change nothing, so it is never better to place one later.
         """
@@ -232,7 +264,7 @@ class OrderSearch:
                 self.steps += 1
                 if self._state_after(number, state) != _DOES_NOT_FIT:
                     placed_answered |= bit
-                    self._order.append(number)
+                    order = (number, order)
             if not placed_answered & 1:  # operation `base` is still not placed
                 break
             # Move `base` to the next operation that is not placed. That can allow more reads.
@@ -240,10 +272,10 @@ class OrderSearch:
             distance = lowest_unset_bit.bit_length() - 1
             base += distance
             placed_answered >>= distance
-        return base, placed_answered
+        return base, placed_answered, order
 
-    def _is_dead_end(self, base: int, placed_answered: int, placed_unanswered: int, state: int) -> bool:
-        """Return whether one of the next operations can never have its result from here.
+    def _doomed(self, base: int, placed_answered: int, placed_unanswered: int, state: int) -> int | None:
+        """Return the number of one of the next operations that can never have its result from here, if we notice one.
 
         There are two ways to notice that: the model's `too_late`, and a value that is overwritten before it is read.
         """
@@ -252,9 +284,7 @@ class OrderSearch:
             for number in range(base, min(base + LOOKAHEAD, self._answered_count)):
                 is_placed = placed_answered & (1 << (number - base))
                 if not is_placed and too_late(self._states[state], self.operations[number]):
-                    return True
+                    return number
         if self._lost_values is None:
-            return False
-        before_base = (1 << base) - 1
-        placed = before_base | (placed_answered << base) | (placed_unanswered << self._answered_count)
-        return self._lost_values.is_dead_end(self._states[state], self._all_operations & ~placed)
+            return None
+        return self._lost_values.doomed(self._states[state], base, placed_answered, placed_unanswered)

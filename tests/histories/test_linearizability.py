@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from histories.concurrent_clients import concurrent_history, explained_by_some_permutation, spoiled
+from histories.concurrent_clients import concurrent_history, explained_by_some_permutation, run_clients, spoiled
 from raft_lab import Cluster, History, HistoryError, Operation, Server, check_linearizable, without
 from raft_lab.histories.models import Model, growing_set, key_value, lock, queue, register
 from raft_lab.sim import scenarios
@@ -172,6 +172,73 @@ def test_it_agrees_with_trying_every_order(model):
         assert verdict.linearizable is expected, one.operations
         verdicts[expected] += 1
     assert min(verdicts) > 40, "both answers occur"
+
+
+def history_with_timeouts(rng: random.Random, kinds: list[str], most: int) -> History:
+    """Return operations on one key, of which half get no answer. Some values repeat, and some are never read."""
+    operations = []
+    for number in range(rng.randint(4, most)):
+        kind, called = rng.choice(kinds), rng.randrange(12)
+        old, new, told = rng.choice([None, "a", "b"]), rng.choice("abcde"), rng.choice([None, "a", "b", "ab"])
+        argument = {"get": None, "delete": None, "cas": (old, new)}.get(kind, new)
+        result = {"get": told, "delete": rng.random() < 0.7, "cas": rng.random() < 0.4}.get(kind)
+        if kind != "get" and rng.random() < 0.6:
+            operations.append(Operation(f"c{number}", kind, "x", argument, called))
+        else:
+            operations.append(Operation(f"c{number}", kind, "x", argument, called, called + rng.randint(0, 3), result))
+    return History(tuple(operations))
+
+
+KINDS_WITH_TIMEOUTS = ["get put", "get put put cas", "get put delete cas", "get put append", "get put append cas"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kinds", KINDS_WITH_TIMEOUTS)
+def test_leaving_out_unread_writes_agrees_with_trying_every_order(kinds):
+    rng, verdicts = random.Random(kinds), []
+    for _ in range(200):
+        one = history_with_timeouts(rng, kinds.split(), most=6)
+        verdicts.append(check_linearizable(one, key_value()).linearizable)
+        assert verdicts[-1] is explained_by_some_permutation(one, key_value()), one.operations
+    assert 20 < sum(verdicts) < 180
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kinds", KINDS_WITH_TIMEOUTS)
+def test_the_shortcuts_blame_the_same_operation_and_hide_no_possible_result(kinds):
+    rng, plain = random.Random(kinds), replace(key_value(), effect=None, overwrites=False)
+    for _ in range(400):
+        one = history_with_timeouts(rng, kinds.split(), most=10)
+        verdict = check_linearizable(one, key_value())
+        assert verdict.impossible == check_linearizable(one, plain).impossible, one.operations
+        read, (_, _, possible) = verdict.impossible, verdict.reason.partition("could only have returned")
+        for result in "abcde" if possible and read.kind == "get" else "":
+            other = History(replace(read, result=result) if o is read else o for o in one.operations)
+            if check_linearizable(other, plain).linearizable:
+                assert result in possible.strip(".").split(), one.operations
+
+
+def test_a_refused_cas_can_need_a_write_that_nobody_has_read():
+    first = Operation("a", "write", "x", 1, called=0, returned=1)
+    refused = Operation("b", "cas", "x", (1, 3), called=4, returned=5, result=False)
+    assert judged(first, refused) is False
+    assert judged(first, Operation("c", "write", "x", 2, called=2), refused) is True
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("with_cas", [False, True])
+def test_timeouts_do_not_hide_a_stale_read(seed, with_cas):
+    def ask(rng, client, number, moment):
+        cas = [("cas", (number - 2, number))] if with_cas else []
+        kind, argument = rng.choice([("get", None), ("get", None), ("put", number), ("put", number), *cas])
+        return Operation(client, kind, "x", argument, moment)
+
+    good = run_clients(seed, key_value(), ask, clients=5, operations=1000, unanswered=0.05)
+    first_value = next(one.result for one in good.operations if one.kind == "get" and one.result is not None)
+    stale = Operation("z", "get", "x", called=10_000, returned=10_001, result=first_value)
+    assert check_linearizable(good).linearizable is True
+    assert check_linearizable(History([*good.operations, stale])).impossible == stale
 
 
 def test_the_order_it_shows_is_a_proof():

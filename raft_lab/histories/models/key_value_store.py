@@ -38,7 +38,7 @@ def key_value(missing: Any = None, data: Mapping[Any, Any] = FrozenMap()) -> Mod
         missing: the value of a key that was never put, or was deleted. It is "" in many stores written in Go.
         data: the keys and values before the first operation.
     """
-    return deterministic_model(
+    model = deterministic_model(
         "key-value store",
         kinds=["get", "put", "append", "delete", "cas", "txn", "read", "write", "set"],
         initial=FrozenMap(data),
@@ -47,6 +47,7 @@ def key_value(missing: Any = None, data: Mapping[Any, Any] = FrozenMap()) -> Mod
         reads=_only_reads,
         effect=value_left_by,
     )
+    return replace(model, overwrites=True)
 
 
 class _Rules(Value):

@@ -49,6 +49,8 @@ class Model(Value):
             give the operation its result. For example, the revision has passed the one in the result. Like `effect`,
             it only shortens the search.
         only_grows: whether this is a set with only `add` and `read`, whose order needs no search.
+        overwrites: whether its operations are those of `key_value`, so that a write leaves no trace once it is
+            overwritten. Then the search leaves out writes that nobody has answered or read.
 
     Example:
         A machine that hands out numbered tickets must not hand out the same number twice.
@@ -73,6 +75,7 @@ class Model(Value):
     effect: Callable[[Operation], Any] | None = None
     too_late: Callable[[Any, Operation], bool] | None = None
     only_grows: bool = False
+    overwrites: bool = False
 
 
 def changes_nothing(operation: Operation) -> bool:

@@ -1,0 +1,1 @@
+"""Long histories of one register, beside Porcupine."""
