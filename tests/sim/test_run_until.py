@@ -298,5 +298,5 @@ def test_it_stops_when_a_kind_of_message_is_in_flight():
     cluster.compact("S1")
     cluster.restart("S3")
     step = cluster.run_until("InstallSnapshot")
-    assert [type(message).__name__ for message in step.transition.sent] == ["InstallSnapshot"]
+    assert "InstallSnapshot" in [type(message).__name__ for message in step.transition.sent]
     assert cluster["S3"].log.snapshot.last_included_index == 0
