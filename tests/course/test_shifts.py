@@ -10,7 +10,7 @@ from course.student import copy_lessons, new_kernel
 from raft_lab.course import course_map, practice
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.progress import answers, outline
-from raft_lab.course.shifts.dealing import Dealer, random_decision
+from raft_lab.course.shifts.dealing import Dealer, random_decision, runs_by_trap, situations_in
 from raft_lab.course.shifts.roles import ROLES, role_named
 
 pytestmark = pytest.mark.slow
@@ -70,6 +70,18 @@ def test_who_knows_the_rules_finishes_quickly_and_every_false_belief_is_correcte
 @pytest.mark.parametrize(("role", "trap"), TRAPS)
 def test_a_trap_comes_back_in_situations_that_test_it(role, trap, seed):
     check_against_the_students(random_decision(role, trap, Dice(seed)))
+
+
+@pytest.mark.parametrize(("role", "trap"), TRAPS)
+def test_each_listed_run_tests_its_trap_in_a_new_picture(role, trap):
+    """Otherwise, a deal takes longer, or finds nothing. `python -m course.shift_runs` lists the runs again."""
+    runs = runs_by_trap()[trap.id]
+    assert len(runs) >= 10
+    seen = set()
+    for run in runs[:10]:
+        sights = {role.sight(situation) for situation in situations_in(role, run) if role.tests(trap, situation)}
+        assert sights - seen, run
+        seen |= sights
 
 
 @pytest.mark.parametrize("name", ROLES)

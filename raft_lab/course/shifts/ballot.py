@@ -5,12 +5,10 @@ from string import ascii_uppercase
 from typing import Any, NamedTuple
 
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.shifts.dealing import Decision, random_decision
+from raft_lab.course.shifts.dealing import Decision, known_decisions
 from raft_lab.course.shifts.role import Consequence, Option, Role, Trap
 
 _MOST_OPTIONS = 4  # these fit side by side on a slide
-# Any seed gives a valid ballot. With these, the first runs already have a situation that can take a second to find.
-_SEEDS = {"longer-older-log": 85, "shorter-newer-log": 152, "older-entry": 27, "no-own-commit": 50, "clock-ahead": 6}
 
 
 class Ballot(NamedTuple):
@@ -34,7 +32,7 @@ class Ballot(NamedTuple):
 @cache
 def ballot_for(role: Role[Any], trap: Trap[Any]) -> Ballot:
     """Return the ballot of a trap, which is always the same."""
-    decision = random_decision(role, trap, Dice("ballot", trap.id, _SEEDS.get(trap.id, 0)))
+    decision = next(known_decisions(role, trap, Dice("ballot", trap.id)))
     labels = dict(zip(decision.options, labels_of(decision), strict=True))
     letters = dict(zip(_offered(decision), ascii_uppercase, strict=False))
     right, believed = next(filter(decision.is_right, letters)), next(filter(decision.is_trapped, letters))

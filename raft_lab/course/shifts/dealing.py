@@ -1,9 +1,12 @@
 """One reader's shift: which decision comes next, and which traps are passed."""
 
+import tomllib
 from collections import defaultdict, deque
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import cache
 from itertools import cycle, islice
+from pathlib import Path
 from typing import Any, Generic
 
 from raft_lab.course.problems.dice import Dice
@@ -12,7 +15,8 @@ from raft_lab.course.shifts.role import Meeting, Option, Role, Situation, Trap
 from raft_lab.course.shifts.sight import Sight
 
 TRAPS_OF_A_REVIEW = 3
-_MOST_RUNS = 2000  # the rarest trap needs about 20 on average
+RUNS_FILE = Path(__file__).with_name("runs.toml")
+_MOST_RUNS = 2000  # the rarest trap needs about 100 on average
 _REMEMBERED = 4  # for each trap, which must have more different pictures than this
 
 
@@ -51,8 +55,26 @@ class Decision(Generic[Situation]):
         return option.result == self.trap.believer(self.situation)
 
 
+@cache
+def runs_by_trap() -> dict[str, list[int]]:
+    """Return the numbers of some random runs that test each trap. To search for one can take seconds."""
+    return tomllib.loads(RUNS_FILE.read_text(encoding="utf-8"))
+
+
+def situations_in(role: Role[Situation], run: int) -> list[Situation]:
+    """Play the random run with this number, and return its situations."""
+    return list(role.situations(Dice(role.name, run)))
+
+
+def known_decisions(role: Role[Situation], trap: Trap[Situation], dice: Dice) -> Iterator[Decision[Situation]]:
+    """Yield the decisions of the runs that are known to test a trap, in a random order."""
+    for run in dice.shuffled(runs_by_trap()[trap.id]):
+        situations = dice.shuffled(situations_in(role, run))
+        yield from (Decision(role, trap, situation) for situation in situations if role.tests(trap, situation))
+
+
 def random_decision(role: Role[Situation], trap: Trap[Situation], dice: Dice) -> Decision[Situation]:
-    """Play random runs until one has a situation that tests the trap."""
+    """Play new random runs until one has a situation that tests the trap. Nobody can look such a decision up."""
     advice = "no run reaches its situation, so change the role's `play`"
     for _ in range(_MOST_RUNS):
         for situation in dice.shuffled(role.situations(dice)):
@@ -117,7 +139,5 @@ class Dealer:
         return name
 
     def _new_decision(self, role: Role[Situation], trap: Trap[Situation]) -> Decision[Situation]:
-        decision = random_decision(role, trap, self.traps.dice)
-        while decision.sight in self._recent[trap.name]:
-            decision = random_decision(role, trap, self.traps.dice)
-        return decision
+        decisions = known_decisions(role, trap, self.traps.dice)
+        return next(decision for decision in decisions if decision.sight not in self._recent[trap.name])
