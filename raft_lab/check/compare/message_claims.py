@@ -1,6 +1,7 @@
 """Compare what Raft and another class send to servers and tell their clients; see the table in `claims.py`."""
 
 import itertools
+from collections import Counter
 
 from raft_lab.check.compare.case import Case, Contrast, compare_values
 from raft_lab.raft import messages as rpc
@@ -9,6 +10,7 @@ from raft_lab.raft.state import (
     Accepted,
     Answer,
     Applied,
+    DiskWritten,
     HeartbeatTimeout,
     Leader,
     PendingRead,
@@ -190,8 +192,10 @@ def _compare_hints(case: Case, expected: rpc.AppendEntriesReply, actual: rpc.App
 def disk(case: Case) -> Contrast | None:
     """Check that votes, campaigns and acknowledgements wait until the state behind them is on disk. More may wait."""
     state = case.actual.state
+    earlier = () if isinstance(case.situation.event, DiskWritten) else case.before.waiting
+    held_back = Counter(state.waiting) - Counter(earlier)  # an equal reply may still wait from an earlier step
     for sent in case.actual.messages:
-        if sent not in state.waiting and _promises_more_than_the_disk(sent, state):
+        if sent not in held_back and _promises_more_than_the_disk(sent, state):
             expected = f"{sent.src} should write to disk before it sends {_with_article(sent)};"
             return Contrast(expected, f"your code sends {_with_article(sent)} before the disk is written.")
     return None

@@ -106,7 +106,8 @@ def doubt_about(shortcuts: Mapping[Shortcut, Situation]) -> str:
 
 
 def _decisions(old: State, own: State, usual: State) -> Iterator[str]:
-    if own.commit_index > max(old.commit_index, usual.commit_index):
+    is_only_voter = old.is_leader and old.configuration.has_quorum({old.id}) and own.configuration == old.configuration
+    if own.commit_index > max(old.commit_index, usual.commit_index, own.durable_index if is_only_voter else 0):
         yield "commits further entries"
     if own.last_applied > max(old.last_applied, own.commit_index):
         yield "applies entries that it does not know to be committed"
