@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 
 from check.changes import CHANGES, changed, edited_page
+from course.pages import FINISHED, page_of
 from raft_lab import Cluster, HandlerError, Leader, Server, Shop, as_server, explore, fuzz, shrink, with_rules, without
 from raft_lab.check.compare.departures import note_departures
 from raft_lab.check.fuzz.arguments import make_plan
@@ -182,8 +183,13 @@ class Counts(Server):
         super().on_heartbeat_timeout()
 
 
+ADDS_TO_ITS_REPLIES = as_server(page_of(FINISHED["like-etcd"]))
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("server", [Counts, with_rules(Counts, "pre-vote", "slow disk"), as_server(Raft), Paxos])
+@pytest.mark.parametrize(
+    "server", [Counts, with_rules(Counts, "pre-vote", "slow disk"), as_server(Raft), ADDS_TO_ITS_REPLIES, Paxos]
+)
 def test_a_class_that_does_what_ours_does_gets_no_mark(server):
     for seed in range(4):
         run = RandomRun(seed, server, make_plan(server, 250, None, None).mix_of(seed))

@@ -6,14 +6,15 @@ comparison of one step cannot prove that.
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from dataclasses import fields
+from dataclasses import fields, replace
 from itertools import product
+from typing import Any
 
 from raft_lab.check.compare.case import Case, Contrast, compare_values
 from raft_lab.check.compare.claims import CLAIMS
 from raft_lab.check.compare.differences import situation_of
-from raft_lab.raft import Outcome, messages as rpc
-from raft_lab.raft.own_messages import is_own
+from raft_lab.raft import Outcome, State, messages as rpc
+from raft_lab.raft.own_messages import USUAL_KINDS, is_own
 from raft_lab.sim import Step, Transition, step_notes
 from raft_lab.sim.narration.key_steps.causes import usual_effect
 from raft_lab.sim.traits import ServerTraits
@@ -54,13 +55,29 @@ def _departures(run: Sequence[Step], is_free: bool) -> Iterator[tuple[Step, str,
         expected, actual = _outcome(usual, step.action.actor), _outcome(step.transition, step.action.actor)
         if situation is None or expected == actual:
             continue
+        situation = replace(situation, state=_as_raft_sees_it(situation.state))
         case, of_raft = Case(situation, expected, actual, is_free), Case(situation, expected, expected, is_free)
         if failed := _first_failure(case, of_raft, ServerTraits(step.world.behaviour)):
             yield step, *failed
+        elif contrast := _sent_sooner(expected, actual):
+            yield step, "disk", contrast
 
 
 def _outcome(effect: Transition, name: str) -> Outcome:
-    return Outcome(effect.world.servers[name], effect.sent, bool(effect.timer_reset), effect.answers)
+    sent = tuple(map(_without_added_fields, effect.sent))
+    return Outcome(_as_raft_sees_it(effect.world.servers[name]), sent, bool(effect.timer_reset), effect.answers)
+
+
+def _as_raft_sees_it(state: State) -> State:
+    return replace(state, waiting=tuple(map(_without_added_fields, state.waiting)))
+
+
+def _without_added_fields(message: Any) -> Any:
+    """Return Raft's message of the same name, if there is one. A class or a page may add fields to it."""
+    kind = USUAL_KINDS.get(type(message).__name__, type(message))
+    if kind is type(message):
+        return message
+    return kind(**{field.name: getattr(message, field.name) for field in fields(kind)})
 
 
 def _first_failure(case: Case, of_raft: Case, traits: ServerTraits) -> tuple[str, Contrast] | None:
@@ -70,6 +87,15 @@ def _first_failure(case: Case, of_raft: Case, traits: ServerTraits) -> tuple[str
         with suppress(LookupError, StopIteration, AssertionError):
             if about not in left_out and (contrast := claim(case)) and not claim(of_raft):
                 return about, contrast
+    return None
+
+
+def _sent_sooner(expected: Outcome, actual: Outcome) -> Contrast | None:
+    """Name a message that still waits for the disk in Raft. The claims do not see those of earlier steps."""
+    for message in actual.messages:
+        if message in expected.state.waiting and message not in expected.messages:
+            what = f"{type(message).__name__} to {message.dst}"
+            return Contrast(f"The {what} should still wait for the disk;", f"your code sends the {what} now.")
     return None
 
 
