@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -11,7 +10,6 @@ from typing import Any
 import pytest
 
 from raft_lab import Cluster
-from raft_lab.sim import scenarios
 from raft_lab.view.lab import Lab, requests
 from raft_lab.view.lab.encoding import frames
 from sim.told import S2
@@ -130,18 +128,6 @@ def test_running_until_something_is_so_asks_the_kernel_once(lab: LabPage, goal: 
     assert lab.sent("run") == [{"do": "run", "at": 0, "until": goal}]
 
 
-@pytest.mark.nightly
-def test_the_lanes_show_who_led_and_when(lab: LabPage) -> None:
-    cluster = elected()
-    show(lab, cluster)
-    lab.button("More about the timeline").click()
-    lanes = lab.page.locator(".rl-lane-leader").get_attribute("d")
-    spans = re.findall(r"M([\d.]+) ([\d.]+)H([\d.]+)", lanes)
-    assert len(spans) == 2
-    assert spans[0][1] != spans[1][1], "another server, another lane"
-    assert float(spans[0][2]) < float(spans[1][0]), "the first one crashed before the second one led"
-
-
 # the tree of branches
 
 
@@ -154,18 +140,15 @@ def test_every_branch_is_drawn_where_it_parted_and_has_its_name(lab: LabPage) ->
     assert lab.step == 2
 
 
-@pytest.mark.nightly
-def test_a_step_of_the_tree_shows_its_cluster_in_the_small(lab: LabPage) -> None:
-    cluster = forked()
-    show(lab, cluster)
+def test_a_step_of_the_tree_says_what_happened_there(lab: LabPage) -> None:
+    show(lab, forked())
     lab.button("More about the timeline").click()
     lab.page.locator(".rl-track-of").first.focus()
-    assert str(cluster.tape.steps[2].sentence) in lab.text(".rl-tree-tip")
+    assert lab.text(".rl-tree-tip").startswith("Step 2: S2")
     lab.page.keyboard.press("ArrowLeft")
-    assert str(cluster.tape.steps[1].sentence) in lab.text(".rl-tree-tip")
-    assert lab.page.locator('.rl-tree-tip [data-role="candidate"]').count() == 1
+    assert lab.text(".rl-tree-tip").startswith("Step 1: S1")
     lab.page.keyboard.press("ArrowDown")
-    assert str(cluster.tape.steps[3].sentence) in lab.text(".rl-tree-tip")
+    assert lab.text(".rl-tree-tip").startswith("Step 3: S3")
     assert lab.step == 3, "looking is not going"
 
 
@@ -177,37 +160,6 @@ def test_a_branch_gets_a_name(lab: LabPage) -> None:
     name.fill("S3 asks")
     name.press("Enter")
     assert lab.sent("name") == [{"do": "name", "at": 3, "step": 3, "name": "S3 asks"}]
-
-
-@pytest.mark.nightly
-def test_two_branches_are_compared_from_where_they_part_to_their_ends(lab: LabPage) -> None:
-    cluster = forked()
-    show(lab, cluster)
-    lab.button("More about the timeline").click()
-    lab.page.get_by_label("Compare with").select_option("2")
-    rows = [row.all_inner_texts() for row in (r.locator("th, td") for r in lab.page.locator(".rl-compare tr").all())]
-    assert rows[1][0] == "first different step"
-    assert rows[1][1] == str(cluster.tape.steps[3]).replace(":", "", 1)
-    assert ["S1 role", "follower", "candidate"] in rows
-    assert ["S2 voted for", "nobody", "S1"] in rows
-    assert not any(row[0].endswith(" log") for row in rows), "the logs are alike"
-
-
-@pytest.mark.nightly
-def test_logs_that_differ_only_long_before_their_ends_are_told_apart(lab: LabPage) -> None:
-    cluster = scenarios.led(3)
-    fork = cluster.now
-    tips = []
-    for first in ("set x a", "set x b"):
-        cluster.goto(fork)
-        for command in (first, *["set y 1"] * 9):
-            cluster.propose(command)
-        tips.append(cluster.now.id)
-    show(lab, cluster)
-    lab.button("More about the timeline").click()
-    lab.page.get_by_label("Compare with").select_option(str(tips[0]))
-    logs = lab.page.locator(".rl-compare tr", has_text="S1 log").locator("td").all_inner_texts()
-    assert [log.split(",")[0] for log in logs] == ["from index 2: set x b (1)", "from index 2: set x a (1)"]
 
 
 def test_a_paused_leader_is_called_so_and_its_menu_wakes_it(lab: LabPage) -> None:

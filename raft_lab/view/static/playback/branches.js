@@ -1,6 +1,6 @@
 /**
  * The tree of branches: a track for each, joined to the one that it left. Steps with the same depth are above each
- * other. Pointing at a step, or reaching it with the arrow keys, shows a small picture of the cluster.
+ * other. Pointing at a step, or reaching it with the arrow keys, says what happened there.
  */
 
 import { fill, make, markup } from "../common/dom.js";
@@ -9,7 +9,7 @@ import { clamp } from "../common/numbers.js";
 import { shortened } from "../common/words.js";
 import { pointerIn } from "../frame/zoom.js";
 import { NO_STEP } from "../run/tape.js";
-import { miniaturePart } from "./miniature.js";
+import { stepSummary } from "./scrubber.js";
 
 // Lengths in pixels
 const ROW_HEIGHT = 24;
@@ -69,7 +69,7 @@ export class Branches {
         </svg>
       </div>
       <div class="rl-tree-tip" role="status" hidden=${!hasPreview} style="left:${previewLeft}px">
-        ${hasPreview && miniaturePart(tape, this.#previewed)}
+        ${hasPreview && stepSummary(tape.step(this.#previewed), tape.frame(this.#previewed))}
       </div>`;
   }
 
@@ -162,7 +162,7 @@ export class Branches {
   }
 
   /**
-   * Show a small picture of a step above the tree. NO_STEP hides it.
+   * Describe a step above the tree. NO_STEP hides the description.
    * @param {number} stepId
    */
   #preview(stepId) {

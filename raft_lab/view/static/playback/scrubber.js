@@ -12,7 +12,6 @@ import { hueOf } from "../common/theme.js";
 import { clockText } from "../common/words.js";
 import { pointerIn } from "../frame/zoom.js";
 import { NO_STEP } from "../run/tape.js";
-import { stretchesOf } from "./lanes.js";
 import { marksPart, SIGNS, signsLegend } from "./timeline_marks.js";
 
 // Lengths in pixels
@@ -147,6 +146,17 @@ export class Scrubber {
 }
 
 /**
+ * Divide a branch into stretches with the same value. Each ends where the next one begins.
+ * @template T
+ * @param {T[]} values by depth
+ */
+function stretchesOf(values) {
+  const starts = [...values.keys()].filter((depth) => depth === 0 || values[depth] !== values[depth - 1]);
+  const end = Math.max(1, values.length - 1); // a branch with a single step still has a length
+  return starts.map((from, index) => ({ value: values[from], from, to: starts[index + 1] ?? end }));
+}
+
+/**
  * Return the highest term at each of these steps. Frames are computed only for steps that begin a new term.
  * @param {Tape} tape
  * @param {number[]} stepIds
@@ -178,7 +188,7 @@ function termLabelPart(term, x, width) {
  * @param {Step} step
  * @param {Frame} frame any of the run, for the names of the servers
  */
-function stepSummary({ id, headline, sentence }, { servers }) {
+export function stepSummary({ id, headline, sentence }, { servers }) {
   return `Step ${id}: ${withNames(servers, headline || sentence) || "the start"}`;
 }
 

@@ -10,12 +10,10 @@ import { wrappingAt } from "../common/numbers.js";
 import { clockText } from "../common/words.js";
 import { NO_STEP } from "../run/tape.js";
 import { Branches, branchName } from "./branches.js";
-import { Compare } from "./compare.js";
 import { Jumps } from "./jumps.js";
-import { lanesPart } from "./lanes.js";
 
 const SPEEDS = [0.25, 0.5, 1, 2, 4, 8];
-const ABOUT_DRAWER = "Jump to a moment, run until something happens, or compare branches.";
+const ABOUT_DRAWER = "Jump to a moment, run until something happens, or choose a branch.";
 const NOT_BEFORE_ANSWER = "This would give the answer away. Finish the question first.";
 
 export class Toolbar {
@@ -33,7 +31,6 @@ export class Toolbar {
     this.shortcuts = shortcuts;
     this.jumps = new Jumps(session);
     this.branches = new Branches(session);
-    this.compare = new Compare(session);
     this.close = followWidth(this.element, (width) => {
       this.branches.width = width;
       if (session.isReady) this.update();
@@ -71,11 +68,10 @@ export class Toolbar {
   #drawerPart() {
     this.jumps.update();
     this.branches.update();
-    this.compare.update();
     return markup`
       <div class="rl-drawer">
         <div class="rl-drawer-row">${this.jumps.element}${this.#branchNameField()}</div>
-        ${lanesPart(this.session, this.branches.width)}${this.branches.element}${this.compare.element}
+        ${this.branches.element}
       </div>`;
   }
 

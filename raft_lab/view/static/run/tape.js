@@ -202,17 +202,6 @@ export class Tape {
     return parent === NO_STEP ? undefined : this.frame(parent);
   }
 
-  /**
-   * Return what a step changed in the servers, without computing its frame. If the step has a whole frame instead of a
-   * patch, return everything about them.
-   * @param {number} id
-   * @returns {Record<string, Partial<Server>>}
-   */
-  changedServers(id) {
-    const { frame, patch } = this.step(id);
-    return frame?.servers ?? patch?.servers ?? {};
-  }
-
   // The tree
 
   /** @param {number} id */
