@@ -17,7 +17,7 @@ from raft_lab.raft.clients import Clients
 from raft_lab.raft.core import Core
 from raft_lab.raft.log import Entry, Log
 from raft_lab.raft.machine import Machine
-from raft_lab.raft.messages import MESSAGE_TYPES, Envelope
+from raft_lab.raft.messages import MESSAGE_TYPES, AppendEntries, Envelope
 from raft_lab.raft.own_messages import USUAL_KINDS, handler_of
 from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate
 
@@ -139,7 +139,7 @@ def _check_own_message(cls: type[Core], message: object) -> None:
     if hasattr(Clients, handler_of(kind)) and not isinstance(message, USUAL_KINDS.get(kind, ())):
         raise HandlerError(mistake("name of message is taken", cls, kind=kind, handler=handler_of(kind)))
     try:
-        hash(message)
+        hash((message, message.entries) if isinstance(message, AppendEntries) else message)  # it hashes only one entry
     except TypeError:
         raise HandlerError(mistake("changeable field", cls, message=message)) from None
 

@@ -153,6 +153,10 @@ class AppendEntries(Envelope):
 
     _details = ("round", "sent_at", "reads")
 
+    def __hash__(self) -> int:
+        others = (self.src, self.dst, self.term, self.prev_log_index, self.leader_commit, self.round, self.sent_at)
+        return hash((others, self.reads, self.entries[-1:]))  # there can be a hundred entries
+
     def __post_init__(self) -> None:
         if type(self.entries) is not tuple:
             object.__setattr__(self, "entries", tuple(self.entries))

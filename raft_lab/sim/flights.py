@@ -1,22 +1,23 @@
 """The copies of messages in flight, in the order of sending.
 
-Usually there are few, and each step has a tuple of them. But they pile up in front of a paused server, and in front of
-a crashed one while the clock stands still. Then they become a `Backlog`, which a step need not copy or read in full.
+Usually there are few, and each step has a tuple of them. But they pile up after many requests at once, and in front of
+a paused or crashed server. Then they become a `Backlog`, which a step need not copy or read in full.
 """
 
-from __future__ import annotations
+from bisect import bisect_left, bisect_right
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
+from itertools import chain
+from operator import attrgetter
+from typing import Any
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any
-
-from raft_lab.base.shared_map import StoredMap, shares_maps
 from raft_lab.base.showing import Parts, Shown
-from raft_lab.base.values import FrozenMap, ShownValue, Value
+from raft_lab.base.values import FrozenMap, ShownValue
 from raft_lab.raft.messages import Message
 from raft_lab.sim.saved.values import register_as
 
 _MIN_BACKLOG = 32  # flights
 _USUAL_PER_LINK = 2  # a large cluster has many flights even if none of them waits
+_MAX_PER_PAGE = 96  # flights
 
 Link = tuple[str, str]  # from, to
 
@@ -25,7 +26,7 @@ class Flight(ShownValue):
     """One copy of a message in flight.
 
     Attributes:
-        serial: a number that no other copy in this run has.
+        serial: a number that no other copy in this run has. A later copy has a higher one.
         message: the message.
         sent_us: when it was sent.
         due_us: when it will arrive.
@@ -43,43 +44,27 @@ class Flight(ShownValue):
     twin: bool = False
 
 
-@shares_maps("numbered")
-class _Queue(Value):
-    """The flights on one link, each under a number that gives the order of sending."""
+order_of_arrival = attrgetter("held", "due_us", "serial")
+_order_of_sending = attrgetter("serial")
 
-    numbered: StoredMap[int, Flight]
-
-    if TYPE_CHECKING:
-
-        @property
-        def _stored_numbered(self) -> StoredMap[int, Flight]:
-            """`shares_maps` adds this. Unlike `numbered`, it never copies the flights."""
+_Pages = tuple[tuple[Flight, ...], ...]
+"""The flights on a link in the order of arrival, cut into pages. A step copies one page, and shares the others."""
 
 
 class Backlog(Shown, Sequence[Flight]):
     """Many flights, grouped by link. It equals the tuple of these flights, and is saved as one.
 
     Attributes:
-        by_link: the flights on each link.
-        next_number: the number of the next flight.
+        by_link: the flights on each link that has some.
     """
 
-    __slots__ = ("by_link", "next_number")
+    __slots__ = ("by_link",)
 
-    def __init__(self, by_link: FrozenMap[Link, _Queue], next_number: int) -> None:
+    def __init__(self, by_link: FrozenMap[Link, _Pages]) -> None:
         self.by_link = by_link
-        self.next_number = next_number
-
-    def on_links(self, links: Iterable[Link]) -> tuple[Flight, ...]:
-        """Return the flights on these links, in the order of sending."""
-        numbered: dict[int, Flight] = {}
-        for link in links:
-            if link in self.by_link:
-                numbered.update(self.by_link[link].numbered)
-        return tuple([numbered[number] for number in sorted(numbered)])
 
     def __iter__(self) -> Iterator[Flight]:
-        return iter(self.on_links(self.by_link))
+        return iter(on_open_links(self, lambda _src, _dst: True))
 
     def __reversed__(self) -> Iterator[Flight]:
         return reversed(tuple(self))
@@ -88,7 +73,7 @@ class Backlog(Shown, Sequence[Flight]):
         return tuple(self)[position]
 
     def __len__(self) -> int:
-        return sum(len(queue._stored_numbered) for queue in self.by_link.values())
+        return sum(map(len, chain.from_iterable(self.by_link.values())))
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, tuple | Backlog) and tuple(self) == tuple(other)
@@ -106,17 +91,35 @@ class Backlog(Shown, Sequence[Flight]):
 register_as(Backlog, tuple, write=tuple, read=tuple)
 
 
-def on_link(flights: Sequence[Flight], src: str, dst: str) -> Sequence[Flight]:
-    """Return the flights from `src` to `dst`, in the order of sending."""
+def on_link(flights: Sequence[Flight], src: str, dst: str) -> Iterable[Flight]:
+    """Return the flights from `src` to `dst`, in the order of arrival."""
     if type(flights) is Backlog:
-        return flights.on_links([(src, dst)])
-    return [flight for flight in flights if flight.message.dst == dst and flight.message.src == src]
+        return chain.from_iterable(flights.by_link.get((src, dst), ()))
+    found = [flight for flight in flights if flight.message.dst == dst and flight.message.src == src]
+    return found if len(found) == 1 else sorted(found, key=order_of_arrival)
+
+
+def count_on_link(flights: Sequence[Flight], src: str, dst: str) -> int:
+    """Return the number of flights from `src` to `dst`."""
+    if type(flights) is Backlog:
+        return sum(map(len, flights.by_link.get((src, dst), ())))
+    return len(list(on_link(flights, src, dst)))
+
+
+def first_to_arrive(flights: Sequence[Flight], paused: Container[str]) -> Flight | None:
+    """Return the flight that arrives first at a server that is not paused. Held flights come last."""
+    if type(flights) is Backlog:
+        flights = [pages[0][0] for pages in flights.by_link.values()]
+    if paused:
+        flights = [flight for flight in flights if flight.message.dst not in paused]
+    return min(flights, key=order_of_arrival, default=None)
 
 
 def on_open_links(flights: Sequence[Flight], is_open: Callable[[str, str], bool]) -> Sequence[Flight]:
     """Return the flights on the links for which `is_open(src, dst)` is true, in the order of sending."""
     if type(flights) is Backlog:
-        return flights.on_links(link for link in flights.by_link if is_open(*link))
+        pages = [page for link, pages in flights.by_link.items() if is_open(*link) for page in pages]
+        return sorted(chain.from_iterable(pages), key=_order_of_sending)
     return [flight for flight in flights if is_open(flight.message.src, flight.message.dst)]
 
 
@@ -129,26 +132,32 @@ def with_sent(flights: Sequence[Flight], sent: Sequence[Flight], server_count: i
     flights = (*flights, *sent)
     if len(flights) <= _MIN_BACKLOG + _USUAL_PER_LINK * server_count**2:
         return flights
-    return _extended(Backlog(FrozenMap(), 0), flights)
+    return _extended(Backlog(FrozenMap()), flights)
 
 
 def _extended(backlog: Backlog, sent: Sequence[Flight]) -> Backlog:
-    by_link = backlog.by_link
-    for number, flight in enumerate(sent, start=backlog.next_number):
-        link = (flight.message.src, flight.message.dst)
-        numbered = by_link[link]._stored_numbered if link in by_link else FrozenMap()
-        by_link = by_link.with_item(link, _Queue(numbered.with_item(number, flight)))
-    return Backlog(by_link, backlog.next_number + len(sent))
+    for flight in sent:
+        backlog = _changed(backlog, flight, is_new=True)
+    return backlog
+
+
+def _changed(backlog: Backlog, flight: Flight, is_new: bool) -> Backlog:
+    """Return the backlog with a new flight, or without an old one."""
+    link, arrival = (flight.message.src, flight.message.dst), order_of_arrival(flight)
+    pages = backlog.by_link.get(link, ((),))
+    number = bisect_right(pages, arrival, lo=1, key=lambda page: order_of_arrival(page[0])) - 1
+    page = pages[number]
+    position = bisect_left(page, arrival, key=order_of_arrival)
+    page = (*page[:position], flight, *page[position:]) if is_new else page[:position] + page[position + 1 :]
+    parts = [page] if len(page) <= _MAX_PER_PAGE else [page[: len(page) // 2], page[len(page) // 2 :]]
+    pages = (*pages[:number], *filter(None, parts), *pages[number + 1 :])
+    return Backlog(backlog.by_link.with_item(link, pages) if pages else backlog.by_link.without(link))
 
 
 def with_replaced(flights: Sequence[Flight], old: Flight, new: Flight | None) -> Sequence[Flight]:
-    """Return the flights with `new` in place of `old`, which is on the same link. None removes `old`."""
+    """Return the flights with `new` in place of `old`, which has the same serial number. None removes `old`."""
     if type(flights) is Backlog and len(flights) > _MIN_BACKLOG:
-        link = (old.message.src, old.message.dst)
-        numbered = flights.by_link[link].numbered
-        number = next(number for number, flight in numbered.items() if flight is old)
-        numbered = numbered.without(number) if new is None else numbered.with_item(number, new)
-        return Backlog(flights.by_link.with_item(link, _Queue(numbered)), flights.next_number)
+        return _extended(_changed(flights, old, is_new=False), [] if new is None else [new])
     if new is None:
         return tuple([flight for flight in flights if flight is not old])
     return tuple([new if flight is old else flight for flight in flights])

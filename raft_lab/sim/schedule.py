@@ -9,7 +9,6 @@ import hashlib
 import math
 from collections.abc import Iterable, Sequence
 from dataclasses import field, replace
-from operator import attrgetter
 from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import is_all_ours
@@ -18,7 +17,7 @@ from raft_lab.raft.messages import ANSWERS, Message
 from raft_lab.raft.state import State
 from raft_lab.sim import actions as act
 from raft_lab.sim.behaviour import Behaviour
-from raft_lab.sim.flights import Flight, on_link, on_open_links, with_replaced, with_sent
+from raft_lab.sim.flights import Flight, first_to_arrive, on_link, with_replaced, with_sent
 from raft_lab.sim.regions import one_way_us
 from raft_lab.sim.saved.values import LATER
 from raft_lab.sim.timing import Timing, disk_range_us
@@ -147,30 +146,23 @@ class Schedule(ShownValue):
 
     def first_flight(self, message: Message) -> Flight:
         """Return the copy of `message` that will arrive first. The message must be in flight."""
-        flights = on_link(self.flights, message.src, message.dst)
-        if len(flights) == 1:  # as usual; comparing messages takes time
-            return flights[0]
-        return min((flight for flight in flights if flight.message == message), key=_order_of_arrival)
+        for flight in on_link(self.flights, message.src, message.dst):
+            if flight.message is message or flight.message == message:  # comparing messages takes time
+                return flight
+        raise ValueError(f"{message} is not in flight")
 
     def next(self, world: World) -> Due | None:
         """Return what is due next in `world`, or None if nothing is. Nothing is due at a paused server.
 
         If several things are due at the same time, messages come before timers, and older ones before newer ones.
         """
-        flight, timer = self._next_flight(world), self._next_timer(world)
-        if flight is not None and (timer is None or flight.due_us <= self.timers[timer].due_us):
+        flight, timer = first_to_arrive(self.flights, world.paused), self._next_timer(world)
+        if flight is not None and not flight.held and (timer is None or flight.due_us <= self.timers[timer].due_us):
             return Due(flight.due_us, _fate(flight, world))
         if timer is not None:
             server, kind = timer
             return Due(self.timers[timer].due_us, _ON_TIMER[kind](server))
         return None
-
-    def _next_flight(self, world: World) -> Flight | None:
-        flights = self.flights
-        if world.paused:
-            flights = on_open_links(flights, lambda _, dst: dst not in world.paused)
-        first = min(flights, key=_order_of_arrival, default=None)
-        return None if first is None or first.held else first
 
     def _next_timer(self, world: World) -> TimerName | None:
         first, first_us = None, math.inf
@@ -178,9 +170,6 @@ class Schedule(ShownValue):
             if timer.due_us < first_us and name[0] not in world.paused:
                 first, first_us = name, timer.due_us
         return first
-
-
-_order_of_arrival = attrgetter("held", "due_us", "serial")
 
 
 def _fate(flight: Flight, world: World) -> act.Action:
@@ -271,8 +260,8 @@ class _Draft(Draws):
 
     def _first_held(self, message: Message) -> Flight:
         """Return the held copy of a message that is due first, or any first copy if none is held."""
-        held = [flight for flight in self.flights if flight.message == message and flight.held]
-        return min(held, key=_order_of_arrival) if held else self.old.first_flight(message)
+        held = (flight for flight in on_link(self.flights, message.src, message.dst) if flight.held)
+        return next((flight for flight in held if flight.message == message), self.old.first_flight(message))
 
     def send(self, messages: Iterable[Message], may_fail: bool = True) -> None:
         """Put messages in flight, and decide when they arrive and whether they get lost or duplicated."""

@@ -118,6 +118,29 @@ def test_four_times_the_run_takes_about_four_times_the_calls(make, tmp_path):
     assert max(many / few for few, many in zip(short, long, strict=True)) < 5
 
 
+def calls_for_requests_at_once(count, are_lost):
+    cluster = Cluster(3)
+    cluster.elect("S1")
+    if are_lost:
+        cluster.partition({"S1"})
+    running, asking = profiles = [cProfile.Profile() for _ in range(2)]
+    with running:
+        writes = [cluster.propose(f"set x {number}") for number in range(count)]
+        cluster.run(1000)
+    with asking:
+        assert {(write.status, write.is_answered) for write in writes} == {
+            ("lost", False) if are_lost else ("committed", True)
+        }
+    return [sum(function.callcount for function in profile.getstats()) for profile in profiles]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("are_lost", [False, True], ids=["committed", "lost"])
+def test_four_times_the_writes_at_once_take_about_four_times_the_calls(are_lost):
+    _, few, many = (calls_for_requests_at_once(count, are_lost) for count in (2, 250, 1000))
+    assert max(large / small for small, large in zip(few, many, strict=True)) < 5
+
+
 def test_a_backlog_of_messages_does_not_change_the_run(tmp_path, monkeypatch):
     def saved_run():
         late = terms_without_majority(80)

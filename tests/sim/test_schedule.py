@@ -1,5 +1,6 @@
 """When messages and timers are due, in which order they happen, and the random numbers behind that."""
 
+import random
 from collections import Counter
 from dataclasses import replace
 
@@ -243,6 +244,24 @@ def test_a_backlog_behaves_like_the_tuple_of_its_flights():
         assert tuple(flights.on_open_links(kind, lambda src, _: src == "S1")) == MANY[::2]
         assert flights.with_replaced(kind, MANY[5], held) == (*MANY[:5], held, *MANY[6:])
         assert flights.with_replaced(kind, MANY[5], None) == (*MANY[:5], *MANY[6:])
+
+
+def test_a_long_backlog_keeps_each_link_in_the_order_of_arrival():
+    chance = random.Random(1)
+    plain = [Flight(n, RequestVote(*LINKS[n % 2], n, 0, 0), 0, due_us=chance.randrange(300)) for n in range(600)]
+    backlog = flights.with_sent((), plain, 1)
+    while plain:
+        by_arrival = sorted(plain, key=lambda flight: (flight.held, flight.due_us, flight.serial))
+        to_s2 = [flight for flight in by_arrival if flight.message.dst == "S2"]
+        assert list(backlog) == plain
+        assert list(flights.on_link(backlog, "S1", "S2")) == to_s2
+        assert flights.count_on_link(backlog, "S1", "S2") == len(to_s2)
+        assert flights.first_to_arrive(backlog, paused=()) is by_arrival[0]
+        assert flights.first_to_arrive(backlog, paused={"S1"}) is next(iter(to_s2), None)
+        old = chance.choice(plain)
+        new = chance.choice([None, None, None, replace(old, held=not old.held)])
+        backlog = flights.with_replaced(backlog, old, new)
+        plain = [new if flight is old else flight for flight in plain if new or flight is not old]
 
 
 def test_a_backlog_becomes_a_tuple_again_below_32_flights():

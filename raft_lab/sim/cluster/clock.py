@@ -30,6 +30,7 @@ _NO_KNOWN_REASON = "Look for the reason in cluster.lab(). If it only needs more 
 class Clock(Simulation):
     """The methods of `Cluster` that let a timer run out at once, and those that move the clock forward."""
 
+    _calm_steps = range(0)  # their numbers; they are not checked for floods
     _step_limit: float = MAX_STEPS
 
     @property
@@ -212,8 +213,10 @@ class Clock(Simulation):
         if due is None or (until_us is not None and due.at_us > until_us):
             return False
         self._check_limit(1)
-        if self.now.id % STEPS_BETWEEN_CHECKS == 0 and not self._is_repeating():
+        if self.now.id % STEPS_BETWEEN_CHECKS == 0 and self.now.id not in self._calm_steps and not self._is_repeating():
             stop_at_a_flood(self.now)
+            # The check delivers a whole pile. So let a harmless one and its replies arrive before the next check.
+            self._calm_steps = range(self.now.id + 1, self.now.id + 2 * len(self.schedule.flights))
         # After a stall or a pause, something can be overdue. It happens now, because the clock never goes back.
         now_us = max(due.at_us, self.schedule.now_us)
         # The schedule delivers only what can arrive. A run from logs takes no new steps at all.

@@ -7,7 +7,7 @@ from typing import Any, Self
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.saved.class_table import load_class
 
-_NOT_COPIED = ("lock", "clients", "driver", "_listeners", "_is_changing", "_interrupt_handler", "_paths")
+_NOT_COPIED = ("lock", "clients", "driver", "_listeners", "_is_changing", "_interrupt_handler", "_paths", "_news")
 """What ties a cluster to its threads, labs, handles and running programs."""
 
 

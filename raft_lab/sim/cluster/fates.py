@@ -1,5 +1,9 @@
-"""What becomes of a request, worked out step by step. Handles keep the result, so they read each step only once."""
+"""What becomes of a request, worked out step by step. Handles keep the result, and skip steps of other requests."""
 
+from bisect import bisect_right, insort
+from collections.abc import Iterator
+from heapq import merge
+from itertools import takewhile
 from typing import NamedTuple
 
 from raft_lab.raft import Configuration, Log, State
@@ -36,6 +40,54 @@ class Fate(NamedTuple):
     is_answered: bool = False
     has_crashed: bool = False
     is_final: bool = False
+
+
+class NewsIndex:
+    """Finds the steps that can change the fate of a write or a read, so that many requests need not read all steps.
+
+    The topic of a write is the index of its entry, and that of a read is its name. The topic None concerns them all.
+    The index covers all branches. After an interrupt, it may list a step twice, which does no harm.
+    """
+
+    def __init__(self) -> None:
+        self._numbers_by_topic: dict[int | str | None, list[int]] = {}
+        self._indexed: set[int] = set()
+
+    def steps_for(self, request: Step, path: StepPath, after: int) -> Iterator[Step]:
+        """Yield the steps of a path that may concern a request, and whose numbers are higher than `after`."""
+        match request.action, request.transition.reply:
+            case Read(id=name), Accepted() | None:
+                topic: int | str = name
+            case Propose(), Accepted(index=index) if ServerTraits(request.world.behaviour).program is None:
+                topic = index
+            case _:
+                return path.after(after)
+        for step in reversed(list(takewhile(lambda step: step.id not in self._indexed, reversed(path)))):
+            for concerned in _topics_of(step):
+                insort(self._numbers_by_topic.setdefault(concerned, []), step.id)
+            self._indexed.add(step.id)
+        found = [request.id], self._numbers_by_topic.get(topic, []), self._numbers_by_topic.get(None, [])
+        later = merge(*(numbers[bisect_right(numbers, after) :] for numbers in found))
+        return (next(path.after(number - 1)) for number in later if path.has(number))
+
+
+def _topics_of(step: Step) -> Iterator[int | str | None]:
+    """Yield what a step has answered, and each index at which its server has a committed entry that it had not."""
+    for answer in step.transition.answers:
+        if isinstance(answer, Applied | ReadDone):
+            yield answer.index if isinstance(answer, Applied) else answer.id
+    if isinstance(step.action, Crash):
+        yield None
+    actor = _actor_of(step)
+    before = actor and _world_before(step).servers.get(actor.id)
+    if actor is None or actor is before:
+        return
+    log = actor.log
+    known = min(before.commit_index, log.common_with(before.log)) if before else 0
+    if log.first_index <= known + 1 and actor.commit_index <= log.last_index:
+        yield from range(known + 1, actor.commit_index + 1)
+    elif known < actor.commit_index:
+        yield None  # a snapshot can cover millions of entries
 
 
 def fate_after(step: Step, fate: Fate, request: Step, path: StepPath) -> Fate:

@@ -10,7 +10,7 @@ from raft_lab.sim import actions
 from raft_lab.sim.arguments import microseconds, server_set, shown
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
-from raft_lab.sim.flights import on_link, on_open_links
+from raft_lab.sim.flights import on_open_links
 from raft_lab.sim.floods import FLOOD, stop_if_endless
 from raft_lab.sim.tape import Step
 
@@ -429,7 +429,8 @@ class Faults(Simulation):
         """Return the one message in flight from `src` to `dst`, of this kind if one is given. Copies count once."""
         self.world.server(src)  # these raise an error for an unknown name
         self.world.server(dst)
-        on_this_link = dict.fromkeys(flight.message for flight in on_link(self.schedule.flights, src, dst))
+        flights = on_open_links(self.schedule.flights, lambda *link: link == (src, dst))
+        on_this_link = dict.fromkeys(flight.message for flight in flights)
         matching = [message for message in on_this_link if is_of_kind(message, kind)]
         if len(matching) == 1:
             return matching[0]

@@ -74,10 +74,10 @@ class Handle(Shown):
             number, fate = self.step.id - 1, Fate()
         else:
             return None
-        for step in path.after(number):
+        for step in () if fate.is_final else self.cluster._news.steps_for(self.step, path, after=number):
+            number, fate = step.id, fate_after(step, fate, self.step, path)
             if fate.is_final:
                 break
-            number, fate = step.id, fate_after(step, fate, self.step, path)
         self._last_fate = {number: fate}
         return fate
 

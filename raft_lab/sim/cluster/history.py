@@ -4,6 +4,7 @@ from raft_lab.base.showing import ShownList
 from raft_lab.raft import Message
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import plain_number, step_count
+from raft_lab.sim.cluster.fates import NewsIndex
 from raft_lab.sim.cluster.imports import imports_for, with_numpy_import
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
@@ -184,6 +185,7 @@ class TimeTravel(Simulation):
             if start <= self.tape.first:  # there is no whole block to delete yet
                 return False
             self._paths.prepare_to_delete(self.tape.start, self.tape[start])
+            self._news = NewsIndex()
             try:
                 return self.tape.let_go(self.tape[start], self.now)
             finally:

@@ -20,6 +20,7 @@ from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
 from raft_lab.sim.cluster.blocks import GuardedBlock
 from raft_lab.sim.cluster.checking import is_lease_read, violations_now_or_later
+from raft_lab.sim.cluster.fates import NewsIndex
 from raft_lab.sim.cluster.paths import Collect, PathCache, StepPath
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.ignored_timing import warn_about_ignored_timing
@@ -148,6 +149,10 @@ class Simulation:
     @cached_property
     def _paths(self) -> PathCache:
         return PathCache()
+
+    @cached_property
+    def _news(self) -> NewsIndex:
+        return NewsIndex()
 
     @property
     def _path(self) -> StepPath:

@@ -15,7 +15,7 @@ from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server
 from raft_lab.raft.messages import Envelope, Message
 from raft_lab.sim.actions import ACTIONS, Action, Instruct, Swap
-from raft_lab.sim.flights import on_link
+from raft_lab.sim.flights import count_on_link, on_link
 from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.saved.limits import OF_LINES, Limits
 from raft_lab.sim.saved.own_values import Encoder
@@ -92,9 +92,13 @@ def _write_text(text: str) -> str:
 
 def _write_message(message: Message, before: Step) -> str:
     ends = f"{escape(message.src)}>{escape(message.dst)}"
-    if any(flight.message != message for flight in on_link(before.schedule.flights, message.src, message.dst)):
-        return f"{ends}#{before.schedule.first_flight(message).serial}"
-    return ends
+    return f"{ends}#{before.schedule.first_flight(message).serial}" if _shares_its_link(message, before) else ends
+
+
+def _shares_its_link(message: Message, step: Step) -> bool:
+    """Return whether a different message is in flight between the same two servers."""
+    count = count_on_link(step.schedule.flights, message.src, message.dst)
+    return count > 1 and count > step.world._stored_network[message]
 
 
 # Reading
@@ -148,14 +152,12 @@ def _read_field(text: str, field_type: object, before: Step) -> object:
 def _read_message(text: str, before: Step) -> Message:
     ends, _, serial = text.partition("#")
     src, _, dst = map(unquote_plus, ends.partition(">"))
-    flights = on_link(before.schedule.flights, src, dst)
-    if serial:
-        flights = [flight for flight in flights if str(flight.serial) == serial]
-    if not flights:
-        raise Unreadable(f"no message {text!r} is in flight at step {before.id}")
-    if len({flight.message for flight in flights}) > 1:
-        raise Unreadable(f"more than one message {text!r} is in flight at step {before.id}")
-    return flights[0].message
+    for flight in on_link(before.schedule.flights, src, dst):
+        if not serial and _shares_its_link(flight.message, before):
+            raise Unreadable(f"more than one message {text!r} is in flight at step {before.id}")
+        if serial in ("", str(flight.serial)):
+            return flight.message
+    raise Unreadable(f"no message {text!r} is in flight at step {before.id}")
 
 
 def _read_bool(text: str) -> bool:
