@@ -1,7 +1,5 @@
 """Carry out the reads and writes of one request on a working copy of the store."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from operator import attrgetter
 from typing import Any
