@@ -3,10 +3,13 @@
 A note lasts as long as its step.
 """
 
-from typing import NamedTuple
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
 from weakref import WeakKeyDictionary
 
-from raft_lab.sim.tape import Step
+if TYPE_CHECKING:  # the narrator reads these notes, and a step calls the narrator
+    from raft_lab.sim.tape import Step
 
 
 class Departure(NamedTuple):

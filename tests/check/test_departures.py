@@ -1,18 +1,18 @@
 """A counterexample of `fuzz` or `explore` says in each step that differs from Raft what Raft would do."""
 
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import asdict, replace
 
 import pytest
 
 from check.changes import CHANGES, changed, edited_page
-from course.pages import FINISHED, page_of
 from raft_lab import Cluster, HandlerError, Leader, Server, Shop, as_server, explore, fuzz, shrink, with_rules, without
 from raft_lab.check.compare.departures import note_departures
 from raft_lab.check.fuzz.arguments import make_plan
 from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.one_page import Raft
+from raft_lab.raft import messages
 from raft_lab.raft.messages import TimeoutNow, VoteWithEntries
 from raft_lab.raft.relatives.paxos import Paxos
 from raft_lab.sim import ActionRefused, actions
@@ -183,12 +183,18 @@ class Counts(Server):
         super().on_heartbeat_timeout()
 
 
-ADDS_TO_ITS_REPLIES = as_server(page_of(FINISHED["like-etcd"]))
+class RequestVote(messages.RequestVote):
+    greeting: str = "hello"
+
+
+class AddsAField(Server):
+    def send(self, message):
+        super().send(RequestVote(**asdict(message)) if type(message) is messages.RequestVote else message)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "server", [Counts, with_rules(Counts, "pre-vote", "slow disk"), as_server(Raft), ADDS_TO_ITS_REPLIES, Paxos]
+    "server", [Counts, with_rules(Counts, "pre-vote", "slow disk"), as_server(Raft), AddsAField, Paxos]
 )
 def test_a_class_that_does_what_ours_does_gets_no_mark(server):
     for seed in range(4):
