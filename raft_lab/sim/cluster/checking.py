@@ -38,7 +38,7 @@ def is_lease_read(action: Action) -> bool:
 
 
 def _check_can_wait(server: type) -> bool:
-    if not _runs_only_our_code(server):
+    if not runs_only_our_code(server):
         return False
     attributes = _attributes_of(server)
     return _first_attributes.setdefault(server, attributes) == attributes
@@ -55,7 +55,8 @@ def _attributes_of(server: Any) -> dict[str, Any]:
 
 
 @lru_cache(maxsize=256)
-def _runs_only_our_code(server: type) -> bool:
+def runs_only_our_code(server: type) -> bool:
+    """Return whether this is one of our servers, and none that hosts a user's code."""
     traits = ServerTraits(server)
     wraps_users_code = traits.is_page or traits.is_sandboxed or traits.program is not None
     return is_all_ours(server) and issubclass(server, Server) and not wraps_users_code

@@ -155,7 +155,7 @@ class Saving(Clock, TimeTravel):
 
     def _repeat_steps(self, content: dict[str, Any], known: dict[str, type[Server]]) -> str:
         """Add the steps of a file, as far as possible. Return why one could not be repeated, or '' if all could."""
-        read = Reader(content.get("values", []))
+        read = Reader(content.get("values", []), has_short_reads=content["version"] >= trace.WITH_SHORT_READS)
         try:
             for step in with_progress(content["steps"], len(content["steps"])):
                 self._repeat(trace.step_of(step, len(self.tape), known), read)

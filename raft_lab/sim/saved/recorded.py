@@ -1,6 +1,9 @@
 """Steps as they happened: written next to their actions, and played back without asking today's handlers.
 
 Every value is written once, and steps refer to it by its number. So a log entry in many messages takes little space.
+
+A read returns all data. In a file with *short reads*, it is saved without them if they are those of its server. They
+then follow from the log, and our own state machine rebuilds them, whatever has become of the user's class.
 """
 
 import json
@@ -11,8 +14,11 @@ from typing import Any, get_origin
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import AppendEntries, Command, Entry, Event, Log, Machine, Message, Outcome, State
 from raft_lab.raft.messages import Envelope, VoteWithEntries
+from raft_lab.raft.state import Answer, ReadDone
 from raft_lab.sim.actions import Action, Swap
 from raft_lab.sim.behaviour import Behaviour
+from raft_lab.sim.cluster.checking import runs_only_our_code
+from raft_lab.sim.ghosts import SESSION_METHODS
 from raft_lab.sim.saved.outcomes import pack_outcome, unpack_outcome
 from raft_lab.sim.saved.own_values import Encoder
 from raft_lab.sim.saved.values import decode, encode, is_own
@@ -28,13 +34,15 @@ class Writer:
 
     Args:
         checks_fields: whether a user's handlers made the values, so that their fields may have the wrong types.
+        has_short_reads: whether reads leave out their data.
 
     Attributes:
         values: all values so far, as JSON. A value's number is its position here.
         own: encodes the user's values.
     """
 
-    def __init__(self, checks_fields: bool = False) -> None:
+    def __init__(self, checks_fields: bool = False, has_short_reads: bool = False) -> None:
+        self.has_short_reads = has_short_reads
         self.values: list[Any] = []
         self.own = Encoder()
         self._checks_fields = checks_fields
@@ -86,7 +94,8 @@ def _as_ranges(numbers: Iterable[int]) -> list[tuple[int, int]]:
 class Reader:
     """Reads what a `Writer` wrote, given its `values`."""
 
-    def __init__(self, values: list[Any]) -> None:
+    def __init__(self, values: list[Any], has_short_reads: bool = False) -> None:
+        self.has_short_reads = has_short_reads
         self._values = values
         self._decoded: dict[tuple[int, str], Any] = {}  # by number and type
 
@@ -135,20 +144,38 @@ def pack(step: Step, write: Writer) -> list[Any]:
     if name not in world.servers:
         return [{"new": write(after)}]
     before = world.servers[name]
-    outcome = Outcome(after, done.sent, done.timer_reset == name, done.answers)
+    outcome = Outcome(after, done.sent, done.timer_reset == name)
+    applier = _our_part_of(world.behaviour) if write.has_short_reads else world.behaviour
     # The reader computes the state machine from the log, unless the changes contain it.
     # Keep the new one on the left: a `Chain` in it then adopts the list of the run, so the next comparison is quick.
-    if after is not before and _machine_from_log(world.behaviour, before, after) == after.machine:
+    if after is not before and _machine_from_log(applier, before, after) == after.machine:
         with_same_machine = replace(before, machine=after.machine)  # so that it does not appear among the changes
-        changes, *rest = pack_outcome(with_same_machine, outcome, write)
+        changes, *rest, _ = pack_outcome(with_same_machine, outcome, write)
     else:
-        changes, *rest = pack_outcome(before, outcome, write)
+        changes, *rest, _ = pack_outcome(before, outcome, write)
         if changes:  # write the machine even if it has not changed, because the log would give another one
             changes["machine"] = write(after.machine)
     may_only_seem_unchanged = after.extra is not before.extra and "extra" not in changes  # as from 1 to True
     if may_only_seem_unchanged and json.dumps(write.own(after.extra)) != json.dumps(write.own(before.extra)):
         changes["extra"] = write(after.extra)
-    return [changes, *rest]
+    return [changes, *rest, [_pack_answer(answer, after, write) for answer in done.answers]]
+
+
+def _pack_answer(answer: Answer, after: State, write: Writer) -> Any:
+    """Return the number of an answer. That of a short read is in a list."""
+    if write.has_short_reads and type(answer) is ReadDone and answer.data is after.machine.data:
+        return [write(replace(answer, data=None))]
+    return write(answer)
+
+
+def has_our_machine(server: type) -> bool:
+    """Return whether a class applies its commands with our own code, so that its reads can be short."""
+    ours = _our_part_of(server)
+    return all(getattr(server, name) is getattr(ours, name) for name in ("apply", *SESSION_METHODS))
+
+
+def _our_part_of(server: Any) -> Any:
+    return next(parent for parent in server.__mro__ if runs_only_our_code(parent))
 
 
 def perform(before: Step, action: Action, data: Any, read: Reader, now_us: int) -> Transition:
@@ -164,17 +191,23 @@ def perform(before: Step, action: Action, data: Any, read: Reader, now_us: int) 
 
 def _unpack(world: World, name: str, data: Any, read: Reader) -> Outcome:
     """Return the outcome that `pack` turned into `data`, with the state machine that it has left out."""
-    changes = data[0]
     if name not in world.servers:
-        return Outcome(read(changes["new"], State))
+        return Outcome(read(data[0]["new"], State))
+    changes, messages, timer_reset, answers = data
     before = world.servers[name]
-    outcome = unpack_outcome(before, data, read)
-    if changes is None or "machine" in changes:
-        return outcome  # `pack` has left nothing out
-    machine = _machine_from_log(world.behaviour, before, outcome.state)
-    if machine is None:  # today's handlers fail on these entries
-        machine = before.machine
-    return replace(outcome, state=replace(outcome.state, machine=machine))
+    outcome = unpack_outcome(before, [changes, messages, timer_reset, []], read)
+    after = outcome.state
+    if changes is not None and "machine" not in changes:
+        applier = _our_part_of(world.behaviour) if read.has_short_reads else world.behaviour
+        # If today's handlers fail on these entries, keep the old machine.
+        after = replace(after, machine=_machine_from_log(applier, before, after) or before.machine)
+    return replace(outcome, state=after, answers=tuple(_unpack_answer(answer, after, read) for answer in answers))
+
+
+def _unpack_answer(data: Any, after: State, read: Reader) -> Any:
+    if read.has_short_reads and isinstance(data, list):
+        return replace(read(data[0], ReadDone), data=after.machine.data)
+    return read(data, Answer)
 
 
 class _Playback:

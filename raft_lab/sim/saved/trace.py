@@ -6,7 +6,8 @@ are repeated with today's handlers. If these act differently from the ones of th
 be repeated, and `Cluster.differs` says so.
 
 Versions 4 and 5 say which rules etcd's store follows (sim/earlier_rules.py). Their key `with_clients` says whether
-they have clients.
+they have clients. Version 6 has the rules of version 5, and short reads (recorded.py). Only runs that can have such
+reads use it.
 """
 
 import contextlib
@@ -24,14 +25,14 @@ from raft_lab.base.files import Unreadable, write_own
 from raft_lab.base.terminal import own_name
 from raft_lab.base.values import Value
 from raft_lab.raft import Server
-from raft_lab.sim.actions import Instruct, Swap
+from raft_lab.sim.actions import Instruct, Read, Swap
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.earlier_rules import Edition, edition_in, edition_of, with_edition
 from raft_lab.sim.fitting import why_unfit
 from raft_lab.sim.saved.action_text import BY_VERB, FindAction, action_text, read_action
 from raft_lab.sim.saved.final_state import hashed_forms, to_hash
 from raft_lab.sim.saved.own_values import run_fingerprint
-from raft_lab.sim.saved.recorded import Writer, pack
+from raft_lab.sim.saved.recorded import Writer, has_our_machine, pack
 from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_classes_in, server_named
 from raft_lab.sim.saved.values import decode, encode
 from raft_lab.sim.saved.violations import encode_violations
@@ -45,8 +46,9 @@ from raft_lab.sim.world import World
 FORMAT = "raft_lab trace"
 WITHOUT_CLIENTS = 2  # the versions of the first edition
 WITH_CLIENTS = 3
-LATEST_VERSION = 5
-_LATER_VERSIONS = {Edition.V1_6: 4, Edition.V1_8: LATEST_VERSION}
+WITH_SHORT_READS = 6
+LATEST_VERSION = WITH_SHORT_READS
+_LATER_VERSIONS = {Edition.V1_6: 4, Edition.V1_8: 5}
 _BEGINNING = f'{{"format":"{FORMAT}"'  # of every file
 
 
@@ -93,10 +95,11 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
     numbers = _numbers_in_file(tape, kept)
     servers = server_classes_in(kept)
     has_own_handlers = not all(map(is_all_ours, servers))
-    write = Writer(checks_fields=has_own_handlers)
+    version = _version_fields(kept, servers, with_clients)
+    write = Writer(checks_fields=has_own_handlers, has_short_reads=version["version"] >= WITH_SHORT_READS)
     content = {
         "format": FORMAT,
-        **_version_fields(tape.start, with_clients),
+        **version,
         "origin": origin,
         "schedule": encode(tape.start.schedule, write.own),
         "behaviour": _encode_behaviour(tape.start.world.behaviour),
@@ -117,8 +120,12 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
     write_own(path, text + "\n", OWN_RUN)
 
 
-def _version_fields(start: Step, with_clients: bool) -> dict[str, Any]:
-    if version := _LATER_VERSIONS.get(edition_of(start.world.behaviour)):
+def _version_fields(steps: list[Step], servers: list[type], with_clients: bool) -> dict[str, Any]:
+    edition = edition_of(steps[0].world.behaviour)
+    has_reads = any(isinstance(step.action, Read) for step in steps)
+    if edition == Edition.V1_8 and has_reads and all(map(has_our_machine, servers)):
+        return {"version": WITH_SHORT_READS, "with_clients": with_clients}
+    if version := _LATER_VERSIONS.get(edition):
         return {"version": version, "with_clients": with_clients}
     return {"version": WITH_CLIENTS if with_clients else WITHOUT_CLIENTS}
 
