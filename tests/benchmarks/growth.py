@@ -1,9 +1,9 @@
-"""How processor time and memory grow with ten times the steps, terms, writes or orders. The aim is at most 14 times.
+"""How processor time, memory and files grow if a run is ten times as large. The aim is at most 15 times.
 
-    python -m benchmarks.growth [OTHER_CHECKOUT] [--only orders] [--scale 3] [--rounds 3] [--no-memory]
+    python -m benchmarks.growth [OTHER_CHECKOUT] [--only orders] [--scale 3] [--seed 7] [--rounds 3] [--no-memory]
 
-Each run is made, saved and loaded in a new process. Time is the lowest of all rounds. Memory is the peak of what each
-phase allocates. It is measured in a further process, because tracing it takes several times as long.
+Each run is made, asked for its answers, saved and loaded in a new process. Time is the lowest of all rounds. Memory is
+the peak of what each phase allocates. It is measured in a further process, because tracing takes several times as long.
 """
 
 import argparse
@@ -11,18 +11,26 @@ import os
 import subprocess
 import sys
 from pathlib import Path
+from typing import NamedTuple
 
 HERE = Path(__file__).parents[2]
-PHASES = ("run", "save", "load")
+PHASES = ("run", "ask", "save", "load", "file MB")
 PROGRAM = """\
-import gc, tempfile, time, tracemalloc
-from raft_lab import Cluster, Shop
+import gc, os, tempfile, time, tracemalloc
+from raft_lab import KV, Cluster, Electors, Shop
+
+seed = {seed}
 
 def run(count):
+    asked = []
     {setup}
     for n in range(count):
         {work}
-    return cluster
+    {end}
+    return cluster, asked
+
+def ask(asked):
+    assert all({answer} for one in asked)
 
 def measured(phase, argument):
     gc.collect()
@@ -36,21 +44,59 @@ def measured(phase, argument):
 
 with tempfile.TemporaryDirectory() as folder:
     file = folder + "/run.json"
-    run(3).save(file)  # imports modules, and fills caches
+    cluster, asked = run(3)  # imports modules, and fills caches
+    ask(asked)
+    cluster.save(file)
     Cluster.load(file)
-    measured(measured(run, {count}).save, file)
+    cluster, asked = measured(run, {count})
+    measured(ask, asked)
+    measured(cluster.save, file)
     assert not measured(Cluster.load, file).differs
+    print(os.path.getsize(file) / 1e6)
 """
 ELECT = "cluster.run_until(leader=True)"
-RUNS = {  # the size of the small run, how it begins, and what it repeats
-    "steps": (1000, "cluster = Cluster(5)", "cluster.step()"),
-    "terms": (
+STORE = "store = KV(3, seed=seed); cluster = store.cluster"
+
+
+class Run(NamedTuple):
+    """The size of a small run, how it begins, what it repeats, how it ends, and what `one` of `asked` must say."""
+
+    size: int
+    setup: str
+    work: str
+    end: str = "pass"
+    answer: str = ""
+
+
+RUNS = {
+    "steps": Run(1000, "cluster = Cluster(5, seed=seed)", "cluster.step()"),
+    "terms": Run(
         150,
-        "cluster = Cluster(3); cluster.crash('S2'); cluster.crash('S3')",
+        "cluster = Cluster(3, seed=seed); cluster.crash('S2'); cluster.crash('S3')",
         "cluster.timeout('S1'); cluster.deliver_all()",
     ),
-    "writes": (100, f"cluster = Cluster(5); {ELECT}", "cluster.propose(f'set k{n} {n}'); cluster.run(50)"),
-    "orders": (100, f"cluster = Cluster(5, server=Shop); {ELECT}", "cluster.order(f'C{n}', seat=n); cluster.run(50)"),
+    "writes": Run(
+        100, f"cluster = Cluster(5, seed=seed); {ELECT}", "cluster.propose(f'set k{n} {n}'); cluster.run(50)"
+    ),
+    "orders": Run(
+        100, f"cluster = Cluster(5, seed=seed, server=Shop); {ELECT}", "cluster.order(f'C{n}', seat=n); cluster.run(50)"
+    ),
+    "burst": Run(
+        100,
+        f"cluster = Cluster(3, seed=seed); {ELECT}",
+        "asked.append(cluster.propose(f'set k{n} {n}'))",
+        end="cluster.run_until(asked[-1], max_steps=100 * count); cluster.run(300)",
+        answer="one.is_answered",
+    ),
+    "store": Run(40, STORE, "store.put(f'k{n}', 'v'); store.get(f'k{n // 2}')"),
+    "pods": Run(25, "pods = Electors(3, seed=seed); cluster = pods.cluster", "pods.run(seconds=1)"),
+    "watches": Run(
+        40,
+        f"{STORE}; asked += [store.watch(f'k{{n}}') for n in range(count)]",
+        "store.put(f'k{n}', 'v')",
+        end="store.wait(seconds=0.2)",
+        answer="len(one) == 1",
+    ),
 }
 
 
@@ -66,16 +112,18 @@ def measure(checkout: Path, program: str, rounds: int) -> list[float]:
 
 def print_rows(name: str, unit: str, options: argparse.Namespace) -> None:
     """Print how the seconds or the MB of one kind of run grow, with a row for each checkout."""
-    size, setup, work = RUNS[name]
-    counts = (size * options.scale, 10 * size * options.scale)
-    programs = [PROGRAM.format(setup=setup, work=work, count=count, traces_memory=unit == "MB") for count in counts]
+    run = RUNS[name]
+    counts = (run.size * options.scale, 10 * run.size * options.scale)
+    parts = run._asdict() | {"answer": run.answer or "True", "seed": options.seed, "traces_memory": unit == "MB"}
+    programs = [PROGRAM.format(count=count, **parts) for count in counts]
     rounds = 1 if unit == "MB" else options.rounds
     checkouts = {"other": options.other.resolve(), "this": HERE} if options.other else {"this": HERE}
     for label, checkout in checkouts.items():
         small, large = (measure(checkout, program, rounds) for program in programs)
-        row = f"{counts[0]:5} -> {counts[1]:5} {name:7}{label:6}{unit:3}"
+        row = f"{counts[0]:5} -> {counts[1]:5} {name:8}{label:6}{unit:3}"
         for phase, one, ten in zip(PHASES, small, large, strict=True):
-            row += f"| {phase} {one:6.3f} -> {ten:7.3f} {ten / one:5.1f}x "
+            if phase != "ask" or run.answer:
+                row += f"| {phase} {one:6.3f} -> {ten:7.3f} {ten / one:5.1f}x "
         print(row, flush=True)
 
 
@@ -85,6 +133,7 @@ def main() -> None:
     parser.add_argument("other", type=Path, nargs="?")
     parser.add_argument("--only", choices=RUNS, nargs="+", default=list(RUNS))
     parser.add_argument("--scale", type=int, default=1, help="make all runs this many times as long")
+    parser.add_argument("--seed", type=int, default=0)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--no-memory", action="store_true")
     options = parser.parse_args()

@@ -21,18 +21,12 @@ class StoreWatch(BaseWatch):
     def __init__(self, request: WatchCreate, store: Store) -> None:
         super().__init__(request)
         self.server = self.servers[0]
-        self._complete_revision = 0  # of the last store whose changes it has all received
         self._stream, response = create(WatchStream(), store, request)
         self.take([response])
 
-    @property
-    def revision(self) -> int:
-        """The revision up to which all changes were reported."""
-        return max(super().revision, self._complete_revision)
-
     def look(self, store: Store, max_revisions: int | None = None) -> None:
         """Receive the new changes. A watch that catches up gets at most `max_revisions` of them."""
-        if self.ended or store.revision == self._complete_revision:
+        if self.ended or (self._polled_store and store.revision == self._polled_store.revision):
             return
         stream, responses = poll(self._stream, store)
         first_events = responses[0].events if responses else ()
@@ -46,7 +40,7 @@ class StoreWatch(BaseWatch):
         self._stream = stream
         self.take(responses)
         if not self.ended:
-            self._complete_revision = store.revision
+            self._polled_store = store
 
 
 class ProgramsWatches:

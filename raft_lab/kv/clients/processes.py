@@ -14,7 +14,7 @@ from raft_lab.kv.clients.forwarding import ForwardingCaller
 from raft_lab.kv.clients.instructions import ResumeAtOnce, SendRequest, SleepFor, meaning_of, no_instruction
 from raft_lab.kv.clients.members import members_of
 from raft_lab.kv.clients.process import NOBODY, Process, TimedCall, call_at
-from raft_lab.kv.clients.watch import Watch, WatchThatNeedsLeader
+from raft_lab.kv.clients.watch import Watch, WatchThatNeedsLeader, circumstances, tell_of_changes
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.kv.protocol.requests import LeaseGrant, LeaseGrantResponse, Request, WatchCreate
 from raft_lab.sim import ActionRefused, Step
@@ -76,6 +76,7 @@ class Processes:
         self._grants: dict[int, int] = {}  # for each lease id that the store has chosen, the last step that granted it
         self._ended_renewals: dict[str, Process] = {}  # the last process that kept a lease alive, by its client
         self._open_watches: list[Watch] = []
+        self._settled: object = None  # the `circumstances`, if all watches have looked since these last changed
         self._steps_before_requests: set[int] = set()  # after these steps, a client sends something at the same time
         self.asked: list[TimedCall] = []
         self.others: list[Step] = []
@@ -159,6 +160,8 @@ class Processes:
             self._pass_on_answers(action, done)
         if self._open_watches:
             self._update_watches(action, world_before, done.world)
+            for process in [process for process in self.processes if process.watch is not None]:
+                self._resume_if_watch_has_news(process)
         turn = self.act_now()
         if turn is not None and turn.request is not None:
             self._steps_before_requests.add(step.id)
@@ -204,16 +207,20 @@ class Processes:
     def _update_watches(self, action: Action, before: World, world: World) -> None:
         # A commit can remove a member, or show that it no longer leads, without a step of that member.
         has_new_commits = world.ghosts.committed is not before.ghosts.committed
+        if has_new_commits:
+            self._open_watches = [watch for watch in self._open_watches if not watch.ended]
+        now = circumstances(world)
+        if self._open_watches and now == self._settled:
+            if action.actor in before.servers:
+                tell_of_changes(self._open_watches, action.actor, before, world)
+            return
         concerns_all = has_new_commits and edition_of(world.behaviour) >= Edition.V1_6
-        self._open_watches = [watch for watch in self._open_watches if not watch.ended]
         for watch in self._open_watches:
             if concerns_all:
                 watch._follow(members_of(world))
             if concerns_all or watch.server is None or watch.server == action.actor:
                 watch.look(world)
-        watching = [process for process in self.processes if process.watch is not None]
-        for process in watching:
-            self._resume_if_watch_has_news(process)
+        self._settled = now if concerns_all and self._open_watches else None
 
     def act_now(self) -> NextTurn | None:
         """Give a turn to each process that is due, until one of them needs a server.

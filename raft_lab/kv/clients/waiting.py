@@ -10,7 +10,7 @@ from raft_lab.kv.clients.members import members_of
 from raft_lab.kv.clients.process import Process
 from raft_lab.kv.clients.replaying import Replaying
 from raft_lab.kv.clients.watch import Watch, committed_store
-from raft_lab.kv.protocol.keys import FIRST_KEY, prefix_end, shown, span
+from raft_lab.kv.protocol.keys import prefix_end, shown
 from raft_lab.kv.store.store import GrantedLease, Store
 from raft_lab.raft import State
 from raft_lab.sim import ActionRefused
@@ -171,8 +171,7 @@ def _only_waits_or_renews(process: Process) -> bool:
 
 
 def _is_in_range(key: bytes, watch: Watch) -> bool:
-    begin, end = span(watch.request.key or FIRST_KEY, watch.request.range_end)
-    return begin <= key and (end is None or key < end)
+    return watch._begin <= key and (watch._end is None or key < watch._end)
 
 
 def _why_silent(watch: Watch, leader: State, world: World) -> str:
