@@ -7,7 +7,7 @@ from typing import Any
 from raft_lab.base.values import FrozenMap
 from raft_lab.histories.history import History
 from raft_lab.histories.models.key_value_store import key_value
-from raft_lab.histories.models.model import Model
+from raft_lab.histories.models.model import ANY, Model
 from raft_lab.histories.models.small_objects import counter, versioned_register
 from raft_lab.histories.operation import Operation
 from raft_lab.histories.transactions import key_of_part, kind_of_part
@@ -110,7 +110,8 @@ def _store_with_unknown_data() -> Model:
 
     def reply(known: _Data, operation: Operation) -> Any:
         assert store.reply is not None
-        return store.reply(_data_seen_by(operation, known), operation)
+        is_known = all(key in known for key in store.keys(operation) or ())
+        return store.reply(_data_seen_by(operation, known), operation) if is_known else ANY
 
     return replace(store, step=step, reply=reply)
 

@@ -5,9 +5,8 @@ operations in between. `search.py` explains how operations are numbered, and the
 """
 
 import functools
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
-from itertools import accumulate
 from math import inf
 from typing import Any
 
@@ -31,25 +30,32 @@ class LostValues:
 
     def __init__(self, answered: Sequence[Operation], unanswered: Sequence[Operation], model: Model) -> None:
         assert model.effect is not None
+        assert model.reply is not None
         self._answered = answered
-        self._model = model
+        self._reply = model.reply
         effects = [model.effect(operation) for operation in [*answered, *unanswered]]
         self._writers: dict[Any, list[int]] = {}  # for each effect (see `Model.effect`), the operations that have it
         for number, effect in enumerate(effects):
             self._writers.setdefault(effect, []).append(number)
         self._has_appends = LONGER in self._writers
         self._observers = [number for number, operation in enumerate(answered) if _observes_a_value(operation)]
-        sources_of = functools.cache(self._sources_of)
-        self._sources = [(number, sources_of(_value_seen_by(answered[number]))) for number in self._observers]
-
-        # For each count of returns, the latest call among the operations that had replaced the value by then
-        calls = (-inf if effects[n] in (ANY, SAME, LONGER) else one.called for n, one in enumerate(answered))
-        self._latest_overwrites = list(accumulate(calls, max, initial=-inf))
+        self._sources_of = functools.cache(self._find_sources_of)
+        self._sources = [(number, self._sources_of(_value_seen_by(answered[number]))) for number in self._observers]
         self._returns = [operation.returned or 0 for operation in answered]
+
+        # The value just after each operation that shows it. With appends, most reads are the beginning of later ones.
+        reads = {} if self._has_appends else {number: _value_seen_by(answered[number]) for number in self._observers}
+        writes = {n: effect for n, effect in enumerate(effects[: len(answered)]) if effect not in (ANY, SAME, LONGER)}
+        self._values_after = reads | writes
+        self._witnesses = sorted(self._values_after)
+
+        # Once the first value is overwritten, a value that is read has been written by then, even without an answer.
+        overwritten = self._returns[min(writes)] if writes else inf
+        later_observers = (number for number in reversed(self._observers) if answered[number].called > overwritten)
+        self._first_seen = {_value_seen_by(answered[number]): self._returns[number] for number in later_observers}
 
     def doomed(self, state: Any, base: int, placed_answered: int, placed_unanswered: int) -> int | None:
         """Return the number of one of the next operations that observed a value that the key can never have again."""
-        assert self._model.reply is not None
         first = bisect_left(self._observers, base)
         none_placed_from = base + placed_answered.bit_length()
         for number, (answered, unanswered) in self._sources[first : first + LOOKAHEAD]:
@@ -57,34 +63,40 @@ class LostValues:
                 continue
             if not placed_answered >> (number - base) & 1 and not _has_unplaced(answered, base, placed_answered):
                 observer = self._answered[number]
-                if not self._can_become(self._model.reply(state, observer), observer.result):
+                if not self._can_become(self._reply(state, observer), observer.result):
                     return number
         return None
 
     def is_stale(self, number: int) -> bool:
         """Return whether an operation observed a value that was overwritten before it began, in every order."""
         observer = self._answered[number]
-        answered, unanswered = self._sources_of(_value_seen_by(observer))
-        if unanswered or not _observes_a_value(observer):
+        if not _observes_a_value(observer):
             return False
-        last_written = self._returns[answered[0]] if answered else -inf
-        return self._latest_overwrites[bisect_left(self._returns, observer.called)] > last_written
+        value = _value_seen_by(observer)
+        answered, unanswered = self._sources_of(value)
+        last_written = inf if unanswered else self._returns[answered[0]] if answered else -inf
+        if len(answered) + unanswered.bit_count() == 1:
+            last_written = min(last_written, self._first_seen.get(value, inf))
+        first = bisect_right(self._witnesses, last_written, key=self._returns.__getitem__)
+        end = bisect_left(self._witnesses, observer.called, key=self._returns.__getitem__)
+        later = (n for n in self._witnesses[first:end] if self._answered[n].called > last_written)
+        return any(not self._can_become(self._values_after[n], value) for n in later)
 
-    def _sources_of(self, value: Any) -> tuple[list[int], int]:
+    def _find_sources_of(self, value: Any) -> tuple[list[int], int]:
         """Return the operations that can leave `value`, or leave something that appends can turn into it.
 
         The answered ones come as their numbers, the highest first, and the others as a mask.
         """
         # With appends, any written value may be the beginning of `value`. Without them, it must be `value` itself.
-        effects = [one for one in self._writers if self._can_become(one, value)] if self._has_appends else [value]
-        numbers = sorted(number for effect in (ANY, *effects) for number in self._writers.get(effect, ()))
+        effects = [one for one in self._writers if self._can_become(one, value)] if self._has_appends else [ANY, value]
+        numbers = sorted(number for effect in effects for number in self._writers.get(effect, ()))
         count = len(self._answered)
         unanswered = sum(1 << (number - count) for number in numbers if number >= count)
         return [number for number in reversed(numbers) if number < count], unanswered
 
     def _can_become(self, value: Any, goal: Any) -> bool:
         """Return whether `value` is `goal`, or appends can turn it into `goal`."""
-        if value == goal:
+        if value is ANY or value == goal:
             return True
         if not self._has_appends:
             return False
@@ -106,9 +118,7 @@ def _has_unplaced(descending: list[int], base: int, placed_answered: int) -> boo
 
 def _observes_a_value(operation: Operation) -> bool:
     """Return whether the result shows which value the key had. A successful cas shows that it had the old value."""
-    if operation.kind == "cas":
-        return bool(operation.result)
-    return operation.kind in ("read", "get")
+    return operation.kind in ("read", "get") or (operation.kind == "cas" and bool(operation.result))
 
 
 def _value_seen_by(observer: Operation) -> Any:

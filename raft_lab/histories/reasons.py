@@ -11,6 +11,7 @@ from typing import Any
 
 from raft_lab.histories.growing_sets import SetOrder
 from raft_lab.histories.history import History
+from raft_lab.histories.models.model import ANY
 from raft_lab.histories.operation import Operation
 from raft_lab.histories.search import OrderSearch
 from raft_lab.histories.shop_operations import order_in, reply_words
@@ -136,12 +137,11 @@ class _Explanation:
         """Return the other results that the operation could have had, at any point in any order of the others."""
         if not isinstance(self.search, OrderSearch) or self.model.reply is None:
             return []
-        if self.search.unread and any(
-            other.kind == "append" for other in [*self.search.unread, *self.search.operations]
-        ):
+        unread = self.search.unread
+        if unread and any(other.kind == "append" for other in [*unread, *self.search.operations]):
             return []  # the unread values may have been joined in any order
-        states = self.search.states_before(self.search.furthest)
-        results = dict.fromkeys(self._reply(self.model.reply(state, self.impossible)) for state in states)
+        replies = [self.model.reply(state, self.impossible) for state in self.search.states_before_failure()]
+        results = {} if ANY in replies else dict.fromkeys(map(self._reply, replies))
         return [result for result in results if result != self._reply(self.impossible.result)]
 
     def _reply(self, result: Any) -> str:

@@ -84,6 +84,8 @@ class OrderSearch:
 
         self._answered_count = len(answered)
         self._best_order: _Order = None
+        self._goal = len(answered)  # the `base` to reach: the end, or a stale read, which no order gets past
+        self._is_locating = False
 
         # The operations that can be placed next, as one mask for each value of `base`. An operation can be next only
         # if it was called before operation `base` returned.
@@ -137,22 +139,23 @@ class OrderSearch:
         """After a failure, move `furthest` on to the impossible operation. The arguments are those of `run`.
 
         The search has left its dead ends early. Now it follows those that may lead further than it has got.
+        If that takes too long, a stale read is blamed, because it is certainly impossible.
         """
-        self.found_order = None
+        self.found_order, self._is_locating = None, True
         for doomed, base, placed_answered, placed_unanswered, state, order in reversed(self._dead_ends):
             if doomed >= self.furthest:
                 self._enter(base, placed_answered, placed_unanswered, state, order)
         self.run(max_steps, until)
+        if self.found_order is None and self._goal < self._answered_count:
+            self.furthest = self._goal
 
-    def states_before(self, number: int) -> list[Any]:
-        """Return the model's states in all visited nodes in which this answered operation could be placed next."""
+    def states_before_failure(self) -> list[Any]:
+        """Return the model's states in all visited nodes in which the operation `furthest` could be placed next."""
+        number = self.furthest
         earliest_base = bisect_left(self.returns, self.operations[number].called)
         states = set()
         for base, placed_answered, state in self._visited:
-            if not earliest_base <= base <= number:
-                continue
-            is_placed = placed_answered & (1 << (number - base))
-            if not is_placed:
+            if base >= earliest_base and not placed_answered & (1 << (number - base)):
                 states.add(state)
         found = [self._states[state] for state in sorted(states)]
         unread = [operation for operation in self.unread if operation.called <= self.returns[number]]
@@ -226,19 +229,22 @@ class OrderSearch:
             self.found_order = True
             return
         doomed = self._doomed(base, placed_answered, placed_unanswered, state)
-        if doomed is not None and not self.failed:
-            self._dead_ends.append((doomed, base, placed_answered, placed_unanswered, state, order))
-            if self._lost_values and self._lost_values.is_stale(doomed):
-                self.found_order, self.failed = False, True
-            return
-        if doomed is not None and doomed < self.furthest:
-            return
+        if doomed is not None and self._is_locating:
+            if doomed < self.furthest:
+                return
+        elif doomed is not None:
+            if doomed < self._goal and self._lost_values and self._lost_values.is_stale(doomed):
+                self._goal, self.failed = doomed, True
+            if base == self._goal:
+                self.found_order = False
+            if base == self._goal or doomed < self._goal:
+                self._dead_ends.append((doomed, base, placed_answered, placed_unanswered, state, order))
+                return
 
         # An earlier visit that had placed a subset of these unanswered operations had every choice that this one has.
         earlier_visits = self._visited.setdefault((base, placed_answered, state), [])
         for placed_earlier in earlier_visits:
-            is_subset = placed_earlier & placed_unanswered == placed_earlier
-            if is_subset:
+            if placed_earlier & placed_unanswered == placed_earlier:
                 return
         earlier_visits.append(placed_unanswered)
 

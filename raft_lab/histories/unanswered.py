@@ -6,7 +6,7 @@ that case, all unread writes are equally good.
 """
 
 from collections.abc import Callable, Hashable, Sequence
-from typing import Any, NamedTuple
+from typing import Any
 
 from raft_lab.histories.models.model import Model, value_left_by
 from raft_lab.histories.operation import Operation
@@ -15,24 +15,15 @@ _READS = {"read", "get"}
 _WRITES = {"write", "put", "set"}
 
 
-class Unanswered(NamedTuple):
-    """The operations without an answer, as the search needs them.
+def sort_unanswered(operations: Sequence[Operation], model: Model) -> tuple[list[list[Operation]], list[Operation]]:
+    """Return a group's operations without an answer by kind, and those whose own values the search may never try.
 
-    Attributes:
-        kinds: lists of operations that have the same effect on all results, each in the order of their calls. It is
-            enough to try the first unused one of each list, because it can happen whenever a later one can.
-        unread: the operations whose own values the search may never try.
+    A kind is a list of operations that have the same effect on all results, in the order of their calls. It is enough
+    to try its first unused one, because that can happen whenever a later one can.
     """
-
-    kinds: list[list[Operation]]
-    unread: list[Operation]
-
-
-def sort_unanswered(operations: Sequence[Operation], model: Model) -> Unanswered:
-    """Return the operations of a group that have no answer."""
     unanswered = [operation for operation in operations if operation.returned is None]
     if not (unanswered and model.overwrites):
-        return Unanswered([[operation] for operation in unanswered], [])
+        return [[operation] for operation in unanswered], []
     is_unread = _test_for_unread(operations)
     is_any_value_needed = any(map(_needs_just_any_value, operations))
     kinds: dict[Hashable, list[Operation]] = {}
@@ -44,7 +35,7 @@ def sort_unanswered(operations: Sequence[Operation], model: Model) -> Unanswered
         unread.append(operation)
         if is_any_value_needed:
             kinds.setdefault((operation.key,), []).append(operation)
-    return Unanswered(list(kinds.values()), unread)
+    return list(kinds.values()), unread
 
 
 def _test_for_unread(operations: Sequence[Operation]) -> Callable[[Operation], bool]:

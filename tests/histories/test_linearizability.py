@@ -9,6 +9,7 @@ import pytest
 
 from histories.concurrent_clients import concurrent_history, explained_by_some_permutation, run_clients, spoiled
 from raft_lab import Cluster, History, HistoryError, Operation, Server, check_linearizable, without
+from raft_lab.histories.first_values import with_unknown_first_values
 from raft_lab.histories.models import Model, growing_set, key_value, lock, queue, register
 from raft_lab.sim import scenarios
 
@@ -402,3 +403,51 @@ def test_a_subject_or_budget_that_is_none_is_refused():
     with pytest.raises(ValueError, match="a number of steps, at least 1"):
         check_linearizable(history(), budget=0)
     assert judged() is True
+
+
+def test_a_cas_that_is_refused_with_0_overwrites_nothing():
+    writes = [Operation("a", "write", "x", 1, called=0, returned=2), Operation("b", "write", "x", 2, 0, returned=3)]
+    refused = Operation("c", "cas", "x", (7, 8), called=4, returned=5, result=0)
+    assert judged(*writes, refused, Operation("d", "read", "x", called=6, returned=7, result=1)) is True
+
+
+@pytest.mark.parametrize("unanswered", [{"old"}, {"new"}, {"old", "new"}])
+def test_a_stale_read_is_refuted_at_once_if_the_writes_have_timed_out(unanswered):
+    def ask(rng, client, number, moment):
+        return Operation(client, *rng.choice([("get", "x", None), ("put", "x", number)]), moment)
+
+    operations = list(run_clients(0, key_value(), ask, clients=5, operations=600, unanswered=0).operations)
+    for moment, value in [(10_000, "old"), (10_010, "new")]:
+        operations.append(Operation(value, "put", "x", value, moment, None if value in unanswered else moment + 1))
+        operations.append(Operation("y", "get", "x", called=moment + 2, returned=moment + 3, result=value))
+    stale = Operation("z", "get", "x", called=10_020, returned=10_021, result="old")
+    assert check_linearizable(History([*operations, stale]), budget=3000).impossible == stale
+
+
+def test_a_read_of_the_first_value_does_not_date_a_later_write_of_it():
+    reads = [Operation("a", "read", "x", None, moment, moment + 1, 0) for moment in (0, 8)]
+    writes = [Operation("b", "write", "x", 0, called=2, returned=5), Operation("c", "write", "x", 1, 3, returned=6)]
+    assert check_linearizable(History([*reads, *writes]), register(0)).linearizable is True
+
+
+def test_no_results_are_listed_for_a_read_that_may_have_seen_an_unknown_first_value():
+    cas = Operation("a", "cas", "x", (1, 2), called=0, returned=2, result=True)
+    history = History([cas, Operation("b", "read", "x", called=1, returned=3, result=7)])
+    verdict = check_linearizable(history, with_unknown_first_values(history, "register"))
+    assert verdict.linearizable is False
+    assert "could only" not in verdict.reason  # it could have returned 1 as well as 2
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(3))
+def test_among_many_clients_the_stale_read_is_blamed_and_not_its_neighbor(seed):
+    rng, operations, value = random.Random(seed), [], None
+    for number in range(200):  # each takes effect at the moment 10 * number, and overlaps with about 25 others
+        called, returned = 10 * number - rng.randrange(250), 10 * number + rng.randrange(250)
+        if number % 2:
+            operations.append(Operation(f"c{number}", "read", "x", None, called, returned, value))
+        else:
+            value = number
+            operations.append(Operation(f"c{number}", "write", "x", value, called, returned))
+    stale = Operation("z", "read", "x", called=1500, returned=1600, result=0)
+    assert check_linearizable(History([*operations, stale])).impossible == stale

@@ -41,7 +41,7 @@ class Model(Value):
             different keys are checked separately. By default, an operation touches `operation.key`.
         reads: a function that returns whether an operation, given its result, cannot have changed the state.
         reply: a function `reply(state, operation)` that returns the result that the operation would have had in this
-            state. Leave it out if several results are possible.
+            state, or `ANY` if this state leaves it open. Leave it out if several results are always possible.
         effect: for objects in which each key has one value at a time, a function that returns the value that an
             operation leaves, or `ANY`, `SAME` or `LONGER`. With it, the search notices early that a value is
             overwritten although a later `read` or `get` returned it. It needs `reply`, and never changes the verdict.
@@ -94,7 +94,7 @@ def value_left_by(operation: Operation) -> Any:
             return operation.argument
         case "cas":
             _, new = operation.argument
-            return SAME if operation.result is False else new
+            return new if operation.unknown or operation.result else SAME
         case "append" | "add":
             return LONGER
     return ANY
