@@ -364,3 +364,18 @@ def test_durations_in_a_log_give_way_to_one_that_the_user_gives():
     report = lease_report(text, lease_duration=6)
     assert (report.settings.lease_duration, report.origins["renew_deadline"]) == (6, "assumed")
     assert any("set aside" in remark for remark in report.remarks)
+
+
+@pytest.mark.parametrize(
+    "foreign",
+    [
+        "redis: lock has expired: jobs/nightly",
+        "dhcp: failed to acquire lease 10.0.0.4/24",
+        "I0412 09:00:01.000000 1 helm.go:7] release has expired: shop/web",
+        "I0412 09:00:01.000000 1 vault.go:7] no leader election, because the token's lease has expired",
+    ],
+)
+def test_common_words_of_another_program_name_no_lease_and_no_coordinated_election(foreign):
+    report = lease_report(f"{log(('09:00:00', TOOK))}\n{foreign}")
+    assert len(report.stories[0].events) == 1
+    assert report.remarks == ()

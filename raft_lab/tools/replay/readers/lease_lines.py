@@ -76,6 +76,7 @@ _WORDINGS = {
     LeaseLineKind.REPORTED_LOSS: r"leader ?election lost",
 }
 _WORDING = re.compile("|".join(f"(?P<{kind.name}>{words})" for kind, words in _WORDINGS.items()), re.IGNORECASE)
+_IN_COMMON_WORDS = (LeaseLineKind.SAW_EXPIRY, LeaseLineKind.NOT_TAKEN)  # any program with a lock may say these
 
 _NAME = r"[a-z0-9][a-z0-9.-]{0,252}"
 _NAME_AFTER_WORDING = re.compile(rf' +({_NAME}/{_NAME})(?:[:"\s]|$)')
@@ -113,14 +114,14 @@ def lease_line(written: str) -> LeaseLine | None:
         return None
 
     named = _NAME_AFTER_WORDING.match(text, wording.end()) or _NAME_IN_FIELD.search(text)
-    if not (named or _ONLY_THE_ELECTOR_SAYS.search(text)):  # the kubelet and Vault have leases, too
+    kind = LeaseLineKind[str(wording.lastgroup)]
+    signs = (named, _ONLY_THE_ELECTOR_SAYS.search(text))  # the kubelet and Vault have leases, too
+    if not (_NAME_IN_FIELD.search(text) or (all(signs) if kind in _IN_COMMON_WORDS else any(signs))):
         return None
     named = named or _NAME_IN_URL.search(text)
     lease = "/".join(named.groups()).rstrip(".") if named else ""
     detail = text[wording.start() :].partition('"stacktrace"')[0].strip()
-    return LeaseLine(
-        LeaseLineKind[str(wording.lastgroup)], lease, detail, *time_in(written), writer_of(written), written
-    )
+    return LeaseLine(kind, lease, detail, *time_in(written), writer_of(written), written)
 
 
 def writer_of(text: str) -> str:
