@@ -102,9 +102,7 @@ class LostValues:
             return False
         if not value:  # the key is missing or empty
             return True
-        if not isinstance(value, str | tuple) or type(value) is not type(goal):
-            return False
-        return bool(goal[: len(value)] == value)
+        return isinstance(value, str | tuple) and type(value) is type(goal) and goal[: len(value)] == value
 
 
 def _has_unplaced(descending: list[int], base: int, placed_answered: int) -> bool:

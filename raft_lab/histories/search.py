@@ -212,12 +212,9 @@ class OrderSearch:
             number = self._answered_count + bit.bit_length() - 1
 
         state = self._state_after(number, node.state)
-        if state == _DOES_NOT_FIT:
-            return
-        is_unanswered = number >= self._answered_count
-        if is_unanswered and state == node.state:
-            return  # an unanswered operation that changes nothing explains nothing
-        self._enter(node.base, placed_answered, placed_unanswered, state, (number, node.order))
+        explains_nothing = number >= self._answered_count and state == node.state  # unanswered, and without effect
+        if state != _DOES_NOT_FIT and not explains_nothing:
+            self._enter(node.base, placed_answered, placed_unanswered, state, (number, node.order))
 
     def _enter(self, base: int, placed_answered: int, placed_unanswered: int, state: int, order: _Order) -> None:
         """Put a node on the stack, unless it completes the order, is a dead end, or has been visited before."""
@@ -229,10 +226,9 @@ class OrderSearch:
             self.found_order = True
             return
         doomed = self._doomed(base, placed_answered, placed_unanswered, state)
-        if doomed is not None and self._is_locating:
-            if doomed < self.furthest:
-                return
-        elif doomed is not None:
+        if doomed is not None and self._is_locating and doomed < self.furthest:
+            return
+        if doomed is not None and not self._is_locating:
             if doomed < self._goal and self._lost_values and self._lost_values.is_stale(doomed):
                 self._goal, self.failed = doomed, True
             if base == self._goal:

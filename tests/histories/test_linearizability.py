@@ -11,6 +11,7 @@ from histories.concurrent_clients import concurrent_history, explained_by_some_p
 from raft_lab import Cluster, History, HistoryError, Operation, Server, check_linearizable, without
 from raft_lab.histories.first_values import with_unknown_first_values
 from raft_lab.histories.models import Model, growing_set, key_value, lock, queue, register
+from raft_lab.histories.models.state_machine import machine
 from raft_lab.sim import scenarios
 
 
@@ -451,3 +452,11 @@ def test_among_many_clients_the_stale_read_is_blamed_and_not_its_neighbor(seed):
             operations.append(Operation(f"c{number}", "write", "x", value, called, returned))
     stale = Operation("z", "read", "x", called=1500, returned=1600, result=0)
     assert check_linearizable(History([*operations, stale])).impossible == stale
+
+
+@pytest.mark.parametrize("last", [("set", "x", ""), ("get", "x", None)])
+def test_the_state_machine_stores_text_and_ignores_a_set_without_a_value(last):
+    sets = [Operation("a", "set", "x", 1, 0, returned=2, result="1"), Operation("b", "set", "x", 2, 0, 3, result="2")]
+    between = Operation("c", *last, called=4, returned=5, result="1" if last[0] == "get" else None)
+    read = Operation("d", "get", "x", called=6, returned=7, result="1")
+    assert check_linearizable(History([*sets, between, read]), machine()).linearizable is True

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from raft_lab.histories.models.model import Model, deterministic_model, value_left_by
+from raft_lab.histories.models.model import SAME, Model, deterministic_model, value_left_by
 from raft_lab.histories.operation import Operation
 from raft_lab.histories.shop_operations import KINDS, QUESTION, order_in
 from raft_lab.raft import Configuration, Log, Server, Snapshot, State
@@ -46,6 +46,12 @@ def machine(server: type[Server] = Server, start: Any = None) -> Model:
             return True
         return not has_own_commands and operation.kind in ("get", "command")
 
+    def effect(operation: Operation) -> Any:
+        if operation.kind != "set":
+            return value_left_by(operation)
+        _, stored = apply(Server.first_data, operation)  # it stores text, and ignores a `set` without a value
+        return SAME if stored is None else stored
+
     return deterministic_model(
         "state machine",
         kinds=["set", "add", "get", "command", *_READS_OF_ALL_DATA, *shop_kinds],
@@ -53,7 +59,7 @@ def machine(server: type[Server] = Server, start: Any = None) -> Model:
         apply=apply,
         keys=keys,
         reads=reads,
-        effect=None if has_own_commands else value_left_by,
+        effect=None if has_own_commands else effect,
     )
 
 
