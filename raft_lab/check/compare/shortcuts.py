@@ -63,7 +63,7 @@ def shortcuts_in(server: type[Server], situation: Situation, own: Outcome) -> di
     try:
         raft = explained("configuration failed", alike, server)
         usual = Outcome(raft.crashed(old)) if isinstance(event, Crash) else raft.step(old, event, situation.now)
-        if old.is_leader and own != usual and not isinstance(event, Crash):
+        if old.is_leader and not isinstance(event, Crash) and own != usual and _may_be_a_liberty(old, own, usual):
             usual = step_of_free_leader(raft, old, event, situation.now, own.state.commit_index)
     except (LookupError, AssertionError, HandlerError):  # there is no step of Raft to compare with
         return {}
@@ -103,6 +103,11 @@ def doubt_about(shortcuts: Mapping[Shortcut, Situation]) -> str:
     rules = [f"“{rule}”" for rule in simplest.rules]
     setting = f"The run has {names(rules)} on. " if rules else ""
     return f"{setting}{situation_in_words(step)} Unlike Raft, {step.state.id} {simplest.deed}.\n{_ADVICE}"
+
+
+def _may_be_a_liberty(old: State, own: Outcome, usual: Outcome) -> bool:
+    """Return whether a leader differs in a way that `step_of_free_leader` could explain. Asking it costs a step."""
+    return own.state.commit_index != usual.state.commit_index or any(_with_reads(old, own, usual))
 
 
 def _decisions(old: State, own: State, usual: State) -> Iterator[str]:
