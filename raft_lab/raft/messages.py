@@ -154,8 +154,8 @@ class AppendEntries(Envelope):
     _details = ("round", "sent_at", "reads")
 
     def __hash__(self) -> int:
-        others = (self.src, self.dst, self.term, self.prev_log_index, self.leader_commit, self.round, self.sent_at)
-        return hash((others, self.reads, self.entries[-1:]))  # there can be a hundred entries
+        numbers = (self.term, self.prev_log_index, self.prev_log_term, self.leader_commit, self.round, self.sent_at)
+        return hash((self.src, self.dst, numbers, self.reads, self.entries[-1:]))  # there can be a hundred entries
 
     def __post_init__(self) -> None:
         if type(self.entries) is not tuple:

@@ -112,7 +112,7 @@ def first_to_arrive(flights: Sequence[Flight], paused: Container[str]) -> Flight
         flights = [pages[0][0] for pages in flights.by_link.values()]
     if paused:
         flights = [flight for flight in flights if flight.message.dst not in paused]
-    return min(flights, key=order_of_arrival, default=None)
+    return min(flights, key=order_of_arrival) if flights else None
 
 
 def on_open_links(flights: Sequence[Flight], is_open: Callable[[str, str], bool]) -> Sequence[Flight]:

@@ -221,7 +221,7 @@ class Clock(Simulation):
         now_us = max(due.at_us, self.schedule.now_us)
         # The schedule delivers only what can arrive. A run from logs takes no new steps at all.
         is_possible = type(due.action) is actions.Deliver and not ServerTraits(self.world.behaviour).is_read_from_logs
-        is_a_new_timer = isinstance(due.action, actions.Heartbeat | actions.Timeout) and not self._is_repeating()
+        is_a_new_timer = isinstance(due.action, (actions.Heartbeat, actions.Timeout)) and not self._is_repeating()
         self._do(due.action, timed=True, now_us=now_us, is_possible=is_possible)
         if is_a_new_timer:
             stop_at_a_burst(self.now)

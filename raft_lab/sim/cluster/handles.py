@@ -74,11 +74,13 @@ class Handle(Shown):
             number, fate = self.step.id - 1, Fate()
         else:
             return None
-        for step in () if fate.is_final else self.cluster._news.steps_for(self.step, path, after=number):
-            number, fate = step.id, fate_after(step, fate, self.step, path)
+        if fate.is_final or number == path.last.id:
+            return fate
+        for step in self.cluster._news.steps_for(self.step, path, after=number):
+            fate = fate_after(step, fate, self.step, path)
             if fate.is_final:
                 break
-        self._last_fate = {number: fate}
+        self._last_fate = {path.last.id: fate}
         return fate
 
     def _remember(self, path: StepPath) -> None:
