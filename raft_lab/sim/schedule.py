@@ -220,16 +220,10 @@ class _Draft(Draws):
         self.latencies = schedule.latencies
 
     def done(self, world: World) -> Schedule:
-        """Return the new schedule of `world`. `replace` would take longer, and every step needs this."""
+        """Return the new schedule of `world`. Every step needs this, and keywords would take longer."""
+        old, flights = self.old, with_sent(self.flights, self.sent, len(world.servers))
         return Schedule(
-            seed=self.old.seed,
-            timing=self.old.timing,
-            now_us=self.now_us,
-            flights=with_sent(self.flights, self.sent, len(world.servers)),
-            timers=self.timers,
-            drawn=self.drawn,
-            serials=self.serials,
-            latencies=self.latencies,
+            old.seed, old.timing, self.now_us, flights, self.timers, self.drawn, self.serials, self.latencies
         )
 
     def change_network(self, action: act.Action) -> None:
