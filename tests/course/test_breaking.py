@@ -149,5 +149,5 @@ def test_no_caption_says_that_a_follower_has_an_order_that_it_only_mistakes_for_
         Director(cluster).ask(leader, "S3").order(customer, 14, leader).ask(leader, "S3")
 
     headlines = [step.sentence.headline for step in cluster.history]
-    assert S3.has_already(when="mistaken_index", mistaken_index=2, src="S2").headline in headlines
+    assert S3.mistakes_entry(index=2, src="S2").headline in headlines
     assert S3.has_already(cargo="Cleo's order").headline not in headlines

@@ -21,11 +21,10 @@ PARTS = {
     "N": r"\d+",
 }
 NEW_LEADER = """leads leads_alone leads_joint leads_by_quorum leads_by_own_vote leads_by_second_votes takes_from_votes
-    proposes_again leads_without_majority leads_without_quorum leads_without_joint_majority leads_without_votes"""
+    proposes_again leads_without_majority leads_without_quorum leads_without_joint_majority"""
 COMMIT = """commits commits_alone commits_joint commits_by_quorum commits_old_term learns_commit learns_one_commit
     commits_without_majority commits_without_quorum commits_without_joint_majority"""
 TWO_LEADERS = "two_leaders_one_ticket two_leaders_one_majority two_leaders_one_ticket_by_quorum two_leaders_one_quorum"
-PARTITIONS = ("partition", "partition_both", "partition_none", "partition_with_quorums", "partition_with_own_quorums")
 CLAIMS = []
 
 
@@ -348,12 +347,12 @@ def is_whole(s):
     return s.before.cuts and not s.done.world.cuts
 
 
-@claim(reason=" ".join(PARTITIONS), one_side="<SERVERS>$", other_side="<SERVERS>$")
+@claim(reason="partition", one_side="<SERVERS>$", other_side="<SERVERS>$")
 def cannot_reach(s, one, other):
     return all((a, b) in s.done.world.cuts for a in servers_in(one) for b in servers_in(other))
 
 
-@claim(headline=" ".join(f"{kind}:has_one_cable" for kind in ("cut", *PARTITIONS)))
+@claim(headline="cut:has_one_cable partition:has_one_cable")
 @claim(reason="drop_cut:is_cable_cut")
 def cable_is_cut(s):
     return len(s.done.world.servers) == len(s.done.world.cuts) == 2

@@ -346,7 +346,6 @@ CHECKS = {
         and f["twice"] == votes_of(s) - first_votes(s)
         and not can_elect(s, first_votes(s))
     ),
-    "leads_without_votes": lambda s, f: became(s, f) and not votes_of(s),
     "keeps_leading": lambda s, f: s.old.is_leader and became(s, f),
     "appends_noop": lambda s, f: (
         isinstance(s.new.log.entry(f["entries"].last).value, Noop) and log_changed(s, f, *f["entries"])
@@ -391,7 +390,6 @@ CHECKS = {
     ),
     "would_vote": lambda s, f: answer(s, True) and s.new == s.old and s.m.term == f["term"],
     "would_not_vote": lambda s, f: not answer(s, True) and s.m.src == f["candidate"],
-    "leaves_pre_vote_unanswered": lambda s, f: not s.said and s.m.src == f["candidate"],
     "because_term": lambda s, f: s.m.term <= s.old.current_term == f["term"],
     "because_log": lambda s, f: not up_to_date(s),
     "because_leader": lambda s, f: s.old.role.in_touch and s.old.leader_id is not None,
@@ -431,7 +429,6 @@ CHECKS = {
         s.old.log.term(f["prev"]) == f["mine"] != f["theirs"] == s.m.prev_log_term
         and any(getattr(m, "success", True) is False for m in s.said)
     ),
-    "refuses_anyway": lambda s, f: s.old.log.matches(s.m.prev_log_index, s.m.prev_log_term),
     "retries": lambda s, f: (
         s.new.role.progress[f["peer"]].next_index == f["next"] != s.old.role.progress[f["peer"]].next_index
         and not s.m.success
@@ -480,7 +477,6 @@ CHECKS = {
     "needs_no_snapshot": lambda s, f: (
         s.old.commit_index >= f["index"] == s.m.snapshot.last_included_index and s.new.log == s.old.log
     ),
-    "refuses_snapshot": lambda s, f: s.old.commit_index < f["index"] and s.new.log == s.old.log,
     # Clients
     "appends_command": appends,
     "is_first_in_session": lambda s, f: (s.action.client, s.action.seq) == (f["client"], 0),
@@ -502,7 +498,6 @@ CHECKS = {
     ),
     "passes_read_on": lambda s, f: any(type(m).__name__ == "ReadIndex" and m.dst == f["leader"] for m in s.done.sent),
     "takes_read_for": lambda s, f: asks_others(s) and s.m.id in {read.id for read in s.new.role.reads},
-    "takes_read_unasked": lambda s, f: any(s.m.id in getattr(m, "reads", ()) for m in s.done.sent),
     "allows_read": lambda s, f: any(getattr(m, "reads", ()) and m.dst == f["to"] for m in s.done.sent),
     "answers_reads_itself": lambda s, f: (
         not s.old.is_leader and {a.data for a in s.done.answers if isinstance(a, ReadDone)} == {s.new.machine.data}
@@ -653,10 +648,6 @@ CHECKS = {
         isinstance(s.new.role, Candidate)
         and s.new.current_term == f["term"]
         and f["asked"] == (recipients(s, "RequestVote") or "nobody")
-    ),
-    "does_not_go_back": lambda s, f: (
-        not s.m.success
-        and (not s.new.is_leader or s.new.role.progress[s.m.src].next_index >= s.old.role.progress[s.m.src].next_index)
     ),
     "is_killed": lambda s, f: s.action.verb == "crash" and s.name in s.done.world.crashed,
     "receives": lambda s, f: s.m.dst == s.name if s.m else shortened(s.action.op) in f["what"],

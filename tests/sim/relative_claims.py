@@ -40,7 +40,7 @@ def brings(s, voter, command):
     return s.m.src == voter and any(own.get(i) != s.m.entries[i - 1].value for i in places_in(s.m.entries, command))
 
 
-@claim(headline="leaves_out chooses_older keeps_old_term chooses_in_tie chooses_latest", server="<SERVER>")
+@claim(headline="chooses_older keeps_old_term chooses_latest", server="<SERVER>")
 def leads(s, name):
     return name == s.name and is_elected(s)
 

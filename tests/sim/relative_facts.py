@@ -125,6 +125,14 @@ def chooses(s, f):
     return passes_over(s, f) and is_named(written, f["chosen"]) and f["chosen_term"] == max(terms, default=None)
 
 
+def is_decided_by_terms(s, index):
+    """The leader has written one of several commands that it knows of, and the best rival has another term."""
+    written = values(s.new.log)[index]
+    chosen = [entry.term for entry in known_at(s, index) if entry.value == written]
+    rivals = [entry.term for entry in known_at(s, index) if entry.value != written]
+    return bool(chosen and rivals) and max(chosen) != max(rivals)
+
+
 def is_new(s, index):
     return values(s.old.log).get(index) != values(s.new.log)[index]
 
@@ -212,21 +220,12 @@ def splits_by_has_quorum(s, f):
 CHECKS_OF_RELATIVES = {
     "owns_term": lambda s, f: starts(s, f) and owner(s, f["term"]) == s.name,
     "skips_to_own_term": skips,
-    "takes_foreign_term": lambda s, f: starts(s, f) and owner(s, f["term"]) == f["owner"] != s.name,
     "although_shorter": lambda s, f: s.m.src == f["candidate"] and s.m.last_log_index < len(s.old.log),
     "although_older": lambda s, f: s.m.src == f["candidate"] and s.m.last_log_term < own_entries(s)[-1].term,
     "vote_carries_log": lambda s, f: sent_with_vote(s) == own_entries(s) and numbers(f["count"]) == [len(s.old.log)],
-    "vote_carries_part": lambda s, f: (
-        sent_with_vote(s) != own_entries(s) and numbers(f["count"]) == [len(sent_with_vote(s))]
-    ),
-    "vote_carries_nothing": lambda s, f: own_entries(s) and not sent_with_vote(s),
     "vote_brings": brings,
     "chooses_latest": lambda s, f: chooses(s, f) and f["chosen_term"] > f["rival_term"],
     "chooses_older": lambda s, f: chooses(s, f) and f["chosen_term"] < f["rival_term"],
-    "chooses_in_tie": lambda s, f: chooses(s, f) and f["chosen_term"] == f["rival_term"],
-    "leaves_out": lambda s, f: (
-        passes_over(s, f) and values(s.new.log).get(f["index"]) not in [e.value for e in known_at(s, f["index"])]
-    ),
     "takes_from_votes": takes_from_votes,
     "proposes_again": proposes_again,
     "proposes_them_again": lambda s, f: takes_from_votes(s, f) and proposes_again(s, f),
@@ -275,13 +274,17 @@ def untold_in_paxos(s, facts):
     told |= {fact.data["index"] for fact in facts if fact.kind in ("appends_command", "appends_for_later")}
     old, new = dict(s.old.log), dict(s.new.log)
     missing = [f"entry {i}" for i in old.keys() | new.keys() if old.get(i) != new.get(i) and i not in told]
-    if "campaigns" in kinds and not kinds & {"owns_term", "skips_to_own_term", "takes_foreign_term"}:
+    if (
+        "campaigns" in kinds
+        and owner(s, s.new.current_term) == s.name
+        and not kinds & {"owns_term", "skips_to_own_term"}
+    ):
         missing.append("whose term it is")
     if "votes" in kinds and s.last(s.old.log) > (s.m.last_log_term, s.m.last_log_index):
         missing += [] if kinds & {"although_shorter", "although_older"} else ["that the candidate is behind"]
     if is_elected(s):
         open_indexes = range(s.old.commit_index + 1, s.new.log.last_index + 1)
-        has_choice = any(len({entry.value for entry in known_at(s, index)}) > 1 for index in open_indexes)
-        if has_choice and not any(kind.startswith(("chooses_", "leaves_out")) for kind in kinds):
+        has_choice = any(is_decided_by_terms(s, index) for index in open_indexes)
+        if has_choice and not any(kind.startswith("chooses_") for kind in kinds):
             missing.append("the choice")
     return missing

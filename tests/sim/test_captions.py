@@ -136,9 +136,11 @@ def test_every_kind_of_fact_has_a_caption_unless_it_only_adds_to_another():
     only_add |= {"is_first_in_session", "is_same_request", "is_older_request"}
     only_add |= {"has_votes", "has_pre_votes", "has_joint_votes", "has_joint_pre_votes", "has_no_quorum"}
     only_add |= {kind for kind in WORDS if kind.startswith(("because_", "although_", "vote_carries_"))}
-    only_add |= {"owns_term", "skips_to_own_term", "takes_foreign_term", "proposes_them_again", "keeps_rest"}
+    only_add |= {"owns_term", "skips_to_own_term", "proposes_them_again", "keeps_rest"}
+    only_add |= {"takes_read_early", "read_waits_for_noop"}
     only_add |= {"lost_quorum", "still_in_flight", "one_still_in_flight", "caveat", "changes_fields", "sends_messages"}
-    assert WORDS.keys() - HEADLINES.keys() == {*only_add, "erases"}  # its caption is that of "deletes"
+    borrow_one = {"erases", *(kind for kind in WORDS if kind.startswith("partition_"))}  # of "deletes" and "partition"
+    assert WORDS.keys() - HEADLINES.keys() == only_add | borrow_one
 
 
 def test_every_condition_is_a_fact_or_a_detail_and_the_last_text_has_none():

@@ -453,4 +453,4 @@ def test_a_pre_vote_that_gets_no_answer_is_not_told_as_refused():
 
     cluster = Cluster(3, server=Silent, rules=["pre-vote"])
     cluster.timeout("S1")
-    assert str(cluster.deliver("S1", "S2")).endswith(S2.leaves_pre_vote_unanswered(candidate="S1", term=1).text)
+    assert str(cluster.deliver("S1", "S2")).endswith(S2.sends_no_reply(what="S1's pre-vote request").text)

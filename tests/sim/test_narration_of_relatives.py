@@ -179,7 +179,6 @@ LIES = {
     "vote_brings": {"news": "Cleo's order as entry 2"},
     "chooses_latest": {"chosen": "Cleo's order"},
     "chooses_older": {"rival_term": 99},
-    "chooses_in_tie": {"chosen": '"set x 2"'},
     "takes_from_votes": {"entries": Entries(1, 3)},
     "proposes_again": {"term": 99},
     "keeps_old_term": {"entries": Entries(1, 3)},

@@ -65,10 +65,11 @@ def _explain_environment(before: World, action: Action, done: Transition, on_tap
     """Explain a step in which no server handles an event."""
     fact, words = environment_changes(before, action), words_of(before.behaviour)
     details = Details(action, done.world, words)
+    lead = Fact("partition", data=fact.data) if isinstance(action, actions.Partition) else fact  # all share a caption
     if has_backup(before.behaviour):
         fact = on_the_cable(fact, action)
         return _with_caption(Sentence(fact.text, facts=(fact,)), caption_of(fact, details=details))  # no rule of Raft
-    caption = _caption_in_condition(fact, before, done.world, on_tape, lambda told: caption_of(told, details=details))
+    caption = _caption_in_condition(lead, before, done.world, on_tape, lambda told: caption_of(told, details=details))
     return _with_caption(with_rule_of(before, tell([fact])), caption)
 
 

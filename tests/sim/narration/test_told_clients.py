@@ -326,7 +326,7 @@ def test_a_followers_read_goes_to_the_leader_and_back():
 def test_a_leader_takes_a_followers_read_only_if_it_remembers_or_allows_that_read():
     asks, others = ReadIndex("S1", "S2", 3, "r1"), (PendingRead("r0", 1), PendingRead("r2", 2))
     hasty = led(server=without(Server, "read-index round"), match={"S1": 1})
-    assert kinds(explain(hasty, asks)) == ["takes_read_unasked", "allows_read"]
+    assert kinds(explain(hasty, asks)) == ["receives", "allows_read"]
     assert kinds(explain(after(led(), ReadIndex("S3", "S2", 3, "r0")), asks)) == ["takes_read_for"]
     assert kinds(as_if(led(reads=others), asks, sends=[append("S2", "S1", 3), confirmation("S2", "S1", 3, 0)])) == [
         "unchanged"

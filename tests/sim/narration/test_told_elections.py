@@ -256,7 +256,7 @@ def test_a_new_leader_is_credited_only_with_granted_votes_of_its_own_term():
     assert votes(Timeout("S2"), current_term=4) == servers("2")
     for voted_for in (None, "S1", "S3"):
         told = as_if(world(follower("S2", 3, "1:a", voted_for=voted_for)), Timeout("S2"), role=Leader())
-        assert told.text.endswith(S2.leads_without_votes(term=3).text)
+        assert told.text.endswith(S2.leads_without_majority(term=3, voters="S1, S2 and S3", votes="none of them").text)
 
 
 def test_a_second_vote_is_blamed_only_if_the_leader_needed_it():
@@ -324,7 +324,7 @@ def test_a_refused_pre_vote_gives_the_first_reason_that_applies():
     without_reason = as_if(world(free), PreVote("S1", "S2", 4, 2, 1), sends=[PreVoteReply("S2", "S1", 3, False)])
     assert without_reason.text == S2.would_not_vote(candidate="S1", term=4).text
     unanswered = as_if(world(free), PreVote("S1", "S2", 4, 2, 1), sends=[answer("S1", 3)])
-    assert unanswered.text == S2.leaves_pre_vote_unanswered(candidate="S1", term=4).text
+    assert unanswered.text == S2.sends_no_reply(what=S1.message("PreVote")).text
     both = [PreVoteReply("S2", "S1", 3, False), PreVoteReply("S2", "S1", 4, True)]
     assert kinds(as_if(world(free), PreVote("S1", "S2", 4, 2, 1), sends=both)) == ["would_vote"]
 

@@ -1,10 +1,9 @@
 """Who is who in the rarer captions with two servers. `explain` checks the server that acts and the sender."""
 
-from raft_lab import Cluster, Paxos, PrimaryAndBackup, Server, Shop, with_quorums, with_rules
+from raft_lab import Cluster, PrimaryAndBackup, Server, Shop, with_quorums, with_rules
 from raft_lab.raft.messages import RequestVote, RequestVoteReply
-from raft_lab.raft.state import Candidate
-from raft_lab.sim.actions import Mend, Partition, Propose, Read, Timeout, TransferLeadership, Wait
-from sim.narration.prepared import append, as_if, candidate, confirmation, explain, follower, leader, servers, world
+from raft_lab.sim.actions import Mend, Partition, Propose, Read, TransferLeadership, Wait
+from sim.narration.prepared import append, candidate, confirmation, explain, follower, leader, servers, world
 from sim.told import CLUSTER, S1, S2
 
 FLEXIBLE = with_quorums(Server, elect=2, commit=2)
@@ -38,11 +37,6 @@ def test_a_leader_that_steps_down_votes_for_the_candidate():
 def test_each_group_of_a_joint_configuration_has_its_own_votes():
     told = explain(world(candidate("S2", 3, "1:{123}{245}", votes="4"), size=5), RequestVoteReply("S1", "S2", 3, True))
     assert told.reason == S2.leads_joint(old_votes="S1 and S2", votes="S2 and S4").reason
-
-
-def test_a_foreign_term_belongs_to_another_server():
-    told = as_if(world(server=Paxos), Timeout("S2"), current_term=3, voted_for="S2", role=Candidate())
-    assert told.reason == S2.campaigns(when="takes_foreign_term", term=3, owner="S3").reason
 
 
 def test_a_leader_that_is_no_voter_commits_by_the_copy_of_the_only_voter():
@@ -79,10 +73,6 @@ def test_a_mended_link_has_a_direction():
 
 
 def test_the_sides_of_a_partition_keep_their_order():
-    for before, partition in [
-        (world(down="3"), CLUSTER.partition_none),
-        (world(follower("S1", 1, "1:{1}")), CLUSTER.partition_both),
-        (world(server=FLEXIBLE), CLUSTER.partition_with_quorums),
-    ]:
+    for before in (world(down="3"), world(follower("S1", 1, "1:{1}")), world(server=FLEXIBLE)):
         told = explain(before, Partition((servers("1"), servers("23"))))
-        assert told.reason == partition(one_side="S1", other_side="S2 and S3").reason
+        assert told.reason == CLUSTER.partition(one_side="S1", other_side="S2 and S3").reason

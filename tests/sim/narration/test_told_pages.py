@@ -89,8 +89,8 @@ def test_a_leader_is_said_to_go_back_only_if_it_does():
 
     assert refused(Leader({"S1": Progress(2)})) == S2.retries(peer="S1", next=2).text
     for role in (Leader({"S1": Progress(3)}), Leader({"S1": Progress(4)}), Follower()):
-        assert refused(role).startswith(S2.does_not_go_back(peer="S1").text)
-    assert kinds(page(follower("S2", 3), refusal("S1", "S2", 3), role=Leader()))[0] == "does_not_go_back"
+        assert refused(role).startswith(f"S2 receives {S1.message('AppendEntriesRefusal')}")
+    assert kinds(page(follower("S2", 3), refusal("S1", "S2", 3), role=Leader()))[0] == "receives"
 
 
 def writes(log, text, after, new_log):

@@ -46,13 +46,12 @@ def test_a_candidate_says_which_terms_it_skips():
     assert skips(2, Server) == ""
 
 
-def test_a_candidate_that_takes_another_term_is_told_whose_that_is():
+def test_a_candidate_that_takes_another_term_is_not_said_to_own_it():
     def takes(term, name="S2"):
         before = world(follower(name, 1), outsiders="4", server=Paxos)
         return after_the_campaign(as_if(before, Timeout(name), current_term=term, voted_for=name, role=Candidate()))
 
-    assert takes(3) == S2.takes_foreign_term(term=3, owner="S3").text
-    assert takes(4) == S2.takes_foreign_term(term=4, owner="S1").text
+    assert takes(3) == takes(4) == ""
     assert takes(5) == S2.owns_term(term=5).text  # it has skipped a term of its own, so this is not the next one
     assert takes(8) == S2.owns_term(term=8).text
     assert takes(2, "S4") == ""
@@ -95,9 +94,9 @@ def test_a_vote_that_leaves_out_entries_is_not_said_to_carry_the_log():
         return asked(log, 0, 0, does=as_if, src=src, sends=messages)
 
     part = sends(append("S2", "S1", 4), vote("S2", "S1", 4, "2:-"))
-    assert part.text.endswith(S2.vote_carries_part(count="1 entry").text)
+    assert kinds(part) == ["votes", "although_shorter"]
     assert part.reason == S2.votes(when="candidate_is_behind", term=4, candidate="S1").reason
-    assert kinds(sends(RequestVoteReply("S2", "S1", 4, True), log="2:a"))[-1] == "vote_carries_nothing"
+    assert kinds(sends(RequestVoteReply("S2", "S1", 4, True), log="2:a")) == kinds(part)
     twice = sends(vote("S2", "S1", 4, "2:a 2:b"), vote("S2", "S3", 4, "2:c"), RequestVoteReply("S2", "S1", 4, False))
     assert twice.reason == S2.votes(when="candidate_is_behind", candidate="S1", news_for_candidate="“a” and “b”").reason
     for refused in (
@@ -173,35 +172,34 @@ def test_a_new_leader_says_which_entry_it_has_chosen_over_which():
     assert choice("1:x 2:a", "1:x 3:b") == choice("1:x 3:b", "1:x 2:a") == higher
     assert choice("1:x 1:c", "1:x 3:b", reported=["1:x 2:a", "1:x 1:b", "1:x"]) == higher
     assert choice("1:y 2:a", "1:x 3:b", commit=1) == higher
-    assert choice("2:a", "2:b") == S2.chooses_in_tie(index=1, chosen='"a"', rival='"b"', chosen_term=2).text
     older = S2.chooses_older(index=1, chosen='"a"', chosen_term=2, rival='"b"', rival_term=3).text
     assert choice("2:a", "3:b", writes="5:a") == older
-    for writes in ("", "5:-"):
-        assert choice("", "3:b", writes=writes) == S2.leaves_out(index=1, rival='"b"', rival_term=3).text
     told = elected("1:x 2:a 1:y", "1:x 3:b")
     assert caption(told) == S2.chooses_latest(winner="“b”", index=2, chosen_term=3, loser="“a”", rival_term=2).caption
     assert ranges(told)[:2] == ["overwrites entry 2", "takes_from_votes entry 2"]
 
 
-def test_of_many_choices_three_are_told_and_a_mistake_is_among_them():
-    def choices(writes):
-        told = elected("1:a 1:a 1:a 1:a 1:a", "2:b 2:b 2:b 2:b 2:b", writes=writes)
-        return [(fact.data["index"], fact.kind) for fact in told.facts if "rival" in fact.data]
+def choices(told):
+    return [(fact.data["index"], fact.kind) for fact in told.facts if "rival" in fact.data]
 
-    latest = [(1, "chooses_latest"), (2, "chooses_latest")]
-    assert choices("5:b 5:b 5:b 5:b 5:b") == [*latest, (3, "chooses_latest")]
-    assert choices("5:b 5:b 5:b 5:b 5:a") == [*latest, (5, "chooses_older")]
-    assert choices("5:b 5:b 5:b 5:b") == [*latest, (5, "leaves_out")]
+
+def test_of_many_choices_three_are_told():
+    told = elected("1:a 1:a 1:a 1:a 1:a", "2:b 2:b 2:b 2:b 2:b")
+    assert choices(told) == [(index, "chooses_latest") for index in (1, 2, 3)]
+
+
+def test_no_choice_is_told_if_the_terms_have_not_decided():
+    assert choices(elected("2:a", "2:b")) == choices(elected("2:a", "3:b", writes="5:-")) == []
 
 
 def test_only_votes_of_the_election_that_it_wins_count_as_known_to_a_leader():
     for term in (4, 6):
-        assert "leaves_out" not in kinds(elected("", "1:a", writes="5:-", term=term))
+        assert choices(elected("1:b", "2:a", writes="5:b", term=term)) == []
     alone = with_quorums(Paxos, elect=1, commit=3)
     left_over = follower("S2", 4, "1:a", extra={"reported": (entries("3:b"),)})
     assert kinds(explain(world(left_over, server=alone), Timeout("S2")))[2:] == ["proposes_again", "appends_noop"]
-    without_message = world(candidate("S2", 5, extra={"reported": (entries("3:b"),)}), server=Paxos)
-    assert "leaves_out" in kinds(as_if(without_message, Timeout("S2"), role=Leader()))
+    without_message = world(candidate("S2", 5, "1:a", extra={"reported": (entries("3:b"),)}), server=Paxos)
+    assert choices(as_if(without_message, Timeout("S2"), role=Leader())) == [(1, "chooses_older")]
 
 
 def test_a_subclass_may_keep_anything_in_the_fields_of_paxos():

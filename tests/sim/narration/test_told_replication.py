@@ -158,8 +158,8 @@ def test_a_failed_consistency_check_says_whether_the_entry_is_missing_or_differe
         told = receives(log, "3:d", (2, 3))
         assert (told.text, told.headline) == (differs.text, differs.headline)
     anyway = as_if(world(follower("S2", 3, "1:a")), append("S1", "S2", 3, after=(1, 1)), sends=[refusal("S2", "S1", 3)])
-    assert anyway.text == S2.refuses_anyway(what=S1.message("Heartbeat")).text
-    assert anyway.headline == S2.refuses_anyway(message=S1.message("Heartbeat")).headline
+    assert anyway.text == S2.receives(what=S1.message("Heartbeat")).text
+    assert anyway.headline == S2.receives(what=S1.message("Heartbeat")).headline
 
 
 def test_a_server_that_ignores_entries_is_not_said_to_have_them():
@@ -183,17 +183,14 @@ def test_an_entry_of_a_rival_leader_with_the_same_term_is_mistaken_for_the_own()
     assert receives("1:a 3:b", "3:c", (1, 1)).text == flexible.text
     assert flexible.text == S2.mistakes_entry(index=2, src="S1").text
     for log, text, previous, index in [("3:b", "3:c", (0, 0), 1), ("1:a 3:b 3:c 3:d", "3:b 3:e", (1, 1), 3)]:
-        assert (
-            receives(log, text, previous).headline
-            == S2.has_already(when="mistaken_index", mistaken_index=index, src="S1").headline
-        )
+        assert receives(log, text, previous).headline == S2.mistakes_entry(index=index, src="S1").headline
     compacted = explain(world(follower("S2", 3, "1:a 1:b 3:c", snapshot=2)), append("S1", "S2", 3, "1:a 1:b 3:d"))
-    assert compacted.headline == S2.has_already(when="mistaken_index", mistaken_index=3, src="S1").headline
+    assert compacted.headline == S2.mistakes_entry(index=3, src="S1").headline
     for log in ("", "1:b", "3:b"):
         kept = as_if(
             world(follower("S2", 3, log)), append("S1", "S2", 3, "2:c"), sends=[confirmation("S2", "S1", 3, 1)]
         )
-        assert not readings(kept, "headline", "mistakes_entry has_already:mistaken_index")
+        assert not readings(kept, "headline", "mistakes_entry")
 
 
 def test_a_leader_steps_down_for_a_rival_only_in_its_own_term_and_with_unsafe_quorums():
@@ -602,7 +599,7 @@ def test_a_snapshot_is_installed_with_or_without_the_rest_of_the_log():
     assert installs("1:a 2:b 2:c") == in_words(covers, S2.keeps_tail(entries="entry 3"))
     for commit in (2, 3):
         assert installs("1:a 2:b 2:c", commit=commit) == S2.needs_no_snapshot(src="S1", index=2).text
-    assert installs("1:a 2:b", as_if, commit=1) == S2.refuses_snapshot(src="S1", index=2).text
+    assert installs("1:a 2:b", as_if, commit=1) == S2.receives(what=S1.message("InstallSnapshot")).text
 
 
 def test_a_server_that_only_erases_entries_for_a_snapshot_has_not_installed_it():

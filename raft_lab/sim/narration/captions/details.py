@@ -178,17 +178,6 @@ class ServerDetails(Details):
         return is_from_leader and self._after.ghosts.leader_of.get(self.term_now) == self.sender
 
     @property
-    def mistaken_index(self) -> int | str:
-        """The first index at which its log and the message have different entries of the same term."""
-        if not isinstance(self._message, AppendEntries):
-            return ""
-        log = self._step.new.log
-        for index, sent in enumerate(self._message.entries, start=self._message.prev_log_index + 1):
-            if log.first_index <= index <= log.last_index and log.term(index) == sent.term and log.entry(index) != sent:
-                return index
-        return ""
-
-    @property
     def is_reply(self) -> bool:
         """Whether the message is a reply."""
         return isinstance(self._message, rpc.ANSWERS)

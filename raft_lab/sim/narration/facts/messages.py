@@ -120,7 +120,7 @@ def _refused_vote(step: ServerStep, m: rpc.RequestVote) -> Fact:
 def _pre_vote(step: ServerStep, m: rpc.PreVote) -> list[Fact]:
     replies = [reply for reply in step.outgoing() if isinstance(reply, rpc.PreVoteReply)]
     if not replies:
-        return [step.fact("leaves_pre_vote_unanswered", candidate=m.src, term=m.term)]
+        return [step.fact("sends_no_reply", what=message_name(m))]
     if any(reply.vote_granted for reply in replies):
         return [step.fact("would_vote", candidate=m.src, term=m.term)]
     refusal = step.fact("would_not_vote", candidate=m.src, term=m.term)
@@ -159,7 +159,7 @@ def _refused_entries(step: ServerStep, m: rpc.AppendEntries) -> Fact:
     if prev > log.last_index:
         return step.fact("log_too_short", what=what, prev=prev, last=log.last_index)
     if log.matches(prev, m.prev_log_term):
-        return step.fact("refuses_anyway", what=what)
+        return step.fact("receives", what=what)
     return step.fact("other_term", what=what, prev=prev, mine=log.term(prev), theirs=m.prev_log_term)
 
 
@@ -178,8 +178,9 @@ def _unused_snapshot(step: ServerStep, m: rpc.InstallSnapshot) -> list[Fact]:
     if step.diff.changes_log:
         return []
     index = m.snapshot.last_included_index
-    kind = "refuses_snapshot" if step.old.commit_index < index else "needs_no_snapshot"
-    return [step.fact(kind, src=m.src, index=index)]
+    if step.old.commit_index < index:
+        return [step.fact("receives", what=message_name(m))]
+    return [step.fact("needs_no_snapshot", src=m.src, index=index)]
 
 
 def _read_of_follower(step: ServerStep, m: rpc.ReadIndex) -> Fact:
@@ -187,5 +188,5 @@ def _read_of_follower(step: ServerStep, m: rpc.ReadIndex) -> Fact:
     if isinstance(role, Leader) and any(read.id == m.id for read in role.reads):
         return step.fact("takes_read_for", what=what)
     if any(isinstance(sent, rpc.AppendEntries) and sent.reads for sent in step.done.sent):
-        return step.fact("takes_read_unasked", what=what)
+        return step.fact("receives", what=what)
     return step.fact("unchanged", what=what)

@@ -95,7 +95,7 @@ def _after_refusal(step: ServerStep, fact: Fact) -> Fact:
     leads = isinstance(old, Leader) and isinstance(new, Leader)
     if leads and new.progress[peer].next_index < old.progress[peer].next_index:  # type: ignore[union-attr]
         return fact
-    return step.fact("does_not_go_back", peer=peer)
+    return step.fact("receives", what=message_name(step.message))
 
 
 def _has_conflict(step: ServerStep) -> bool:

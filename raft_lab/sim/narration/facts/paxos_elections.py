@@ -15,17 +15,14 @@ _MAX_ENTRIES_LISTED = 3  # more entries are only counted, and more choices are t
 
 
 def term_ownership(step: ServerStep) -> Iterator[Fact]:
-    """Say whose term a candidate has started, and which terms it has skipped, if the servers own their terms."""
+    """Say that a candidate owns its new term, if it does, and which terms it has skipped."""
     behaviour = step.before.behaviour
     owns_terms = step.traits.algorithm == "Paxos" or (isinstance(behaviour, type) and issubclass(behaviour, OwnTerms))
     members, term = step.old.configuration.members, step.new.current_term
-    if not owns_terms or step.name not in members:
+    if not owns_terms or step.name not in members or step.name != members[(term - 1) % len(members)]:
         return
-    owner = members[(term - 1) % len(members)]
     skipped = range(step.old.current_term + 1, term)
-    if owner != step.name:
-        yield step.fact("takes_foreign_term", term=term, owner=owner)
-    elif 0 < len(skipped) < len(members):
+    if 0 < len(skipped) < len(members):
         yield step.fact("skips_to_own_term", term=term, skipped=_terms_text(skipped))
     else:
         yield step.fact("owns_term", term=term)
@@ -54,10 +51,6 @@ def vote_is_sent(step: ServerStep, request: rpc.RequestVote) -> Iterator[Fact]:
     carried = carried_by(votes[0])
     if carried and carried == log.after(0):
         yield step.fact("vote_carries_log", count=entries_text(len(carried)))
-    elif carried:
-        yield step.fact("vote_carries_part", count=entries_text(len(carried)))
-    elif len(log):
-        yield step.fact("vote_carries_nothing")
 
 
 def carried_by(m: rpc.Message | None) -> tuple[Entry, ...]:
@@ -117,30 +110,22 @@ def entries_at(logs: Sequence[Sequence[Entry]], index: int) -> list[Entry]:
 
 
 def choices(step: ServerStep) -> list[Fact]:
-    """Say what a new leader has chosen where it had a choice, and where it has left out what the votes reported."""
+    """Say what a new leader has chosen where it had a choice."""
     logs = [step.old.log.after(0), *logs_from_votes(step)]
     open_indexes = range(step.old.commit_index + 1, max(map(len, logs)) + 1)
     found = [fact for index in open_indexes if (fact := _choice(step, index, entries_at(logs, index)))]
-    found.sort(key=lambda fact: fact.kind == "chooses_latest")  # a mistake must not be among those that are not told
-    return sorted(found[:_MAX_ENTRIES_LISTED], key=lambda fact: fact.data["index"])
+    return found[:_MAX_ENTRIES_LISTED]
 
 
 def _choice(step: ServerStep, index: int, known: list[Entry]) -> Fact | None:
-    """Say what the leader has chosen from the `known` entries. Return None if it has taken their only command."""
+    """Say what the leader has chosen from the `known` entries. Return None unless their terms differ."""
     known = sorted(known, key=lambda entry: entry.term, reverse=True)
     entry = entry_at(step.new.log, index)
     written = entry.value if entry else None
     chosen = next((entry for entry in known if entry.value == written), None)
     rival = next((entry for entry in known if entry.value != written), None)
-    if rival is None:
+    if chosen is None or rival is None or chosen.term == rival.term:
         return None
     about_rival = {"index": index, "rival": _called(step, rival), "rival_entry": rival, "rival_term": rival.term}
-    if chosen is None:
-        return step.fact("leaves_out", **about_rival)
-    if chosen.term > rival.term:
-        kind = "chooses_latest"
-    elif chosen.term < rival.term:
-        kind = "chooses_older"
-    else:
-        kind = "chooses_in_tie"
+    kind = "chooses_latest" if chosen.term > rival.term else "chooses_older"
     return step.fact(kind, chosen=_called(step, chosen), chosen_term=chosen.term, **about_rival)

@@ -81,8 +81,6 @@ def _election_result(step: ServerStep) -> Fact:
     """Say with which votes the server became leader, or which votes it lacked."""
     term, configuration = step.new.current_term, step.old.configuration
     votes = _votes_received(step)
-    if not votes:
-        return step.fact("leads_without_votes", term=term)
     voters = group_without_majority(configuration, votes)
     is_miscounted = isinstance(step.quorums, OwnQuorums) and not step.quorums.overlap and bool(voters)
     if not step.quorums.are_majorities and not is_miscounted:  # quorums that can miss each other excuse nothing

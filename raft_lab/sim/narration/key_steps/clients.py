@@ -87,8 +87,6 @@ def _not_applied(step: ServerStep) -> str:
     if not missing:
         return ""
     what = contents(committed, missing, step.before)
-    if step.new.log.common_with(committed) >= missing[-1] and step.new.commit_index < missing[0]:
-        return f"{step.name} has not applied {what}, because the news of that commit has not reached it."
     return f"{step.name} has not applied {what}, which the cluster has committed."
 
 

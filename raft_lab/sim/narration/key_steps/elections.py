@@ -99,9 +99,6 @@ def _unanswered(candidate: State, world: World) -> Caption | None:
 def _victory(last: ServerStep, refusals: list[ServerStep], so_far: Sequence[Step]) -> Caption | None:
     message, old_role = last.message, last.old.role
     name, world = last.name, last.done.world
-    if isinstance(last.action, actions.Timeout) and (lack := _lack_of_votes(frozenset({name}), last)):
-        reason = f"Its election timer ran out, and it has only its own vote. {lack}"
-        return Caption(f"{name} makes itself the leader of term {last.new.current_term}.", reason)
     if not (isinstance(message, rpc.RequestVoteReply) and isinstance(old_role, Candidate)):
         return None
     if not message.vote_granted:

@@ -81,8 +81,6 @@ def compaction_caption(steps: Sequence[ServerStep]) -> Caption | None:
     applied = f"{last.name} had applied its log up to entry {last.old.last_applied}." if len(servers) == 1 else ""
     rest = range(log.first_index, log.last_index + 1)
     later = f"The log keeps {contents(log, rest, last.before)}." if rest else ""
-    if last.old.log.last_index > log.last_index:
-        later = f"{last.name} also deletes {numbered(range(log.last_index + 1, last.old.log.last_index + 1))}."
     return Caption(headline, sentences([had, applied, snapshot_in_words(log.snapshot, last.before), later]))
 
 

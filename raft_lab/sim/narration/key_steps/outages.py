@@ -45,10 +45,7 @@ def _fate(steps: Sequence[ServerStep]) -> str:
 def _loss(step: ServerStep) -> str:
     lost = list(_forgotten(step))
     verb = "loses its disk, and with it" if isinstance(step.action, actions.Wipe) else "forgets"
-    loss = f"{step.name} {verb} {names(lost)}." if lost else ""
-    if step.new.current_term < step.old.current_term and step.new.voted_for:
-        loss += f" Its vote now seems to belong to term {step.new.current_term}, so any later term clears it."
-    return loss
+    return f"{step.name} {verb} {names(lost)}." if lost else ""
 
 
 def _forgotten(step: ServerStep) -> Iterator[str]:

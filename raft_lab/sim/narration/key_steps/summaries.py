@@ -43,7 +43,7 @@ def caption_for(episode: Episode, so_far: Sequence[Step]) -> Caption:
     # A sum of several steps would hide what this one server does.
     summary = None if differs and is_request else _summary(episode.kind, steps, own, so_far)
     headline, reason = summary or own
-    context = circumstances(last, so_far) if episode.is_turn else []
+    context = circumstances(last) if episode.is_turn else ()
     if departure is None:
         parts = [reason, *context]
     elif departure.is_in_caption:
