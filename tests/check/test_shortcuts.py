@@ -6,7 +6,7 @@ from check.changes import changed
 from raft_lab import Cluster, Server, fuzz, with_rules
 from raft_lab.check.compare.shortcuts import shortcuts_in, shortcuts_of
 from raft_lab.check.compare.situations.situation import Situation, make_state
-from raft_lab.check.directed_runs import beyond, restarts, troubles
+from raft_lab.check.directed_runs import beyond, directed, restarts, troubles
 from raft_lab.check.fuzz import what_if
 from raft_lab.raft.messages import InstallSnapshot, TimeoutNow
 from raft_lab.raft.state import ElectionTimeout, Receive
@@ -39,6 +39,19 @@ def test_a_standstill_does_not_hide_a_shortcut(only_directed_runs):
     assert also_daring.startswith("Gets stuck")
     assert "may be unsafe, too" in also_daring
     assert "does not remember its vote" in also_daring
+
+
+def test_a_standstill_does_not_hide_a_shortcut_within_figure_2(only_directed_runs):
+    class ConfirmsItsWholeLog(Server):
+        def acknowledge(self, m, success, match_index=0, **conflict):
+            super().acknowledge(m, success, self.log.last_index if success else match_index, **conflict)
+
+    only_directed_runs(directed.stray_tail)
+    report = str(fuzz(ConfirmsItsWholeLog, 1, 0, progress=False))
+
+    assert report.startswith("Gets stuck")
+    assert "may be unsafe, too" in report
+    assert "confirms further entries" in report
 
 
 def test_a_class_that_only_waits_longer_is_cleared(only_directed_runs):

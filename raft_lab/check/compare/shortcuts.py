@@ -92,9 +92,12 @@ def shortcuts_of(before: World, action: Action, done: Transition, now: int) -> d
     return shortcuts_in(ServerTraits(before.behaviour).server, Situation(before.servers[action.actor], event, now), own)
 
 
-def doubt_about(shortcuts: Mapping[Shortcut, Situation]) -> str:
-    """Describe the simplest shortcut that the class takes only beyond Figure 2, or return ''."""
-    well_tested = {shortcut.deed for shortcut in shortcuts if shortcut.is_in_figure_2}
+def doubt_about(shortcuts: Mapping[Shortcut, Situation], is_stuck: bool) -> str:
+    """Describe the simplest shortcut that the runs have tested badly, or return ''.
+
+    They test a shortcut within Figure 2 well, unless the class gets stuck before the shortcut can do harm.
+    """
+    well_tested = {shortcut.deed for shortcut in shortcuts if shortcut.is_in_figure_2 and not is_stuck}
     doubtful = [shortcut for shortcut in shortcuts if shortcut.deed not in well_tested]
     if not doubtful:
         return ""
