@@ -82,7 +82,7 @@ def test_on_windows_the_path_of_a_program_has_quotes_only_if_it_needs_them(monke
     ]
 
 
-@pytest.mark.parametrize(("extra", "package"), [("serve", "grpcio"), ("site", "mistune"), ("cluster", "distributed")])
+@pytest.mark.parametrize(("extra", "package"), [("serve", "grpcio"), ("site", "pygments"), ("cluster", "distributed")])
 def test_the_hint_for_an_extra_names_its_packages_and_not_ours(extra: str, package: str) -> None:
     packages = terminal.pip_install(f"raft_lab[{extra}]").replace(sys.executable, "")
     assert f'"{package}>=' in packages
