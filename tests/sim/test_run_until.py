@@ -290,6 +290,11 @@ def test_a_refused_goto_does_not_change_the_way_forward():
     assert cluster.tape.onward(cluster.tape.start) is present
 
 
+def test_a_misspelt_kind_of_message_gets_the_list_of_kinds():
+    with pytest.raises(ValueError, match=r"InstallSnapshot, .* not 'installsnapshot'"):
+        led().run_until("installsnapshot")
+
+
 def test_it_stops_when_a_kind_of_message_is_in_flight():
     cluster = led()
     cluster.crash("S3")

@@ -33,7 +33,10 @@ def goal_of(cluster: Simulation, condition: Any, leader: Any, committed: Any) ->
         return end_of(condition, cluster)
     if isinstance(condition, list | tuple) and any(isinstance(item, Handle) for item in condition):
         raise ValueError("run_until waits for one request at a time: for write in writes: cluster.run_until(write)")
-    if isinstance(condition, str) and condition in USUAL_KINDS:
+    if isinstance(condition, str):
+        if condition not in USUAL_KINDS:
+            kinds = ", ".join(USUAL_KINDS)
+            raise ValueError(f"run_until waits for a function or a kind of message ({kinds}), not {condition!r:.60}")
         return _Condition(cluster, lambda: any(is_of_kind(message, condition) for message in cluster.messages))
     if condition is not None:
         return _Condition(cluster, condition_of(condition, cluster, "cluster", "cluster['S1'].commit_index >= 2"))
