@@ -15,7 +15,7 @@ def add_command(commands: Commands) -> None:
     parser = commands.add_parser(
         "slides",
         help="write slides on which a room votes, without hand-ins",
-        epilog="Example: raft-lab slides lecture.html --traps old-term,conflict. Without a choice, it lists the traps.",
+        epilog="Without a choice, it lists the traps.",
     )
     parser.set_defaults(run=run)
     parser.add_argument("page", type=Path, metavar="PAGE.html", help="the web page to write")
