@@ -17,6 +17,7 @@ from raft_lab.sim.leading import can_work, is_a_quorum, is_known, newest_leader
 from raft_lab.sim.own_quorums import quorums_in
 from raft_lab.sim.questions import condition_of
 
+_A_CONDITION = "cluster['S1'].commit_index >= 2"  # for errors
 _RECENT_PROPOSALS = 20  # the status of each can take a walk through the rest of the run
 _MAX_STEPS_AHEAD = 10_000
 
@@ -35,11 +36,13 @@ def goal_of(cluster: Simulation, condition: Any, leader: Any, committed: Any) ->
         raise ValueError("run_until waits for one request at a time: for write in writes: cluster.run_until(write)")
     if isinstance(condition, str):
         if condition not in USUAL_KINDS:
-            kinds = ", ".join(USUAL_KINDS)
-            raise ValueError(f"run_until waits for a function or a kind of message ({kinds}), not {condition!r:.60}")
+            raise ValueError(
+                f"run_until waits for a kind of message ({', '.join(USUAL_KINDS)}) or a function, "
+                f"not {condition!r:.60}. For example: run_until(lambda cluster: {_A_CONDITION})"
+            )
         return _Condition(cluster, lambda: any(is_of_kind(message, condition) for message in cluster.messages))
     if condition is not None:
-        return _Condition(cluster, condition_of(condition, cluster, "cluster", "cluster['S1'].commit_index >= 2"))
+        return _Condition(cluster, condition_of(condition, cluster, "cluster", _A_CONDITION))
     if committed is not None:
         return CommandCommitted(cluster, committed)
     if leader is False:
