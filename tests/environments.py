@@ -15,7 +15,7 @@ def uv(*arguments: str | Path) -> str:
 
 
 def new_environment(folder: Path, version: str) -> Path:
-    """Create an empty environment for a version of Python, such as "3.11". Return the path of its Python."""
+    """Create an empty environment for a version of Python, such as "3.13". Return the path of its Python."""
     try:
         uv("venv", "--quiet", "--no-project", "--python", version, folder)
     except subprocess.CalledProcessError:

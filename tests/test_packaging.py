@@ -118,7 +118,7 @@ def test_clusters_are_served_with_the_lowest_versions_that_the_project_allows(wh
     lowest = {one.name: f"{one.name}=={next(iter(one.specifier)).version}" for one in asked}
     of_serve = ("aiohttp", "grpcio", "jsonpatch", "jsonpointer", "prometheus-client", "protobuf", "pyyaml")
     needed = [lowest[name] for name in (*of_serve, "lazy-loader", "rpds-py", "tqdm")]
-    python = new_environment(tmp_path / "lowest", "3.11")  # the lowest versions have no wheels for newer ones
+    python = new_environment(tmp_path / "lowest", "3.13")  # the lowest versions have no wheels for newer ones
     uv("pip", "install", "--python", python, "--only-binary=:all:", *needed)
     uv("pip", "install", "--python", python, "--no-deps", wheel)
     assert run(str(python), "-c", SERVE, cwd=tmp_path) == "b'1' me APIGroupList\n"

@@ -75,7 +75,7 @@ REFUSE = {
     "serve etcd": (["--port", 0], '"grpcio>='),
     "serve kubernetes": ([], '"aiohttp>='),
     "serve real-kubernetes": ([], '"grpcio>='),
-    "site": (["site"], '"jupyterlite-core' if sys.version_info >= (3, 12) else "needs Python 3.12"),
+    "site": (["site"], '"jupyterlite-core'),
     "grade": (["unmarked", "class", "--dask", "127.0.0.1:1"], '"distributed>='),
 }
 

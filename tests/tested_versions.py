@@ -36,7 +36,6 @@ PLATFORMS = (
     *("x86_64-manylinux_2_28", "aarch64-manylinux_2_28"),
 )
 LAPTOPS = [(platform, python) for platform in PLATFORMS for python in TESTED_PYTHONS]
-LAPTOPS.remove((WINDOWS_ON_ARM, "3.11"))  # PyYAML has no wheel for it. installing.md names both exceptions
 
 
 def missing_wheels(versions: Path, platform: str, python: str) -> str:

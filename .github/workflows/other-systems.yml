@@ -18,7 +18,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [windows-latest, macos-latest]
-        python: ["3.11", "3.15"]
+        python: ["3.13", "3.15"]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
     steps:

@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       - run: pip install --constraint binder/requirements.txt ".[site]" axe-playwright-python
       - run: raft-lab site public --repository "$GITHUB_REPOSITORY" ${{ inputs.offer-answers && '--offer-answers' || '' }}
       - name: Open a lesson in the runner's Chrome, make a live click, and start the full notebook

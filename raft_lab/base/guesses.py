@@ -14,22 +14,18 @@ import tomllib
 from collections.abc import Callable, Collection, Iterable
 from importlib import import_module
 from pathlib import Path
-from typing import Any, NoReturn, TypeVar, cast
+from typing import Any, NoReturn, cast
 
 from raft_lab.base.words import names
-
-Class = TypeVar("Class", bound=type)
-Function = TypeVar("Function", bound=Callable[..., Any])
 
 _ANY_OTHER = "*"  # in a table, the advice for all guesses that it does not list
 _BRACKETS = "[]"  # in a table, the advice for `thing[key]`
 _ASSIGNMENT = "[]="  # in a table, the advice for `thing[key] = value` and `del thing[key]`
 _OF_A_STATE = ("role", "machine", "current_term", "voted_for", "commit_index", "last_applied", "is_leader")
 _PACKAGES = ("raft_lab", "raft_lab.kv", "raft_lab.kube", "raft_lab.sim", "raft_lab.raft", "raft_lab.course")
-_IS_GETATTR_SLOW = sys.version_info < (3, 12)  # there, it slows down the attributes that exist, too
 
 
-def guides_guesses(
+def guides_guesses[Class: type](
     *, hidden: Collection[str] = (), brackets: bool = False, is_in_every_step: bool = False
 ) -> Callable[[Class], Class]:
     """Return a decorator that makes a class explain unknown attributes, and calls with the wrong arguments.
@@ -37,20 +33,13 @@ def guides_guesses(
     Args:
         hidden: the names that neither Tab nor an error offers. They still work.
         brackets: also explain `thing[key]`. Without `__iter__`, Python tries that for loops and unpacking, too.
-        is_in_every_step: whether speed comes first. Calls are then not explained. On Python 3.11, only the attributes
-            in the class's table are.
+        is_in_every_step: whether speed comes first. Calls are then not explained.
     """
 
     def decorate(kind: Any) -> Any:
-        not_offered = set(hidden)
-        if is_in_every_step and _IS_GETATTR_SLOW:
-            for name in filter(str.isidentifier, _table(kind.__name__)):
-                setattr(kind, name, KnownGuess(name))
-                not_offered.add(name)
-        else:
-            kind.__getattr__ = _missing_attribute
-        if not_offered:
-            _hide(kind, not_offered)
+        kind.__getattr__ = _missing_attribute
+        if hidden:
+            _hide(kind, set(hidden))
         if brackets:
             kind.__getitem__ = _refuse_brackets
             kind.__reversed__ = None  # otherwise, `reversed` would try the brackets
@@ -138,21 +127,6 @@ def _sentences(*sentences: str) -> str:
 # Attributes
 
 
-class KnownGuess:
-    """Takes the place of an attribute that does not exist, and raises its error."""
-
-    def __init__(self, name: str) -> None:
-        self._name = name
-
-    def __get__(self, thing: object, kind: type) -> NoReturn:
-        if thing is None:
-            raise AttributeError(f"type object {kind.__name__!r} has no attribute {self._name!r}")
-        raise _attribute_error(thing, self._name)
-
-    def __repr__(self) -> str:
-        return "<no such attribute>"
-
-
 def _missing_attribute(self: object, name: str) -> Any:
     """Raise an `AttributeError` that says what to write instead."""
     # Python also comes here if a property has raised an AttributeError. Reading it again raises that error.
@@ -225,7 +199,7 @@ def _guide_methods(kind: type, hidden: Collection[str]) -> None:
                 setattr(owner, name, guides_arguments(f"{kind.__name__}.{name}")(method))
 
 
-def guides_arguments(call: str) -> Callable[[Function], Function]:
+def guides_arguments[Function: Callable[..., Any]](call: str) -> Callable[[Function], Function]:
     """Return a decorator that makes a function explain wrong arguments. `call` is its name, such as "Cluster.run"."""
 
     def decorate(function: Any) -> Any:

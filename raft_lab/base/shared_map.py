@@ -10,14 +10,14 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from dataclasses import fields
 from operator import attrgetter
-from typing import Any, TypeAlias
+from typing import Any
 
 from raft_lab.base.change_log import ChangeLog, TagsOf
 from raft_lab.base.quick_methods import use_quick_methods
-from raft_lab.base.values import ABSENT, MAX_COPIED_ITEMS, FrozenMap, K, T, V
+from raft_lab.base.values import ABSENT, MAX_COPIED_ITEMS, FrozenMap
 
 
-class SharedMap(Mapping[K, V]):
+class SharedMap[K, V](Mapping[K, V]):
     """One version in a `ChangeLog`.
 
     It must not inherit from `dict`: compiled code reads a dict without calling its methods, and would find no items.
@@ -77,7 +77,7 @@ class SharedMap(Mapping[K, V]):
         return hash(self.frozen())
 
 
-StoredMap: TypeAlias = FrozenMap[K, V] | SharedMap[K, V]
+type StoredMap[K, V] = FrozenMap[K, V] | SharedMap[K, V]
 
 
 def _shared_field(stored_name: str, store: Callable[[object, object], None]) -> property:
@@ -98,7 +98,7 @@ def _shared_field(stored_name: str, store: Callable[[object, object], None]) -> 
     return property(read, write)
 
 
-def shares_maps(*names: str) -> Callable[[type[T]], type[T]]:
+def shares_maps[T](*names: str) -> Callable[[type[T]], type[T]]:
     """Return a decorator for a `Value` class whose fields with these `names` can grow with the run."""
 
     def decorate(cls: Any) -> Any:
@@ -120,7 +120,7 @@ def shares_maps(*names: str) -> Callable[[type[T]], type[T]]:
     return decorate
 
 
-def changed_keys(old: Mapping[K, V], new: Mapping[K, V]) -> list[K]:
+def changed_keys[K, V](old: Mapping[K, V], new: Mapping[K, V]) -> list[K]:
     """Return the keys that `new` has gained, or that have another object as their value than in `old`."""
     candidates: Iterable[K] = new
     before, after = _shared_form(old), _shared_form(new)
@@ -129,7 +129,7 @@ def changed_keys(old: Mapping[K, V], new: Mapping[K, V]) -> list[K]:
     return [key for key in candidates if key in new and new[key] is not old.get(key, ABSENT)]
 
 
-def count_tagged(items: Mapping[K, V], tags_of: TagsOf, tag: Hashable) -> int:
+def count_tagged[K, V](items: Mapping[K, V], tags_of: TagsOf, tag: Hashable) -> int:
     """Return for how many items `tags_of(key, value)` contains `tag`. A large map uses an index for this."""
     shared = _shared_form(items)
     if shared is not None:
@@ -137,6 +137,6 @@ def count_tagged(items: Mapping[K, V], tags_of: TagsOf, tag: Hashable) -> int:
     return sum(tag in tags_of(key, value) for key, value in items.items())
 
 
-def _shared_form(items: Mapping[K, V]) -> SharedMap[K, V] | None:
+def _shared_form[K, V](items: Mapping[K, V]) -> SharedMap[K, V] | None:
     is_large = type(items) is FrozenMap and len(items) > MAX_COPIED_ITEMS
     return getattr(items, "_shared", None) if is_large else None

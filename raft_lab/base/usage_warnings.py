@@ -10,9 +10,7 @@ import sys
 import warnings
 from collections.abc import Callable, Collection
 from types import FrameType
-from typing import Any, NoReturn, TypeVar, cast
-
-T = TypeVar("T")
+from typing import Any, NoReturn, cast
 
 _PACKAGE = __name__.partition(".")[0]
 
@@ -82,7 +80,7 @@ def warn_if_compared(kind: type, advice: Callable[[Any], str]) -> None:
     kind.__eq__ = compare  # type: ignore[assignment,method-assign]
 
 
-def only_on_the_class(constructor: T) -> T:
+def only_on_the_class[T](constructor: T) -> T:
     """Make a class method that returns a new object, such as `Cluster.load`, refuse to be called on an existing one.
 
     `cluster.load(path)` looks as if it changed `cluster`, but it would not.

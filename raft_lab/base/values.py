@@ -6,15 +6,11 @@ import functools
 from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import FrozenInstanceError, dataclass, field, fields, is_dataclass
 from operator import attrgetter
-from typing import Any, ClassVar, Generic, NoReturn, TypeVar, dataclass_transform
+from typing import Any, ClassVar, NoReturn, dataclass_transform
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.quick_methods import use_quick_methods
 from raft_lab.base.showing import Shown, shown_fields, text_of
-
-K = TypeVar("K")
-V = TypeVar("V")
-T = TypeVar("T")
 
 MAX_COPIED_ITEMS = 64
 """Steps do not keep their own copies of a larger map; see `shared_map.py`."""
@@ -105,7 +101,7 @@ class ShownValue(Value, Shown):
     _repr_pretty_ = Shown._repr_pretty_  # IPython prefers a class's own `__repr__` to an inherited method
 
 
-class FrozenMap(Shown, dict[K, V]):
+class FrozenMap[K, V](Shown, dict[K, V]):
     """A dict that cannot change. `with_item` and `without` return a changed copy.
 
     Iteration follows insertion order. Equality and hash ignore the order.
@@ -174,7 +170,7 @@ class FrozenMap(Shown, dict[K, V]):
         return text_of(self) if has_large_values else repr(self)
 
 
-class FrozenList(tuple[T, ...]):
+class FrozenList[T](tuple[T, ...]):
     """A list in the data of a user's program. It cannot change, and equals a list or a tuple with the same items."""
 
     __slots__ = ()
@@ -191,7 +187,7 @@ class FrozenList(tuple[T, ...]):
         return repr(list(self))
 
 
-class FrozenSet(frozenset[T]):
+class FrozenSet[T](frozenset[T]):
     """A set in the data of a user's program. It cannot change, but the program gets it back as a set."""
 
     __slots__ = ()
@@ -200,7 +196,7 @@ class FrozenSet(frozenset[T]):
         return repr(set(self))
 
 
-class Chain(Generic[T]):
+class Chain[T]:
     """An immutable sequence that is cheap to extend or shorten. None stands for the empty chain.
 
     A chain and its extensions share one list. Items are copied only if a chain is extended in two different ways.
@@ -297,7 +293,7 @@ def _compared_fields(kind: type) -> attrgetter[Any] | None:
     return attrgetter(*names) if names else None
 
 
-def extend(chain: Chain[T] | None, items: Iterable[T]) -> Chain[T] | None:
+def extend[T](chain: Chain[T] | None, items: Iterable[T]) -> Chain[T] | None:
     """Return `chain` followed by `items`. None is the empty chain."""
     for item in items:
         chain = Chain(item, chain)

@@ -2,9 +2,8 @@
 
 import argparse
 from collections.abc import Callable
-from typing import TypeAlias
 
-Commands: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
+type Commands = argparse._SubParsersAction[argparse.ArgumentParser]
 """What `add_subparsers` returns. Each subcommand adds its parser to it."""
 
 DEFAULT_LEVELS = "1,2,3,4"

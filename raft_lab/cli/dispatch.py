@@ -56,10 +56,7 @@ def _parse(words: list[str]) -> argparse.Namespace:
     """Return the options. The words after `--` are not parsed: `raft-lab lessons` passes them on to JupyterLab."""
     end_of_ours = words.index("--") if "--" in words else len(words)
     parser = build_parser()
-    try:
-        options, unknown = parser.parse_known_args(words[:end_of_ours])
-    except BrokenPipeError:  # the reader of the help has left. Unlike later versions, Python 3.11.2 passes that on
-        parser.exit(0 if {"-h", "--help", "--version"} & set(words) else 2)
+    options, unknown = parser.parse_known_args(words[:end_of_ours])
     if options.command == "grade" and not any(word.startswith("-") for word in unknown):
         options.downloads = [*options.downloads, *map(Path, unknown)]  # argparse overlooks paths after an option
     elif unknown:

@@ -8,7 +8,7 @@ import statistics
 from collections.abc import Callable, Mapping, Sequence
 from html import escape
 from itertools import cycle
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from raft_lab import ActionRefused, Cluster, Timing, UnknownName
 from raft_lab.base.browser import on_a_page
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     import pandas as pd
     import plotly.graph_objects as go
 
-Measure: TypeAlias = Callable[[Cluster], float | None]
+Measure = Callable[[Cluster], float | None]
 """Runs a new cluster, and returns milliseconds, or None if the awaited event never happens."""
 
 

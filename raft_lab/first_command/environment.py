@@ -80,9 +80,6 @@ def _install(extra: str) -> None:
         if is_new:
             shutil.rmtree(VENV, ignore_errors=True)  # editors and shells would take half an environment for a whole one
         raise
-    # Before version 3.13, Python on Windows reads this file in the local code page, and fails on accented letters.
-    for file in [*VENV.glob("Lib/site-packages/*raft_lab.pth"), *VENV.glob("lib/*/site-packages/*raft_lab.pth")]:
-        file.write_text(f"{os.path.relpath(CHECKOUT, file.parent)}\n", encoding="utf-8")
     _RECORD.write_text(_record_of(extra), encoding="utf-8")
     if extra == "serve":
         succeeds(PYTHON, "-P", "-c", WARM_UP)

@@ -8,8 +8,8 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-OLDEST_PYTHON = (3, 11)
-TESTED_PYTHONS = ("3.11", "3.12", "3.13", "3.14", "3.15")
+OLDEST_PYTHON = (3, 13)
+TESTED_PYTHONS = ("3.13", "3.14", "3.15")
 TYPED_COMMAND = "_RAFT_LAB_TYPED"
 """This environment variable has the words that stand for `raft-lab`, as JSON. `base/terminal.py` reads it."""
 CHECKOUT = Path(__file__).resolve().parents[2]

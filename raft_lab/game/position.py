@@ -1,15 +1,14 @@
 """A position in a game, as a small value that a search can compare and remember quickly."""
 
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from raft_lab.raft import Message, State
 from raft_lab.sim.shop.customers import Customers
 
-T = TypeVar("T")
 Links = frozenset[tuple[str, str]]
 
 
-class Interned(Generic[T]):
+class Interned[T]:
     """A large value that compares and hashes by identity. `Steps.intern` makes only one for each different value."""
 
     __slots__ = ("value",)

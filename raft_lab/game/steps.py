@@ -5,7 +5,7 @@ in a dictionary, by the identity of their interned parts.
 """
 
 from functools import cache
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from raft_lab.game.position import Interned
 from raft_lab.raft import Event, Message, State
@@ -14,8 +14,6 @@ from raft_lab.sim.actions import Crash
 from raft_lab.sim.actions.action import OnServer
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.shop.customers import Customers
-
-T = TypeVar("T")
 
 
 class Report(NamedTuple):
@@ -48,7 +46,7 @@ class Steps:
         self.effect = cache(self._effect)
         self.diary_after = cache(self._diary_after)
 
-    def intern(self, value: T) -> Interned[T]:
+    def intern[T](self, value: T) -> Interned[T]:
         """Return the one `Interned` object for all values that are equal to `value`."""
         return self._interned.setdefault((type(value), value), Interned(value))
 

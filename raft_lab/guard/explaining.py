@@ -11,7 +11,7 @@ import traceback
 from collections.abc import Callable
 from dataclasses import FrozenInstanceError
 from types import CodeType, TracebackType
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.guesses import without_advice
@@ -21,8 +21,6 @@ from raft_lab.guard.suggestions import suggestion_for
 from raft_lab.guard.work_limit import is_students_file
 from raft_lab.raft.core import Core
 from raft_lab.raft.own_messages import own_kinds
-
-T = TypeVar("T")
 
 _MAX_ERROR_CHARS = 300
 _PLACE = re.compile(r" \(line (?P<number>\d+) of (?P<function>[\w<>]+): (?P<code>.*?)\)(?:\.?$|\. (?=[A-Z`]))", re.M)
@@ -40,7 +38,7 @@ def explain(error: BaseException, suggestion: str = "") -> str:
     return f"{text.removesuffix('.')}. {suggestion}" if suggestion else text
 
 
-def explained(where: str, call: Callable[..., T], *arguments: object) -> T:
+def explained[T](where: str, call: Callable[..., T], *arguments: object) -> T:
     """Call a student's code. If it fails, raise a `HandlerError` whose message begins with `where`."""
     try:
         return call(*arguments)

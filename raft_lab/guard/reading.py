@@ -13,7 +13,6 @@ from types import BuiltinFunctionType, FrameType, FunctionType, MethodType, Modu
 from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import is_ours
-from raft_lab.base.guesses import KnownGuess
 from raft_lab.raft.log import Log
 from raft_lab.raft.membership import Configuration
 
@@ -172,8 +171,7 @@ def attribute_of(owner: Any, name: str) -> Any:
 def attributes_of(owner: Any) -> list[str]:
     """Return the public names of an object."""
     names = dir(owner) if isinstance(owner, type | ModuleType) else object.__dir__(owner)
-    public = [name for name in names if not name.startswith("_")]
-    return [name for name in public if type(inspect.getattr_static(owner, name, None)) is not KnownGuess]
+    return [name for name in names if not name.startswith("_")]
 
 
 def is_plain(value: Any) -> bool:

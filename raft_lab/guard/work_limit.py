@@ -4,14 +4,12 @@ The limit counts loop rounds and function calls in code that does not belong to 
 installed library. The verdict therefore does not depend on the machine or its load. An endless loop inside the
 interpreter or a library, such as `sum(itertools.repeat(1))`, cannot be counted.
 
-Jumps and calls are counted as they happen. Python 3.12 and later report them, and can leave out those of libraries. On
-Python 3.11, we trace calls, and every instruction of functions that have a loop. Both end when no handler runs.
+`sys.monitoring` reports jumps and calls as they happen, and leaves out those of libraries. The reports end when no
+handler runs.
 """
 
 import atexit
 import contextlib
-import ctypes
-import dis
 import functools
 import linecache
 import os
@@ -20,7 +18,7 @@ import sysconfig
 import threading
 from collections.abc import Callable
 from pathlib import Path
-from types import CodeType, FrameType
+from types import CodeType
 from typing import Any
 from weakref import WeakValueDictionary
 
@@ -31,7 +29,6 @@ from raft_lab.base.errors import FailureKind, HandlerError
 MAX_WORK = 100_000  # loop rounds and calls that a handler may use in one step; a correct one needs a few dozen
 LONG_LOG = 100  # entries
 FACTOR_FOR_LONG_LOGS = 5  # so that a handler may compare each entry with every other in the checks' longest logs
-HOLDS_WHILE_TRACING = sys.version_info >= (3, 12)  # Python 3.11 has room for only one trace function
 _WHY_STOPPED = {
     FailureKind.STEP_LIMIT: "after {:,} loop iterations and calls in one step. Which loop never ends?",
     FailureKind.ENDLESS: "because it calls itself again and again. Which call never returns?",
@@ -157,8 +154,7 @@ def _count_package(package: str) -> None:
     if "-packages" in file and str(Path(file).parent) not in _installed:
         _installed.add(str(Path(file).parent))
         is_students_file.cache_clear()
-        if sys.version_info >= (3, 12):
-            sys.monitoring.restart_events()  # `_on_start` may have turned off the reports for this package
+        sys.monitoring.restart_events()  # `_on_start` may have turned off the reports for this package
 
 
 @functools.lru_cache(maxsize=8192)
@@ -169,159 +165,110 @@ def is_students_file(file: str) -> bool:
     return not file.startswith(_UNCOUNTED_PATHS)
 
 
-if sys.version_info >= (3, 12):
-    _events = sys.monitoring.events
-    _FREE_TOOL_IDS = (4, 3)  # Python reserves the others for debuggers, coverage tools, profilers and optimizers
+_events = sys.monitoring.events
+_FREE_TOOL_IDS = (4, 3)  # Python reserves the others for debuggers, coverage tools, profilers and optimizers
 
-    _IDLE_REPORTS = 500
-    """Monitoring stops after this many calls and loop rounds in a row outside handlers. They take about as long
-    as Python needs to prepare a step's code for monitoring again. So it does not stop after every step."""
+_IDLE_REPORTS = 500
+"""Monitoring stops after this many calls and loop rounds in a row outside handlers. They take about as long
+as Python needs to prepare a step's code for monitoring again. So it does not stop after every step."""
 
-    class _Monitor:
-        """Has Python report calls and loop rounds, but only while handlers run. Reports slow down a user's code.
 
-        Attributes:
-            running: how many handlers are running now, in all threads.
-            idle_reports: how many reports have come from outside handlers since the last one began.
-            watched: the functions whose loop rounds are reported.
-            lock: keeps one thread from stopping the reports while another begins a handler.
-        """
+class _Monitor:
+    """Has Python report calls and loop rounds, but only while handlers run. Reports slow down a user's code.
 
-        def __init__(self) -> None:
-            self.running = 0
+    Attributes:
+        running: how many handlers are running now, in all threads.
+        idle_reports: how many reports have come from outside handlers since the last one began.
+        watched: the functions whose loop rounds are reported.
+        lock: keeps one thread from stopping the reports while another begins a handler.
+    """
+
+    def __init__(self) -> None:
+        self.running = 0
+        self.idle_reports = 0
+        self.watched: WeakValueDictionary[int, CodeType] = WeakValueDictionary()  # equal code may exist twice
+        self.lock = threading.RLock()
+
+    def begin_handler(self, tool: int) -> None:
+        with self.lock:
             self.idle_reports = 0
-            self.watched: WeakValueDictionary[int, CodeType] = WeakValueDictionary()  # equal code may exist twice
-            self.lock = threading.RLock()
+            if not sys.monitoring.get_events(tool):
+                sys.monitoring.set_events(tool, _events.PY_START | _events.PY_RESUME)
+            self.running += 1
 
-        def begin_handler(self, tool: int) -> None:
-            with self.lock:
-                self.idle_reports = 0
-                if not sys.monitoring.get_events(tool):
-                    sys.monitoring.set_events(tool, _events.PY_START | _events.PY_RESUME)
-                self.running += 1
+    def end_handler(self) -> None:
+        with self.lock:
+            self.running -= 1
 
-        def end_handler(self) -> None:
-            with self.lock:
-                self.running -= 1
+    def watch_loops(self, tool: int, code: CodeType) -> None:
+        self.watched[id(code)] = code
+        sys.monitoring.set_local_events(tool, code, _events.JUMP)
 
-        def watch_loops(self, tool: int, code: CodeType) -> None:
-            self.watched[id(code)] = code
-            sys.monitoring.set_local_events(tool, code, _events.JUMP)
+    def stop(self) -> None:
+        with self.lock:
+            self.idle_reports = 0
+            if self.running or (tool := _tool()) is None:
+                return
+            sys.monitoring.set_events(tool, 0)
+            while self.watched:
+                _, code = self.watched.popitem()
+                sys.monitoring.set_local_events(tool, code, 0)
 
-        def stop(self) -> None:
-            with self.lock:
-                self.idle_reports = 0
-                if self.running or (tool := _tool()) is None:
-                    return
-                sys.monitoring.set_events(tool, 0)
-                while self.watched:
-                    _, code = self.watched.popitem()
-                    sys.monitoring.set_local_events(tool, code, 0)
+    def renew_lock(self) -> None:
+        """A thread that had the lock during a fork does not exist in the child."""
+        self.lock = threading.RLock()
 
-        def renew_lock(self) -> None:
-            """A thread that had the lock during a fork does not exist in the child."""
-            self.lock = threading.RLock()
 
-    _monitor = _Monitor()
+_monitor = _Monitor()
 
-    def _charge(code: CodeType, offset: int) -> None:
-        if _budget.left is None:  # no handler runs in this thread
-            _monitor.idle_reports += 1
-            if _monitor.idle_reports >= _IDLE_REPORTS:
-                _monitor.stop()
-        elif _budget.charge(code, offset):
-            raise _Exhausted
 
-    def _on_jump(code: CodeType, offset: int, destination: int) -> None:
-        if destination <= offset:  # a jump backwards begins a loop round
-            _charge(code, offset)
+def _charge(code: CodeType, offset: int) -> None:
+    if _budget.left is None:  # no handler runs in this thread
+        _monitor.idle_reports += 1
+        if _monitor.idle_reports >= _IDLE_REPORTS:
+            _monitor.stop()
+    elif _budget.charge(code, offset):
+        raise _Exhausted
 
-    def _on_start(code: CodeType, offset: int) -> Any:
-        """Count a call of a student's function or a generator's next turn, and have its jumps reported from now on."""
-        if not is_students_file(code.co_filename):
-            return sys.monitoring.DISABLE
-        if _budget.left is not None:
-            tool = _tool()
-            if tool is not None and not sys.monitoring.get_local_events(tool, code):
-                _monitor.watch_loops(tool, code)
+
+def _on_jump(code: CodeType, offset: int, destination: int) -> None:
+    if destination <= offset:  # a jump backwards begins a loop round
         _charge(code, offset)
-        return None
 
-    @functools.cache
-    def _tool() -> int | None:
-        """Return our tool ID in `sys.monitoring`, or None if other tools have taken all IDs."""
-        number = next((number for number in _FREE_TOOL_IDS if sys.monitoring.get_tool(number) is None), None)
-        if number is not None:
-            sys.monitoring.use_tool_id(number, __name__)
-            sys.monitoring.register_callback(number, _events.JUMP, _on_jump)
-            sys.monitoring.register_callback(number, _events.PY_START, _on_start)
-            sys.monitoring.register_callback(number, _events.PY_RESUME, _on_start)
-            atexit.register(sys.monitoring.set_events, number, 0)
-            if hasattr(os, "register_at_fork"):  # Windows and browsers cannot fork
-                os.register_at_fork(after_in_child=_monitor.renew_lock)
-        return number
 
-    def _counted(call: Callable[..., Any], *arguments: Any) -> Any:
-        """Make a call, and count its work."""
-        if (tool := _tool()) is None:
-            return call(*arguments)
-        _monitor.begin_handler(tool)
-        try:
-            return call(*arguments)
-        finally:
-            _monitor.end_handler()
+def _on_start(code: CodeType, offset: int) -> Any:
+    """Count a call of a student's function or a generator's next turn, and have its jumps reported from now on."""
+    if not is_students_file(code.co_filename):
+        return sys.monitoring.DISABLE
+    if _budget.left is not None:
+        tool = _tool()
+        if tool is not None and not sys.monitoring.get_local_events(tool, code):
+            _monitor.watch_loops(tool, code)
+    _charge(code, offset)
+    return None
 
-else:
-    # Python 3.11 has only `sys.settrace`. Python calls `_on_call` for every call. If that returns another trace
-    # function, Python calls this one for the instructions of the call.
-    _BACKWARD_JUMPS = frozenset(number for name, number in dis.opmap.items() if "JUMP_BACKWARD" in name)
-    _set_async_exception = ctypes.pythonapi.PyThreadState_SetAsyncExc
-    _set_async_exception.argtypes = (ctypes.c_ulong, ctypes.py_object)  # the thread, and the exception
 
-    def _interrupt_handler() -> None:
-        """Make the traced handler raise `_Exhausted` at its next jump or call.
+@functools.cache
+def _tool() -> int | None:
+    """Return our tool ID in `sys.monitoring`, or None if other tools have taken all IDs."""
+    number = next((number for number in _FREE_TOOL_IDS if sys.monitoring.get_tool(number) is None), None)
+    if number is not None:
+        sys.monitoring.use_tool_id(number, __name__)
+        sys.monitoring.register_callback(number, _events.JUMP, _on_jump)
+        sys.monitoring.register_callback(number, _events.PY_START, _on_start)
+        sys.monitoring.register_callback(number, _events.PY_RESUME, _on_start)
+        atexit.register(sys.monitoring.set_events, number, 0)
+        if hasattr(os, "register_at_fork"):  # Windows and browsers cannot fork
+            os.register_at_fork(after_in_child=_monitor.renew_lock)
+    return number
 
-        A trace function must not raise it itself. Python would then stop tracing, and a handler that catches every
-        exception could go on for ever. So we leave the exception pending in this thread.
 
-        The trace function must return right after this, without another call or loop.
-        """
-        # Python raises a pending exception right after an ordinary call, which would be here and too early.
-        # It does not look for one after unpacking. So `map` delays the call, and unpacking the result performs it.
-        delayed_call = map(_set_async_exception, [threading.get_ident()], [_Exhausted])
-        [_] = delayed_call
-
-    @functools.lru_cache(maxsize=4096)
-    def _has_loop(code: CodeType) -> bool:
-        return any(instruction.opcode in _BACKWARD_JUMPS for instruction in dis.get_instructions(code))
-
-    def _on_instruction(frame: FrameType, kind: str, _: Any) -> Any:
-        """Count each jump backwards, which begins a loop round."""
-        is_jump = kind == "opcode" and frame.f_code.co_code[frame.f_lasti] in _BACKWARD_JUMPS
-        if is_jump and _budget.charge(frame.f_code, frame.f_lasti):
-            _interrupt_handler()
-        return _on_instruction  # go on tracing this call
-
-    def _on_call(frame: FrameType, *_: Any) -> Any:
-        """Count a call of a student's function. If it has a loop, return the function that traces its instructions."""
-        code = frame.f_code
-        if not is_students_file(code.co_filename):
-            return None
-        tracer = None
-        if _has_loop(code):
-            frame.f_trace_lines = False
-            frame.f_trace_opcodes = True
-            tracer = _on_instruction
-        if _budget.charge(code, frame.f_lasti):
-            _interrupt_handler()
-        return tracer
-
-    def _counted(call: Callable[..., Any], *arguments: Any) -> Any:
-        """Make a call, and count its work. Under a debugger or a coverage tool, nothing is counted."""
-        if sys.gettrace() is not None:  # there can be only one trace function: such a tool's, or ours of an outer call
-            return call(*arguments)
-        sys.settrace(_on_call)
-        try:
-            return call(*arguments)
-        finally:
-            sys.settrace(None)
+def _counted(call: Callable[..., Any], *arguments: Any) -> Any:
+    """Make a call, and count its work."""
+    if (tool := _tool()) is None:
+        return call(*arguments)
+    _monitor.begin_handler(tool)
+    try:
+        return call(*arguments)
+    finally:
+        _monitor.end_handler()

@@ -23,7 +23,7 @@ from dataclasses import dataclass
 from itertools import accumulate, compress
 from math import inf
 from operator import attrgetter
-from typing import Any, TypeAlias
+from typing import Any
 
 from raft_lab.histories.lost_values import LOOKAHEAD, LostValues, is_about_one_value
 from raft_lab.histories.models.model import Model
@@ -31,7 +31,7 @@ from raft_lab.histories.operation import Operation
 from raft_lab.histories.unanswered import sort_unanswered
 
 _DOES_NOT_FIT = -1  # in place of the number of a state
-_Order: TypeAlias = "tuple[int, _Order] | None"  # the latest operation's number and the order before it, so no copies
+type _Order = tuple[int, _Order] | None  # the latest operation's number and the order before it, so no copies
 
 
 @dataclass(slots=True)

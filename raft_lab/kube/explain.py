@@ -6,7 +6,6 @@ from collections.abc import Mapping
 from html import escape
 from importlib import import_module
 from pathlib import Path
-from typing import TypeAlias
 
 from raft_lab.base.showing import NO_FORMULAS
 from raft_lab.base.values import Value
@@ -20,7 +19,7 @@ from raft_lab.kube.records import (
     annotation_of,
 )
 
-Row: TypeAlias = tuple[str, str, str]
+Row = tuple[str, str, str]
 
 _FILE_READER = "raft_lab.tools.lease.texts"
 """For files, `explain` is a lazy entry point of the lease tool, like `lease_report`. Objects and texts need no tool."""

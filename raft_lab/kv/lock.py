@@ -7,7 +7,7 @@ from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from functools import wraps
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, NoReturn, TypeVar, cast
+from typing import TYPE_CHECKING, Any, NoReturn, cast
 
 from raft_lab.base.errors import unclear_truth
 from raft_lab.base.usage_warnings import warn
@@ -18,8 +18,6 @@ from raft_lab.kv.protocol.errors import LEASE_NOT_FOUND, EtcdError
 
 if TYPE_CHECKING:
     from raft_lab.kv.client import KV
-
-F = TypeVar("F", bound=Callable[..., Any])
 
 
 @dataclass
@@ -72,7 +70,7 @@ class Lock:
                 "So another client may have taken the lock"
             )
 
-    def __call__(self, function: F) -> F:
+    def __call__[F: Callable[..., Any]](self, function: F) -> F:
         """Return a function that holds the lock during each call."""
         self._needs_reminder = False
 

@@ -3,13 +3,11 @@
 import functools
 from collections.abc import Callable
 from numbers import Real
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from raft_lab.base.defaults import Default
 from raft_lab.base.usage_warnings import is_called_by_user, warn
 from raft_lab.sim.durations import duration_us
-
-Method = TypeVar("Method", bound=Callable[..., Any])
 
 MAX_SECONDS = 1_000_000
 _LOOKS_LIKE_MS = 500  # and any larger number
@@ -29,7 +27,7 @@ def as_argument(seconds: float) -> str:
     return f"{seconds:.12g}" if seconds < _LOOKS_LIKE_MS else f"seconds={seconds:.12g}"
 
 
-def counts_seconds(method: Method) -> Method:
+def counts_seconds[Method: Callable[..., Any]](method: Method) -> Method:
     """Make a method warn if its last argument has no unit, and is so large that it may be meant as milliseconds."""
 
     @functools.wraps(method)

@@ -7,15 +7,12 @@ function or constant that is repaired in another cell therefore counts at once, 
 """
 
 from collections.abc import Callable
-from typing import TypeVar
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.guard.student_code import student_code
 from raft_lab.one_page.copying import Copier, Snapshot
 from raft_lab.one_page.mistakes import TEXTS, PageMistake
 from raft_lab.one_page.page import MESSAGES, Page, instructions_of
-
-Result = TypeVar("Result")
 
 
 class Definitions:
@@ -44,7 +41,7 @@ class Definitions:
         """Return whether the notebook still has these definitions, and the servers still run the original class."""
         return self._kept is None and not self._changed_namespaces()
 
-    def run(self, step: Callable[[Page], Result]) -> Result:
+    def run[Result](self, step: Callable[[Page], Result]) -> Result:
         """Call `step` with a page that has these definitions.
 
         The cell may run in the middle of another thread's step. A step only returns a new state, so it is repeated.

@@ -1,6 +1,7 @@
 """Translate a page's entries and messages into the lab's, and back. Like a real network, this copies what is sent."""
 
 import re
+from collections.abc import Callable
 from typing import Any
 
 from raft_lab.one_page.freezing import Freezer, Thawer, fields_of
@@ -65,12 +66,10 @@ def lab_message(page: Page, src: str, dst: str, message: object) -> Message:
         usual[name] = _lab_value(page, kind, name, message)
         if usual[name] is value or (name == "entries" and _are_plain(page, value)):
             del own[name]
-    sent: Message
     if own:
-        sent = EXTENDED[kind](src, dst, **usual, extra=tuple(Freezer(page, {}).fields(own).items()))
-    else:
-        sent = getattr(rpc, kind)(src, dst, **usual)
-    return sent
+        usual["extra"] = tuple(Freezer(page, {}).fields(own).items())
+    message_type: Callable[..., Message] = EXTENDED[kind] if own else getattr(rpc, kind)
+    return message_type(src, dst, **usual)
 
 
 def _are_plain(page: Page, entries: Any) -> bool:

@@ -1,7 +1,7 @@
 """The messages between servers. Each RPC of the paper is two messages here: a request and a reply."""
 
 from dataclasses import field
-from typing import TypeAlias, get_args
+from typing import get_args
 
 from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.values import NEVER, ShownValue
@@ -261,7 +261,7 @@ class ReadIndex(Envelope):
     id: str
 
 
-Message: TypeAlias = (
+Message = (
     RequestVote
     | RequestVoteReply
     | VoteWithEntries

@@ -1,7 +1,7 @@
 """The state of a server, its role, the events that it handles, and the outcome of a step."""
 
 from dataclasses import field, replace
-from typing import Any, Self, TypeAlias
+from typing import Any, Self
 
 from raft_lab.base.errors import unclear_truth
 from raft_lab.base.guesses import guides_guesses
@@ -166,7 +166,7 @@ class Leader(ShownValue):
         return replace(self, progress=self.progress.with_item(peer, progress))
 
 
-Role: TypeAlias = Follower | PreCandidate | Candidate | Leader
+Role = Follower | PreCandidate | Candidate | Leader
 
 
 def _role_advice(other: object) -> str:
@@ -425,7 +425,7 @@ class ReadDone(Value):
     data: Any
 
 
-Answer: TypeAlias = Accepted | Rejected | Applied | ReadDone
+Answer = Accepted | Rejected | Applied | ReadDone
 
 
 class Outcome(ShownValue):

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable, Mapping
 from numbers import Integral, Real
-from typing import Any
+from typing import Any, cast
 
 from raft_lab.base.usage_warnings import warn
 from raft_lab.raft import Server
@@ -63,7 +63,7 @@ def step_count(count: int) -> int:
 
 def microseconds(ms: float, method: str, *, may_be_zero: bool = False) -> int:
     """Convert milliseconds that a user gave to `method`. Raise `ActionRefused` if they are not a possible duration."""
-    ms = plain_number(ms)
+    ms = cast(float, plain_number(ms))
     is_a_duration = type(ms) in (int, float) and ms >= 0
     if not is_a_duration or (ms == 0 and not may_be_zero):
         lowest = "from 0 up" if may_be_zero else "above 0"

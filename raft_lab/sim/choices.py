@@ -2,11 +2,8 @@
 
 import random
 from collections.abc import Iterable, Sequence
-from typing import TypeVar
 
 from raft_lab.sim.schedule import draw
-
-T = TypeVar("T")
 
 
 class Choices:
@@ -27,10 +24,10 @@ class Choices:
         """Return True with this probability."""
         return self._random() < probability
 
-    def one_of(self, items: Sequence[T]) -> T:
+    def one_of[T](self, items: Sequence[T]) -> T:
         """Return one of the items."""
         return items[self.between(0, len(items) - 1)]
 
-    def shuffled(self, items: Iterable[T]) -> list[T]:
+    def shuffled[T](self, items: Iterable[T]) -> list[T]:
         """Return the items in a random order."""
         return sorted(items, key=lambda _: self._random())

@@ -13,7 +13,7 @@ from dataclasses import field, replace
 from typing import Any
 
 from raft_lab.base.shared_map import shares_maps
-from raft_lab.base.values import Chain, FrozenMap, ShownValue, T, extend
+from raft_lab.base.values import Chain, FrozenMap, ShownValue, extend
 from raft_lab.raft import Command, Entry, Log, Machine, Server, Snapshot, State
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.saved.values import LATER
@@ -217,7 +217,7 @@ def _with_standard_sessions(server: Any) -> type[Server]:
     return type("Reference", (server,), {name: getattr(Server, name) for name in SESSION_METHODS})
 
 
-def _latest(chain: Chain[T] | None, count: int) -> Chain[T] | None:
+def _latest[T](chain: Chain[T] | None, count: int) -> Chain[T] | None:
     """Return the last `count` items as a new chain, so that the earlier ones can be freed."""
     if chain is None:
         return None

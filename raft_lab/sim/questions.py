@@ -3,12 +3,10 @@
 import inspect
 from collections.abc import Callable, Coroutine, Iterator
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.sim.arguments import shown
-
-T = TypeVar("T")
 
 
 def takes_arguments(function: Callable[..., Any], count: int) -> bool:
@@ -40,7 +38,7 @@ def why_no_answer(result: object) -> str:
     return ""
 
 
-def condition_of(condition: Callable[..., Any], subject: T, name: str, example: str) -> Callable[[], bool]:
+def condition_of[T](condition: Callable[..., Any], subject: T, name: str, example: str) -> Callable[[], bool]:
     """Return a function that tells whether the condition of a `run_until` is true now.
 
     Args:

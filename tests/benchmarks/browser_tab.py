@@ -1,6 +1,6 @@
 """Time until the first cell has run on the lessons' site, and until `print(1)` has on an empty JupyterLite site.
 
-`python -m benchmarks.browser_tab FOLDER`, with Python 3.12 or later and raft_lab[site,test]. FOLDER has a Pyodide for
+`python -m benchmarks.browser_tab FOLDER`, with raft_lab[site,test]. FOLDER has a Pyodide for
 both sites; `python -m website.pyodide FOLDER` makes one. They are served on loopback and opened in turn.
 """
 

@@ -16,7 +16,7 @@ from browser.notebook import Notebook, close_notebooks, write_notebook
 _TALL_WINDOW = {"width": 1400, "height": 1600}
 _LOOPBACK = {"127.0.0.1", "localhost", "::1", None}
 _NO_JUPYTERLITE = "Shared module @jupyterlite/services doesn't exist"
-"""From Python 3.12 on, the extra `site` installs JupyterLite's kernel. JupyterLab tries to load it, and fails."""
+"""The extra `site` installs JupyterLite's kernel. JupyterLab tries to load it, and fails."""
 _HARMLESS = (
     "Error: widget model not found",  # JupyterLab, when it opens a notebook. The widget then displays itself
     "Could not restore the debugger state",  # JupyterLab, when a notebook is closed before its kernel has answered

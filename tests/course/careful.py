@@ -795,7 +795,7 @@ def increment_by_attempts(key):
         done = yield from try_to_increment(key)
 
 
-def increment_with_habits(key: str) -> Generator[Any, Any, None]:
+def increment_with_habits(key: str) -> Generator[Any, Any]:
     """Retry the conditional write, and report each conflict."""
     while True:
         found = yield Range(key)

@@ -1,7 +1,5 @@
 """In every kind of task, an error comes with its line, a suggestion, the situation and the lines that ran."""
 
-import sys
-
 import pytest
 
 from course import answer_cells, pages
@@ -52,7 +50,7 @@ def test_an_endless_loop_shows_its_lines():
     verdict = verdict_on("back-up", "index -= 1", "index - 1")
     assert verdict.failure_kind == "step_limit"
     assert "while index > self.log.first_index" in verdict.summary
-    assert ("To change `index`, write `index -= 1`." in str(verdict)) == (sys.version_info >= (3, 12))
+    assert "To change `index`, write `index -= 1`." in str(verdict)
 
 
 @pytest.mark.parametrize("name", ["may-write", "increment"])

@@ -98,16 +98,6 @@ def checkout(tmp_path, monkeypatch):
     return checkout
 
 
-def test_the_path_file_works_in_every_code_page(checkout):
-    """Editors start their kernels without our variables, so they depend on it."""
-    checkout.create_environment()
-    packages = checkout.folder / ".venv" / "Lib" / "site-packages"
-    packages.mkdir(parents=True)
-    (packages / "_raft_lab.pth").write_text(str(checkout.folder), encoding="utf-8")
-    checkout.install()
-    assert (packages / "_raft_lab.pth").read_text(encoding="ascii").strip() == str(Path("../../.."))
-
-
 @pytest.mark.parametrize("words", [["--help"], ["lessons", "-h"], ["test", "--help"]])
 def test_help_installs_nothing(checkout, words, monkeypatch, capsys):
     monkeypatch.setattr(os, "environ", dict(os.environ))

@@ -33,7 +33,7 @@ def test_a_newer_python_is_found_behind_a_broken_one(no_other_python, tmp_path, 
 
 def test_without_one_it_says_which_python_is_needed(no_other_python, monkeypatch):
     monkeypatch.setattr(sys, "version_info", (3, 9, 6, "final", 0))
-    with pytest.raises(SystemExit, match=r"3\.11 or newer, and this is Python 3\.9\.6"):
+    with pytest.raises(SystemExit, match=r"3\.13 or newer, and this is Python 3\.9\.6"):
         pythons.newer_python()
 
 

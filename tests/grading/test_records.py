@@ -338,10 +338,9 @@ def test_recording_a_recorded_answer_changes_nothing(name):
         assert program_of(run_program(program)) == program
 
 
-def test_an_f_string_is_recorded_so_that_python_3_11_can_read_it(kernel):
+def test_an_f_string_with_quotes_inside_is_recorded(kernel):
     kernel.run("""def shown(names, width):\n    return f"{{{names['S1']!r:>{width}}}}" """)
     program = program_of(kernel.shell.user_ns["shown"])
-    assert ".format(names['S1'], width)" in program
     assert run_program(program)({"S1": "a"}, 4) == "{ 'a'}"
 
 

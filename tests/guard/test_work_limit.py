@@ -245,8 +245,6 @@ def test_a_loop_that_ends_is_no_error():
 
 def is_watched(function):
     """Return whether Python still reports to the guard what this function does."""
-    if sys.version_info < (3, 12):
-        return sys.gettrace() is not None
     tools = [tool for tool in range(6) if sys.monitoring.get_tool(tool) == "raft_lab.guard.work_limit"]
     return any(sys.monitoring.get_events(t) or sys.monitoring.get_local_events(t, function.__code__) for t in tools)
 

@@ -2,7 +2,7 @@
 
     python -m mutations --seed 1
 
-This works in a copy of the checkout, and needs Python 3.12 or newer on Linux or macOS. For each bug, it first runs the
+This works in a copy of the checkout, and needs Linux or macOS. For each bug, it first runs the
 tests that reach its line, and then the whole suite. A bug that survives may also change nothing: a person must judge.
 """
 
@@ -151,8 +151,6 @@ def main() -> None:
     parser.add_argument("--only", type=int, nargs="+", help="plant only the bugs with these numbers")
     parser.add_argument("--hurry", action="store_true", help="run only the tests that reach a bug's line")
     options = parser.parse_args()
-    if not hasattr(sys, "monitoring"):
-        sys.exit("This needs Python 3.12 or newer, such as the one that `.ci/run` installs into .venv-rest.")
     if options.count < 1:
         parser.error("--count must be at least 1")
     bugs_by_place = {place: shuffled_bugs(place, options.seed) for place in options.places}

@@ -18,14 +18,14 @@ SCRIPT = Path(__file__).with_name("a_run.py")
 
 
 def pythons() -> list[str]:
-    """Every Python from 3.11 on that this machine has, except for the version that runs the tests."""
+    """Every Python from 3.13 on that this machine has, except for the version that runs the tests."""
     folders = [Path(folder) for folder in os.environ.get("PATH", "").split(os.pathsep) if folder]
     folders += [Path("/usr/bin"), *Path.home().glob(".pyenv/versions/*/bin")]
     found = {}
     for folder in folders:
         for path in sorted(folder.glob("python3.*")) if folder.is_dir() and folder.name != "shims" else []:
             version = re.fullmatch(r"python3\.(\d+)", path.name)
-            is_other = version and int(version[1]) >= 11 and int(version[1]) != sys.version_info.minor
+            is_other = version and int(version[1]) >= 13 and int(version[1]) != sys.version_info.minor
             if is_other and os.access(path, os.X_OK):
                 found.setdefault(path.resolve(), str(path))
     return sorted(found.values())

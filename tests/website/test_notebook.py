@@ -1,10 +1,9 @@
-"""The full notebook, in JupyterLite. These are the only tests of the site that need Python 3.12."""
+"""The full notebook, in JupyterLite."""
 
 from __future__ import annotations
 
 import json
 import shutil
-import sys
 import tomllib
 from functools import partial
 from importlib import metadata
@@ -22,10 +21,7 @@ from website.lessons import CELLS, count_pythons, open_notebook, run_lesson
 from website.live import CACHE, LESSONS, serving
 from website.pyodide import assemble
 
-pytestmark = [
-    pytest.mark.external,
-    pytest.mark.skipif(sys.version_info < (3, 12), reason="JupyterLite needs Python 3.12"),
-]
+pytestmark = pytest.mark.external
 LESSON = "00-start-here"
 ADD_A_CELL = """([index, source]) => {
   jupyterapp.shell.currentWidget.content.model.sharedModel.insertCell(index, { cell_type: "code", source });

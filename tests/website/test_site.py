@@ -6,7 +6,6 @@ import email
 import re
 import sys
 import zipfile
-from types import SimpleNamespace
 
 import pytest
 from packaging.requirements import Requirement
@@ -14,7 +13,6 @@ from packaging.requirements import Requirement
 import needs
 from raft_lab import RaftLabError
 from raft_lab.tools.website import publishing
-from raft_lab.tools.website.publishing import publish
 from raft_lab.tools.website.python.wheel import build_wheel
 from raft_lab.tools.website.static_files import SITE_STATIC, minified
 from raft_lab.view.assets import bundle
@@ -72,7 +70,6 @@ def test_without_the_minifier_scripts_are_published_as_they_are(monkeypatch):
 
 
 def test_publishing_does_not_ask_for_the_minifier(monkeypatch):
-    monkeypatch.setattr(publishing, "sys", SimpleNamespace(version_info=(3, 15)))
     monkeypatch.setattr(publishing, "find_spec", lambda module: None if module == "minify_html" else object())
     publishing._check_installation()
 
@@ -87,9 +84,3 @@ def test_the_minifier_makes_scripts_smaller(monkeypatch, missing):
     script = SITE_STATIC / "worker.js"
     without_spaces = re.sub(r"\s(?=\W)|(?<=\W)\s", "", bundle(script))  # the bundler alone cannot get below this
     assert len(minified(script)) < len(without_spaces)
-
-
-def test_an_old_python_is_refused(tmp_path, monkeypatch):
-    monkeypatch.setattr(publishing, "sys", SimpleNamespace(version_info=(3, 11)))
-    with pytest.raises(RaftLabError, match=r"needs Python 3\.12"):
-        publish(LESSONS, tmp_path / "site")

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from typing import TypeVar
 
 from raft_lab.raft import Log, Message, Outcome
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 from raft_lab.sim.actions import Action, Crash, Deliver, Timeout
 
-M = TypeVar("M")
 InTerm = tuple[str, int]  # a server and a term
 
 
@@ -62,5 +60,5 @@ class Ledger:
         return self
 
 
-def _without(known: Mapping[InTerm, M], forgotten: InTerm) -> dict[InTerm, M]:
+def _without[M](known: Mapping[InTerm, M], forgotten: InTerm) -> dict[InTerm, M]:
     return {key: value for key, value in known.items() if key != forgotten}

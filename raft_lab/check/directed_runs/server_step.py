@@ -4,15 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TypeVar
 
 from raft_lab.check.directed_runs.ledger import InTerm, Ledger
 from raft_lab.raft import Message, Outcome, State
 from raft_lab.raft.state import OWN_FIELDS
 from raft_lab.sim import World
 from raft_lab.sim.actions import Action
-
-M = TypeVar("M")
 
 
 @dataclass(eq=False, slots=True)
@@ -62,7 +59,7 @@ class ServerStep:
         old, new = (set(state.extra.get(OWN_FIELDS, ())) for state in (self.old, self.new))
         return {name for name, _ in old ^ new}
 
-    def sent(self, kind: type[M], to: str = "") -> list[M]:
+    def sent[M](self, kind: type[M], to: str = "") -> list[M]:
         """Return the messages of one kind that the server sent; with `to`, only those for that server."""
         return [m for m in self.outcome.messages if to in ("", m.dst) and isinstance(m, kind)]
 

@@ -66,7 +66,7 @@ def progress_bar(runs: int, is_shown: bool) -> Iterator[Any]:
         bar.total = bar.n  # a notebook would keep an unfinished bar, and paint it red
 
 
-def play_all(plan: Plan, seeds: Sequence[int], executor: Executor | None) -> Generator[RunResult, None, None]:
+def play_all(plan: Plan, seeds: Sequence[int], executor: Executor | None) -> Generator[RunResult]:
     """Yield the results in the order of the seeds, whichever worker finishes first."""
     if executor is None:
         yield from (play(plan, seed) for seed in seeds)

@@ -8,15 +8,12 @@ The order of weights, sizes, options and scenarios is part of what a seed means.
 
 from collections.abc import Mapping, Sequence
 from dataclasses import field
-from typing import TypeVar
 
 from raft_lab.base.values import FrozenMap, Value
 from raft_lab.check.fuzz.recovery.liveness import PROGRESS
 from raft_lab.sim.arguments import server_names
 from raft_lab.sim.schedule import draw
 from raft_lab.sim.timing import Timing
-
-T = TypeVar("T")
 
 SCENARIOS = (
     "asymmetric_partition", "divergent_logs", "duplicate_command", "figure_7", "figure_8", "joint_consensus_split",
@@ -130,7 +127,7 @@ class RunSettings(Value):
     def drawn(cls, mix: Mix, *key: object) -> "RunSettings":
         """Draw the settings of the run that `key` names. Each choice has its own random number."""
 
-        def choose(purpose: str, choices: Sequence[T]) -> T:
+        def choose[T](purpose: str, choices: Sequence[T]) -> T:
             return choices[draw(*key, "weather", purpose) % len(choices)]
 
         weights = {**USUAL_WEIGHTS, **mix.weights}

@@ -58,7 +58,8 @@ def worst_delay(plan: Plan) -> Delay | None:
 
 def _delay(directed_run: Performance, raft: type[Server], tries: int) -> Delay | None:
     usual_run = directed_run._replace(server=raft)
-    ms, usual_ms = _average_ms(directed_run, tries), _average_ms(usual_run, tries)
+    # mypy takes a tuple with a class in it for unhashable.
+    ms, usual_ms = _average_ms(directed_run, tries), _average_ms(usual_run, tries)  # type: ignore[arg-type]
     if ms is None or not usual_ms or ms < SLOWER * usual_ms:
         return None
     if not _accepted_requests(usual_run) <= _accepted_requests(directed_run):  # then the trouble has not happened

@@ -5,7 +5,6 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from math import ceil
-from typing import TypeVar
 
 from raft_lab.check.compare.baseline import Baseline
 from raft_lab.check.compare.situations import situation
@@ -33,7 +32,6 @@ STALLS = 4  # how many of a directed run's stalls to try with real timers
 SUSPECTS = 12  # how many of its suspects to repeat in the lab
 _OFF_SCRIPT = (StopIteration, LookupError)  # a directed run expects a leader, a message or an entry, and there is none
 
-T = TypeVar("T")
 Found = Iterator[tuple[Counterexample, Severity]]
 
 
@@ -161,7 +159,7 @@ class DirectedRunPlayer:
         yield replay.as_run(recovery.violation), Severity.of(recovery.violation, only_harm=True)
 
 
-def _spread(items: list[T], count: int) -> list[T]:
+def _spread[T](items: list[T], count: int) -> list[T]:
     """Return at most `count` items from all parts of a list, because neighbours usually have the same cause."""
     return items[:: ceil(len(items) / count) or 1]
 

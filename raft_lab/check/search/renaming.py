@@ -4,7 +4,7 @@ import functools
 import itertools
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import fields, is_dataclass
-from typing import Any, TypeVar
+from typing import Any
 
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Command, Log, Machine, State
@@ -12,15 +12,13 @@ from raft_lab.raft.messages import Message, RequestVote
 from raft_lab.sim.shop.customers import Customers
 from raft_lab.sim.world import World
 
-T = TypeVar("T")
 
-
-def renamed(value: T, names: Mapping[str, str]) -> T:
+def renamed[T](value: T, names: Mapping[str, str]) -> T:
     """Return a copy of a state, message, history or world in which these servers have other names."""
     return renamer(names)(value)
 
 
-def renamer(names: Mapping[str, str]) -> Callable[[T], T]:
+def renamer[T](names: Mapping[str, str]) -> Callable[[T], T]:
     """Return a function like `renamed` for these names. It caches the parts of values, because they recur."""
 
     def rename_part(part: Any) -> Any:
@@ -77,7 +75,7 @@ def _election_term(message: Message) -> int | None:
     return message.term if isinstance(message, RequestVote) else None
 
 
-def permuter(servers: tuple[str, ...], order: tuple[int, ...]) -> Callable[[T], T]:
+def permuter[T](servers: tuple[str, ...], order: tuple[int, ...]) -> Callable[[T], T]:
     """Return a `renamer` that puts server number i in the place of number `order[i]`."""
     return renamer({server: servers[order[i]] for i, server in enumerate(servers)})
 

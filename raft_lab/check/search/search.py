@@ -34,7 +34,7 @@ from collections.abc import Callable, Iterable, Iterator
 from enum import StrEnum
 from functools import partial
 from operator import lshift
-from typing import Any, NamedTuple, Self, TypeAlias
+from typing import Any, NamedTuple, Self
 
 from raft_lab.base.cell_progress import note_work
 from raft_lab.check.search.symmetry import IDENTITY, Candidates, Symmetry
@@ -49,10 +49,10 @@ NOWHERE = -1  # stands for no state, such as the parent of the first one
 NO_DOUBTS = 0  # the number of the empty list of doubts
 TOO_MANY = f"there are more than {LOCAL_BITS:,} different local states: search within narrower bounds"
 
-Effect: TypeAlias = tuple[int | None, tuple[int, ...]]  # the message that a move takes, and those that it sends
-BagTable: TypeAlias = Memoized[int, int]  # for one effect: the number of a bag -> the number of the bag after it
-BagTables: TypeAlias = Memoized[Effect, BagTable]
-Until: TypeAlias = Callable[[int], bool]  # whether the search stops at a state
+type Effect = tuple[int | None, tuple[int, ...]]  # the message that a move takes, and those that it sends
+type BagTable = Memoized[int, int]  # for one effect: the number of a bag -> the number of the bag after it
+type BagTables = Memoized[Effect, BagTable]
+type Until = Callable[[int], bool]  # whether the search stops at a state
 
 
 class Stop(StrEnum):
@@ -81,7 +81,7 @@ class _PackedMoves(NamedTuple):
     doubts: int
 
 
-_Group: TypeAlias = tuple[int, Memoized[int, _PackedMoves]]
+type _Group = tuple[int, Memoized[int, _PackedMoves]]
 """Moves with the same footprint: a mask for the footprint's bits, and the moves for each value of these bits."""
 
 

@@ -10,11 +10,11 @@ keeps only the renamings that give the smallest result:
 
 from collections.abc import Hashable, Iterable
 from functools import partial
-from typing import Any, TypeAlias
+from typing import Any
 
 from raft_lab.check.search.system import Bag, Interned, Memoized, System, Vector
 
-Candidates: TypeAlias = tuple[int, ...]  # some renamings, as positions in `System.renamings`
+type Candidates = tuple[int, ...]  # some renamings, as positions in `System.renamings`
 IDENTITY: Candidates = (0,)  # only the renaming that changes nothing
 
 

@@ -5,18 +5,15 @@ component, and each different message, a small number. The search sees only thes
 """
 
 from collections.abc import Callable, Hashable, Iterable
-from typing import Any, NamedTuple, Protocol, TypeAlias, TypeVar
+from typing import Any, NamedTuple, Protocol
 
-K = TypeVar("K", bound=Hashable)
-V = TypeVar("V")
-
-Vector: TypeAlias = tuple[int, ...]  # the local states of all components, as the numbers that the system gave them
-Bag: TypeAlias = tuple[int, ...]  # the numbers of the messages in flight, in ascending order, once for each copy
-Footprint: TypeAlias = tuple[int, ...]  # the numbers of the components that some moves read and may change
-Renaming: TypeAlias = tuple[int, ...]  # for each component, the number of the component that it becomes
+type Vector = tuple[int, ...]  # the local states of all components, as the numbers that the system gave them
+type Bag = tuple[int, ...]  # the numbers of the messages in flight, in ascending order, once for each copy
+type Footprint = tuple[int, ...]  # the numbers of the components that some moves read and may change
+type Renaming = tuple[int, ...]  # for each component, the number of the component that it becomes
 
 
-class Interned(dict[K, int]):
+class Interned[K: Hashable](dict[K, int]):
     """A table that gives each different value a small number, in the order in which the values first appear.
 
     `table[value]` is the number of a value, and `table.seen[number]` is the value again.
@@ -32,7 +29,7 @@ class Interned(dict[K, int]):
         return number
 
 
-class Memoized(dict[K, V]):
+class Memoized[K: Hashable, V](dict[K, V]):
     """A table that fills itself: `table[key]` calls `function(key)` the first time, and remembers the result.
 
     This is faster than `functools.cache`, because a repeated look-up is not a call.
@@ -68,10 +65,10 @@ class SearchMove(NamedTuple):
     doubt: Any = None
 
 
-MovesFrom: TypeAlias = Callable[[Vector], Iterable[SearchMove]]
+type MovesFrom = Callable[[Vector], Iterable[SearchMove]]
 """A function from the local states of a footprint to the moves that are possible in them."""
 
-Part: TypeAlias = tuple[Footprint, MovesFrom]
+type Part = tuple[Footprint, MovesFrom]
 """A group of moves: the components that they depend on, and the function that lists them."""
 
 

@@ -9,7 +9,7 @@ from raft_lab.guard.explaining import explain
 from raft_lab.guard.numpy_values import without_numpy
 from raft_lab.guard.work_limit import limited
 
-Conversation = Generator[Any, tuple[Any, ...], None]
+Conversation = Generator[Any, tuple[Any, ...]]
 """Receives the arguments of `Agent.respond`, and yields its results."""
 
 _TRIES_TO_CLOSE = 10

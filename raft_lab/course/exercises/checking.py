@@ -4,7 +4,7 @@ import functools
 import io
 import sys
 from collections.abc import Callable
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from raft_lab.base.garbage import seldom_collecting
 from raft_lab.course.exercises.check_modes import awaited, is_recording, may_record, without_records
@@ -15,8 +15,6 @@ from raft_lab.course.progress.answers import remember
 from raft_lab.guard.printing import FirstLines, printing_to
 from raft_lab.guard.python_mistakes.remarks import remark_on_breakpoints
 
-Check = TypeVar("Check", bound=Callable[..., Verdict])
-
 
 class _Interrupted(KeyboardInterrupt):
     """The student has stopped a check. Like any interrupt, this also stops the cells that wait behind it."""
@@ -26,7 +24,7 @@ class _Interrupted(KeyboardInterrupt):
         return ["You stopped the check, so there is no verdict. To repeat it, run the cell again."]
 
 
-def checks_an_answer(check: Check) -> Check:
+def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
     """Decorate the method `check(self, answer, *, seed=0)` of an exercise.
 
     The decorated method remembers the answer for `my_answer` and for the map. In a notebook, it also records an answer

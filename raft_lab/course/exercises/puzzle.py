@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from html import escape
-from typing import TYPE_CHECKING, NamedTuple, TypeAlias, TypedDict, Unpack
+from typing import TYPE_CHECKING, NamedTuple, TypedDict, Unpack
 
 from raft_lab import Cluster, RaftLabError
 from raft_lab.base.browser import on_a_page
@@ -21,7 +21,7 @@ from raft_lab.view.questions import Progress, Question
 if TYPE_CHECKING:
     from raft_lab.view.lab import Lab
 
-Run: TypeAlias = Sequence[Step]  # the steps from the start of a puzzle to the current one
+Run = Sequence[Step]  # the steps from the start of a puzzle to the current one
 
 
 def ever(condition: Callable[[World], bool]) -> Callable[[Run], bool]:

@@ -3,12 +3,10 @@
 import os
 import secrets
 from collections.abc import Iterable, Sequence
-from typing import TypeVar
 
 from raft_lab.base.browser import IN_BROWSER, on_a_page
 from raft_lab.sim.schedule import Draws, draw
 
-_T = TypeVar("_T")
 _SEED_ON_A_PAGE = 1
 _TEST_SEED_VARIABLE = "_RAFT_LAB_PRACTICE_SEED"
 
@@ -27,11 +25,11 @@ class Dice:
         """Return True with this probability."""
         return self._draws.happens("", probability)
 
-    def choice(self, items: Sequence[_T]) -> _T:
+    def choice[T](self, items: Sequence[T]) -> T:
         """Return one of the items."""
         return items[self.between(0, len(items) - 1)]
 
-    def shuffled(self, items: Iterable[_T]) -> list[_T]:
+    def shuffled[T](self, items: Iterable[T]) -> list[T]:
         """Return the items in a random order."""
         return sorted(items, key=lambda _: self._draws.draw(""))
 

@@ -1,21 +1,18 @@
 """Choose a question's options so that their position and their size do not give the answer away."""
 
 from collections.abc import Iterable, Sequence
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from raft_lab.course.problems.dice import Dice
 from raft_lab.view.questions import Option, Question
 
 OPTIONS = 4
 
-_T = TypeVar("_T")
-_Items = TypeVar("_Items", bound=tuple[object, ...])
 
-
-class Guess(NamedTuple, Generic[_T]):
+class Guess[T](NamedTuple):
     """An answer, and the mistaken belief that leads to it. The right answer has none."""
 
-    answer: _T
+    answer: T
     misconception: str = ""
 
 
@@ -35,13 +32,13 @@ class Trap(NamedTuple):
     places: Sequence[int] = range(OPTIONS)
 
 
-def wrong_guesses(dice: Dice, right: _T, beliefs: dict[str, _T]) -> list[Guess[_T]]:
+def wrong_guesses[T](dice: Dice, right: T, beliefs: dict[str, T]) -> list[Guess[T]]:
     """Return the different wrong answers to which these beliefs lead.
 
     List the most common beliefs first: if several lead to the same answer, the first of them explains it. The first
     wrong answer stays in front, and the others are shuffled.
     """
-    guesses: dict[_T, Guess[_T]] = {}
+    guesses: dict[T, Guess[T]] = {}
     for belief, answer in beliefs.items():
         if answer != right:
             guesses.setdefault(answer, Guess(answer, belief))
@@ -49,10 +46,12 @@ def wrong_guesses(dice: Dice, right: _T, beliefs: dict[str, _T]) -> list[Guess[_
     return found[:1] + dice.shuffled(found[1:])
 
 
-def by_size(dice: Dice, right: _Items, beliefs: dict[str, _Items], place: int) -> list[Guess[_Items]]:
+def by_size[Items: tuple[object, ...]](
+    dice: Dice, right: Items, beliefs: dict[str, Items], place: int
+) -> list[Guess[Items]]:
     """Return options from the smallest to the largest, with the right one at `place`; or [] if there are too few."""
 
-    def size(guess: Guess[_Items]) -> tuple[int, _Items]:
+    def size(guess: Guess[Items]) -> tuple[int, Items]:
         return len(guess.answer), guess.answer
 
     wrong = wrong_guesses(dice, right, beliefs)
@@ -62,7 +61,7 @@ def by_size(dice: Dice, right: _Items, beliefs: dict[str, _Items], place: int) -
     return sorted(chosen, key=size) if len(chosen) == OPTIONS else []
 
 
-def as_question(text: str, guesses: Sequence[Guess[_T]], words: Iterable[tuple[str, str]]) -> Question:
+def as_question[T](text: str, guesses: Sequence[Guess[T]], words: Iterable[tuple[str, str]]) -> Question:
     """Return a question. For each guess, `words` has the option's text and its explanation."""
     options = (
         Option(option, not guess.misconception, because)
@@ -71,6 +70,6 @@ def as_question(text: str, guesses: Sequence[Guess[_T]], words: Iterable[tuple[s
     return Question(text, tuple(options))
 
 
-def misconceptions_of(guesses: Sequence[Guess[_T]]) -> tuple[str, ...]:
+def misconceptions_of[T](guesses: Sequence[Guess[T]]) -> tuple[str, ...]:
     """Return the belief behind each guess."""
     return tuple(guess.misconception for guess in guesses)

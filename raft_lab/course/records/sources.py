@@ -27,7 +27,7 @@ def definition_of(function: FunctionType) -> Definition:
     definition = _find_definition(function.__code__)
     if isinstance(definition, ast.FunctionDef):
         definition.decorator_list = []
-    _Portable().visit(definition)
+    _WithoutAnnotations().visit(definition)
     _spell_out_private_names(definition, function.__code__)
     return definition
 
@@ -87,8 +87,8 @@ def _is_private(name: str) -> bool:
     return name.startswith("__") and not name.endswith("__")
 
 
-class _Portable(ast.NodeTransformer):
-    """Removes annotations, and rewrites f-strings that only Python 3.12 can read: the grader may have 3.11."""
+class _WithoutAnnotations(ast.NodeTransformer):
+    """Removes annotations, because the program may lack the names that they use."""
 
     def visit_arg(self, node: ast.arg) -> ast.AST:
         node.annotation = None
@@ -96,42 +96,8 @@ class _Portable(ast.NodeTransformer):
 
     def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.AST:
         node.returns = None
-        vars(node)["type_params"] = []
+        node.type_params = []
         return self.generic_visit(node)
-
-    def visit_JoinedStr(self, node: ast.JoinedStr) -> ast.AST:
-        """Write `f"{names["S1"]}"` as `"{}".format(names["S1"])`."""
-        arguments = list(_expressions_in(node))
-        if not any(map(_contains_a_string, arguments)):
-            return node
-        method = ast.Attribute(ast.Constant(_template(node)), "format", ast.Load())
-        return ast.Call(method, [self.visit(argument) for argument in arguments], [])
-
-
-def _contains_a_string(expression: ast.expr) -> bool:
-    return any(isinstance(node, ast.Constant) and isinstance(node.value, str | bytes) for node in ast.walk(expression))
-
-
-def _expressions_in(node: ast.JoinedStr) -> Iterator[ast.expr]:
-    """Yield the expressions in an f-string's braces, in the order in which `str.format` needs them."""
-    for part in node.values:
-        if isinstance(part, ast.FormattedValue):
-            yield part.value
-            if isinstance(part.format_spec, ast.JoinedStr):  # such as `width` in f"{term:{width}}"
-                yield from _expressions_in(part.format_spec)
-
-
-def _template(node: ast.JoinedStr) -> str:
-    """Return an f-string without its expressions, as a template for `str.format`."""
-    template = ""
-    for part in node.values:
-        if isinstance(part, ast.FormattedValue):
-            conversion = f"!{chr(part.conversion)}" if part.conversion > 0 else ""  # such as !r
-            spec = f":{_template(part.format_spec)}" if isinstance(part.format_spec, ast.JoinedStr) else ""
-            template += "{" + conversion + spec + "}"
-        elif isinstance(part, ast.Constant):
-            template += str(part.value).replace("{", "{{").replace("}", "}}")
-    return template
 
 
 def rename(definition: Definition, new_names: Mapping[str, str]) -> None:

@@ -2,7 +2,6 @@
 
 from collections import Counter
 from collections.abc import Iterable
-from typing import TypeVar
 
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.progress.journal import Journal, entries_in
@@ -15,8 +14,6 @@ LENGTHS = (2, 3, 4, 5)
 
 SAFE_ONES_NEEDED = 2
 SHARE_OF_SAFE = 1 / 3
-
-_Dealt = TypeVar("_Dealt", RaftChange, SafetyQuestion)
 
 
 class SafetyStanding:
@@ -106,7 +103,7 @@ class QuestionDealer:
             question = question._replace(change=self._least_seen(twins))
         return question.renamed(self._dice.choice(RENAMINGS))
 
-    def _least_seen(self, candidates: Iterable[_Dealt]) -> _Dealt:
+    def _least_seen[Dealt: (RaftChange, SafetyQuestion)](self, candidates: Iterable[Dealt]) -> Dealt:
         chosen = min(self._dice.shuffled(candidates), key=self._seen.__getitem__)
         self._seen[chosen] += 1
         return chosen

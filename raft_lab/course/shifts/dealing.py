@@ -2,16 +2,16 @@
 
 import tomllib
 from collections import defaultdict, deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache
 from itertools import cycle, islice
 from pathlib import Path
-from typing import Any, Generic
+from typing import Any
 
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.problems.traps import Traps
-from raft_lab.course.shifts.role import Meeting, Option, Role, Situation, Trap
+from raft_lab.course.shifts.role import Meeting, Option, Role, Trap
 from raft_lab.course.shifts.sight import Sight
 
 TRAPS_OF_A_REVIEW = 3
@@ -21,7 +21,7 @@ _REMEMBERED = 4  # for each trap, which must have more different pictures than t
 
 
 @dataclass(frozen=True)
-class Decision(Generic[Situation]):
+class Decision[Situation: Hashable]:
     """A situation that tests a trap.
 
     Attributes:
@@ -61,19 +61,23 @@ def runs_by_trap() -> dict[str, list[int]]:
     return tomllib.loads(RUNS_FILE.read_text(encoding="utf-8"))
 
 
-def situations_in(role: Role[Situation], run: int) -> list[Situation]:
+def situations_in[Situation: Hashable](role: Role[Situation], run: int) -> list[Situation]:
     """Play the random run with this number, and return its situations."""
     return list(role.situations(Dice(role.name, run)))
 
 
-def known_decisions(role: Role[Situation], trap: Trap[Situation], dice: Dice) -> Iterator[Decision[Situation]]:
+def known_decisions[Situation: Hashable](
+    role: Role[Situation], trap: Trap[Situation], dice: Dice
+) -> Iterator[Decision[Situation]]:
     """Yield the decisions of the runs that are known to test a trap, in a random order."""
     for run in dice.shuffled(runs_by_trap()[trap.id]):
         situations = dice.shuffled(situations_in(role, run))
         yield from (Decision(role, trap, situation) for situation in situations if role.tests(trap, situation))
 
 
-def random_decision(role: Role[Situation], trap: Trap[Situation], dice: Dice) -> Decision[Situation]:
+def random_decision[Situation: Hashable](
+    role: Role[Situation], trap: Trap[Situation], dice: Dice
+) -> Decision[Situation]:
     """Play new random runs until one has a situation that tests the trap. Nobody can look such a decision up."""
     advice = "no run reaches its situation, so change the role's `play`"
     for _ in range(_MOST_RUNS):
@@ -138,6 +142,6 @@ class Dealer:
             return dice.choice([other for other in self.cards if other != name])
         return name
 
-    def _new_decision(self, role: Role[Situation], trap: Trap[Situation]) -> Decision[Situation]:
+    def _new_decision[Situation: Hashable](self, role: Role[Situation], trap: Trap[Situation]) -> Decision[Situation]:
         decisions = known_decisions(role, trap, self.traps.dice)
         return next(decision for decision in decisions if decision.sight not in self._recent[trap.name])

@@ -3,12 +3,10 @@
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import ClassVar, Generic, Literal, NamedTuple, TypeVar
+from typing import ClassVar, Literal, NamedTuple
 
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.sight import Sight
-
-Situation = TypeVar("Situation", bound=Hashable)
 
 
 class Option(NamedTuple):
@@ -44,7 +42,7 @@ class Consequence(NamedTuple):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Trap(Generic[Situation]):
+class Trap[Situation: Hashable]:
     """A kind of situation in which a false belief leads to a wrong decision.
 
     Attributes:
@@ -68,7 +66,7 @@ class Trap(Generic[Situation]):
     overlaps: tuple[str, ...] = ()
 
 
-class Role(ABC, Generic[Situation]):
+class Role[Situation: Hashable](ABC):
     """A job that the reader can do for a shift.
 
     Attributes:
@@ -139,7 +137,7 @@ class Role(ABC, Generic[Situation]):
 
 
 @dataclass(frozen=True)
-class Meeting(Generic[Situation]):
+class Meeting[Situation: Hashable]:
     """The first wrong decision in the run of a clause, and whether it is the only one."""
 
     situation: Situation

@@ -3,7 +3,7 @@
 from abc import abstractmethod
 from collections.abc import Callable, Hashable, Iterator
 from functools import cache
-from typing import Any, ClassVar, Generic, NamedTuple, TypeVar
+from typing import Any, ClassVar, NamedTuple
 
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.role import Meeting, Role, Trap
@@ -24,14 +24,12 @@ CUSTOMERS = ("Ben", "Cleo", "Dan", "Eva", "Mia")
 _MOST_LEADERS = 3
 _HIGHEST_TERM = 7  # with a request from the next one, each still has a colour of its own
 
-_M = TypeVar("_M", bound=Message | ReadRequest, covariant=True)
 
-
-class Arrival(NamedTuple, Generic[_M]):
+class Arrival[M: Message | ReadRequest](NamedTuple):
     """A message or a read reaches a server."""
 
     state: State
-    message: _M
+    message: M
 
     def handled_by(self, server: Behaviour) -> Outcome:
         """Return what a server of this class does."""
@@ -39,7 +37,7 @@ class Arrival(NamedTuple, Generic[_M]):
         return server.step(self.state, event)
 
 
-class ServerRole(Role[Arrival[_M]]):
+class ServerRole[M: Message | ReadRequest](Role[Arrival[M]]):
     """A role in which the reader handles one kind of message.
 
     Attributes:
@@ -55,7 +53,7 @@ class ServerRole(Role[Arrival[_M]]):
     rules: ClassVar[tuple[tuple[str, ...], ...]] = ((),)
 
     @abstractmethod
-    def is_plain(self, arrival: Arrival[_M]) -> bool:
+    def is_plain(self, arrival: Arrival[M]) -> bool:
         """Return whether the first part of the lesson has explained all that happens here."""
 
     def play(self, dice: Dice) -> Cluster:
@@ -83,7 +81,7 @@ class ServerRole(Role[Arrival[_M]]):
         script.lose_all().elect(candidate, *(name for name in servers if dice.happens(0.8)), tries=2)
         return candidate
 
-    def situations(self, dice: Dice) -> Iterator[Arrival[_M]]:
+    def situations(self, dice: Dice) -> Iterator[Arrival[M]]:
         """Yield each state of a run with each message that was sent by then. Any message can be late, or come twice."""
         sent: list[Message] = []
         arrivals: list[Arrival[Any] | None] = []
@@ -96,7 +94,7 @@ class ServerRole(Role[Arrival[_M]]):
             if isinstance(message, self.kind) and state.id in self.you and is_small and self.is_plain(arrival):
                 yield arrival
 
-    def first_meeting(self, trap: Trap[Arrival[_M]]) -> Meeting[Arrival[_M]] | None:
+    def first_meeting(self, trap: Trap[Arrival[M]]) -> Meeting[Arrival[M]] | None:
         """Return where the run of a trap's clause goes wrong, if that is a decision of this role."""
         mistakes = _mistakes_without(trap.clause) if trap.clause else []
         if mistakes and isinstance(mistakes[0].message, self.kind) and self.tests(trap, mistakes[0]):
@@ -125,7 +123,9 @@ def clause_named(name: str) -> tuple[CourseRule, Clause]:
     return named.rule, named.clause
 
 
-def lacking(clause: str, decide: Callable[[Arrival[_M], type[Server]], Hashable]) -> Callable[[Arrival[_M]], Hashable]:
+def lacking[M: Message | ReadRequest](
+    clause: str, decide: Callable[[Arrival[M], type[Server]], Hashable]
+) -> Callable[[Arrival[M]], Hashable]:
     """Return the believer who decides as a server without this clause does."""
     return lambda arrival: decide(arrival, _shop_without(clause))
 

@@ -3,9 +3,6 @@
 import hmac
 from collections.abc import Sequence
 from itertools import count
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
 class SeededRandom:
@@ -15,7 +12,7 @@ class SeededRandom:
         self._seed = seed
         self._draws = count()
 
-    def choose(self, options: Sequence[T]) -> T:
+    def choose[T](self, options: Sequence[T]) -> T:
         """Return one of the options. All are equally likely."""
         digest = hmac.digest(self._seed, str(next(self._draws)).encode(), "sha256")
         return options[int.from_bytes(digest, "big") % len(options)]

@@ -3,7 +3,7 @@
 import contextlib
 import json
 from os import PathLike
-from typing import Any, TypeVar
+from typing import Any
 
 from raft_lab.base.file_kinds import OWN_HISTORY
 from raft_lab.base.files import write_own
@@ -13,8 +13,6 @@ from raft_lab.sim.saved.values import Unsavable, decode, encode, encode_any
 
 FORMAT = "raft_lab history"
 VERSION = 1
-
-_Saved = TypeVar("_Saved", bound=Value)
 
 
 def write(history: Value, path: str | PathLike[str]) -> None:
@@ -35,7 +33,7 @@ def _encode_value(value: object) -> object:
     )
 
 
-def read(text: str, history_class: type[_Saved]) -> _Saved:
+def read[Saved: Value](text: str, history_class: type[Saved]) -> Saved:
     """Return the history that `write` has written, as an instance of `history_class`."""
     try:
         content = json.loads(text)
@@ -44,7 +42,7 @@ def read(text: str, history_class: type[_Saved]) -> _Saved:
     if content.get("version") != VERSION:
         raise WrongFile(f"it has version {content.get('version')!r}, but this raft_lab reads only {VERSION}")
     try:
-        history: _Saved = decode(content["history"], history_class)
+        history: Saved = decode(content["history"], history_class)
     except (KeyError, TypeError, ValueError, RecursionError) as error:
         raise WrongFile(f"it is damaged ({error})") from None
     return history

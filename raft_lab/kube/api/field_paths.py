@@ -5,11 +5,11 @@ Each key of a map has its own path. A list is one field, except for the lists in
 
 import json
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 from raft_lab.kube.api.patches import MERGE_KEYS
 
-Path: TypeAlias = tuple[str, ...]
+Path = tuple[str, ...]
 """The path of a value: `f:name` for a field, `k:{…}` for the list item with that key, `v:…` for an item of a set."""
 
 SERVER_OWNED = (  # the metadata that an update cannot change

@@ -3,11 +3,11 @@
 Objects are dicts, as in Kubernetes' JSON. Do not change an object that you got from the API.
 """
 
-from typing import Any, TypeAlias
+from typing import Any
 
 from raft_lab.base.values import Value
 
-Object: TypeAlias = dict[str, Any]  # an object of the API with its apiVersion, kind, metadata and other fields
+Object = dict[str, Any]  # an object of the API with its apiVersion, kind, metadata and other fields
 
 
 class Get(Value):
@@ -210,7 +210,7 @@ class Watch(Value):
     initial_events: bool = False
 
 
-Request: TypeAlias = Get | List | Create | Update | Patch | Delete | Watch
+Request = Get | List | Create | Update | Patch | Delete | Watch
 
 
 class ApiResponse(Value):

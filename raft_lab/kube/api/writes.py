@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from hashlib import sha256
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 from uuid import UUID
 
 from raft_lab.kube.api import errors
@@ -19,7 +19,7 @@ from raft_lab.kube.api.validation import validate, with_defaults
 from raft_lab.kv.clients.process import Program
 from raft_lab.kv.protocol import requests as etcd
 
-Clock: TypeAlias = Callable[[], int]  # the API server's clock: microseconds since 1970
+Clock = Callable[[], int]  # the API server's clock: microseconds since 1970
 
 _EVENT_TTL_S = 3600  # `--event-ttl`
 _MAX_NAME_CHARS = 63  # every kind accepts names of this length

@@ -8,7 +8,7 @@ result. So the same code runs in a cluster's simulated time, and step by step in
         yield Sleep(2_000_000, context)
 """
 
-from typing import Any, Protocol, TypeAlias
+from typing import Any, Protocol
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
@@ -83,4 +83,4 @@ class Sleep(Value):
     context: Context
 
 
-Wait: TypeAlias = Ask | Sleep
+Wait = Ask | Sleep

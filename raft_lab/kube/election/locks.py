@@ -6,7 +6,7 @@ if the object exists (AlreadyExists), and an update if the object has changed si
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
-from typing import Any, TypeAlias
+from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kube.api.errors import ApiError
@@ -155,7 +155,7 @@ class MultiLock:
         return self.secondary.resource_version
 
 
-Lock: TypeAlias = ObjectLock | MultiLock  # what an elector needs (client-go's resourcelock.Interface)
+Lock = ObjectLock | MultiLock  # what an elector needs (client-go's resourcelock.Interface)
 
 
 def reason_of(error: Exception) -> str:

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import fields, replace
-from typing import Any, TypedDict
+from typing import Any, TypedDict, cast
 
 from raft_lab.base.showing import Shown
 from raft_lab.base.values import Value
@@ -217,7 +217,7 @@ def new_candidate(
 
 def to_us(seconds: float) -> int:
     """Return a number of seconds in microseconds."""
-    seconds = without_numpy(seconds)
+    seconds = cast(float, without_numpy(seconds))
     is_number = isinstance(seconds, int | float) and not isinstance(seconds, bool)
     if not (is_number and abs(seconds) < MAX_DURATION_S):
         raise ValueError(f"{seconds!r} is no number of seconds"[:100])

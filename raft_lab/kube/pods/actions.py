@@ -3,7 +3,7 @@
 import copy
 from collections.abc import Callable
 from functools import wraps
-from typing import Any, TypeVar, Unpack, cast
+from typing import Any, Unpack, cast
 
 from raft_lab.base.errors import with_python
 from raft_lab.base.usage_warnings import is_called_by_user
@@ -22,11 +22,10 @@ from raft_lab.kv.seconds import in_seconds
 from raft_lab.sim import ActionRefused
 from raft_lab.sim.actions import Arguments
 
-Method = TypeVar("Method", bound=Callable[..., Any])
 _ACTIONS: dict[str, Callable[..., Any]] = {}  # what users can do to pods. Saved runs and share lines have these names.
 
 
-def _action(method: Method) -> Method:
+def _action[Method: Callable[..., Any]](method: Method) -> Method:
     """Make a method an action on the cluster's tape, so that the pods can do the same again after going back.
 
     A call only adds the action to the tape. The cluster then performs it through `obey`, which runs the method's body.

@@ -3,7 +3,7 @@
 import copy
 from collections.abc import Hashable, Mapping
 from functools import cached_property
-from typing import Any, NamedTuple, Self, TypeVar
+from typing import Any, NamedTuple, Self
 
 from raft_lab.kube.election.context import DEADLINE_EXCEEDED, Ask, Context, NoAnswer, Sleep, Wait
 from raft_lab.kube.election.elector import SECOND
@@ -17,8 +17,6 @@ from raft_lab.kv.client import KV
 from raft_lab.kv.clients.clients import Clients, clients_of
 from raft_lab.kv.clients.process import NOBODY, Process, Program, Until
 from raft_lab.sim import ActionRefused, Cluster
-
-T = TypeVar("T")
 
 _FROM_THE_TAPE = frozenset({
     "cluster", "election", "guarded", "has_begun", "name", "namespace", "network", "pods", "settings", "timeline",
@@ -80,7 +78,7 @@ class PodLifecycle:
         """A client of the etcd cluster, for a look at the keys behind the API."""
         return KV(self.cluster, name="kubectl")
 
-    def _as_handle(self, key: Hashable, new: T) -> T:
+    def _as_handle[T](self, key: Hashable, new: T) -> T:
         """Return `new`, or give its state to the object that users got for the same thing before going back."""
         handle: T = self._handles.setdefault(key, new)
         vars(handle).update(vars(new))

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Iterator
 from itertools import groupby
-from typing import TypeVar
 
 from raft_lab.kv.clauses.store_script import STORE_COLOUR, StoreScript
 from raft_lab.kv.store.store import GrantedLease
@@ -13,7 +12,6 @@ from raft_lab.sim.leading import newest_leader
 BENS_LEASE = 1
 """The id of the lease that the axis shows."""
 
-T = TypeVar("T")
 
 _SECOND_US = 1_000_000
 _DOWN = "down"
@@ -36,7 +34,7 @@ class LockScript(StoreScript):
     def _now_s(self) -> float:
         return self.cluster.time_ms / 1000
 
-    def _periods(self, fact: Callable[[World], T]) -> list[tuple[T, float, float]]:
+    def _periods[T](self, fact: Callable[[World], T]) -> list[tuple[T, float, float]]:
         """Return each value that a fact has had so far, with the seconds at which it began and ended."""
         changes = [
             (value, next(steps).schedule.now_us / _SECOND_US)

@@ -7,7 +7,7 @@ own.
 
 import re
 from numbers import Real
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from raft_lab.kv.clients.process import Pause, ReadClock, Until, Within
 from raft_lab.kv.clients.watch import BaseWatch
@@ -45,7 +45,7 @@ class SendRequest(NamedTuple):
     limit_us: int | None = None
 
 
-Meaning: TypeAlias = ResumeAtOnce | SleepFor | SendRequest | WatchCreate | BaseWatch
+Meaning = ResumeAtOnce | SleepFor | SendRequest | WatchCreate | BaseWatch
 """For a `WatchCreate`, the `yield` returns a new watch. For a watch, it waits until `hand_over` returns something."""
 
 

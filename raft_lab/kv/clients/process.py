@@ -20,7 +20,7 @@ depend on anything else, such as random numbers. If they print something, it is 
 from collections.abc import Callable, Generator
 from dataclasses import dataclass
 from numbers import Real
-from typing import Any, TypeAlias
+from typing import Any
 
 from raft_lab.base.errors import unclear_truth
 from raft_lab.base.usage_warnings import warn
@@ -63,10 +63,10 @@ class Within(Value):
     request: Request
 
 
-Instruction: TypeAlias = Request | Pause | Until | ReadClock | Within | WatchCreate | Watch
+Instruction = Request | Pause | Until | ReadClock | Within | WatchCreate | Watch
 """What a program can yield."""
 
-Program: TypeAlias = Generator[Any, Any, Any]
+Program = Generator[Any, Any, Any]
 """A generator that yields instructions, receives their outcomes, and returns a result."""
 
 NOBODY = Caller("", [""])

@@ -13,7 +13,7 @@ This needs three rules:
 
 from collections.abc import Callable
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from raft_lab.base.interrupts import DelayedInterrupts
 from raft_lab.kv.clients.call import USUAL, Caller, Patience
@@ -26,8 +26,6 @@ from raft_lab.kv.clients.users_watches import UsersWatches
 from raft_lab.sim import ActionRefused, Cluster, Step
 from raft_lab.sim.actions import Arguments, Instruct
 from raft_lab.sim.saved.class_table import load_class
-
-T = TypeVar("T")
 
 
 class Replaying(Processes):
@@ -234,7 +232,7 @@ class Replaying(Processes):
         else:
             self._hear_instruction(step, result)
 
-    def _completely(self, work: Callable[[], T]) -> T:
+    def _completely[T](self, work: Callable[[], T]) -> T:
         """Do work that changes the clients, and never leave it half done.
 
         An interrupt would end the program that it hits, such as a pod's elector, while the pod works on. So Ctrl-C

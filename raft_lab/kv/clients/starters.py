@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 from types import FunctionType
-from typing import Any, TypeAlias
+from typing import Any
 
 from raft_lab.base.values import Value
 from raft_lab.kv.clients import concurrency
@@ -81,10 +81,10 @@ class WatchNumber(Value):
 
 values.register(LibraryCall, Patience, Pause, Turn, WatchNumber)
 
-Starter: TypeAlias = Instruction | WatchNumber | Callable[[], Program]
+Starter = Instruction | WatchNumber | Callable[[], Program]
 """What the tape records to start a program again: its only instruction, or a function that returns the program."""
 
-Turns: TypeAlias = dict[bytes, Turn]
+Turns = dict[bytes, Turn]
 """The locks and elections that a client has won and not given up, by its key in their queues."""
 
 

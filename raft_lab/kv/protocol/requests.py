@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from enum import IntEnum
 from types import UnionType
-from typing import TYPE_CHECKING, NoReturn, TypeAlias
+from typing import TYPE_CHECKING, NoReturn
 
 from raft_lab.base.errors import unclear_truth
 from raft_lab.kv.protocol.arguments import Checked, Message
@@ -368,7 +368,7 @@ def _not_a_list_of(description: str, field: str, items: object) -> TypeError:
     return TypeError(f"{field} of Txn is a list of {description}, not {items!r:.100}. {example}")
 
 
-Operation: TypeAlias = Range | Put | DeleteRange | Txn | None
+Operation = Range | Put | DeleteRange | Txn | None
 """What a branch of a transaction contains. None is protobuf's empty operation, which etcd refuses."""
 
 
@@ -465,10 +465,8 @@ class Barrier(Checked):
     command = "barrier"
 
 
-LeaseRequest: TypeAlias = (
-    LeaseGrant | LeaseRevoke | LeaseKeepAlive | LeaseExpire | LeaseExtend | LeaseTimeToLive | LeaseLeases
-)
-Request: TypeAlias = RegisterClient | Barrier | Range | Put | DeleteRange | Txn | Compaction | LeaseRequest
+LeaseRequest = LeaseGrant | LeaseRevoke | LeaseKeepAlive | LeaseExpire | LeaseExtend | LeaseTimeToLive | LeaseLeases
+Request = RegisterClient | Barrier | Range | Put | DeleteRange | Txn | Compaction | LeaseRequest
 
 
 def only_reads(request: Request) -> bool:

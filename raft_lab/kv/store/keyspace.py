@@ -10,7 +10,6 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator
 from operator import attrgetter
-from typing import TypeAlias
 
 from rpds import HashTrieMap
 
@@ -20,7 +19,7 @@ from raft_lab.kv.protocol.responses import KeyValue
 BLOCK = 32
 """A block with more keys than this is split. Larger blocks take longer to copy, and smaller ones longer to find."""
 
-Block: TypeAlias = tuple[KeyValue, ...]  # neighbouring keys, in order
+Block = tuple[KeyValue, ...]  # neighbouring keys, in order
 
 _KEY = attrgetter("key")
 

@@ -40,7 +40,7 @@ class GuardedBlock:
     __slots__ = ("_generator", "watch")
     watch: object
 
-    def __init__(self, generator: Generator[None, None, None]) -> None:
+    def __init__(self, generator: Generator[None]) -> None:
         self._generator = generator
 
     def __enter__(self) -> None:

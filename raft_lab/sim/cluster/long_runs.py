@@ -2,13 +2,10 @@
 
 import itertools
 from collections.abc import Iterable, Iterator
-from typing import TypeVar
 
 from raft_lab.base.cell_progress import hide_progress
 from raft_lab.base.errors import with_python
 from raft_lab.sim.tape import Step
-
-T = TypeVar("T")
 
 MAX_STEPS = 500_000
 """The default of `Cluster.step_limit`. An idle cluster needs about 1 GB of memory for that many steps."""
@@ -57,7 +54,7 @@ def why_too_long(kept: int, expected: int, limit: float) -> str:
     )
 
 
-def with_progress(steps: Iterable[T], total: int | None = None) -> Iterator[T]:
+def with_progress[T](steps: Iterable[T], total: int | None = None) -> Iterator[T]:
     """Yield the items of a loop that takes one step for each. If it goes on for long, show a bar up to `total`."""
     remaining = iter(steps)
     for done, step in enumerate(remaining):

@@ -11,12 +11,12 @@ from operator import attrgetter
 from typing import Any, Protocol
 from weakref import WeakSet
 
-from raft_lab.base.values import Chain, T
+from raft_lab.base.values import Chain
 from raft_lab.sim.tape import Step
 
 _number_of = attrgetter("id")
 
-Collect = Callable[[tuple[T, ...], Iterable[Step]], tuple[T, ...]]
+type Collect[T] = Callable[[tuple[T, ...], Iterable[Step]], tuple[T, ...]]
 """Takes the findings of some steps, and the steps that follow. Returns the findings of them all."""
 
 
@@ -93,7 +93,7 @@ class PathCache:
         self._path = path
         return path
 
-    def findings(self, collect: Collect[T], path: StepPath) -> tuple[T, ...]:
+    def findings[T](self, collect: Collect[T], path: StepPath) -> tuple[T, ...]:
         """Return what `collect` finds along a path. Each such function has its own entry, so it must be no closure."""
         read, found = self._findings.get(collect, (None, ()))
         if read is not None and read.first is path.first and path.has(read.last.id):

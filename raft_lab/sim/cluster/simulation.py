@@ -13,7 +13,6 @@ from raft_lab.base.garbage import collect_seldom_in_a_notebook
 from raft_lab.base.interrupts import InterruptHandler
 from raft_lab.base.showing import ShownList, print_lines
 from raft_lab.base.usage_warnings import is_called_by_user
-from raft_lab.base.values import T
 from raft_lab.base.words import counted, names
 from raft_lab.raft import Message, Server, State
 from raft_lab.sim import actions
@@ -159,7 +158,7 @@ class Simulation:
         """The steps from the beginning to the present one."""
         return self._paths.between(self.tape.start, self.now)
 
-    def _findings(self, collect: Collect[T]) -> tuple[T, ...]:
+    def _findings[T](self, collect: Collect[T]) -> tuple[T, ...]:
         """Return what `collect` finds up to the present step. It gets only the steps that it has not read yet."""
         return self._paths.findings(collect, self._path)
 
@@ -335,7 +334,7 @@ class Simulation:
         """
         return GuardedBlock(self._one_change(told))
 
-    def _one_change(self, told: bool) -> Generator[None, None, None]:
+    def _one_change(self, told: bool) -> Generator[None]:
         with self.lock:
             if self._is_changing:  # the outermost block calls the listeners
                 yield

@@ -6,7 +6,7 @@ Raft's own invariants are in of_raft/. The package imports that folder, so the l
 from collections.abc import Callable, Iterable, Iterator
 from enum import StrEnum
 from functools import partial
-from typing import Self, TypeVar
+from typing import Self
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
@@ -23,7 +23,6 @@ from raft_lab.sim.tape import ViolationKind
 from raft_lab.sim.world import World
 
 Reasons = Iterator[str]  # sentences that say how an invariant is broken; see also `Reason`
-Check = TypeVar("Check", bound=Callable[..., Reasons])
 
 
 class Reason(str):
@@ -159,7 +158,7 @@ INVARIANTS = Invariants()
 """Raft's invariants and your own, as a list of `Invariant`s. `INVARIANTS.remove(name)` stops checking one."""
 
 
-def raft_invariant(
+def raft_invariant[Check: Callable[..., Reasons]](
     name: str, scope: Scope, section: str, matters: Callable[[Change], bool] = _always, alarm: Alarm = ANY_PROMISE
 ) -> Callable[[Check], Check]:
     """Return a decorator that adds one of Raft's invariants. The function's docstring becomes its statement.
@@ -169,7 +168,7 @@ def raft_invariant(
     return listed_in(INVARIANTS, name, scope, section, matters, alarm)
 
 
-def listed_in(
+def listed_in[Check: Callable[..., Reasons]](
     invariants: list[Invariant],
     name: str,
     scope: Scope,

@@ -1,7 +1,7 @@
 """Ask a state machine for its words, so that a mistake in a user's `Vocabulary` cannot break the lab."""
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.words import printable
@@ -12,8 +12,6 @@ from raft_lab.sim.traits import ServerTraits
 STANDARD = Vocabulary()
 _WITH_SEATS = SeatVocabulary()
 _MAX_PHRASE_CHARS = 80  # longer words cannot be a part of a sentence
-
-T = TypeVar("T")
 
 
 class MachineWords:
@@ -47,7 +45,7 @@ class MachineWords:
         """Say that a client gets a reply, or return ''."""
         return self._ask(lambda words: words.hearing(op, reply), _is_phrase).rstrip(". ")
 
-    def _ask(self, question: Callable[[Vocabulary], T], is_valid: Callable[[object], bool]) -> T:
+    def _ask[T](self, question: Callable[[Vocabulary], T], is_valid: Callable[[object], bool]) -> T:
         """Return the vocabulary's words, or the standard ones if it has no valid ones."""
         kind: type = type(self._vocabulary)
         if is_all_ours(kind):

@@ -4,7 +4,7 @@ import contextlib
 import functools
 from collections.abc import Callable, Mapping
 from dataclasses import replace
-from typing import ParamSpec, Self
+from typing import Self
 
 from raft_lab.raft import Message, Server
 from raft_lab.raft.messages import is_of_kind
@@ -13,8 +13,6 @@ from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.shop.orders import Order
 from raft_lab.sim.traits import ServerTraits
-
-_P = ParamSpec("_P")
 
 
 class Director:
@@ -218,11 +216,11 @@ def from_now_on(cluster: Cluster, *, expecting: str = "", origin: str = "") -> C
     return scene
 
 
-def starting_point(scenario: Callable[_P, Cluster]) -> Callable[_P, Cluster]:
+def starting_point[**P](scenario: Callable[P, Cluster]) -> Callable[P, Cluster]:
     """Return the scenario without its history: its end becomes step 0, and the next move is the student's."""
 
     @functools.wraps(scenario)
-    def prepared(*arguments: _P.args, **options: _P.kwargs) -> Cluster:
+    def prepared(*arguments: P.args, **options: P.kwargs) -> Cluster:
         cluster = scenario(*arguments, **options)
         origin = _call_as_code(scenario.__name__, arguments, options)
         return from_now_on(cluster, origin=origin)

@@ -2,7 +2,6 @@
 
 from collections.abc import Mapping
 from datetime import timedelta
-from typing import TypeAlias
 
 from raft_lab.base.errors import unclear_truth
 from raft_lab.base.values import Value
@@ -20,7 +19,7 @@ from raft_lab.tools.lease.story import LeaseStory, story_of
 from raft_lab.tools.lease.story_sections import story_sections
 from raft_lab.tools.lease.verdicts import FAULTS, ONE_CUT, STOP, TWO_CUTS, facts_from, premises, verdict_sections
 
-Duration: TypeAlias = float | str | timedelta
+Duration = float | str | timedelta
 
 
 class LeaseReport(Value):

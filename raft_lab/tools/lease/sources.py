@@ -129,7 +129,8 @@ class Sources:
             found = [(where, other) for where, other in self.values[setting] if where is not Origin.ASSUMED]
             if others := [f"{_shown(other)} ({where})" for where, other in found if other != value]:
                 self.remarks.append(f"This report uses {_shown(value)} for {CALLED[setting]}, not {names(others)}.")
-        return Settings(**(chosen | durations)), origins, source
+        fields: dict[str, Any] = chosen | durations
+        return Settings(**fields), origins, source
 
     def _add_listed(self, durations: list[Any]) -> None:
         seconds = list(map(seconds_of, durations))

@@ -56,7 +56,7 @@ def chosen_attempts(
     *,
     workers: int | None = None,
     progress: bool = True,
-) -> Generator[Attempt, None, None]:
+) -> Generator[Attempt]:
     """Make the attempts that a user has asked for, in a notebook or with the command.
 
     Args:

@@ -61,7 +61,7 @@ def attempts(
     *,
     workers: int | None = None,
     progress: bool = True,
-) -> Generator[Attempt, None, None]:
+) -> Generator[Attempt]:
     """Yield an attempt at each of these levels, and end after the first that fails. The workers start only once.
 
     Args:

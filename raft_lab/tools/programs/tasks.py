@@ -1,7 +1,7 @@
 """The parts of a level: its scenarios and its random runs. They are independent, so any worker can do any of them."""
 
 from dataclasses import replace
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
@@ -26,13 +26,10 @@ class TaskResult(Protocol):
         """The run that goes wrong, or None."""
 
 
-R_co = TypeVar("R_co", bound=TaskResult, covariant=True)
-
-
-class Task(Protocol[R_co]):
+class Task[R: TaskResult](Protocol):
     """Something to try with a program. It can be pickled, and so can its result if nothing went wrong."""
 
-    def perform(self, server: type[Program]) -> R_co:
+    def perform(self, server: type[Program]) -> R:
         """Do the task in this process."""
 
 

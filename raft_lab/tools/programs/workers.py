@@ -18,7 +18,7 @@ from collections.abc import Generator, Iterable
 from concurrent.futures import Future, ThreadPoolExecutor
 from itertools import islice
 from pathlib import Path
-from typing import IO, Any, Generic, Self, TypeVar
+from typing import IO, Any, Self
 
 from raft_lab.base.errors import FailureKind
 from raft_lab.sim import Violation
@@ -26,8 +26,6 @@ from raft_lab.sim.invariants.registry import INVARIANTS
 from raft_lab.tools.programs.processes.input_history import NotRepeatable, Runner
 from raft_lab.tools.programs.server import Program
 from raft_lab.tools.programs.tasks import Task, TaskResult
-
-R = TypeVar("R", bound=TaskResult)
 
 MAX_DEFAULT_WORKERS = 16  # each worker needs memory, and a level has too few runs to keep more of them busy
 _AHEAD = 200  # how many tasks are handed out at once
@@ -74,7 +72,7 @@ class Workers:
         if self._server.runner is not None:
             self._server.runner.stop()
 
-    def results(self, tasks: Iterable[Task[R]]) -> Generator[R, None, None]:
+    def results[R: TaskResult](self, tasks: Iterable[Task[R]]) -> Generator[R]:
         """Yield the result of each task in the order of the tasks, whichever is finished first.
 
         Raises:
@@ -98,7 +96,7 @@ class Workers:
             for job in jobs:
                 job.offer.cancel()
 
-    def _work_until_first_is_done(self, jobs: "deque[_Job[R]]") -> None:
+    def _work_until_first_is_done[R: TaskResult](self, jobs: "deque[_Job[R]]") -> None:
         """Do the earliest jobs that no other worker has begun. Do none after one that has gone wrong here."""
         for job in jobs:
             if jobs[0].offer.done():
@@ -124,11 +122,11 @@ class Workers:
         self._of_thread.worker = without_thread.pop()
         self._of_thread.worker.prepare(recipe)
 
-    def _ask_other_worker(self, task: Task[R]) -> Any:
+    def _ask_other_worker[R: TaskResult](self, task: Task[R]) -> Any:
         return self._of_thread.worker.ask(task)
 
 
-class _Job(Generic[R]):
+class _Job[R: TaskResult]:
     """A task that is on offer to the other workers. This process takes it by cancelling the offer.
 
     Attributes:
@@ -252,7 +250,7 @@ def serve() -> None:
                 _send(_answer(pickle.load(questions), server), answers)  # noqa: S301
 
 
-def _answer(task: Task[R], server: type[Program]) -> R | Violation | NotRepeatable:
+def _answer[R: TaskResult](task: Task[R], server: type[Program]) -> R | Violation | NotRepeatable:
     """Return the result of a task if all went well, or else what went wrong. Any other error ends this worker."""
     try:
         result = task.perform(server)

@@ -4,9 +4,7 @@ import asyncio
 import threading
 from collections.abc import Coroutine
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 
 class LoopThread(threading.Thread):
@@ -24,7 +22,7 @@ class LoopThread(threading.Thread):
         self.loop.call_soon_threadsafe(self.loop.stop)
         self.join()
 
-    def call(self, coroutine: Coroutine[Any, Any, T]) -> T:
+    def call[T](self, coroutine: Coroutine[Any, Any, T]) -> T:
         """Run a coroutine in the loop from another thread, and return its result."""
         return asyncio.run_coroutine_threadsafe(coroutine, self.loop).result()
 

@@ -15,7 +15,7 @@ import threading
 import time
 from collections.abc import Callable, Coroutine, Iterator
 from concurrent.futures import Future
-from typing import Any, TypedDict, TypeVar, Unpack
+from typing import Any, TypedDict, Unpack
 
 from raft_lab import Cluster, RaftLabError
 from raft_lab.kv import KVServer, Watch
@@ -35,7 +35,6 @@ from raft_lab.tools.serve.event_loop import LoopThread
 from raft_lab.tools.serve.running_programs import Callback, RunningPrograms
 from raft_lab.tools.serve.upkeep import compact_long_logs, delete_old_steps
 
-T = TypeVar("T")
 Tell = Callable[[tuple[WatchResponse, ...]], None]
 """Called with the new responses of a watch."""
 Observer = Callable[[World], None]
@@ -291,7 +290,7 @@ class Live:
         self.loop.call_soon_threadsafe(begin)
         return watch
 
-    def call(self, coroutine: Coroutine[Any, Any, T]) -> T:
+    def call[T](self, coroutine: Coroutine[Any, Any, T]) -> T:
         """Run a coroutine in the live loop, wait for it, and return its result. Do not call this on the live thread.
 
         Args:

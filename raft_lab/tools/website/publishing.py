@@ -95,8 +95,6 @@ def write_live_pages(folder: Path, lessons: Path, pyodide: Path, repository: str
 
 
 def _check_installation() -> None:
-    if sys.version_info < (3, 12):
-        raise CannotPublish("raft-lab site needs Python 3.12 or later, because JupyterLite's packages do")
     if find_spec("jupyterlite_pyodide_kernel") is None:
         raise CannotPublish(f"JupyterLite is missing: {pip_install('raft_lab[site]')}")
     for module in ("deno", "math_core"):

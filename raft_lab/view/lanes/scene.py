@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import KW_ONLY, asdict, dataclass
-from typing import Literal, TypeVar
+from typing import Literal
 
 from raft_lab.view.lab.encoding.frames import compress
 from raft_lab.view.lanes.parts import Hue, Part
@@ -11,8 +11,6 @@ from raft_lab.view.widget import Picture
 
 Tone = Literal["harm", "calm", "stuck", "saved"]
 """How a run ends: a promise is broken, nothing is at stake, nothing moves, or the rule has prevented the harm."""
-
-_Kind = TypeVar("_Kind", bound=Part)
 
 
 @dataclass(frozen=True)
@@ -52,7 +50,7 @@ class Run:
     parts: Sequence[Part]
     ending: Ending
 
-    def parts_of(self, kind: type[_Kind]) -> list[_Kind]:
+    def parts_of[Kind: Part](self, kind: type[Kind]) -> list[Kind]:
         """Return the parts of one kind, such as all messages."""
         return [part for part in self.parts if isinstance(part, kind)]
 

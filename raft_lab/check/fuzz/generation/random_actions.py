@@ -31,7 +31,7 @@ import hashlib
 import itertools
 import struct
 from collections.abc import Callable, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from raft_lab.check.fuzz.generation import shoppers
 from raft_lab.check.fuzz.mixes import USUAL_COMMANDS, RunSettings
@@ -40,8 +40,6 @@ from raft_lab.raft import Applied, State
 from raft_lab.sim import Action, Transition, World, actions as act
 from raft_lab.sim.recording import RecordedMessage
 from raft_lab.sim.traits import ServerTraits
-
-T = TypeVar("T")
 
 MAX_MESSAGES = 40  # if this many different messages are in flight, no action is drawn that sends new ones
 MAX_SERVERS = 8
@@ -72,11 +70,11 @@ class SeededRandom:
         """Return a whole number from 0 up to, but not including, `limit`."""
         return (self.words[purpose] * limit) >> 32
 
-    def pick(self, purpose: int, among: Sequence[T]) -> T:
+    def pick[T](self, purpose: int, among: Sequence[T]) -> T:
         """Return one of the items."""
         return among[(self.words[purpose] * len(among)) >> 32]
 
-    def some(self, purpose: int, among: Sequence[T]) -> list[T]:
+    def some[T](self, purpose: int, among: Sequence[T]) -> list[T]:
         """Return a subset of the items. One bit decides about each."""
         bits = self.words[purpose]
         return [item for position, item in enumerate(among) if (bits >> position) & 1]

@@ -16,7 +16,7 @@ from raft_lab.base.words import exact_seconds
 from raft_lab.guard.printing import printing_to
 from raft_lab.guard.python_mistakes.finding import mistake_in
 from raft_lab.guard.reading import UNKNOWN, Line, attribute_of
-from raft_lab.guard.work_limit import HOLDS_WHILE_TRACING, is_students_file
+from raft_lab.guard.work_limit import is_students_file
 from raft_lab.one_page.freezing import fields_of
 from raft_lab.one_page.sorted_set import SortedSet
 from raft_lab.one_page.wire import is_number
@@ -78,12 +78,9 @@ def lines_run(
         handlers: how the names of the functions begin whose calls count. What they call counts, too.
         last_call: whether only the last of these calls counts.
         times: the names whose values are microseconds. They are also shown in seconds.
-        may_not_end: whether the step may have an endless loop. Then only the first rounds are listed, and on Python
-            3.11 nothing is.
+        may_not_end: whether the step may have an endless loop. Then only the first rounds are listed.
         within: only calls made while this code runs count. That keeps the lines of a lecturer's own check out.
     """
-    if may_not_end and not HOLDS_WHILE_TRACING:
-        return []
     tracer = _Tracer(handlers, may_not_end, within)
     earlier = sys.gettrace()
     with printing_to(tracer), suppress(Exception, SystemExit):  # the verdict already has the error

@@ -1,12 +1,9 @@
 """Shrink a case in which an answer is wrong."""
 
 from collections.abc import Callable
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
-def shrunk(items: tuple[T, ...], fails: Callable[[tuple[T, ...]], object]) -> tuple[T, ...]:
+def shrunk[T](items: tuple[T, ...], fails: Callable[[tuple[T, ...]], object]) -> tuple[T, ...]:
     """Leave out items for as long as `fails` is true for the rest: first long stretches, and at last single items."""
     stretch = len(items)
     while stretch:

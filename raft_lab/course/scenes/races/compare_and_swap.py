@@ -48,7 +48,7 @@ def play(start: float, has_rule: bool) -> tuple[KV, list[Attempt]]:
     store.put(_KEY, str(_VISITS))
     race, attempts = Race(cluster), list[Attempt]()
 
-    def count(worker: str, begin: float) -> Generator[Any, Any, None]:
+    def count(worker: str, begin: float) -> Generator[Any, Any]:
         # The simulator delivers a client's requests at once, so the program pauses for the ways there and back.
         yield _pause(begin + _DELAY_MS)
         while True:

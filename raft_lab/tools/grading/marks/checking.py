@@ -5,7 +5,7 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from raft_lab import HandlerError
 from raft_lab.base.errors import TOO_MUCH_WORK, FailureKind
@@ -41,8 +41,6 @@ NOT_THE_SAME_VALUE = (
 )
 _OR_THE_ANSWER = "If this always happens at the same answer, move that file away and grade it by hand"
 _ADDRESS = re.compile(" at 0x[0-9a-f]+")  # an object's address in memory, which differs each time
-
-_Result = TypeVar("_Result")
 
 
 def find_answers(job: FindAnswers, grading: Grading) -> Searched:
@@ -80,7 +78,7 @@ def refused(task: Task, reason: str, is_endless: bool = False) -> Mark:
     return replace(mark, property=ENDLESS if is_endless else "", shown=UNTESTED, doubt=Doubt.UNTESTED)
 
 
-def _with_second_chance(attempt: Callable[[], _Result]) -> _Result:
+def _with_second_chance[Result](attempt: Callable[[], Result]) -> Result:
     """Try again if the sandbox's process was killed or silent, since the machine may have been busy or asleep."""
     try:
         return attempt()

@@ -5,7 +5,7 @@ jobs can share one outcome, and no answer can choose whose mark it decides.
 """
 
 from collections.abc import Generator, Mapping
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from raft_lab.base.values import Value
 from raft_lab.tools.grading.register import Course
@@ -93,6 +93,5 @@ class Checked(Value):
 Job = FindAnswers | CheckAnswer | JudgeProgram
 JobOutcome = Searched | Checked
 
-_Result = TypeVar("_Result")
-Work = Generator[Job, Any, _Result]
+type Work[Result] = Generator[Job, Any, Result]
 """A computation that yields each job that it needs, and is resumed with the job's outcome."""

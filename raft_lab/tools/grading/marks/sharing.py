@@ -60,7 +60,7 @@ class SharedJobs:
         self._waiting: dict[Job, list[Unmarked]] = {}  # each job runs on behalf of the first in its list
         self._ready: deque[tuple[Unmarked, JobOutcome | None]] = deque()  # each with the outcome that resumes it
 
-    def marks(self, answers: Iterable[Unmarked]) -> Generator[tuple[Unmarked, Mark], None, None]:
+    def marks(self, answers: Iterable[Unmarked]) -> Generator[tuple[Unmarked, Mark]]:
         """Yield each answer with its mark, as soon as that is available."""
         try:
             for answer in answers:

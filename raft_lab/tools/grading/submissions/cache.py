@@ -106,7 +106,8 @@ def _decoded(content: dict[str, Any]) -> dict[str, Read]:
 
     def notebook(saved: dict[str, Any]) -> Notebook:
         own_cells = tuple(cells[number] for number in saved["cells"])
-        return Notebook(**saved | {"cells": own_cells, "files": (), "other_stamps": ()})
+        fields: dict[str, Any] = saved | {"cells": own_cells, "files": (), "other_stamps": ()}
+        return Notebook(**fields)
 
     known = {}
     for key, (student, notebooks, skipped, left_out) in content["students"].items():

@@ -5,7 +5,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
 from pathlib import Path
-from typing import TypeVar
 
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import Value
@@ -20,8 +19,6 @@ MAX_NOTEBOOKS = 200  # the most notebooks that are read for one student
 TOO_MANY_FILES = f"the submission has more than {MAX_NOTEBOOKS} files, so this one and any later ones were skipped"
 MAX_FILE_BYTES = 64 * 2**20  # larger files are not graded
 _MAY_BE_AN_EXTRA = re.compile(r"\.(py|html?|json)$", re.IGNORECASE)
-
-AnyFile = TypeVar("AnyFile", File, NamedBytes)
 
 
 class _WholeClass(Unreadable):
@@ -135,7 +132,7 @@ def _notebooks_in_all(files: Sequence[File]) -> Iterator[Notebook]:
             yield replace(notebook, handed_in=file.time)
 
 
-def _likely_homework(files: Sequence[AnyFile]) -> list[AnyFile]:
+def _likely_homework[AnyFile: (File, NamedBytes)](files: Sequence[AnyFile]) -> list[AnyFile]:
     """Return the files whose names suggest homework, or all files if there are none.
 
     Notebooks come first, because there may also be a whole library of scripts, and not all files are read.

@@ -3,9 +3,7 @@
 import functools
 import json
 import re
-from typing import Any, TypeVar, cast
-
-T = TypeVar("T")
+from typing import Any, cast
 
 _WHOLE_NUMBER = re.compile(r"-?[0-9]{1,18}(\.0)?")  # also as a text, or as a float
 _ENCODER = json.JSONEncoder(sort_keys=True, check_circular=False)  # `json.dumps` would make a new one each time
@@ -50,7 +48,7 @@ class Fields:
                     objects.append((name, value))
         self.values = values
 
-    def get(self, names: str, default: T) -> T:
+    def get[T](self, names: str, default: T) -> T:
         """Return the first field with one of these names and the type of `default`, or else `default`.
 
         So `default` also says which type is wanted. A whole number may be written as "3" or 3.0, too.

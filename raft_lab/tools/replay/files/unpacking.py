@@ -5,7 +5,7 @@ import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
-from typing import IO, TypeVar
+from typing import IO
 
 from raft_lab.base.file_kinds import BZIP2, GZIP, TAR, XZ, ZIP, packing_of
 from raft_lab.tools.replay.files import formats, limits
@@ -17,7 +17,6 @@ from raft_lab.tools.replay.files.texts import Text
 STANDARD_INPUT = Path("-")
 
 _FEWER_LINES = "Pass only the hours that matter, or only the servers' lines."
-_Item = TypeVar("_Item")
 
 
 class Unpacker:
@@ -128,7 +127,7 @@ class Unpacker:
             raise Obstacle(f"with it, the logs have more than {limits.MAX_LINES:,} lines", _FEWER_LINES)
 
 
-def _unless_damaged(items: Iterator[_Item]) -> Iterator[_Item]:
+def _unless_damaged[Item](items: Iterator[Item]) -> Iterator[Item]:
     """Yield what a library unpacks, and turn its errors into obstacles."""
     try:
         yield from items

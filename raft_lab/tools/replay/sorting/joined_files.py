@@ -3,20 +3,16 @@
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from itertools import chain, groupby, pairwise
-from typing import TypeVar
 
 from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.observation import LogLine, Observation
 from raft_lab.tools.replay.sorting.times import SECOND_US, is_newest_first
 
-_Line = TypeVar("_Line", bound=Observation | LogLine)
-_Text = TypeVar("_Text", bound=LogLine)
-
 _LATE_LINE_US = 2000  # the threads of one process write their lines out of order by up to this much
 _MAX_PARTS = 100  # if the time goes back more often, the lines are shuffled, and not joined
 
 
-def oldest_first(lines: Sequence[_Line]) -> list[_Line]:
+def oldest_first[Line: Observation | LogLine](lines: Sequence[Line]) -> list[Line]:
     """Return the lines as they were saved, or reversed if they were saved newest first."""
     times_us = [line.time_us for line in lines if line.time_us is not None]
     return list(reversed(lines) if is_newest_first(times_us) else lines)
@@ -25,7 +21,9 @@ def oldest_first(lines: Sequence[_Line]) -> list[_Line]:
 # --- Lines that were saved twice ---
 
 
-def without_repeats(logs: Iterable[Sequence[_Line]], key: Callable[[_Line], Hashable]) -> set[int]:
+def without_repeats[Line: Observation | LogLine](
+    logs: Iterable[Sequence[Line]], key: Callable[[Line], Hashable]
+) -> set[int]:
     """Return the `id` of each line that is no copy. Lines with the same time and `key` count as equal.
 
     A program may write the same line twice in one second. So a line is a copy only if all lines after it are copies,
@@ -48,9 +46,11 @@ def without_repeats(logs: Iterable[Sequence[_Line]], key: Callable[[_Line], Hash
     return originals
 
 
-def _parts_without_equal_lines(lines: Sequence[_Line], key: Callable[[_Line], Hashable]) -> list[list[_Line]]:
+def _parts_without_equal_lines[Line: Observation | LogLine](
+    lines: Sequence[Line], key: Callable[[Line], Hashable]
+) -> list[list[Line]]:
     """Split lines where the time goes back, or where a line with a precise time appears again."""
-    parts: list[list[_Line]] = []
+    parts: list[list[Line]] = []
     now_us = None
     written_now: set[Hashable] = set()
     for line in lines:
@@ -73,9 +73,9 @@ def _is_precise(line: Observation | LogLine) -> bool:
 # --- Programs that write for people ---
 
 
-def separate_writers(
-    lines: Sequence[_Text], writer_of: Callable[[_Text], str], *, may_move: bool = False
-) -> list[_Text]:
+def separate_writers[Text: LogLine](
+    lines: Sequence[Text], writer_of: Callable[[Text], str], *, may_move: bool = False
+) -> list[Text]:
     """Give each process in a joined file a stream of its own, and return the lines without those that were saved twice.
 
     Args:
@@ -86,7 +86,7 @@ def separate_writers(
     for stream in by_stream(lines).values():
         _rename_parts(_parts_by_time(oldest_first(stream)), writer_of, may_move)
 
-    by_writer: dict[str, list[list[_Text]]] = defaultdict(list)
+    by_writer: dict[str, list[list[Text]]] = defaultdict(list)
     for stream in by_stream(lines).values():
         writers = _writers(stream, writer_of)
         by_writer[writers[0] if len(writers) == 1 else stream[0].stream].append(stream)
@@ -100,19 +100,19 @@ def _content(line: LogLine) -> Hashable:
     return line.text, repr(line.fields)
 
 
-def by_stream(lines: Iterable[_Text]) -> dict[str, list[_Text]]:
+def by_stream[Text: LogLine](lines: Iterable[Text]) -> dict[str, list[Text]]:
     """Return the lines of each stream."""
     return grouped(lines, lambda line: line.stream)
 
 
-def _writers(lines: Iterable[_Text], writer_of: Callable[[_Text], str]) -> list[str]:
+def _writers[Text: LogLine](lines: Iterable[Text], writer_of: Callable[[Text], str]) -> list[str]:
     """Return the writers that the lines name, each once for each time that it takes over from another."""
     return [writer for writer, _ in groupby(filter(None, map(writer_of, lines)))]
 
 
-def _parts_by_time(lines: Sequence[_Text]) -> list[list[_Text]]:
+def _parts_by_time[Text: LogLine](lines: Sequence[Text]) -> list[list[Text]]:
     """Split lines where the time goes back by more than threads and rounding can explain."""
-    parts: list[list[_Text]] = [[]]
+    parts: list[list[Text]] = [[]]
     previous_us = None
     for line in lines:
         if line.time_us is not None:
@@ -124,7 +124,7 @@ def _parts_by_time(lines: Sequence[_Text]) -> list[list[_Text]]:
     return parts
 
 
-def _rename_parts(parts: list[list[_Text]], writer_of: Callable[[_Text], str], may_move: bool) -> None:
+def _rename_parts[Text: LogLine](parts: list[list[Text]], writer_of: Callable[[Text], str], may_move: bool) -> None:
     """Give the parts of a stream the names of their writers, if they are the logs of several processes."""
     if not 1 < len(parts) <= _MAX_PARTS:
         return
@@ -145,7 +145,7 @@ def _rename_parts(parts: list[list[_Text]], writer_of: Callable[[_Text], str], m
             _rename(process, writers[0] if writers else f"from line {process[0].source.line}")
 
 
-def _cut_between_writers(part: list[_Text], writer_of: Callable[[_Text], str]) -> list[list[_Text]]:
+def _cut_between_writers[Text: LogLine](part: list[Text], writer_of: Callable[[Text], str]) -> list[list[Text]]:
     """Split a part between the lines of two writers, at the largest step back in time, even if it is small."""
     named = [(index, writer) for index, line in enumerate(part) if (writer := writer_of(line))]
     cuts = []
@@ -160,9 +160,9 @@ def _cut_between_writers(part: list[_Text], writer_of: Callable[[_Text], str]) -
     return [part[begin:end] for begin, end in pairwise([0, *cuts, len(part)])]
 
 
-def _processes(parts: list[list[_Text]], writer_of: Callable[[_Text], str]) -> list[list[_Text]]:
+def _processes[Text: LogLine](parts: list[list[Text]], writer_of: Callable[[Text], str]) -> list[list[Text]]:
     """Put together the parts that one process may have written. If they name no writer, only their times tell."""
-    processes: list[list[_Text]] = []
+    processes: list[list[Text]] = []
     for part in sorted(parts, key=lambda part: part[0].time_us or 0):
         continued = [process for process in processes if _continues(process, part, writer_of)]
         if len(continued) == 1:
@@ -172,7 +172,7 @@ def _processes(parts: list[list[_Text]], writer_of: Callable[[_Text], str]) -> l
     return processes
 
 
-def _continues(process: list[_Text], part: list[_Text], writer_of: Callable[[_Text], str]) -> bool:
+def _continues[Text: LogLine](process: list[Text], part: list[Text], writer_of: Callable[[Text], str]) -> bool:
     """Return whether a part has the same writer as a process, or else begins after it or repeats some of its lines."""
     writers, writers_of_part = set(_writers(process, writer_of)), set(_writers(part, writer_of))
     if writers and writers_of_part:
@@ -182,7 +182,7 @@ def _continues(process: list[_Text], part: list[_Text], writer_of: Callable[[_Te
     return all((line.time_us, _content(line)) in written for line in part if (line.time_us or 0) < end_us)
 
 
-def _rename_neighbours(lines: Sequence[_Text], writer_of: Callable[[_Text], str]) -> None:
+def _rename_neighbours[Text: LogLine](lines: Sequence[Text], writer_of: Callable[[Text], str]) -> None:
     """Separate logs that follow each other in time, too. The lines between two writers keep their unknown writer."""
     named = [(index, writer) for index, line in enumerate(lines) if (writer := writer_of(line))]
     named = [(0, named[0][1]), *named, (len(lines) - 1, named[-1][1])]

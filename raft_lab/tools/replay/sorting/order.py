@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Callable, Sequence
 from heapq import merge
 from itertools import accumulate, chain, pairwise
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from raft_lab.tools.replay.observation import LogLine, MessageId, Observation
 from raft_lab.tools.replay.sorting.guesses import add_guess
@@ -12,8 +12,6 @@ from raft_lab.tools.replay.sorting.times import HOUR_US, SECOND_US, is_date, is_
 
 _NOTABLE_OFFSET_US = 2 * SECOND_US
 _SHORTEST_RUN_US = 50_000
-
-_Line = TypeVar("_Line", bound=Observation | LogLine)
 
 
 class ServerPosition(NamedTuple):
@@ -43,9 +41,9 @@ class _Stamp(NamedTuple):
     moment: ServerPosition | None
 
 
-def by_clock(
-    lines: Sequence[_Line], moment_of: Callable[[_Line], ServerPosition | None] = lambda _: None
-) -> list[_Line]:
+def by_clock[Line: Observation | LogLine](
+    lines: Sequence[Line], moment_of: Callable[[Line], ServerPosition | None] = lambda _: None
+) -> list[Line]:
     """Return the lines of one clock in the order in which they were written.
 
     People save logs newest first, or join their parts in any order. So times usually count more than positions in the

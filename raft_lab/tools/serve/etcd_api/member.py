@@ -5,7 +5,7 @@ import hashlib
 import secrets
 from collections import Counter
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from raft_lab import ActionRefused, State
 from raft_lab.kv.clients.call import Unknown
@@ -31,8 +31,6 @@ UNHEALTHY = server_error("UNAVAILABLE", "unhealthy cluster")
 
 _POLL_SECONDS = 0.005
 _RETRY_US = 50_000
-
-A = TypeVar("A", bound=Action)
 
 
 def random_lease_id() -> int:
@@ -158,7 +156,7 @@ class Member:
                 raise _paused_by(error) from None
             raise
 
-    async def ask_leader(self, action_for: Callable[[State], A], if_refused: EtcdError) -> A:
+    async def ask_leader[A: Action](self, action_for: Callable[[State], A], if_refused: EtcdError) -> A:
         """Let the leader perform an administrator's action, and return the action.
 
         If the leader is busy with another change of members or of leadership, try again until that is over.

@@ -13,7 +13,7 @@ import socket
 import tempfile
 import warnings
 from pathlib import Path
-from typing import TypeAlias, TypedDict, Unpack
+from typing import TypedDict, Unpack
 
 from raft_lab import Cluster, RaftLabError
 from raft_lab.base.files import refuse_to_replace
@@ -39,7 +39,7 @@ except ModuleNotFoundError as missing:
     raise MissingLibrary(f"serving the Kubernetes API requires {missing.name}") from None
 
 
-Store: TypeAlias = Cluster | Live | KV | str
+Store = Cluster | Live | KV | str
 
 
 class KubernetesOptions(TypedDict, total=False):

@@ -2,7 +2,7 @@
 
 import asyncio
 from concurrent.futures import Future, ThreadPoolExecutor
-from typing import Any, TypeAlias
+from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.client import KV
@@ -80,4 +80,4 @@ def _cancel_if_started(starting: Future[BaseWatch]) -> None:
         starting.result().cancel()
 
 
-Storage: TypeAlias = Live | EtcdStorage
+Storage = Live | EtcdStorage

@@ -4,13 +4,9 @@ These copy their content at each change. That is quick enough for the few keys o
 """
 
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Generic, TypeVar
-
-Key = TypeVar("Key")
-Item = TypeVar("Item")
 
 
-class HashTrieMap(Mapping[Key, Item]):
+class HashTrieMap[Key, Item](Mapping[Key, Item]):
     """A mapping that never changes. Its methods return a new one."""
 
     __slots__ = ("_items",)
@@ -51,7 +47,7 @@ class HashTrieMap(Mapping[Key, Item]):
         return self.remove(key) if key in self._items else self
 
 
-class HashTrieSet(Generic[Item]):
+class HashTrieSet[Item]:
     """A set that never changes. Its methods return a new one."""
 
     __slots__ = ("_items",)
