@@ -25,7 +25,7 @@ from raft_lab.base.authorship import is_all_ours, is_ours
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.usage_warnings import warn
 from raft_lab.guard.checks import advice_on_unsupported
-from raft_lab.guard.student_code import nested_code, student_code
+from raft_lab.guard.student_code import LOADS_OF_CONSTANTS, nested_code, student_code
 from raft_lab.raft.clients import Clients
 from raft_lab.raft.own_messages import handler_of, own_kinds
 
@@ -154,7 +154,7 @@ def can_return_a_value(code: CodeType) -> bool:
     for before, instruction in pairwise(dis.get_instructions(code)):
         if instruction.opname == "RETURN_CONST" and instruction.argval is not None:
             return True
-        follows_none = before.opname == "LOAD_CONST" and before.argval is None and not instruction.is_jump_target
+        follows_none = before.opname in LOADS_OF_CONSTANTS and before.argval is None and not instruction.is_jump_target
         if instruction.opname == "RETURN_VALUE" and not follows_none:
             return True
     return False

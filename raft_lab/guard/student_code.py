@@ -13,6 +13,8 @@ from typing import Any, NamedTuple
 from raft_lab.base.authorship import home
 from raft_lab.base.values import Value
 
+LOADS_OF_CONSTANTS = ("LOAD_CONST", "LOAD_COMMON_CONSTANT")  # Python 3.15 uses the second for None and ""
+
 
 class Binding(NamedTuple):
     """The value that a name had when the code was examined. A notebook may give it another one at any time.
@@ -51,7 +53,7 @@ class StudentCode(Value):
     @property
     def attribute_names(self) -> frozenset[str]:
         """The names that the code looks up on an object or a module, or imports from one."""
-        lookups = ("LOAD_ATTR", "LOAD_METHOD", "IMPORT_FROM")
+        lookups = ("LOAD_ATTR", "IMPORT_FROM")
         return frozenset(found.argval for found in _instructions(self.codes) if found.opname in lookups)
 
     def is_current(self) -> bool:

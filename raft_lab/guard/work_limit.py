@@ -57,40 +57,42 @@ class _Budget(threading.local):
         left: the remaining loop rounds and calls. It is negative once the handler must stop, and None while none runs.
         spent: the work of all handlers of this thread so far.
         stopped_in: the code that used up the budget.
-        stopped_at: the offset in that code.
+        stopped_at: the offsets in that code of the call, or of both ends of the jump.
         why: what the code did too often.
     """
 
     left: int | None = None
     spent = 0
     stopped_in: CodeType
-    stopped_at: int
+    stopped_at: tuple[int, ...]
     why: FailureKind
 
-    def charge(self, code: CodeType, offset: int) -> bool:
-        """Count one loop round or call at an offset in `code`. Return whether the budget is used up."""
+    def charge(self, code: CodeType, offsets: tuple[int, ...]) -> bool:
+        """Count one loop round or call in `code`. Return whether the budget is used up."""
         if self.left is None:
             return False
         if self.left < 0:  # the handler goes on after it was stopped; keep the place where that happened
             return True
         self.left -= 1
         if self.left < 0:
-            self._stop(code, offset, FailureKind.STEP_LIMIT)
+            self._stop(code, offsets, FailureKind.STEP_LIMIT)
             return True
         if self.left % _DEPTH_CHECKED_EVERY == 0 and _is_near_recursion_limit():
-            self._stop(code, offset, FailureKind.ENDLESS)
+            self._stop(code, offsets, FailureKind.ENDLESS)
             return True
         return False
 
-    def _stop(self, code: CodeType, offset: int, why: FailureKind) -> None:
+    def _stop(self, code: CodeType, offsets: tuple[int, ...], why: FailureKind) -> None:
         self.left = -1
         self.stopped_in = code
-        self.stopped_at = offset
+        self.stopped_at = offsets
         self.why = why
 
     def stopped_line(self) -> int | None:
-        """Return the number of the line in which the handler was stopped."""
-        return next((line for start, end, line in self.stopped_in.co_lines() if start <= self.stopped_at < end), None)
+        """Return the line in which the handler was stopped. Pythons differ in which end of a jump is a loop's head."""
+        spans = self.stopped_in.co_lines()
+        lines = (line for start, end, line in spans if any(start <= offset < end for offset in self.stopped_at))
+        return min(filter(None, lines), default=None)
 
 
 def _is_near_recursion_limit() -> bool:
@@ -222,18 +224,18 @@ class _Monitor:
 _monitor = _Monitor()
 
 
-def _charge(code: CodeType, offset: int) -> None:
+def _charge(code: CodeType, *offsets: int) -> None:
     if _budget.left is None:  # no handler runs in this thread
         _monitor.idle_reports += 1
         if _monitor.idle_reports >= _IDLE_REPORTS:
             _monitor.stop()
-    elif _budget.charge(code, offset):
+    elif _budget.charge(code, offsets):
         raise _Exhausted
 
 
 def _on_jump(code: CodeType, offset: int, destination: int) -> None:
     if destination <= offset:  # a jump backwards begins a loop round
-        _charge(code, offset)
+        _charge(code, offset, destination)
 
 
 def _on_start(code: CodeType, offset: int) -> Any:

@@ -10,6 +10,7 @@ from typing import Any
 
 from raft_lab.guard.explaining import place_in
 from raft_lab.guard.spelling import closest
+from raft_lab.guard.student_code import LOADS_OF_CONSTANTS
 from raft_lab.one_page.fields import ROLES
 from raft_lab.one_page.mistakes import PageMistake, suggestion
 from raft_lab.one_page.page import Page, instructions_of
@@ -113,7 +114,7 @@ def _reachable(page: Page, handlers: Collection[str]) -> Iterator[CodeType]:
     while code := next((code for code in waiting if code.co_name in names), None):
         waiting.remove(code)
         for owner, used in pairwise(instructions_of(code)):
-            is_own_method = used.opname in ("LOAD_ATTR", "LOAD_METHOD") and owner.argrepr.endswith("self")
+            is_own_method = used.opname == "LOAD_ATTR" and owner.argrepr.endswith("self")
             if is_own_method or used.opname == "LOAD_GLOBAL":  # `self.log.append` is not the page's own `append`
                 names.add(used.argval)
         yield code
@@ -124,7 +125,8 @@ def _check_compared_roles(code: CodeType) -> None:
     instructions = list(instructions_of(code))
     for field, constant, operation in zip(instructions, instructions[1:], instructions[2:], strict=False):
         reads_role = field.opname == "LOAD_ATTR" and field.argval == "role"
-        if not (reads_role and constant.opname == "LOAD_CONST" and operation.opname in ("COMPARE_OP", "CONTAINS_OP")):
+        is_compared = constant.opname in LOADS_OF_CONSTANTS and operation.opname in ("COMPARE_OP", "CONTAINS_OP")
+        if not (reads_role and is_compared):
             continue
         values = constant.argval if isinstance(constant.argval, tuple | frozenset) else [constant.argval]
         for value in values:
@@ -139,7 +141,7 @@ def _check_identities(code: CodeType) -> None:
     for left, right, operation in zip(instructions, instructions[1:], instructions[2:], strict=False):
         if operation.opname != "IS_OP":
             continue
-        if right.opname == "LOAD_CONST":
+        if right.opname in LOADS_OF_CONSTANTS:
             is_text = isinstance(right.argval, str)
         else:
             is_text = _reads_a_name(right) or (_reads_a_name(left) and right.opname.startswith("LOAD_FAST"))

@@ -78,7 +78,7 @@ class Page:
         for function in code.functions:
             self.namespaces |= dict.fromkeys(nested_code(function.__code__, "").values(), function.__globals__)
         instructions = [instruction for each in self.namespaces for instruction in instructions_of(each)]
-        loaded = (each.argval for each in instructions if each.opname in ("LOAD_ATTR", "LOAD_METHOD", "LOAD_CONST"))
+        loaded = (each.argval for each in instructions if each.opname in ("LOAD_ATTR", "LOAD_CONST"))
         self.read = {name for name in loaded if isinstance(name, str)}
         self.written = {each.argval for each in instructions if each.opname == "STORE_ATTR"}
         self.entry = Form("Entry", self._find("Entry"))

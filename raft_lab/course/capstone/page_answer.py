@@ -119,5 +119,5 @@ def _names_on_self(function: FunctionType) -> Iterator[str]:
     """Yield each name that follows `self.`, so that `self.log.append` does not count as a method of the page."""
     for code in student_code(function).codes.values():
         for owner, attribute in pairwise(instructions_of(code)):
-            if attribute.opname in ("LOAD_ATTR", "LOAD_METHOD") and owner.argrepr.endswith("self"):
+            if attribute.opname == "LOAD_ATTR" and owner.argrepr.endswith("self"):
                 yield attribute.argval
