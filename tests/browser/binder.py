@@ -35,6 +35,7 @@ _ON_PYPI = {
     "jupyterhub-base": "jupyterhub",
     "nbconvert-core": "nbconvert",
     "python-fastjsonschema": "fastjsonschema",
+    "python-tzdata": "tzdata",
 }
 _EMPTY_MAMBA = """#!/bin/sh
 while [ "$1" != --prefix ]; do shift; done
@@ -147,12 +148,15 @@ def _install_base(image: Image) -> None:
 
 
 def locked_packages(python_version: str) -> list[str]:
-    """Return the Python packages that repo2docker locks for a version of Python, such as "ipykernel==7.0.1"."""
+    """Return the Python packages that repo2docker locks for a version of Python, such as "ipykernel<=7.0.1".
+
+    That installs the locked version, or the one before it if a mirror of PyPI does not have it yet.
+    """
     lock = f"repo2docker/buildpacks/conda/environment.py-{python_version}-linux-64.lock"
     text = importlib.metadata.distribution("jupyter-repo2docker").locate_file(lock).read_text(encoding="utf-8")
     pins = []
     for address in text.partition("@EXPLICIT")[2].split():
         name, version, build = address.rpartition("/")[2].rsplit("-", 2)
-        if build.startswith("py") and name != "cpython":  # libraries in C and empty packages have other builds
-            pins.append(f"{_ON_PYPI.get(name, name)}=={version}")
+        if build.startswith("py") and name not in ("cpython", "icu"):  # other C libraries have other builds
+            pins.append(f"{_ON_PYPI.get(name, name)}<={version}")
     return pins
