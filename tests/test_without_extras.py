@@ -75,7 +75,7 @@ REFUSE = {
     "serve etcd": (["--port", 0], '"grpcio>='),
     "serve kubernetes": ([], '"aiohttp>='),
     "serve real-kubernetes": ([], '"grpcio>='),
-    "site": (["site"], '"jupyterlite-core'),
+    "site": (["site"], " jupyterlite-core=="),
     "grade": (["unmarked", "class", "--dask", "127.0.0.1:1"], '"distributed>='),
 }
 

@@ -93,8 +93,8 @@ def test_the_pages_and_the_notebook_use_the_same_pyodide():
 
     assert f"{constants.PYODIDE_CDN_URL}/" == pyodide.CDN
     project = tomllib.loads((LESSONS.parent / "pyproject.toml").read_text(encoding="utf-8"))["project"]
-    pin = f"jupyterlite-pyodide-kernel[lock]=={metadata.version('jupyterlite-pyodide-kernel')};"
-    assert any(requirement.startswith(pin) for requirement in project["optional-dependencies"]["site"])
+    pin = f"jupyterlite-pyodide-kernel[lock]=={metadata.version('jupyterlite-pyodide-kernel')}"
+    assert pin in project["optional-dependencies"]["site"]
 
 
 def test_what_cannot_be_published_is_said_at_once(tmp_path):

@@ -33,7 +33,8 @@ def minified(path: Path) -> bytes:
     except ModuleNotFoundError:  # it has no wheels for the newest Python
         return module.encode()
     start, end = "<script type=module>", "</script>"  # the minifier accepts scripts only as a part of a page
-    return minify_html.minify(start + module + end, minify_js=True).removeprefix(start).removesuffix(end).encode()
+    page: str = minify_html.minify(start + module + end, minify_js=True)
+    return page.removeprefix(start).removesuffix(end).encode()
 
 
 def _without_parts_for_notebooks(module: str) -> str:
