@@ -15,6 +15,9 @@ from raft_lab.base.showing import Shown, shown_fields, text_of
 MAX_COPIED_ITEMS = 64
 """Steps do not keep their own copies of a larger map; see `shared_map.py`."""
 
+_MIN_MATCH = 16  # items; comparing fewer again is cheaper than noting that they are equal
+_MAX_MATCHES = 64  # lists; the largest cluster has 25 logs
+
 ABSENT: Any = object()  # the value of a key that was deleted, or never set
 
 
@@ -206,19 +209,22 @@ class Chain[T]:
         length: how many items of that list belong to this chain.
     """
 
-    __slots__ = ("length", "shared")
+    __slots__ = ("_matches", "length", "shared")
     length: int
     shared: list[T]
+    _matches: dict[int, tuple[list[T], int]]  # by their ids: other lists, and how many items are known to equal ours
 
     def __init__(self, item: T, previous: Chain[T] | None) -> None:
         """Create the chain that consists of `previous` and then `item`."""
         position = previous.length if previous else 0
         items = previous.shared if previous else []
+        self._matches = previous._matches if previous else {}
         if len(items) == position:  # no longer chain uses the list yet
             items.append(item)
         # The list now has an item at `position`. It may be that of a longer chain, or of a thread that appended first.
         if items[position] is not item and not is_same(items[position], item):  # the first test only saves a call
             items = [*items[:position], item]
+            self._matches = {}
         self.shared = items
         self.length = position + 1
 
@@ -232,22 +238,23 @@ class Chain[T]:
         cut: Chain[T] = Chain.__new__(Chain)
         cut.shared = self.shared
         cut.length = length
+        cut._matches = self._matches
         return cut
 
     def begins_like(self, other: Chain[T], length: int) -> bool:
         """Return whether the first `length` items of both are equal.
 
-        If they are, and one chain has only these items, it may use the other's list from now on. Its items stay the
-        same, but the next comparison is quick.
+        The invariants ask this about long logs at every step. Lists only grow, so what was equal stays equal.
         """
         if self.shared is other.shared:
             return True
-        if self.shared[:length] != other.shared[:length]:
+        _, known = self._matches.get(id(other.shared), (None, 0))
+        if self.shared[known:length] != other.shared[known:length]:
             return False
-        shorter, longer = (self, other) if self.length == length else (other, self)
-        pairs = zip(self.shared[:length], other.shared, strict=False)
-        if shorter.length == length and all(_have_same_types(*pair) for pair in pairs if pair[0] is not pair[1]):
-            shorter.shared = longer.shared
+        if length > known and length > _MIN_MATCH:
+            if len(self._matches) >= _MAX_MATCHES:
+                self._matches.clear()
+            self._matches[id(other.shared)] = (other.shared, length)  # the list must live on, or its id is reused
         return True
 
     def __eq__(self, other: object) -> bool:

@@ -133,6 +133,23 @@ def test_three_chains_that_grow_are_compared_again_and_again_in_few_looks():
     assert Counted.comparisons < 1200
 
 
+def test_the_past_of_two_chains_is_compared_in_few_looks():
+    first, second = (extend(None, map(Counted, range(200))) for _ in range(2))
+    before = Counted.comparisons
+    assert all(first.prefix(length) == second.prefix(length) for length in range(1, 201))
+    assert Counted.comparisons - before < 400
+
+
+def test_long_chains_that_were_equal_differ_after_a_fork():
+    first, second = extend(None, range(100)), extend(None, range(100))
+    assert first == second
+    fork = extend(first.prefix(50), [-1, *range(51, 100)])
+    assert fork != second
+    assert second != fork
+    assert fork.begins_like(second, 50)
+    assert extend(first, "a") != extend(second, "b")
+
+
 def test_a_long_chain_survives_pickling():
     chain = extend(None, range(20_000))
     assert pickle.loads(pickle.dumps(chain)) == chain
