@@ -1,4 +1,4 @@
-"""The lessons are short and plain notebooks. These tests read their code and their length, but none of their words."""
+"""The lessons are short and plain notebooks. These tests read their code and their length, and hardly any words."""
 
 import ast
 import builtins
@@ -68,6 +68,16 @@ def test_a_sitting_needs_only_the_imports_and_a_graded_cell_needs_nothing(lesson
             if cell.cell_type == "code":
                 assert names_needed_by(cell.source) <= (set() if "nbgrader" in cell.metadata else known), cell.id
                 known |= names_made_by(cell.source)
+
+
+@each_of(IN_TWO_PARTS)
+def test_a_break_names_the_cell_with_the_imports(lesson):
+    _first, second = parts_of(lesson)
+    code = [cell for cell in second if cell.cell_type == "code"]
+    place = ("first", "second")[code.index(ungraded_code(second)[0])]
+
+    advice = re.findall(r"run the (\w+) code cell of part 2", "".join(cell.source for cell in second))
+    assert set(advice) == {place}
 
 
 @each_of(IN_TWO_PARTS)
