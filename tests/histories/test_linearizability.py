@@ -192,6 +192,7 @@ def history_with_timeouts(rng: random.Random, kinds: list[str], most: int) -> Hi
 
 
 KINDS_WITH_TIMEOUTS = ["get put", "get put put cas", "get put delete cas", "get put append", "get put append cas"]
+KINDS_WITH_TIMEOUTS += ["get put delete", "get put append delete"]
 
 
 @pytest.mark.slow
@@ -229,11 +230,11 @@ def test_a_refused_cas_can_need_a_write_that_nobody_has_read():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
-@pytest.mark.parametrize("with_cas", [False, True])
-def test_timeouts_do_not_hide_a_stale_read(seed, with_cas):
+@pytest.mark.parametrize("further_kind", [None, "cas", "delete"])
+def test_timeouts_do_not_hide_a_stale_read(seed, further_kind):
     def ask(rng, client, number, moment):
-        cas = [("cas", (number - 2, number))] if with_cas else []
-        kind, argument = rng.choice([("get", None), ("get", None), ("put", number), ("put", number), *cas])
+        further = {None: [], "cas": [("cas", (number - 2, number))], "delete": [("delete", None)]}[further_kind]
+        kind, argument = rng.choice([("get", None), ("get", None), ("put", number), ("put", number), *further])
         return Operation(client, kind, "x", argument, moment)
 
     good = run_clients(seed, key_value(), ask, clients=5, operations=1000, unanswered=0.05)

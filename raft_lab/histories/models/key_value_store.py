@@ -38,14 +38,15 @@ def key_value(missing: Any = None, data: Mapping[Any, Any] = FrozenMap()) -> Mod
         missing: the value of a key that was never put, or was deleted. It is "" in many stores written in Go.
         data: the keys and values before the first operation.
     """
+    rules = _Rules(missing)
     model = deterministic_model(
         "key-value store",
         kinds=["get", "put", "append", "delete", "cas", "txn", "read", "write", "set"],
         initial=FrozenMap(data),
-        apply=_Rules(missing).apply,
+        apply=rules.apply,
         keys=_keys,
         reads=_only_reads,
-        effect=value_left_by,
+        effect=rules.effect,
     )
     return replace(model, overwrites=True)
 
@@ -64,6 +65,10 @@ class _Rules(Value):
         if any_result_is_right:
             return data, operation.result
         return data, reply
+
+    def effect(self, operation: Operation) -> Any:
+        """Return the value that an operation leaves; see `Model.effect`."""
+        return self.missing if operation.kind == "delete" else value_left_by(operation)
 
     def _apply_transaction(self, data: _Data, txn: Txn) -> tuple[_Data, Any]:
         holds = all(self._holds(data, comparison) for comparison in txn.compare)
