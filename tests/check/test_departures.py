@@ -15,6 +15,7 @@ from raft_lab.one_page import Raft
 from raft_lab.raft import messages
 from raft_lab.raft.messages import TimeoutNow, VoteWithEntries
 from raft_lab.raft.relatives.paxos import Paxos
+from raft_lab.raft.state import ReadDone
 from raft_lab.sim import ActionRefused, actions
 from raft_lab.sim.narration.key_steps.choice import key_steps
 from raft_lab.view.lab.encoding.frames import encode_step
@@ -104,6 +105,60 @@ def test_a_harmless_difference_hides_no_later_one():
     assert "should refuse the vote" in later[-1]
     assert "current_term should now be 1" in told
     assert "should refuse the vote" in told
+
+
+class LagsAndConfirmsTooMuch(Server):
+    def on_append_entries(self, m):
+        super().on_append_entries(replace(m, leader_commit=0))
+
+    def send(self, message):
+        has_entry_2 = isinstance(message, messages.AppendEntriesReply) and message.match_index == 2
+        super().send(replace(message, match_index=3) if has_entry_2 else message)
+
+
+def test_a_late_commit_hides_no_other_difference_in_its_step():
+    cluster = Cluster(3, server=LagsAndConfirmsTooMuch)
+    cluster.elect("S1")
+    cluster.deliver_all()
+    cluster.propose("set x 1")
+    cluster.deliver("S1", "S2")
+
+    assert "match_index should be 2" in with_marks(cluster)[cluster.now]
+
+
+class ReleasesReadsAtOnce(Server):
+    def passes_reads_on(self):
+        return True
+
+    def send(self, message):
+        is_replication = isinstance(message, messages.AppendEntries)
+        super().send(replace(message, reads=tuple(read.id for read in self.role.reads)) if is_replication else message)
+
+
+def test_a_read_that_is_released_too_soon_is_marked_beside_a_harmless_difference():
+    cluster = Cluster(3, server=ReleasesReadsAtOnce)
+    cluster.elect("S1")
+    cluster.deliver_all()
+    cluster.read("S2")
+    cluster.deliver("S2", "S1")
+    asking, releasing = with_marks(cluster).values()
+
+    assert "should not send S1 a ReadIndex" in asking
+    assert "The field reads of the AppendEntries" in releasing
+
+
+class ReadsNothing(Server):
+    def answer(self, answer):
+        super().answer(replace(answer, data={}) if isinstance(answer, ReadDone) else answer)
+
+
+def test_a_read_of_other_data_is_not_described_like_that_of_raft():
+    cluster = Cluster(1, server=ReadsNothing)
+    cluster.timeout("S1")
+    cluster.propose("set x 1")
+    cluster.read("S1")
+
+    assert with_marks(cluster)[cluster.now].endswith("with your code, the client gets another answer.")
 
 
 class Hurry(TimeoutNow):

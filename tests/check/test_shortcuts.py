@@ -179,3 +179,21 @@ def deeds_around_a_read(server):
 def test_committing_later_is_no_shortcut_but_committing_sooner_is():
     assert deeds_around_a_read(CommitsAtHeartbeats) == set()
     assert "commits further entries" in deeds_around_a_read(CommitsAtEachRead)
+
+
+class AnswersAtHeartbeats(Server):
+    volatile = {"is_beating": False}
+
+    def answer_reads(self):
+        if self.is_beating:
+            super().answer_reads()
+
+    def on_heartbeat_timeout(self):
+        super().on_heartbeat_timeout()
+        self.is_beating = True
+        self.answer_reads()
+        self.is_beating = False
+
+
+def test_answering_reads_later_is_no_shortcut():
+    assert deeds_around_a_read(AnswersAtHeartbeats) == set()

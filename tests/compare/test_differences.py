@@ -404,7 +404,7 @@ class Falls(Server):
         (SendsNoSnapshots, "AppendEntriesReply", "progress", "next_index for S3 is 2"),
         (HoldsOnForEver, "Silence", "notes", "in_touch is True"),
         (LeadsAlone, "QuorumTimeout", "role", "S1 is the leader"),
-        (ForgetsWhatWaits, "DiskWritten", "campaign", "no true RequestVote"),
+        (ForgetsWhatWaits, "DiskWritten", "campaign", "no such RequestVote"),
         (CampaignsAtOnce, "Restart", "role", "is a candidate"),
         (Falls, "Compact", "error", "KeyError"),
     ],

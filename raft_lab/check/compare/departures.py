@@ -20,6 +20,7 @@ from raft_lab.sim.narration.key_steps.causes import usual_effect
 from raft_lab.sim.traits import ServerTraits
 
 _ABOUT_REPLIES = ("vote", "answer")  # claims that mean nothing for a message of the class's own
+_ABOUT_COMMITS = ("commit", "state machine")
 _NOT_ON_A_PAGE = ("reads", "notes", "other fields")  # claims about fields that a page does not have
 _LEFT_OPEN: dict[type, tuple[str, ...]] = {  # fields in which the claims allow a choice
     rpc.AppendEntries: ("prev_log_index", "prev_log_term", "entries", "leader_commit", "reads"),
@@ -82,12 +83,22 @@ def _without_added_fields(message: Any) -> Any:
 
 def _first_failure(case: Case, of_raft: Case, traits: ServerTraits) -> tuple[str, Contrast] | None:
     left_out = _NOT_ON_A_PAGE if traits.is_page else _ABOUT_REPLIES if is_own(case.message) else ()
-    for about, claim in (*CLAIMS.items(), ("other fields", _other_fields)):
+    claims = {**CLAIMS, "other fields": _other_fields}
+    if _only_lags(case):  # that is harmless, so it must not hide another difference
+        for about in _ABOUT_COMMITS:
+            claims[about] = claims.pop(about)  # now it comes last
+    for about, claim in claims.items():
         # An earlier mistake can leave a state that a claim cannot read, or in which even Raft's step fails it.
         with suppress(LookupError, StopIteration, AssertionError):
             if about not in left_out and (contrast := claim(case)) and not claim(of_raft):
                 return about, contrast
     return None
+
+
+def _only_lags(case: Case) -> bool:
+    """Return whether the class puts off committing or applying entries, but takes nothing back."""
+    old, own, usual = case.before, case.actual.state, case.expected.state
+    return old.last_applied <= own.last_applied < usual.last_applied and own.commit_index <= usual.commit_index
 
 
 def _sent_sooner(expected: Outcome, actual: Outcome) -> Contrast | None:
@@ -104,7 +115,8 @@ def _other_fields(case: Case) -> Contrast | None:
     for usual, own in product(case.expected.messages, case.actual.messages):
         if (type(usual), usual.dst) != (type(own), own.dst) or own in case.expected.messages:
             continue
-        left_open = _LEFT_OPEN.get(type(own), ()) if case.is_free else ()
+        releases_reads = isinstance(own, rpc.AppendEntries) and own.reads  # their answers rely on the other fields
+        left_open = _LEFT_OPEN.get(type(own), ()) if case.is_free and not releases_reads else ()
         for name in (field.name for field in fields(own) if field.name not in left_open):
             subject = f"The field {name} of the {type(own).__name__} to {own.dst}"
             if contrast := compare_values(subject, *(_in_words(getattr(m, name)) for m in (usual, own))):

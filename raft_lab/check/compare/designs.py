@@ -56,8 +56,8 @@ def plain_raft(rules: tuple[str, ...], compact_above: int | None, design: type[S
 def step_of_free_leader(raft: type[Server], state: State, event: Event, now: int, commit_limit: int) -> Outcome:
     """Return the step of a leader that takes two safe liberties, and otherwise does what `raft` does.
 
-    It commits only up to `commit_limit`, because a leader may commit as late as it likes. And its reads do not wait for
-    its no-op if all entries of earlier terms are committed.
+    It commits only up to `commit_limit`, because a leader may commit, apply and answer as late as it likes. And its
+    reads do not wait for its no-op if all entries of earlier terms are committed.
     """
     leader = raft(state, now)
 
@@ -71,4 +71,6 @@ def step_of_free_leader(raft: type[Server], state: State, event: Event, now: int
     vars(leader).update(quorum_min=quorum_min, may_take_read_index=may_take_read_index)  # only for this one step
     leader._handle(event)
     leader.advance_commit_index()  # it may catch up on what it has put off in earlier steps
+    leader.apply_committed()
+    leader.answer_reads()
     return leader._outcome(state)

@@ -88,7 +88,7 @@ def campaign(case: Case) -> Contrast | None:
         return Contrast(
             f"{request.src} should send {request.dst} a {type(request).__name__} of term {request.term} "
             f"with lastLogIndex {request.last_log_index} and lastLogTerm {request.last_log_term};",
-            f"your code sends {request.dst} no true {type(request).__name__}.",
+            f"your code sends {request.dst} no such {type(request).__name__}.",
         )
     asked_besides = {request.dst for request in actual - expected}  # the receivers of requests that Raft does not send
     if asked_besides and not expected:
@@ -324,11 +324,12 @@ def clients(case: Case) -> Contrast | None:
         return contrast
     answers = (sorted(outcome.answers, key=_name_of_read) for outcome in (case.expected, case.actual))
     for expected, actual in itertools.zip_longest(*answers):
-        if not _is_as_good(expected, actual):
-            return Contrast(
-                f"In Raft, the client {_answer_in_words(expected)};",
-                f"with your code, the client {_answer_in_words(actual)}.",
-            )
+        if _is_as_good(expected, actual):
+            continue
+        in_raft, with_own_code = _answer_in_words(expected), _answer_in_words(actual)
+        if with_own_code == in_raft:  # the words leave out the data of a read, and the details of a reply
+            with_own_code = "gets another answer"
+        return Contrast(f"In Raft, the client {in_raft};", f"with your code, the client {with_own_code}.")
     return None
 
 
