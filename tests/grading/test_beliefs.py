@@ -112,6 +112,7 @@ def test_a_ballot_has_one_right_option_and_the_believers(name):
     assert len(set(results.values())) == len(results) <= 4
     assert results[ballot.right] == role.decide(decision.situation)
     assert results[ballot.believed] == trap.believer(decision.situation) != results[ballot.right]
+    assert ballot.harm.clause or not trap.clause
 
 
 def test_slides_need_no_hand_ins(tmp_path):

@@ -31,13 +31,21 @@ class Ballot(NamedTuple):
 
 @cache
 def ballot_for(role: Role[Any], trap: Trap[Any]) -> Ballot:
-    """Return the ballot of a trap, which is always the same."""
-    decision = next(known_decisions(role, trap, Dice("ballot", trap.id)))
+    """Return the ballot of a trap, which is always the same. If a run can show the belief's harm, it has that harm."""
+    ballots = map(_ballot_on, known_decisions(role, trap, Dice("ballot", trap.id)))
+    first = next(ballots)
+    if first.harm.clause or not trap.clause:
+        return first
+    return next((ballot for ballot in ballots if ballot.harm.clause), first)
+
+
+def _ballot_on(decision: Decision[Any]) -> Ballot:
     labels = dict(zip(decision.options, labels_of(decision), strict=True))
     letters = dict(zip(_offered(decision), ascii_uppercase, strict=False))
     right, believed = next(filter(decision.is_right, letters)), next(filter(decision.is_trapped, letters))
     options = {letter: labels[option] for option, letter in letters.items()}
-    return Ballot(decision, options, letters[right], letters[believed], role.consequence(decision.situation, believed))
+    harm = decision.role.consequence(decision.situation, believed)
+    return Ballot(decision, options, letters[right], letters[believed], harm)
 
 
 def labels_of(decision: Decision[Any]) -> list[str]:

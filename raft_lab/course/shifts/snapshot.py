@@ -174,7 +174,7 @@ class FollowerWithSnapshot(ServerRole[InstallSnapshot]):
             return f"It ends at entry {end}, beyond your log. So you load it, and have no later entries to keep."
         if _matches(situation):
             kept = f"You have its last entry, with term {term}, so your later entries stay."
-            return f"{kept} Our servers load it. Figure 13 does not, because your own entries lead to the same table."
+            return f"{kept} Our servers load it, but need not, because your own entries lead to the same table."
         terms = f"It ends with entry {end} of term {term}, but yours is from term {state.log.term(end)}."
         return f"{terms} So your later entries belong to another history."
 
