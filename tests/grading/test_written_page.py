@@ -64,6 +64,17 @@ def test_signs_are_shown_as_jupyter_shows_them_or_as_they_were_typed():
     assert html == "<p>&lt;term&gt; &lt;b&gt; <code>$a_1 * b_1 * c$</code></p>\n"
 
 
+def test_a_line_that_looks_like_the_address_of_a_link_is_shown():
+    assert "[1]: term\n[2]: vote" in as_safe_html("My conditions:\n\n[1]: term\n[2]: vote")
+    assert "<img" in as_safe_html("![][logs]\n\n[logs]: <data:image/png;base64,AAAA>")
+
+
+def test_the_cell_in_which_the_site_keeps_progress_is_no_part_of_an_answer():
+    answer = answer_cell("One vote.", {})
+    progress = {"cell_type": "markdown", "source": "## Your progress on the site", "metadata": {"raft_lab_ticks": []}}
+    assert shown(answer, progress) == shown(answer)
+
+
 def test_two_cells_can_give_their_pictures_the_same_name():
     first = answer_cell("![](attachment:image.png)", {"image.png": {"image/png": "AAAA"}})
     second = answer_cell("![](attachment:image.png)", {"image.png": {"image/png": "BBBB"}})

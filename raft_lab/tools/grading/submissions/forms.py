@@ -175,7 +175,8 @@ def _of_notebook(text: str) -> Iterator[Cell]:
         yield Cell(names, code, result_shown(code, [output, *in_labs]), records, answers)
     if progress := progress_in(notebook, cells):
         yield Cell(PROGRESS_CELL, progress)
-    readable = [(str(cell.get("id")), cell) for cell in cells if isinstance(cell.get("source"), str | list)]
+    own = (cell for cell in cells if "raft_lab_ticks" not in _mapping(cell.get("metadata")))  # the site adds that cell
+    readable = [(str(cell.get("id")), cell) for cell in own if isinstance(cell.get("source"), str | list)]
     pasted = ((name, with_pasted_pictures(_source_of(cell), cell.get("attachments"))) for name, cell in readable)
     whole = answers_as_written(pasted)
     for name, answer in written_answers((name, _source_of(cell)) for name, cell in readable).items():

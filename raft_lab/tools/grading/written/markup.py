@@ -15,6 +15,7 @@ from raft_lab.tools.grading.submissions.written_cells import shortened
 
 _EMBEDDED = re.compile(r"data:image/(?:png|jpe?g|gif|webp|bmp|svg\+xml);base64,[A-Za-z0-9+/=]+")
 _TAG_TO_SHOW = re.compile(r"""<br ?/?>|<img\s[^<>]*?\bsrc=["']?(?P<address>[^\s"'<>]+)[^<>]*>|(?P<text>[<>&])""", re.I)
+_DEFINED_PICTURE = re.compile(r"\s*<?picture:\d")
 _MAX_ADDRESS_CHARS = 200
 
 
@@ -28,7 +29,14 @@ def as_safe_html(markdown: str) -> str:
         return name
 
     text = shortened(_EMBEDDED.sub(taken_out, markdown))
-    return str(mistune.create_markdown(renderer=_Inert(pictures), plugins=["table", "strikethrough", "math"])(text))
+    markdown_to_html = mistune.create_markdown(renderer=_Inert(pictures), plugins=["table", "strikethrough", "math"])
+    markdown_to_html.block.register("ref_link", None, _define_only_pictures)
+    return str(markdown_to_html(text))
+
+
+def _define_only_pictures(block: mistune.BlockParser, found: re.Match[str], state: mistune.BlockState) -> int | None:
+    """Keep a line such as "[1]: term" as text. Markdown would hide it, as the address of a link."""
+    return block.parse_ref_link(found, state) if _DEFINED_PICTURE.match(state.src, found.end()) else None
 
 
 class _Inert(mistune.HTMLRenderer):
