@@ -9,6 +9,7 @@ from pathlib import Path
 import nbformat
 import pytest
 
+from course.answer_cells import solved
 from grading.played import STATE, played
 from grading.term_files import lines_of, raft_lab, succeed
 from lessons.running import run
@@ -148,7 +149,9 @@ def test_what_has_no_such_part_is_refused(tmp_path, options, complaint):
 def test_a_folder_keeps_its_part(prep):
     before = (prep / "students" / ELECTION).read_bytes()
     assert "has part 1 of lesson 01" in succeed("assign", prep, "--lessons", "01")
-    assert "name a new folder" in raft_lab("assign", prep, "--lessons", "01", "--part", 2).text
+    refusal = raft_lab("assign", prep, "--lessons", "01", "--part", 2).text
+    assert "Name a new folder" in refusal
+    assert "part = 2" not in refusal  # that setting would replace the grades of part 1
     assert [file.read_bytes() for file in prep.glob("students/*.ipynb")] == [before]
 
 
@@ -251,6 +254,14 @@ def test_damage_anywhere_in_the_progress_earns_nothing_and_stops_nothing(plays, 
 
 
 @pytest.mark.usefixtures("prep")
+def test_one_damaged_entry_hides_no_other(plays):
+    notebook = copy.deepcopy(plays["finished"].notebook)
+    state = notebook["metadata"]["widgets"][STATE]["state"]["shift-voter"]["state"]
+    state["_ticks"] = {"damaged": [1], **state["_ticks"]}
+    assert mark_for(notebook).points == 2
+
+
+@pytest.mark.usefixtures("prep")
 def test_predictions_of_part_1_are_kept_with_the_first_shift(plays, tmp_path):
     notebook = copy.deepcopy(plays["finished"].notebook)
     memories = {
@@ -327,3 +338,15 @@ def test_a_played_shift_changes_nothing_in_an_assignment_of_whole_lessons(assign
         tables.append(Path(name, ".saved", "table.json").read_text(encoding="utf-8"))
     digests = [re.findall(r"\b[0-9a-f]{64}\b", table) for table in tables]
     assert digests[0] == digests[1] != []
+
+
+@needs_a_sandbox
+def test_a_missing_second_part_has_the_name_of_its_file(assigned, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    shutil.copytree(assigned / "second", "second")
+    notebook = read(assigned / "second/students/01-leader-election-part-2.ipynb")
+    task = GRADED["up-to-date"]
+    next(cell for cell in notebook["cells"] if cell["id"] == task.cell)["source"] = solved(task)
+    hand_in({"01-leader-election-part-2.ipynb": notebook})
+    succeed("grade", "second", "in")
+    assert "03-log-compaction-part-2 is missing" in Path("second/reports/index.html").read_text(encoding="utf-8")

@@ -93,7 +93,7 @@ def ticks_of(notebook: Any, *, even_if_cleared: bool = False) -> set[str]:
             if even_if_cleared or model_id in outputs:
                 with contextlib.suppress(*_DAMAGED):
                     memory, noted = widget["state"].get("_memory", {}), widget["state"].get("_ticks", {})
-                    ticks.update(key for key, earned in noted.items() if earned is True or memory.get(earned))
+                    ticks.update(key for key, earned in noted.items() if earned is True or memory.get(str(earned)))
     return ticks
 
 

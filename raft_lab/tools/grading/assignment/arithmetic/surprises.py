@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from raft_lab.base.words import inflected, names
 from raft_lab.tools.grading.long_lists import listed
+from raft_lab.tools.grading.parts import file_for
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import Mark, is_written
 from raft_lab.tools.grading.scores import NO_ANSWERS, ScoredMark, ScoredResult, ScoredResults
@@ -17,7 +18,7 @@ _MAX_FILES_NAMED = 3
 
 
 def with_surprises(
-    results: ScoredResults, skipped: Mapping[str, Sequence[str]], unchanged: Mapping[str, Collection[str]]
+    results: ScoredResults, skipped: Mapping[str, Sequence[str]], unchanged: Mapping[str, Collection[str]], part: int
 ) -> ScoredResults:
     """Add sentences to the `surprises` of each result.
 
@@ -25,31 +26,33 @@ def with_surprises(
         results: the final grades.
         skipped: the names of each student's files that were not graded.
         unchanged: the names of each student's notebooks whose code is just as it was handed out.
+        part: the part of each lesson that was handed out, or 0 for both.
     """
     counting = results.handed_in().exercises
 
     def of_student(result: ScoredResult) -> ScoredResult:
         marks = [mark for mark in result.marks if mark.exercise in counting]
+        notebooks = _by_notebook(marks, results.course, part)
         found = list(_about_skipped_files(marks, skipped.get(result.student, ())))
         if result.has_submission and not result.is_empty:  # an empty hand-in has its own sentence
-            found = [*_about_missing_notebooks(marks, results.course), *_about_empty_answers(marks), *found]
+            found = [*_about_missing_notebooks(notebooks), *_about_empty_answers(marks), *found]
             if not (result.has_uncounted_files or result.unread):  # such files are reported, and may have the answers
-                found += _about_untouched_notebooks(marks, results.course, unchanged.get(result.student, ()))
+                found += _about_untouched_notebooks(notebooks, results.course, unchanged.get(result.student, ()))
         return replace(result, surprises=(*result.surprises, *found))
 
     return replace(results, results=tuple(map(of_student, results.results)))
 
 
-def _by_lesson(marks: Sequence[ScoredMark], course: Course) -> dict[str, list[ScoredMark]]:
-    by_lesson: dict[str, list[ScoredMark]] = {}
+def _by_notebook(marks: Sequence[ScoredMark], course: Course, part: int) -> dict[str, list[ScoredMark]]:
+    by_notebook: dict[str, list[ScoredMark]] = {}
     for mark in marks:
         if lesson := course.lesson_of(mark.exercise):
-            by_lesson.setdefault(lesson, []).append(mark)
-    return by_lesson
+            by_notebook.setdefault(file_for(lesson, part).removesuffix(".ipynb"), []).append(mark)
+    return by_notebook
 
 
 def _about_untouched_notebooks(
-    marks: Sequence[ScoredMark], course: Course, unchanged: Collection[str]
+    notebooks: Mapping[str, list[ScoredMark]], course: Course, unchanged: Collection[str]
 ) -> Iterator[str]:
     """Yield a sentence for each lesson that has only its drafts. The student may have sent an unsaved or wrong copy."""
 
@@ -58,14 +61,14 @@ def _about_untouched_notebooks(
         is_draft = mark.notebook in unchanged and mark.exercise in course.tasks
         return bool(mark.account.share) if is_draft else mark.started
 
-    for lesson, own in _by_lesson(marks, course).items():
+    for lesson, own in notebooks.items():
         if all(mark.notebook and not (is_answered(mark) or mark.corrected) for mark in own):
             yield f"The notebook {lesson} has no answer to {names([mark.exercise for mark in own])}."
 
 
-def _about_missing_notebooks(marks: Sequence[ScoredMark], course: Course) -> Iterator[str]:
+def _about_missing_notebooks(notebooks: Mapping[str, list[ScoredMark]]) -> Iterator[str]:
     """Yield a sentence for each lesson with a task that is in none of the files, not even as a draft."""
-    for lesson, own in _by_lesson(marks, course).items():
+    for lesson, own in notebooks.items():
         missing = [mark.exercise for mark in own if not (mark.started or mark.notebook)]
         if not missing or any(mark.corrected for mark in own):
             continue

@@ -203,6 +203,8 @@ def _add_to_earlier(plan: Plan, earlier: Settings, given: Mapping[str, Any]) -> 
                 f"The notebooks in {plan.folder} are made already, so they cannot get other written questions. "
                 "Name a new folder. Nothing was changed."
             )
+        if key == "part":
+            raise RaftLabError(f"{plan.folder} does not hand out that part. Name a new folder. Nothing was changed.")
         line = statement(key, given[key])
         if key not in _CAN_BE_FILLED_IN or getattr(earlier, key) != getattr(Settings(), key):
             raise RaftLabError(

@@ -113,7 +113,7 @@ class Facts(NamedTuple):
         results = scored(
             self.hand_ins, marked, self.settings, self.roster, self.course, self.given, wording, doubtful, self.old_ids
         )
-        return with_surprises(results, self._skipped_by_student(), self._unchanged_by_student())
+        return with_surprises(results, self._skipped_by_student(), self._unchanged_by_student(), self.settings.part)
 
     def _unchanged_by_student(self) -> dict[str, set[str]]:
         """Return the names of the notebooks that have only the code of `students/`, in all of a student's hand-ins."""
