@@ -7,10 +7,12 @@ import shutil
 import tempfile
 from pathlib import Path
 
+import tomlkit
 from nbformat.v4 import new_code_cell, new_notebook
 
 from lessons.running import run
 from raft_lab.cli import main
+from raft_lab.tools.grading.stamps import stamps_in
 
 _ASSIGNING_OPTIONS = {"records": ["--seed", "1"], "own-tasks": ["--tasks", "my_tasks.py", "--seed", "1"]}
 
@@ -30,9 +32,18 @@ def grade(folder: Path, table: str, *options: str) -> Path:
             options = ("--roster", "class.csv")
         else:
             command(folder, "assign", str(assignment), *_ASSIGNING_OPTIONS[folder.name], *options)
+            _accept_stamps(assignment, folder / "students")
             options = ()
         command(folder, "grade", str(assignment), "submissions", "--workers", "1", *options)
         return shutil.copyfile(assignment / "grades.csv", folder / table)
+
+
+def _accept_stamps(assignment: Path, handed_out: Path) -> None:
+    """Let a new assignment count the notebooks that an earlier one has handed out."""
+    if stamps := stamps_in(file.read_text(encoding="utf-8") for file in handed_out.glob("*.ipynb")):
+        settings = tomlkit.parse((assignment / "assignment.toml").read_text(encoding="utf-8"))
+        settings["stamps"] = list(stamps)
+        (assignment / "assignment.toml").write_text(tomlkit.dumps(settings), encoding="utf-8")
 
 
 def rows_in(table: Path) -> list[dict[str, str]]:

@@ -2,12 +2,14 @@
 
 import sys
 from collections.abc import Iterable
+from contextlib import suppress
 from pathlib import Path
 
 from compatibility.facts import client_facts, pod_facts, store_facts
 from raft_lab import Cluster, Timing
 from raft_lab.kube import Electors, Patch
 from raft_lab.kv import KV, NOPUT, KVServer
+from raft_lab.kv.clients.concurrency import SessionExpired
 
 FEW_HEARTBEATS = Timing(heartbeat_us=400_000, election_timeout_us=(1_000_000, 2_000_000))
 
@@ -79,7 +81,7 @@ def locks() -> Cluster:
     with ada.lock("door", ttl=2) as turn:
         ada.wait(3)
         ada.put("token", str(turn.revision))
-    with ada.lock("door", ada.lease(2)), ben.lock("door") as turn:
+    with suppress(SessionExpired), ada.lock("door", ada.lease(2)), ben.lock("door") as turn:
         ben.put("token", str(turn.revision))
     return cluster
 

@@ -25,6 +25,7 @@ RELEASES = (
     "e51caf33",
     "0a8dc8af",
     "69739038",
+    "4ce3ec86",
 )
 """The oldest comes first."""
 
@@ -41,6 +42,11 @@ def release(name: str) -> Path:
 def releases_with(pattern: str) -> list[str]:
     """Return the names of the releases that have a file like this, such as `saved/quiz/*`."""
     return [name for name in RELEASES if any(release(name).glob(pattern))]
+
+
+def releases_since(name: str) -> tuple[str, ...]:
+    """Return the name of a release, and those of all later ones."""
+    return RELEASES[RELEASES.index(name) :]
 
 
 def pack(folder: Path) -> None:

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from compatibility.coursework import command, mark_written, rows_in
-from compatibility.releases import release
+from compatibility.releases import release, releases_since
 from raft_lab.cli import main
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
@@ -53,7 +53,7 @@ def test_written_answers_keep_their_marks_and_the_rest_can_still_be_marked(tmp_p
     assert points == {"Ada": "5", "Ben": "3", "Cleo": "6", "Dan": "0"}
 
 
-@pytest.mark.parametrize("version", ["1a327280", "e51caf33", "0a8dc8af", "69739038"])
+@pytest.mark.parametrize("version", releases_since("1a327280"))
 def test_a_marked_table_keeps_its_points_and_comments_and_takes_more(version, tmp_path):
     """Ada's and Ben's marks were graded, Cleo's was only typed, and Dan has none. Their code is worth 3 points."""
     saved = release(version) / "saved" / "assignment"

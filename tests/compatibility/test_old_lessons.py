@@ -9,7 +9,7 @@ from pathlib import Path
 import nbformat
 import pytest
 
-from compatibility.releases import RELEASES, release
+from compatibility.releases import RELEASES, release, releases_since
 from lessons.running import run
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading import grade
@@ -35,9 +35,7 @@ def value_of(cell: nbformat.NotebookNode) -> float:
     return float(result.data["text/plain"])
 
 
-@pytest.mark.parametrize(
-    "version", ["d5bcf69a", "c3f801fa", "6ffd0607", "1a327280", "e51caf33", "0a8dc8af", "69739038"]
-)
+@pytest.mark.parametrize("version", releases_since("d5bcf69a"))
 def test_no_cell_of_an_old_lesson_counts_as_the_students_own(version: str) -> None:
     """Otherwise, an untouched draft would be listed as a mistake. Add such a cell to earlier_cells.toml."""
     for name, task in GRADED.items():
@@ -48,7 +46,7 @@ def test_no_cell_of_an_old_lesson_counts_as_the_students_own(version: str) -> No
             assert not begun(name, Notebook(file.name, (draft, *others))), name
 
 
-@pytest.mark.parametrize("version", ["1a327280", "e51caf33", "0a8dc8af", "69739038"])
+@pytest.mark.parametrize("version", releases_since("1a327280"))
 def test_no_draft_of_an_old_lesson_counts_as_an_attempt(version: str) -> None:
     """Students keep the lessons that they have used, so they hand in these drafts even after an update."""
     for name, task in GRADED.items():

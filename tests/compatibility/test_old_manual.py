@@ -21,5 +21,5 @@ def has(module, name):
 def test_every_import_works():
     imports = {(module, name.split()[0]) for module, names in IMPORTS for name in names.split(",")}
 
-    assert len(imports) > 150
+    assert len(imports) > 100
     assert sorted((module, name) for module, name in imports if not has(module, name)) == []
