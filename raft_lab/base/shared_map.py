@@ -14,7 +14,9 @@ from typing import Any
 
 from raft_lab.base.change_log import ChangeLog, TagsOf
 from raft_lab.base.quick_methods import use_quick_methods
-from raft_lab.base.values import ABSENT, MAX_COPIED_ITEMS, FrozenMap
+from raft_lab.base.values import ABSENT, MAX_COPIED_ITEMS, FrozenMap, is_same
+
+_MAX_SHARED_CHANGES = 8  # each of them costs one temporary copy
 
 
 class SharedMap[K, V](Mapping[K, V]):
@@ -118,6 +120,21 @@ def shares_maps[T](*names: str) -> Callable[[type[T]], type[T]]:
         return cls
 
     return decorate
+
+
+def sharing_items(old: Any, new: Any) -> Any:
+    """Return `new`. If both are large maps that differ in few items, return an equal map that stores only these."""
+    if new is old or type(old) is not FrozenMap or type(new) is not FrozenMap or len(old) <= MAX_COPIED_ITEMS:
+        return new
+    changed, removed = changed_keys(old, new), old.keys() - new.keys()
+    if len(changed) + len(removed) > _MAX_SHARED_CHANGES:
+        return new
+    shared = old
+    for key in removed:
+        shared = shared.without(key)
+    for key in changed:
+        shared = shared.with_item(key, new[key])
+    return shared if is_same(tuple(shared), tuple(new)) else new
 
 
 def changed_keys[K, V](old: Mapping[K, V], new: Mapping[K, V]) -> list[K]:

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import functools
+from collections import Counter
 from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import FrozenInstanceError, dataclass, field, fields, is_dataclass
-from operator import attrgetter
+from itertools import compress
+from operator import attrgetter, is_not
 from typing import Any, ClassVar, NoReturn, dataclass_transform
 
 from raft_lab.base.errors import HandlerError
@@ -118,8 +120,9 @@ class FrozenMap[K, V](Shown, dict[K, V]):
         {'x': '1'}
     """
 
-    __slots__ = ("_hash", "_shared")
+    __slots__ = ("_hash", "_is_flat", "_shared")
     _hash: int
+    _is_flat: bool  # see own_data.py; other maps lack it
     _shared: Any  # a `SharedMap` with the same items; most maps have none
 
     def with_item(self, key: K, value: V) -> FrozenMap[K, V]:
@@ -173,10 +176,41 @@ class FrozenMap[K, V](Shown, dict[K, V]):
         return text_of(self) if has_large_values else repr(self)
 
 
-class FrozenList[T](tuple[T, ...]):
-    """A list in the data of a user's program. It cannot change, and equals a list or a tuple with the same items."""
+class FrozenDict[K, V](FrozenMap[K, V]):
+    """A `Counter` or another special dict in a user's fields or data. You can read it like one, but not change it.
 
-    __slots__ = ()
+    Attributes:
+        form: the name of its class. If missing keys have a default, that follows.
+    """
+
+    __slots__ = ("form",)
+
+    def __init__(self, items: Mapping[K, V], form: tuple[Any, ...]) -> None:
+        super().__init__(items)
+        self.form = form
+
+    def __missing__(self, key: K) -> Any:
+        _, *default = self.form
+        if not default:
+            raise KeyError(key)
+        return default[0]
+
+    def __getattr__(self, name: str) -> Any:
+        if name in ("elements", "most_common", "total") and self.form[0] == "Counter":
+            return getattr(Counter(self), name)
+        raise AttributeError(f"this dict has no attribute {name!r}")
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return FrozenDict, (dict(self), self.form)
+
+    def __repr__(self) -> str:
+        return f"{self.form[0]}({dict(self)!r})"
+
+
+class FrozenList[T](tuple[T, ...]):
+    """A list in a user's fields or data. It cannot change, and equals a list or a tuple with the same items."""
+
+    is_flat = False  # see own_data.py
 
     def __eq__(self, other: object) -> bool:
         return tuple(self) == (tuple(other) if isinstance(other, list | tuple) else other)
@@ -191,7 +225,7 @@ class FrozenList[T](tuple[T, ...]):
 
 
 class FrozenSet[T](frozenset[T]):
-    """A set in the data of a user's program. It cannot change, but the program gets it back as a set."""
+    """A set in a user's fields or data. It cannot change, but the user's code gets it back as a set."""
 
     __slots__ = ()
 
@@ -271,12 +305,12 @@ class Chain[T]:
 
 
 def is_same(one: Any, other: Any) -> bool:
-    """Return whether one value can replace the other. It is not enough that they are equal, as 1 and True are."""
+    """Return whether one value can replace the other. Equal is not enough: 1 equals True, and a dict has an order."""
     return one is other or (one == other and _have_same_types(one, other))
 
 
 def _have_same_types(one: Any, other: Any) -> bool:
-    """Return whether two equal values have the same types in each place."""
+    """Return whether two equal values have the same types in each place, and their dicts the same order."""
     kind = type(one)
     if kind is not type(other):
         return one is NEVER or other is NEVER  # a saved run has the plain number in its place
@@ -285,11 +319,14 @@ def _have_same_types(one: Any, other: Any) -> bool:
     if compared := _compared_fields(kind):  # type: ignore[arg-type]  # classes are hashable
         return _have_same_types(compared(one), compared(other))
     if isinstance(one, tuple | list):
-        return all(map(_have_same_types, one, other))
+        other_objects = compress(zip(one, other, strict=False), map(is_not, one, other))  # long lists share most items
+        return all(_have_same_types(*pair) for pair in other_objects)
     if isinstance(one, frozenset | set):
         return sorted(map(repr, one)) == sorted(map(repr, other))
     if isinstance(one, dict):
-        return _have_same_types(tuple(one.items()), tuple((key, other[key]) for key in one))
+        has_same_form = kind is not FrozenDict or is_same(one.form, other.form)  # type: ignore[attr-defined]
+        has_same_keys = is_same(tuple(one), tuple(other))
+        return has_same_form and has_same_keys and _have_same_types(tuple(one.values()), tuple(other.values()))
     return True
 
 

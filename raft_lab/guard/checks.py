@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError
+from raft_lab.base.own_data import stored
 from raft_lab.base.values import NEVER, freeze
 from raft_lab.guard.spelling import closest
 from raft_lab.raft.clients import Clients
@@ -71,7 +72,7 @@ def check_declaration(cls: type[Core]) -> None:
 
     Raises:
         HandlerError: it overrides `step` or `initial`, has an `__init__`, declares a field under a name that is
-            already taken, or gives a field a first value that cannot be frozen.
+            already taken, or gives a field a first value that a server cannot keep.
     """
     own = vars(cls)
     for name in ("step", "initial"):
@@ -86,7 +87,7 @@ def check_declaration(cls: type[Core]) -> None:
             raise HandlerError(
                 f"{cls.__name__} declares {name!r}, but every server already has a {name}: choose another name"
             )
-        freeze(first_value)  # raises if it is not a value
+        stored(first_value)  # raises if a server cannot keep it
 
 
 def _takes_self(method: object) -> bool:

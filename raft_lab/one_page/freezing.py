@@ -12,6 +12,7 @@ from enum import Enum
 from types import CellType, FunctionType, MemberDescriptorType, MethodType, SimpleNamespace
 from typing import Any
 
+from raft_lab.base.own_data import frozendict
 from raft_lab.one_page.mistakes import PageMistake
 from raft_lab.one_page.page import ATOMS, Page
 from raft_lab.one_page.sorted_set import SortedSet
@@ -21,8 +22,9 @@ ABSENT = ("absent", None, ())  # in place of a field that the object does not ha
 _CONTAINERS: dict[str, Any] = {
     kind.__name__: kind for kind in (defaultdict, OrderedDict, Counter, dict, list, deque, set, frozenset, tuple)
 }  # subclasses come before their bases
+_CONTAINERS = {"frozendict": frozendict, **_CONTAINERS}
 _TAGS = {kind: tag for tag, kind in _CONTAINERS.items()}
-MAPS = ("dict", "defaultdict", "OrderedDict", "Counter")
+MAPS = ("dict", "defaultdict", "OrderedDict", "Counter", "frozendict")
 
 
 def fields_of(thing: object) -> dict[str, Any]:
@@ -106,14 +108,14 @@ class Freezer:
         return Entry(value.term, value.command or Noop())
 
     def _container(self, value: Any, kind: type) -> Any:
-        if kind not in (tuple, frozenset):
+        if kind not in (tuple, frozenset, frozendict):
             self._remember(value)
         detail = None
         if kind is defaultdict:
             detail = self._freeze(value.default_factory)
         elif kind is deque:
             detail = value.maxlen
-        if isinstance(value, dict):
+        if isinstance(value, Mapping):
             return _TAGS[kind], detail, tuple(map(self._each, value.items()))
         items = self._each(value)
         if kind in (set, frozenset) and all(type(item) in ATOMS for item in items):
@@ -206,6 +208,8 @@ class Thawer:
         base = _CONTAINERS[tag]
         if base in (tuple, frozenset):
             return base.__new__(kind, self._each(items))
+        if base is frozendict:
+            return kind(map(self._each, items))
         value = self._remember(base.__new__(kind))
         if base is defaultdict:
             value.default_factory = self._thaw(detail)

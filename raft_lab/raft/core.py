@@ -8,7 +8,8 @@ clock, no randomness and no I/O here. The environment says when a timer runs out
 from collections.abc import Callable, Collection, Mapping
 from typing import Any, ClassVar
 
-from raft_lab.base.values import FrozenMap, freeze
+from raft_lab.base.own_data import stored, thawed
+from raft_lab.base.values import FrozenMap, is_same
 from raft_lab.raft.log import Command, Log
 from raft_lab.raft.membership import Configuration
 from raft_lab.raft.messages import AppendEntriesReply, InstallSnapshotReply, Message, RequestVote, RequestVoteReply
@@ -40,13 +41,10 @@ class Core:
         self._outbox: list[Message] = []
         self._timer_reset = False
         self._answers: list[Answer] = []
-        for name, initial in (*self.durable.items(), *self.volatile.items()):
-            value = state.extra[name] if name in state.extra else freeze(initial)
-            # A field that was declared as a list, set or dict becomes one again, so that handlers can change it.
-            for mutable_type in (list, set, dict):
-                if isinstance(initial, mutable_type):
-                    value = mutable_type(value)
-            self.__dict__[name] = value
+        if self.durable or self.volatile:
+            own_fields = thawed(state.extra)
+            for name, initial in (*self.durable.items(), *self.volatile.items()):
+                self.__dict__[name] = own_fields[name] if name in own_fields else thawed(stored(initial))
 
     def __init_subclass__(cls) -> None:
         """Combine the fields that this class and its base classes declare."""
@@ -78,8 +76,8 @@ class Core:
         Args:
             state: the server's state right before the crash.
         """
-        extra = {name: state.extra.get(name, freeze(value)) for name, value in cls.durable.items()}
-        extra |= {name: freeze(value) for name, value in cls.volatile.items()}
+        extra = {name: state.extra.get(name, stored(value)) for name, value in cls.durable.items()}
+        extra |= {name: stored(value) for name, value in cls.volatile.items()}
         disk = state.on_disk
         # The snapshot is all that the server still knows to be committed, and all that it has applied.
         applied, machine = disk.log.snapshot.last_included_index, disk.log.snapshot.machine
@@ -96,7 +94,7 @@ class Core:
     def _outcome(self, before: State) -> Outcome:
         """Freeze the working copy. With a slow disk, keep back the messages that must wait for it."""
         names = (*self.durable, *self.volatile)
-        extra = FrozenMap({name: freeze(self.__dict__[name]) for name in names}) if names else before.extra
+        extra = stored({name: self.__dict__[name] for name in names}, before.extra) if names else before.extra
         waiting: tuple[Message, ...]
         if self.writes_at_once() or self._on_disk == Disk(self.current_term, self.voted_for, self.log):
             # Everything is on disk, so no message has to wait.
@@ -108,7 +106,8 @@ class Core:
         fields = (self.id, self.current_term, self.voted_for, self.log, self.commit_index, self.last_applied)
         after = State(*fields, self.machine, self.role, disk, waiting, extra)
         # An unchanged state stays the same object, so that callers can compare states quickly, with `is`.
-        return Outcome(before if after == before else after, sent, self._timer_reset, tuple(self._answers))
+        is_unchanged = after == before and (extra is before.extra or is_same(extra, before.extra))
+        return Outcome(before if is_unchanged else after, sent, self._timer_reset, tuple(self._answers))
 
     # What handlers can use
 

@@ -1,8 +1,8 @@
 """Runs of etcd's store that an earlier raft_lab has saved keep the rules of that time.
 
-The version of a file or a line says which `Edition` of the rules applies. An old run gets a marked subclass of its
-servers' class, and each `Swap` passes the mark on. Such a run is saved again in the version of its edition.
-Every other run is saved in the newest version.
+The version of a line or an older file says which `Edition` of the rules applies, and a newer file names it. An old run
+gets a marked subclass of its servers' class, and each `Swap` passes the mark on. So it keeps its edition when it is
+saved or shared again.
 """
 
 import functools

@@ -1,7 +1,7 @@
-"""The tape: every step of a run. An action in the past adds a branch and deletes nothing.
+"""The tape: every step of a run. An action in the past adds a branch, unless it does the same as before.
 
 Only a cluster that runs for hours deletes its oldest steps (`let_go`). The others keep their numbers, and the
-first of them keeps what the deleted ones had broken.
+first of them keeps what the deleted ones had broken, and which rules they had switched.
 """
 
 import itertools
@@ -19,6 +19,7 @@ from raft_lab.base.values import Value, is_same
 from raft_lab.raft.derived_classes import modifications, modified
 from raft_lab.raft.log import Entry
 from raft_lab.sim.actions import Action, Instruct, Propose, Read, Swap, Wait
+from raft_lab.sim.same_outcome import is_same_outcome, outcome_of
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.world import Transition, World
 
@@ -74,9 +75,11 @@ class DeletedSteps(Value):
 
     Attributes:
         violations: the first violation of each invariant in the deleted steps, with its step.
+        modifications: each way in which the servers differed from Raft before a swap, with the number of that swap.
     """
 
     violations: tuple[tuple["Step", Violation], ...] = ()
+    modifications: tuple[tuple[str, int], ...] = ()
 
 
 class _WeaklyReferable:
@@ -137,14 +140,10 @@ class Step(Value, _WeaklyReferable):
         return self._modified_by(self.path())
 
     def _modified_by(self, steps: Iterable["Step"]) -> str:
-        """Return `modified`, given at least those steps up to here that have swapped the servers' class."""
+        """Return `modified`, given at least the first step and those up to here that have swapped the class."""
         at_present = modified(self.world.behaviour)
-        ended_at: dict[str, int] = {}  # by modification, so that each is named once, with the last step that had it
-        for step in steps:
-            if step.parent is not None and isinstance(step.action, Swap):
-                ended_at |= dict.fromkeys(modifications(step.parent.world.behaviour), step.id)
         earlier: dict[int, list[str]] = {}
-        for modification, step_id in ended_at.items():
+        for modification, step_id in _modifications_before_swaps(steps).items():
             if modification not in modifications(self.world.behaviour):
                 earlier.setdefault(step_id, []).append(modification)
         periods = [f"{', '.join(ended)}{UNTIL_STEP}{step_id}" for step_id, ended in earlier.items()]
@@ -263,6 +262,32 @@ def _contents_of(step: Step) -> tuple[Any, ...]:
     )
 
 
+def _did_the_same(one: Step, other: Step) -> bool:
+    """Return whether two steps from the same parent have the same action, effect and violations."""
+    if one is other:
+        return True
+    if one.action is None or one.timed != other.timed or not is_same(one.action, other.action):
+        return False
+    if (one.schedule.now_us, one.schedule.timers) != (other.schedule.now_us, other.schedule.timers):
+        return False
+    outcomes = (outcome_of(one.action, one.transition), outcome_of(one.action, other.transition))
+    if not is_same_outcome(*outcomes, one.world.behaviour):
+        return False
+    wait_for_same_check = _stored_violations.__get__(one) is _stored_violations.__get__(other)
+    return wait_for_same_check or one.violations == other.violations
+
+
+def _modifications_before_swaps(steps: Iterable[Step]) -> dict[str, int]:
+    """Return each way in which the servers differed from Raft before a swap, with the last such swap."""
+    ended_at: dict[str, int] = {}
+    for step in steps:
+        if step.deleted_before:
+            ended_at.update(step.deleted_before.modifications)
+        if step.parent is not None and isinstance(step.action, Swap):
+            ended_at |= dict.fromkeys(modifications(step.parent.world.behaviour), step.id)
+    return ended_at
+
+
 def _first_violations(steps: Iterable[Step]) -> tuple[tuple[Step, Violation], ...]:
     """Return the first violation of each invariant, with its step."""
     first: dict[str, tuple[Step, Violation]] = {}
@@ -304,21 +329,19 @@ class Tape:
         """Return the steps that follow `step`, in the order in which they were added."""
         return self._children.get(step.id, [])
 
-    def visited(self, parent: Step, action: Action, timed: bool) -> Step | None:
-        """Return the child of `parent` with this action, if there is one, and remember it for `onward`."""
-        if parent.id not in self._children:  # as for nearly every step of a run
-            return None
-        child = self._child(parent, action, timed)
-        if child is not None:
-            self._latest[parent.id] = child
-        return child
+    def twin_of(self, step: Step) -> Step | None:
+        """Return the step of the tape that did the same as a new one, from the same parent; or None."""
+        assert step.parent is not None
+        return next((child for child in self.children(step.parent) if _did_the_same(child, step)), None)
 
-    def _child(self, parent: Step, action: Action, timed: bool) -> Step | None:
-        """Return the child of `parent` with this action, or None."""
-        for child in self.children(parent):
-            if child.timed == timed and is_same(child.action, action):
-                return child
-        return None
+    def take(self, step: Step) -> Step:
+        """Add a step and return it. If the tape has its twin, return that instead, and remember it for `onward`."""
+        parent = step.parent
+        assert parent is not None
+        if parent.id in self._children and (twin := self.twin_of(step)):  # nearly every step lacks children
+            self._latest[parent.id] = twin
+            return twin
+        return self.add(step)
 
     def add(self, step: Step) -> Step:
         """Add a step after its parent, and return it. Its number must be the next one."""
@@ -352,7 +375,8 @@ class Tape:
             return False
         for step in kept:
             _ = step.violations  # find them now, because the check may need what is deleted below
-        deleted = DeletedSteps(_first_violations(start.path()[:-1]))
+        path = start.path()
+        deleted = DeletedSteps(_first_violations(path[:-1]), tuple(_modifications_before_swaps(path).items()))
         try:
             self._keep_only(kept, deleted)
         except BaseException:  # an interrupt must not leave half a change

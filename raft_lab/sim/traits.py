@@ -209,9 +209,9 @@ class ServerTraits:
         first_data = getattr(self.server, "first_data", Server.first_data)
         if not self.has_own_program:
             return first_data
-        from raft_lab.guard.own_program import stored  # only a user's code needs the guard
+        from raft_lab.guard.own_program import stored_data  # only a user's code needs the guard
 
-        return stored(first_data, self.server)
+        return stored_data(first_data)
 
     @property
     def declared_vocabulary(self) -> object:

@@ -10,7 +10,7 @@ from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.usage_warnings import is_called_by_user, is_followed_by, warn
 from raft_lab.histories.history import History, Operation
 from raft_lab.raft import Accepted, Log, State
-from raft_lab.sim import Cluster, Step
+from raft_lab.sim import ActionRefused, Cluster, Step
 from raft_lab.sim.actions import Drop, Propose
 from raft_lab.sim.cluster.fates import has_entry
 from raft_lab.sim.flights import Flight
@@ -36,6 +36,32 @@ class Tables:
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
+        self._needs_whole_run = True
+
+    def of_remaining_steps(self) -> Tables:
+        """Return tables of only the steps that are left after `let_go`, or in a served cluster.
+
+        If old steps were deleted, the tables about the past refuse, because their counts and sums would be wrong. These
+        tables act as if the run had begun with its first remaining step.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.step(300)
+            >>> _ = cluster.let_go(keep=10)
+            >>> len(cluster.tables.of_remaining_steps().events)
+            45
+        """
+        tables = Tables(self._cluster)
+        tables._needs_whole_run = False
+        return tables
+
+    def _check_whole_run(self, table: str) -> None:
+        if self._needs_whole_run and self._cluster.tape.start.deleted_before:
+            raise ActionRefused(
+                "the beginning of this run was deleted, so this table would lack rows. For only the steps that are "
+                f"left, write cluster.tables.of_remaining_steps().{table}"
+            )
 
     def __repr__(self) -> str:
         lines = [f"  {name:<13} {summary}" for name, summary in _summaries().items()]
@@ -145,6 +171,7 @@ class Tables:
             1       RequestVote  S1  S3       lost    0.000     0.000
             2  RequestVoteReply  S2  S1  in flight    5.775       NaN
         """
+        self._check_whole_run("all_messages")
         rows = [
             (*_describe(trip.flight), trip.fate, trip.flight.sent_us / 1000, trip.ended_ms, trip.sent.id)
             for trip in _trips(self._cluster.history)
@@ -163,6 +190,7 @@ class Tables:
     @property
     def branches(self) -> pd.DataFrame:
         """One row per branch of the history: its last step, its length, and whether it contains the current step."""
+        self._check_whole_run("branches")
         here = self._cluster.now
         rows = [
             (step.id, len(step.path()) - 1, step.schedule.now_us, str(step.sentence), here in step.path())
@@ -173,7 +201,10 @@ class Tables:
 
     @property
     def violations(self) -> pd.DataFrame:
-        """One row per invariant that was broken up to the current step: the invariant, the reason, and the time."""
+        """One row per invariant that was broken up to the current step: the invariant, the reason, and the time.
+
+        Of the steps that `let_go` has deleted, it has the first violation of each invariant.
+        """
         rows = [(step.id, broken.invariant, broken.reason, step.time_ms) for step, broken in self._cluster.violations]
         return _frame(rows, ["step", "invariant", "reason", "time_ms"], index="step")
 
@@ -195,6 +226,7 @@ class Tables:
             index
             2      set x 1        500.0   14.936
         """
+        self._check_whole_run("commits")
         table = _with_milliseconds(_frame(commit_times(self._cluster), list(CommitTimes._fields), index="index"))
         table["wait_ms"] = (table["committed_us"].astype(float) - table["proposed_us"].astype(float)) / 1000
         return table
@@ -222,6 +254,7 @@ class Tables:
             0    Ben       order for seat 14  ticket for seat 14   14.936
             1   Cleo  question about seat 14                free    0.000
         """
+        self._check_whole_run("operations")
         history = self._cluster.operations
         rows = [_operation_row(operation, history) for operation in history.operations]
         numbers = {"sent_ms": float, "answered_ms": float, "wait_ms": float, "step": int}
@@ -254,11 +287,13 @@ class Tables:
             2  nobody     2   500.00    724.69       224.69    36
             3      S1     2   724.69   1000.00       275.31    40
         """
+        self._check_whole_run("leaders")
         return _frame(periods_of(self._cluster), list(Period._fields))
 
     @property
     def events(self) -> pd.DataFrame:
         """One row per step up to the current one: time, action, server, and explanation."""
+        self._check_whole_run("events")
         rows = []
         for step in self._cluster.history:
             verb, server = (step.action.verb, step.action.actor) if step.action else ("start", "")
@@ -270,7 +305,7 @@ class Tables:
 
 def _summaries() -> dict[str, str]:
     """Return the first line of each table's docstring, by the table's name."""
-    names = [name for name in vars(Tables) if not name.startswith("_")]
+    names = [name for name, member in vars(Tables).items() if isinstance(member, property) and name[0] != "_"]
     return {name: (inspect.getdoc(getattr(Tables, name)) or "").partition("\n")[0] for name in names}
 
 

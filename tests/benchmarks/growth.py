@@ -17,9 +17,16 @@ HERE = Path(__file__).parents[2]
 PHASES = ("run", "ask", "save", "load", "file MB")
 PROGRAM = """\
 import gc, os, tempfile, time, tracemalloc
-from raft_lab import KV, Cluster, Electors, Shop
+from raft_lab import KV, Cluster, Electors, Server, Shop
 
 seed = {seed}
+
+class Diary(Server):
+    first_data = dict(notes=[])
+
+    def apply(self, data, op):
+        data["notes"].append(op)
+        return data, len(data["notes"])
 
 def run(count):
     asked = []
@@ -47,11 +54,11 @@ with tempfile.TemporaryDirectory() as folder:
     cluster, asked = run(3)  # imports modules, and fills caches
     ask(asked)
     cluster.save(file)
-    Cluster.load(file)
+    Cluster.load(file, Diary)
     cluster, asked = measured(run, {count})
     measured(ask, asked)
     measured(cluster.save, file)
-    assert not measured(Cluster.load, file).differs
+    assert not measured(lambda file: Cluster.load(file, Diary), file).differs
     print(os.path.getsize(file) / 1e6)
 """
 ELECT = "cluster.run_until(leader=True)"
@@ -88,6 +95,10 @@ RUNS = {
         end="cluster.run_until(asked[-1], max_steps=100 * count); cluster.run(300)",
         answer="one.is_answered",
     ),
+    "list": Run(
+        100, f"cluster = Cluster(3, seed=seed, server=Diary); {ELECT}", "cluster.propose(f'note {n}'); cluster.run(50)"
+    ),
+    "servers": Run(3, "cluster = Cluster(min(count, 25), seed=seed)", "pass", end="cluster.run(2000)"),  # 3 and 25
     "store": Run(40, STORE, "store.put(f'k{n}', 'v'); store.get(f'k{n // 2}')"),
     "pods": Run(25, "pods = Electors(3, seed=seed); cluster = pods.cluster", "pods.run(seconds=1)"),
     "watches": Run(

@@ -71,7 +71,7 @@ def test_a_new_run_keeps_todays_rules_in_versions_that_an_earlier_raft_lab_refus
     cluster.propose("lease grant 2")
     assert all(map(extends_leases, copies_of(cluster, tmp_path)))
     assert cluster.share().startswith("raft-lab:4;")
-    assert json.loads((tmp_path / "run.json").read_bytes())["version"] == 5
+    assert json.loads((tmp_path / "run.json").read_bytes())["version"] == 7
 
 
 @pytest.mark.parametrize("site", [None, "https://example.org"])

@@ -239,7 +239,7 @@ def test_a_run_without_pods_or_with_an_elector_of_ones_own_says_why_it_cannot(tm
 @pytest.mark.slow
 def test_the_servers_alone_can_still_be_shared_and_saved(electors: Electors, tmp_path: Path) -> None:
     cluster = electors.cluster
-    cluster.save(tmp_path / "run.json")
+    cluster.save(tmp_path / "run.json", with_clients=False)
     for opened in (Cluster.from_share(cluster.share()), Cluster.load(tmp_path / "run.json")):
         assert (opened.differs, opened.world) == ("", cluster.world)
         assert opened.clients is None

@@ -474,7 +474,7 @@ def test_a_run_opens_as_it_was_recorded_after_a_handler_has_changed(tmp_path):
     loaded = Cluster.load(tmp_path / "run.json", Mine)
     assert [step.world.servers for step in loaded.tape] == [step.world.servers for step in cluster.tape]
     assert [str(step) for step in loaded.tape] == [str(step) for step in cluster.tape]
-    assert not loaded.differs
+    assert "in step 1, S1 " in loaded.differs
     follower = next(name for name in loaded.servers if name != loaded.leader)
     term = loaded[follower].current_term
     loaded.timeout(follower)
@@ -495,7 +495,7 @@ def test_a_changed_state_machine_is_told(tmp_path):
             return data, None
 
     loaded = Cluster.load(tmp_path / "run.json", Mine)
-    assert "no longer ends as it did when it was saved, so Mine has changed since" in loaded.differs
+    assert "Mine has changed since this run was saved: in step 2" in loaded.differs
     assert loaded.lab().title == loaded.differs
 
 

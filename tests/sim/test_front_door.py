@@ -159,7 +159,8 @@ def test_all_messages_agrees_with_the_steps_of_an_unreliable_run_on_the_present_
 def test_the_tables_list_themselves():
     listed = re.findall(r"^  (\w+) ", repr(Cluster(3).tables), flags=re.MULTILINE)
 
-    assert sorted(listed) == [name for name in dir(Cluster(3).tables) if not name.startswith("_")]
+    public = [name for name in dir(Cluster(3).tables) if not name.startswith("_")]
+    assert sorted([*listed, "of_remaining_steps"]) == public
 
 
 def test_a_refused_change_of_members_starts_no_server():

@@ -101,12 +101,11 @@ def push(_server, data, op):
         program(push, first_data=deque()),
         program(lambda _, data, _op: (data + 1, data + 1), first_data=0),
         program(lambda _, data, op: (data.with_item(op, data.get(op, 0) + 1), data.get(op, 0) + 1)),
-        program(lambda _, data, op: ({"all": data["all"] + (op,)}, len(data["all"]) + 1), first_data={"all": []}),
         program(lambda _, data, _op: (data | {data}, len(data) + 1), first_data=frozenset()),
     ],
-    ids=["Counter", "defaultdict", "list", "deque", "number", "with_item", "a list as a tuple", "a frozenset"],
+    ids=["Counter", "defaultdict", "list", "deque", "number", "with_item", "a frozenset"],
 )
-def test_other_kinds_of_data_and_older_programs_work(server):
+def test_other_kinds_of_data_work(server):
     cluster, results = after(server, "a", "a", "a")
     assert (results, cluster.violations) == ([1, 2, 3], [])
 
@@ -137,7 +136,7 @@ class Account:
     [
         (lambda _, _data, _op: "ok", "Write: return data, reply"),
         (lambda _, _data, _op: {"ok": 1, "why": ""}, "Write: return data, reply"),
-        (lambda _, _data, op: ({op: Account()}, None), "keeps an object of the class Account in its data"),
+        (lambda _, _data, op: ({op: Account()}, None), "cannot keep an object of the class Account"),
     ],
 )
 def test_what_cannot_work_is_explained(function, advice):
@@ -194,16 +193,9 @@ def test_a_value_that_does_not_equal_itself_is_no_drift():
     assert after(program(lambda _, _data, op: ({op: float("nan")}, None)), "a")[0].violations == []
 
 
-@pytest.mark.parametrize(
-    ("function", "advice"),
-    [
-        (lambda _, data, _op: ("ok", data), "Did you mean: return data, reply"),
-        (lambda _, _data, op: ({op: Counter()}, None), "gets it as a plain dict"),
-    ],
-)
-def test_what_will_fail_at_the_next_command_gets_a_warning(function, advice):
-    with pytest.warns(UserWarning, match=advice):
-        after(program(function), "a")
+def test_data_and_reply_in_the_wrong_order_get_a_warning():
+    with pytest.warns(UserWarning, match="Did you mean: return data, reply"):
+        after(program(lambda _, data, _op: ("ok", data)), "a")
 
 
 # Searches and random runs

@@ -11,7 +11,7 @@ from raft_lab.raft import Accepted, Log, Machine, Message, Outcome, Snapshot, St
 from raft_lab.raft.messages import VoteWithEntries
 from raft_lab.raft.state import Disk
 from raft_lab.sim.saved.outcomes import pack_changes, pack_outcome, unpack_changes, unpack_outcome
-from raft_lab.sim.saved.recorded import Reader, Writer, pack, perform
+from raft_lab.sim.saved.recorded import Reader, Writer, pack, play_back, unpack
 
 A, B, C, D = (Entry(term, Command(op)) for term, op in zip((1, 1, 2, 3), "abcd", strict=True))
 TWO = Snapshot(Configuration(frozenset({"S1", "S2"})), 2, 1)
@@ -155,8 +155,14 @@ def packed_and_played_back(cluster: Cluster) -> list:
     packed = json.loads(json.dumps([pack(step, write) for step in cluster.history[1:]]))
     read = reader_of(write)
     for step, data in zip(cluster.history[1:], packed, strict=True):
-        assert perform(step.parent, step.action, data, read, step.schedule.now_us) == step.transition
+        world = step.parent.world
+        outcome = unpack(world, step.action, data, read)
+        assert play_back(world, step.action, outcome, step.schedule.now_us) == step.transition
     return packed
+
+
+def has_machine(changes) -> bool:
+    return "machine" in (changes or {}).get("patches", {})
 
 
 def test_every_kind_of_step_is_played_back_and_a_machine_that_follows_from_the_log_is_left_out():
@@ -185,7 +191,7 @@ def test_every_kind_of_step_is_played_back_and_a_machine_that_follows_from_the_l
         elif step.action.verb == "boot":
             assert [list(part) for part in data] == [["new"]]
         else:
-            assert "machine" not in (data[0] or {})
+            assert not has_machine(data[0])
 
 
 def test_a_machine_that_does_not_follow_from_the_log_is_written():
@@ -202,7 +208,7 @@ def test_a_machine_that_does_not_follow_from_the_log_is_written():
     cluster.timeout("S1")
     cluster.heartbeat("S1")
     cluster.check_quorum("S1")
-    assert ["machine" in changes for changes, *_ in packed_and_played_back(cluster)] == [False, True, True]
+    assert [has_machine(changes) for changes, *_ in packed_and_played_back(cluster)] == [False, True, True]
 
 
 def test_a_step_is_played_back_without_the_handlers_of_today(monkeypatch):
@@ -216,14 +222,14 @@ def test_a_step_is_played_back_without_the_handlers_of_today(monkeypatch):
     packed_and_played_back(cluster)
 
 
-def test_if_todays_state_machine_fails_on_an_entry_the_data_stays_as_it_was(monkeypatch):
+def test_if_todays_state_machine_fails_on_an_entry_of_an_old_file_the_data_stays_as_it_was(monkeypatch):
     cluster = Cluster(1, server=type("Mine", (Server,), {}))
     cluster.timeout("S1")
     step, write = cluster.propose("set x 1").step, Writer()
     data = pack(step, write)
     before = step.parent.world
     monkeypatch.setattr(before.behaviour, "apply_command", lambda *_: 1 / 0)
-    after = perform(step.parent, step.action, data, reader_of(write), 0).world.servers["S1"]
+    after = unpack(before, step.action, data, Reader(reader_of(write)._values, has_short_reads=False)).state
     assert (after.last_applied, after.machine) == (2, before.servers["S1"].machine)
 
 
@@ -242,4 +248,4 @@ def test_a_machine_follows_from_the_applied_entries_even_if_more_are_committed()
     for call in (cluster.timeout, cluster.heartbeat, cluster.heartbeat, cluster.check_quorum, cluster.check_quorum):
         call("S1")
     assert cluster["S1"].machine.data == {"x": "aa"}
-    assert not any("machine" in changes for changes, *_ in packed_and_played_back(cluster))
+    assert not any(has_machine(changes) for changes, *_ in packed_and_played_back(cluster))

@@ -1,6 +1,5 @@
 """A file leaves out the data of a read if they follow from the log. Each read still comes back as it was."""
 
-import json
 
 import pytest
 
@@ -15,10 +14,6 @@ def answers(cluster):
 
 def reads(cluster):
     return [answer.data for step in answers(cluster) for answer in step if isinstance(answer, ReadDone)]
-
-
-def version(file):
-    return json.loads(file.read_bytes())["version"]
 
 
 def writes_and_reads(server):
@@ -57,7 +52,7 @@ def test_four_times_the_run_gives_a_file_of_four_times_the_size(make, tmp_path):
     cluster.save(long)
     loaded = Cluster.load(long, Patient)
     assert long.stat().st_size < 4.5 * short.stat().st_size
-    assert (answers(loaded), loaded.differs, version(long)) == (answers(cluster), "", 6)
+    assert (answers(loaded), loaded.differs) == (answers(cluster), "")
 
 
 def test_stale_reads_come_back_after_snapshots_crashes_and_going_back(tmp_path):
@@ -92,7 +87,7 @@ def test_reads_stay_as_they_were_if_a_class_gets_its_own_state_machine(tmp_path)
     writes_and_reads(Mine).save(tmp_path / "run.json")
     Mine.apply = lambda self, data, op: ({"x": "other"}, None)
     loaded = Cluster.load(tmp_path / "run.json", Mine)
-    assert (reads(loaded), version(tmp_path / "run.json")) == ([{"x": "0"}, {"x": "1"}], 6)
+    assert reads(loaded) == [{"x": "0"}, {"x": "1"}]
     assert loaded.differs
 
 
@@ -104,4 +99,4 @@ def test_the_reads_of_your_own_state_machine_keep_their_data(tmp_path):
     writes_and_reads(Mine).save(tmp_path / "run.json")
     del Mine.apply
     loaded = Cluster.load(tmp_path / "run.json", Mine)
-    assert (reads(loaded), version(tmp_path / "run.json")) == ([{"count": 1}, {"count": 2}], 5)
+    assert reads(loaded) == [{"count": 1}, {"count": 2}]

@@ -9,7 +9,7 @@ from IPython.lib.pretty import pretty
 
 from raft_lab import Cluster, RaftLabError, Server, TraceError, UnknownName
 from raft_lab.kube import Electors
-from raft_lab.kv import KVServer
+from raft_lab.kv import Clients, KVServer
 from raft_lab.kv.clients.call import Patience
 from raft_lab.sim.actions import Instruct, Propose, Timeout
 from raft_lab.sim.cluster.history import step_code
@@ -173,8 +173,6 @@ def test_old_steps_are_deleted_in_blocks_of_256_and_the_others_keep_their_number
         cluster.goto(last_to_go)
     assert (cluster.goto(first).id, cluster.forward(3).id, outline(copy.copy(cluster))) == (256, 259, outline(cluster))
 
-    with pytest.raises(TraceError, match="clients cannot repeat it"):
-        cluster.save(tmp_path / "run.json", with_clients=True)
     cluster.save(tmp_path / "run.json")
     loaded = Cluster.load(tmp_path / "run.json")
     assert (loaded.now.id, loaded.tape.names, loaded.differs) == (3, {0: "kept"}, "")
@@ -226,11 +224,11 @@ def test_a_file_keeps_branches_names_violations_and_the_present_step(tmp_path):
     loaded = Cluster.load(tmp_path / "run.json")
     assert (outline(loaded), loaded.differs, loaded.clients, loaded.was_live) == (outline(cluster), "", None, False)
     assert "S2" in loaded.tape[broken.id].violations[0].servers
-    assert json.loads((tmp_path / "run.json").read_bytes())["version"] == 5
+    assert json.loads((tmp_path / "run.json").read_bytes())["version"] == 7
 
 
 def test_a_file_with_clients_brings_them_back(tmp_path):
-    Cluster(1).save(tmp_path / "run.json", with_clients=True)
+    Clients(Cluster(1)).cluster.save(tmp_path / "run.json")
     loaded = Cluster.load(tmp_path / "run.json")
     assert (loaded.clients is not None, loaded.was_live) == (True, True)
     loaded.clients.patience = Patience(7)
@@ -260,6 +258,8 @@ def test_an_old_file_opens_up_to_the_step_that_can_no_longer_be_repeated(tmp_pat
     cluster = of_version_1(tmp_path / "run.json", *steps, cursor=cursor)
     assert (cluster.now.id, cluster.tape.names, len(cluster.branches)) == (now, {1: "1", 2: "2"}, 2)
     assert cluster.differs.startswith("Step 3 can no longer be repeated")
+    with pytest.raises(TraceError, match="would lose them"):
+        cluster.save(tmp_path / "run.json")
     assert cluster.tape.start.schedule == Schedule.begin(Cluster(2).world, 4, cluster.schedule.timing)
 
 

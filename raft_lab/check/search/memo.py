@@ -1,6 +1,7 @@
 """Remember the steps of a class of servers, so that a handler runs only once for each different state and event."""
 
 from raft_lab.base.errors import ImpureHandler
+from raft_lab.base.own_data import key_order
 from raft_lab.guard.checks import mistake
 from raft_lab.guard.explaining import explained
 from raft_lab.raft import Event, Outcome, Server, State, base
@@ -26,12 +27,15 @@ class MemoizedServer:
         self.behaviour = behaviour
         self.initial = behaviour.initial
         self.outcomes: dict[tuple[State, Event], Outcome] = {}
+        self._orders: dict[tuple[State, Event], object] = {}  # the `key_order` of the own fields behind each outcome
         self.trusted = base(behaviour) in (Server, Shop)
         self.calls = 0
 
     def step(self, state: State, event: Event, now: int = 0) -> Outcome:
         """Return the outcome of a step. A student's class makes each new step twice, to show that it is pure."""
         outcome = self.outcomes.get((state, event))
+        if state.extra and self._orders.get((state, event)) != (order := key_order(state.extra)):
+            self._orders[state, event], outcome = order, None
         if outcome is None:
             outcome = self.behaviour.step(state, event, now)
             self.calls += 1

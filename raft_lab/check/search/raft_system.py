@@ -20,6 +20,7 @@ from dataclasses import replace
 from functools import cache, partial
 from typing import Any, NamedTuple
 
+from raft_lab.base.own_data import key_order
 from raft_lab.base.values import FrozenMap, Value
 from raft_lab.check.search.memo import MemoizedServer
 from raft_lab.check.search.moves import Bounds, Moves
@@ -43,11 +44,17 @@ class Local(Value):
         state: its Raft state.
         crashed: whether it is down.
         votes: its own part of `Ghosts.votes`.
+        order: the `key_order` of its own fields, which `==` would ignore.
     """
 
     state: State
     crashed: bool
     votes: FrozenMap[tuple[str, int], str]
+    order: tuple[Hashable, ...] = ()
+
+    def __post_init__(self) -> None:
+        if self.state.extra:
+            object.__setattr__(self, "order", key_order(self.state.extra))
 
 
 class PendingCheck(NamedTuple):

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import fields, is_dataclass
 from typing import Any
 
-from raft_lab.base.values import FrozenMap
+from raft_lab.base.values import FrozenDict, FrozenMap, FrozenSet
 from raft_lab.raft import Command, Log, Machine, State
 from raft_lab.raft.messages import Message, RequestVote
 from raft_lab.sim.shop.customers import Customers
@@ -48,11 +48,22 @@ def renamer[T](names: Mapping[str, str]) -> Callable[[T], T]:
                 parts = {name: rename_part(getattr(value, name)) for name in _field_names(type(value))}
                 if isinstance(value, State):  # with the new names, it would have queued its messages in another order
                     parts["waiting"] = _in_sending_order(parts["waiting"])
+                    parts["extra"] = _with_same_types(value.extra, rename_part)
                 return type(value)(**parts)
         return value
 
     rename_cached = functools.cache(rename)
     return rename
+
+
+def _with_same_types(value: Any, rename: Callable[[Any], Any]) -> Any:
+    """Rename a user's fields. A cache would confuse their collections, because a list can equal a tuple."""
+    if isinstance(value, FrozenMap):
+        items = {rename(key): _with_same_types(item, rename) for key, item in value.items()}
+        return FrozenDict(items, value.form) if isinstance(value, FrozenDict) else FrozenMap(items)
+    if isinstance(value, tuple):
+        return tuple.__new__(type(value), [_with_same_types(item, rename) for item in value])
+    return FrozenSet(map(rename, value)) if isinstance(value, FrozenSet) else rename(value)
 
 
 @functools.cache

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from raft_lab import HandlerError, RaftLabError, Server, State
 from raft_lab.base.errors import FailureKind, failure_kind_of
+from raft_lab.base.own_data import stored
 from raft_lab.check.compare.differences import stepped
 from raft_lab.check.compare.purity import refuse_impure
 from raft_lab.check.compare.situations.situation import Situation
@@ -211,8 +212,8 @@ def _describe_class(answer: type, exercise: Any) -> Description:
     if not issubclass(answer, base) or not issubclass(answer, Server):
         return Description(kind="class", name=answer.__name__, is_subclass=False)
     try:
-        durable = encoding.pack(dict(answer.durable))
-        volatile = encoding.pack(dict(answer.volatile))
+        durable = encoding.pack(stored(dict(answer.durable)))
+        volatile = encoding.pack(stored(dict(answer.volatile)))
         has_a_sample = hasattr(exercise, "_sample_for_purity")  # only a `LessonExercise` has one
         refuse_impure(answer, exercise._sample_for_purity(answer) if has_a_sample else None)
         impure = ""

@@ -16,7 +16,8 @@ from types import ModuleType
 from typing import Any
 
 from raft_lab import HandlerError, Log, State, TraceError
-from raft_lab.base.values import FrozenMap, Value
+from raft_lab.base.own_data import special_dict
+from raft_lab.base.values import FrozenDict, FrozenList, FrozenMap, FrozenSet, Value
 from raft_lab.kv import EtcdError
 from raft_lab.kv.clients.process import Pause, ReadClock, Until, Within
 from raft_lab.kv.clients.starters import WatchNumber
@@ -93,7 +94,9 @@ _INSTRUCTIONS: dict[str, type] = {kind.__name__: kind for kind in (Pause, ReadCl
 """A program yields these besides requests. Their fields are sent as they are, since `Pause(1e5)` is a pause, too."""
 _PLAIN = (type(None), bool, int, float, str)
 _MAX_BITS = 4096  # larger integers stay opaque, since computing with them would take long
-_COLLECTIONS: dict[str, Callable[[Any], Any]] = {"tuple": tuple, "list": list, "set": set, "frozenset": frozenset}
+_COLLECTIONS: dict[str, Callable[[Any], Any]] = {
+    kind.__name__: kind for kind in (tuple, list, FrozenList, set, frozenset, FrozenSet)
+}
 _MAPS: dict[str, Callable[[Any], Any]] = {"dict": dict, "FrozenMap": lambda pairs: FrozenMap(dict(pairs))}
 
 
@@ -106,14 +109,14 @@ def pack(value: Any) -> Any:
         return _pack_opaque(value) if value.bit_length() > _MAX_BITS else {"int": hex(value)}
     if kind in _PLAIN:
         return value
-    if kind in (tuple, list):
+    if kind in (tuple, list, FrozenList):
         return {kind.__name__: [pack(item) for item in value]}
-    if kind in (frozenset, set):
+    if kind in (frozenset, set, FrozenSet):
         return {kind.__name__: sorted((pack(item) for item in value), key=dumps)}
-    if kind is dict:  # an answer may rely on the order of its keys
-        return {"dict": [[pack(key), pack(item)] for key, item in value.items()]}
-    if kind is FrozenMap:
-        return {"FrozenMap": sorted(([pack(key), pack(item)] for key, item in value.items()), key=dumps)}
+    if kind in (dict, FrozenMap):  # an answer may rely on the order of its keys
+        return {kind.__name__: [[pack(key), pack(item)] for key, item in value.items()]}
+    if kind is FrozenDict:
+        return {"items": pack(dict(value)), "form": pack(value.form)}
     if _INSTRUCTIONS.get(kind.__name__) is kind:
         return {"instruction": kind.__name__, "fields": [pack(getattr(value, name)) for name in kind.__match_args__]}
     if _KNOWN.get(kind.__name__) is kind or kind in values._PLAIN:
@@ -172,6 +175,8 @@ def unpack(data: Any) -> Any:
             return float(infinity)
         case {"int": str(digits), **rest} if not rest and int(digits, 16).bit_length() <= _MAX_BITS:
             return int(digits, 16)
+        case {"items": packed, "form": form, **rest} if not rest:
+            return special_dict(unpack(packed), unpack(form))
         case {"items": packed, "original": {"opaque": _} as original, **rest} if not rest:
             container = unpack(packed)
             stand_in = _STAND_INS[type(container)](container)
@@ -195,11 +200,13 @@ def thaw(value: Any) -> Any:
             return thaw(value.original)
         case State() if value.extra:  # the fields that the answer's class declares
             return replace(value, extra=thaw(value.extra))
+        case FrozenDict():
+            return FrozenDict(thaw(dict(value)), thaw(value.form))
         case FrozenMap():
             return FrozenMap({thaw(key): thaw(item) for key, item in value.items()})
         case dict() if type(value) is dict:
             return {thaw(key): thaw(item) for key, item in value.items()}
-        case _ if type(value) in (tuple, list, set, frozenset):
+        case _ if type(value) in _COLLECTIONS.values():
             return type(value)(thaw(item) for item in value)
     return value
 

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, NoReturn, cast
 
 from raft_lab import Shop, TraceError
 from raft_lab.base.errors import HandlerError
+from raft_lab.base.own_data import thawed
 from raft_lab.base.values import FrozenMap
 from raft_lab.check.compare.situations.situation import Crash
 from raft_lab.course.exercises.check_modes import without_records
@@ -213,8 +214,8 @@ def for_class(description: Description, base: type, sandbox: Asker, missing: Col
     if description.get("is_subclass") is not True:
         return type(name, (), {"__module__": __name__})  # the check will say what is wrong with it
     try:
-        durable = dict(encoding.unpack(description["durable"]))
-        volatile = dict(encoding.unpack(description["volatile"]))
+        durable = dict(thawed(encoding.unpack(description["durable"])))
+        volatile = dict(thawed(encoding.unpack(description["volatile"])))
         proxy: Any = type(name, (ClassProxy, base), _attributes(description, base, sandbox, missing))
         # Set the fields last, since they may be named like attributes of a proxy.
         proxy.durable = durable

@@ -257,14 +257,15 @@ class PodHistory(PodLifecycle):
     def save(self, path: str | PathLike[str]) -> None:
         """Write the run with all its branches to a file for `load`.
 
+        With an elector of your own, the file has only the steps that the pods took. Open it with `Cluster.load`.
+
         Args:
             path: the file to write. It may replace only an earlier run.
 
         Raises:
-            TraceError: the file cannot be written, or the run contains something that cannot be saved, such as an
-                elector of your own.
+            TraceError: the file cannot be written, or the run contains something that cannot be saved.
         """
-        self.cluster.save(path, with_clients=True)
+        self.cluster.save(path)
 
     @only_on_the_class
     @classmethod
@@ -285,6 +286,8 @@ class PodHistory(PodLifecycle):
         for step in (*cluster.history, *cluster.tape):  # prefer an election that has begun at the present step
             if isinstance(step.action, Instruct) and step.action.what == "elect":
                 return cls._in_cluster(cluster, step.action.client, *step.action.how.by_place)
+        if cluster._unsaved_programs:
+            raise TraceError(f"{cluster._unsaved_programs[0]} To see these steps, open it with Cluster.load.")
         raise TraceError("there are no pods in this run, only servers: open it with Cluster.load or Cluster.from_share")
 
 

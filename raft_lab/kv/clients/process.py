@@ -119,6 +119,8 @@ class Process(FoundInCopies):
         woken_at: the step at which its last pause ran out, or None.
     """
 
+    _last_step: int | None = None  # the step at which it has ended; this stays after going back
+
     def __init__(self, caller: Caller, program: Program) -> None:
         self.start_over(caller, program)
 

@@ -98,6 +98,7 @@ class Processes:
         process.error = error
         process.result = result
         process.done = True
+        process._last_step = self.heard.id
         if process in self.processes:
             self.processes.remove(process)
         if process._renewed_lease is not None:

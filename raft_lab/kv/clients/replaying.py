@@ -168,6 +168,15 @@ class Replaying(Processes):
         """Return whether a user's program is running. It repeats its own calls, so the tape must not record them."""
         return self._running is not None and self._belongs_to_user(self._running.caller)
 
+    def _end_of(self, instruction: Step) -> int | None:
+        """Return the step at which the program of an instruction was last seen to end, or None."""
+        process = self._users_processes.get(instruction.id)
+        return None if process is None else process._last_step
+
+    def _have_work(self) -> bool:
+        """Return whether there are pods, or a user's program that has not ended."""
+        return bool(self.elections) or any(self._belongs_to_user(process.caller) for process in self.processes)
+
     # Following the cluster
 
     def hear(self, step: Step) -> None:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Self
 
 from raft_lab.base.defaults import Default
-from raft_lab.base.errors import RaftLabError
+from raft_lab.base.errors import RaftLabError, with_python
 from raft_lab.base.words import names
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import microseconds, plain_number, shown, step_count
@@ -19,6 +19,7 @@ from raft_lab.sim.durations import duration_us
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.floods import STEPS_BETWEEN_CHECKS, stop_at_a_burst, stop_at_a_flood
 from raft_lab.sim.narration.stuck import why_stuck
+from raft_lab.sim.saved.programs import UnsavedProgram
 from raft_lab.sim.schedule import Due
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
@@ -209,6 +210,8 @@ class Clock(Simulation):
 
     def _go_on(self, until_us: int | None = None) -> bool:
         """Do what is due next, in the cluster or for a client. Return False if nothing is due until `until_us`."""
+        if self._unsaved_programs:
+            self._check_programs()
         due = self.next_due()
         if due is None or (until_us is not None and due.at_us > until_us):
             return False
@@ -226,6 +229,19 @@ class Clock(Simulation):
         if is_a_new_timer:
             stop_at_a_burst(self.now)
         return True
+
+    def _program_that_cannot_go_on(self) -> UnsavedProgram | None:
+        """Return a program that runs at the present step, although the run's file could not contain it; or None."""
+        return next((program for program in self._unsaved_programs if program.runs_after(self._path.has)), None)
+
+    def _check_programs(self) -> None:
+        """Refuse to let time pass without a program that would have acted."""
+        if program := self._program_that_cannot_go_on():
+            advice = (
+                " To see those steps, use back and forward. To let the rest of the cluster go on, open the file with "
+                "Cluster.load(path, without_programs=True)."
+            )
+            raise ActionRefused(with_python(str(program), advice))
 
     def _is_repeating(self) -> bool:
         """Return whether the clock has taken the next step before, on this tape or in a run that was shared."""

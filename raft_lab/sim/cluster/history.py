@@ -176,8 +176,8 @@ class TimeTravel(Simulation):
         Steps keep their numbers until the run is saved and loaded.
         They are deleted in blocks of 256, and only if no branch that stays began there.
         The present step always stays, and the handles of earlier requests keep their statuses and results.
-        `violations` keeps the first violation of each invariant. The run can still be saved, but no longer shared,
-        and `check_linearizable` gives no verdict on it.
+        `violations` keeps the first violation of each invariant, and `modified` stays as it was. The run can still be
+        saved, but no longer shared. `check_linearizable` gives no verdict on it, and the tables of its past refuse.
         """
         with self.lock:
             oldest_needed = min(len(self.tape) - keep, self.now.id)

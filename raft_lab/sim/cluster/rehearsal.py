@@ -24,11 +24,10 @@ class Rehearsal:
         cluster, before = self._cluster, self.now
         if refusal := cluster._refusal(action, before.world):
             raise ActionRefused(refusal)
-        step = cluster.tape._child(before, action, timed=False)
-        if step is None:
-            note_work("steps")
-            number = max(len(cluster.tape), before.id + 1)
-            step = cluster._after(before, action, timed=False, now_us=before.schedule.now_us, number=number)
+        note_work("steps")
+        number = max(len(cluster.tape), before.id + 1)
+        step = cluster._after(before, action, timed=False, now_us=before.schedule.now_us, number=number)
+        step = cluster.tape.twin_of(step) or step
         self._steps.append(step)
         self.now = step
         return step
@@ -37,8 +36,6 @@ class Rehearsal:
         """Put the steps on the tape, and move the cluster to the last of them."""
         cluster = self._cluster
         with cluster.as_one_change():
-            before = cluster.now
             for step in self._steps:
-                assert step.action is not None
-                before = cluster.tape.visited(before, step.action, timed=False) or cluster.tape.add(step)
+                cluster.tape.take(step)
             cluster.now = self.now

@@ -1,8 +1,11 @@
 """Saving runs: as files, and as lines of text that people can paste."""
 
 import contextlib
+import io
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from os import PathLike
+from pathlib import Path
 from typing import Any, Self
 
 from raft_lab.base.errors import HandlerError, RaftLabError, TraceError
@@ -10,6 +13,7 @@ from raft_lab.base.file_kinds import OWN_RUN, SHARE_LINE, kind_of
 from raft_lab.base.files import Unreadable, file_named, read_whole, refuse_to_replace
 from raft_lab.base.usage_warnings import only_on_the_class
 from raft_lab.raft import Server, base
+from raft_lab.sim.actions import Instruct
 from raft_lab.sim.behaviour import behaviour_name
 from raft_lab.sim.cluster.clock import Clock
 from raft_lab.sim.cluster.history import TimeTravel
@@ -19,12 +23,13 @@ from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.saved import links, own_values, share, trace
 from raft_lab.sim.saved.class_table import SERVERS, load_class
 from raft_lab.sim.saved.limits import OF_LINES, Limits
+from raft_lab.sim.saved.playing import Player
 from raft_lab.sim.saved.prepared_start import PreparedStart
-from raft_lab.sim.saved.recorded import Reader, perform
+from raft_lab.sim.saved.programs import UnsavedProgram, unsavable_instructions
 from raft_lab.sim.saved.server_classes import name_without_quorums, saved_name, server_classes_in, servers_by_name
 from raft_lab.sim.saved.share import Part
 from raft_lab.sim.saved.values import decode
-from raft_lab.sim.saved.violations import restore_deleted_steps, with_servers
+from raft_lab.sim.saved.violations import restore_deleted_steps
 from raft_lab.sim.tape import Step
 
 _NEEDS_1_7 = "\n# This run is from raft_lab 1.7 or earlier. With today's rules, these steps end differently."
@@ -33,12 +38,16 @@ _NEEDS_1_7 = "\n# This run is from raft_lab 1.7 or earlier. With today's rules, 
 class Saving(Clock, TimeTravel):
     """Methods that save runs and open them again."""
 
-    def save(self, path: str | PathLike[str], *, with_clients: bool = False) -> None:
-        """Write the whole run with all its branches to a JSON file, for `Cluster.load`.
+    _longer_file: Path | None = None  # the file from which this run was loaded, if that has steps which it lacks
+
+    def save(self, path: str | PathLike[str], *, with_clients: bool = True) -> None:
+        """Write the whole run with all its branches, clients and pods to a JSON file, for `Cluster.load`.
+
+        A file cannot contain code. So a client program or an elector of your own is saved as the steps that it took.
 
         Args:
             path: the file to write. It may replace only an earlier run, which stays as it was if writing fails.
-            with_clients: also write what users asked of clients and pods, so that these continue after `load`.
+            with_clients: with False, keep only the requests of clients and pods, so that these end with the file.
 
         Raises:
             TraceError: another kind of file is there, the name is that of a web page or a picture, the file cannot be
@@ -52,23 +61,38 @@ class Saving(Clock, TimeTravel):
             >>> Cluster.load("run.json")
             <Cluster of 3 at step 6: S3 leads term 1>
         """
-        if with_clients and self.tape.first:
-            raise TraceError("the beginning of this run was deleted, so clients cannot repeat it: save it without them")
         refuse_to_replace(path, OWN_RUN)  # encoding a long run takes a while
+        if file_named(path).resolve() == self._longer_file:
+            raise TraceError(f"{path} has steps that could not be repeated, and would lose them: choose another name")
         with self.lock:
-            trace.save(path, self.tape, self.now, self.origin, with_clients)
+            trace.save(path, self.tape, self.now, self.origin, self._saved_clients(with_clients))
+
+    def _saved_clients(self, with_clients: bool) -> trace.SavedClients:
+        """Return what a file can keep of the clients."""
+        unsaved = [*self._unsaved_programs] if with_clients else []
+        if with_clients and self.clients is not None:
+            if not self.tape.start.deleted_before:
+                left_out, programs = unsavable_instructions(self.tape, self.clients._end_of)
+                return trace.SavedClients(True, left_out, unsaved + programs)
+            if self.clients._have_work():
+                unsaved.append(UnsavedProgram("the clients or pods whose beginning was deleted", self.tape.first))
+        instructions = {step.id for step in self.tape if isinstance(step.action, Instruct)}
+        return trace.SavedClients(False, instructions, unsaved)
 
     @only_on_the_class
     @classmethod
-    def load(cls, path: str | PathLike[str], *servers: type) -> Self:
-        """Return a new cluster with the run in a file.
+    def load(cls, path: str | PathLike[str], *servers: type, without_programs: bool = False) -> Self:
+        """Return a new cluster with the run in a file. Its clients and pods go on.
 
-        If a handler has changed since the run was saved, the run still opens, and `differs` says what is different.
+        The run is shown as it was saved. Today's class takes each step, too, and `differs` names the first one in which
+        it does something else. New steps always use today's class, also after going back.
 
         Args:
             path: a file that `save` wrote, or one that contains a share line.
             *servers: your own classes of servers, if the run needs them. The classes of your commands, messages and
                 other values are found through these. If one is not found, pass it here too.
+            without_programs: let time pass even if a program of your own was still running. The file has only its
+                steps, so it does nothing more. By default, the clock then refuses to go on.
 
         Raises:
             TraceError: the file is missing or damaged, was edited, has a newer version, or needs another class.
@@ -86,12 +110,22 @@ class Saving(Clock, TimeTravel):
             return cls.from_share(text, *servers)
         with trace.explained(path), own_values.reading(servers):
             content = trace.content_of(text)
-            start = trace.start_of(content, known)
-            if content["version"] == 1:  # it has only the actions, like a share line
-                return cls._repeated(lambda: cls.resume(*start), lambda cluster: cluster._restore(content, known))
-            cluster = cls.resume(*start)
-            cluster._keep_earlier_rules_in_code()
-            cluster._restore(content, known)
+            world, schedule, origin = trace.start_of(content, known)
+            player = Player(content, is_from_1_7=origin.endswith(_NEEDS_1_7))
+            with _without_prints(servers):
+                begin = partial(cls.resume, player.first_world(world, schedule, origin), schedule, origin)
+                if content["version"] == 1:  # it has only the actions, like a share line
+                    cluster = cls._repeated(begin, lambda cluster: cluster._restore(content, known, player))
+                else:
+                    cluster = begin()
+                    cluster._keep_earlier_rules_in_code()
+                    cluster._restore(content, known, player)
+            if not without_programs:
+                cluster._unsaved_programs = trace.unsaved_programs(content)
+        if len(cluster.tape) <= len(content["steps"]):
+            cluster._longer_file = path.resolve()
+        if program := cluster._program_that_cannot_go_on():
+            cluster.differs = f"{cluster.differs} {program}".lstrip()
         return cluster
 
     @classmethod
@@ -128,13 +162,13 @@ class Saving(Clock, TimeTravel):
         finally:
             self._acts_as_in_1_7 = False
 
-    def _restore(self, content: dict[str, Any], known: dict[str, type[Server]]) -> None:
+    def _restore(self, content: dict[str, Any], known: dict[str, type[Server]], player: Player) -> None:
         """Add the steps and the names of a file, and go to the step at which it was saved.
 
         If a step cannot be repeated, the run ends before it, and `differs` says why.
         """
         restore_deleted_steps(self.tape.start, content)
-        failure = self._repeat_steps(content, known)
+        failure = self._repeat_steps(content, known, player)
         names = decode(content.get("names", []), tuple[tuple[int, str], ...])
         if failure:
             last_repeated = len(self.tape) - 1
@@ -147,23 +181,22 @@ class Saving(Clock, TimeTravel):
             for number, name in names:
                 self.name(name, number)
             self.goto(decode(content["cursor"], int))
-            self.differs = trace.difference(self.world, decode(content["outcome"], str))
+            self.differs = player.difference or trace.difference(self.now, content)
 
         if trace.has_clients(content):
             self.was_live = True  # the file does not say whether it was, so assume it
             load_class("Clients")(self)  # they attach themselves to the cluster
 
-    def _repeat_steps(self, content: dict[str, Any], known: dict[str, type[Server]]) -> str:
+    def _repeat_steps(self, content: dict[str, Any], known: dict[str, type[Server]], player: Player) -> str:
         """Add the steps of a file, as far as possible. Return why one could not be repeated, or '' if all could."""
-        read = Reader(content.get("values", []), has_short_reads=content["version"] >= trace.WITH_SHORT_READS)
         try:
             for step in with_progress(content["steps"], len(content["steps"])):
-                self._repeat(trace.step_of(step, len(self.tape), known), read)
+                self._repeat(trace.step_of(step, len(self.tape), known), player)
         except (ActionRefused, HandlerError) as error:
             return f"Step {len(self.tape)} can no longer be repeated: {error}"
         return ""
 
-    def _repeat(self, recorded: trace.Recorded, read: Reader) -> None:
+    def _repeat(self, recorded: trace.Recorded, player: Player) -> None:
         """Add a step of a file: as it was recorded, or with today's handlers if the file has only its action."""
         number = len(self.tape)
         parent = self.tape[recorded.parent]
@@ -175,12 +208,8 @@ class Saving(Clock, TimeTravel):
             step = self._do(action, timed=recorded.timed, now_us=recorded.now_us)
             if step.id != number:  # `_do` found this action on the tape, and added nothing
                 raise UnknownName(f"step {number} repeats another one")
-            return
-        local_us = parent.schedule.timing.local(action.actor, recorded.now_us)
-        done = perform(parent, action, recorded.outcome, read, local_us)
-        schedule = parent.schedule.follow(parent.world, action, done, recorded.now_us)
-        violations = tuple(with_servers(saved, done.world.servers) for saved in recorded.violations)
-        self.tape.add(Step(number, parent, action, recorded.timed, done, schedule, violations))
+        else:
+            self.tape.add(player.step(number, parent, action, recorded))
 
     def share(self, *, with_clients: bool = False, site: str | None = None) -> str:
         """Return the steps up to the present one as a short line of text or as a link, for `Cluster.from_share`.
@@ -331,6 +360,15 @@ class Saving(Clock, TimeTravel):
             yield
         finally:
             self._is_following_a_line = False
+
+
+def _without_prints(servers: Sequence[type]) -> contextlib.AbstractContextManager[None]:
+    """Hide what a user's handlers print while they are compared with a file. Nobody has asked for these steps."""
+    if not servers:
+        return contextlib.nullcontext()
+    from raft_lab.guard.printing import printing_to  # only a user's code needs the guard
+
+    return printing_to(io.StringIO())
 
 
 def _code_from_line(start: Step) -> str:

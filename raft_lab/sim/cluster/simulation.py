@@ -25,6 +25,7 @@ from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.ignored_timing import warn_about_ignored_timing
 from raft_lab.sim.recording import Arrive, Record
 from raft_lab.sim.saved.class_table import load_class
+from raft_lab.sim.saved.programs import UnsavedProgram
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.tape import Step, Tape, Violation
 from raft_lab.sim.timing import Timing
@@ -66,6 +67,12 @@ class Clients(Protocol):
     def next(self) -> tuple[int, Action] | None:
         """Return when a client needs the next step, and this step: a request to a server, or that time passes."""
 
+    def _end_of(self, instruction: Step) -> int | None:
+        """Return the step at which the program of an instruction was last seen to end, or None."""
+
+    def _have_work(self) -> bool:
+        """Return whether there are pods, or a program that has not ended."""
+
 
 class Simulation:
     """A tape of steps and the step that is shown now. `perform` adds a step; listeners are called after each change.
@@ -74,7 +81,7 @@ class Simulation:
         now: the present step. The present time is `time_ms`.
         tape: all steps, of all branches.
         origin: the Python code that creates this cluster.
-        differs: how this run differs from the one that was saved or shared, if handlers have changed since; or ''.
+        differs: if this run was saved or shared, what today's class does differently, and what cannot go on; or ''.
         checks_invariants: whether every step is checked for broken invariants.
         lock: held while the cluster changes, because clicks and real clients arrive on other threads.
         clients: the clients that live in the cluster's time, or None.
@@ -84,6 +91,7 @@ class Simulation:
 
     checks_invariants: bool = True
     differs: str = ""
+    _unsaved_programs: tuple[UnsavedProgram, ...] = ()  # only in a run that was loaded
     _acts_as_in_1_7: bool = False  # only while an old share line is repeated; see saving.py
     _is_following_a_line: bool = False  # only while any share line or way is repeated; see saving.py
     _interrupt_handler: InterruptHandler | None = None  # only during a change with clients
@@ -364,7 +372,7 @@ class Simulation:
             listener()
 
     def _do(self, action: Action, timed: bool, now_us: int, is_possible: bool = False) -> Step:
-        """Do `action` at `now_us`. If it was done from here before, go to that step instead of adding another one.
+        """Do `action` at `now_us`. If it had the same effect from here before, go to that step, and add no other.
 
         With `is_possible`, the caller already knows that nothing refuses the action.
         """
@@ -373,11 +381,9 @@ class Simulation:
                 raise ActionRefused(refusal)
             if isinstance(action, actions.Instruct) and self.clients is None:
                 load_class("Clients")(self)  # they attach themselves to the cluster
-            if not self._acts_as_in_1_7 and (known := self.tape.visited(self.now, action, timed)):
-                return self._enter(known)
             note_work("steps")
             step = self._after(self.now, action, timed, now_us, len(self.tape))
-            return self._enter(self.tape.add(step))
+            return self._enter(self.tape.take(step))
 
     def _refusal(self, action: Action, world: World) -> str | None:
         """Return why the action is impossible in a world of this run, or None."""
@@ -477,7 +483,7 @@ def _with_violations(
 
 
 def _with_swaps(found: tuple[Step, ...], steps: Iterable[Step]) -> tuple[Step, ...]:
-    return found + tuple(step for step in steps if isinstance(step.action, actions.Swap))
+    return found + tuple(step for step in steps if isinstance(step.action, actions.Swap) or step.deleted_before)
 
 
 def _perform_as_in_1_7(action: Action, world: World, local_us: int) -> Transition:

@@ -56,9 +56,7 @@ MODULES = {
     "EXTENDED": "raft_lab.one_page.messages",  # the classes of messages to which a page has added fields, by name
     "OwnClasses": "raft_lab.sim.saved.own_classes",  # it finds the classes of a user's values
     "decode_own": "raft_lab.sim.saved.own_reading",  # it reads those values
-    "_Dict": "raft_lab.guard.own_program",  # a user's values can contain these three
-    "_List": "raft_lab.guard.own_program",
-    "Decimal": "decimal",
+    "Decimal": "decimal",  # a user's values can contain it
     "KINDS": "raft_lab.tools.programs.lines.protocol",  # the classes of such a program's messages, by name
 }
 """For each name, the module that defines it."""

@@ -1,15 +1,20 @@
 """Read the forms that own_values.py writes. Only a run with a user's values imports this module."""
 
 import contextlib
+from collections.abc import Mapping
 from enum import Enum, Flag
 from typing import Any
 
 from raft_lab.base.files import Unreadable
+from raft_lab.base.values import FrozenList, FrozenMap
 from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.saved.own_classes import OwnClasses
-from raft_lab.sim.saved.own_values import ENGINE, MUTABLE, WORKING_COPIES, field_names
+from raft_lab.sim.saved.own_values import BUILT_IN, ENGINE, field_names
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.saved.values_of_1_7 import fields_of_1_7
+
+_WORKING_COPIES: dict[str, type] = {"_Dict": FrozenMap, "_List": FrozenList}
+"""Up to version 2.0, `apply` got the parts of its data in classes with these names, and could put them into values."""
 
 
 def decode_own(classes: OwnClasses, data: Any) -> Any:
@@ -23,8 +28,8 @@ def decode_own(classes: OwnClasses, data: Any) -> Any:
                 vars(value)[name] = decode(item, Any)
             return value
         case {"python": str(name), "items": list(items)}:
-            kind = load_class(name) if name in WORKING_COPIES else MUTABLE[name]
-            return kind(decode(item, tuple[Any, Any] if issubclass(kind, dict) else Any) for item in items)
+            kind = _WORKING_COPIES.get(name) or BUILT_IN[name]
+            return kind(decode(item, tuple[Any, Any] if issubclass(kind, Mapping) else Any) for item in items)
         case {"decimal": str(digits)}:
             try:
                 return load_class("Decimal")(digits)

@@ -4,7 +4,7 @@ These forms are added to those of values.py:
 
     {"own": "bank:Deposit", "fields": {"amount": 5}}   a dataclass or a named tuple; it may also have "attributes"
     {"own": "bank:Colour", "member": "RED"}            a member of an enum; a flag has its number
-    {"python": "set", "items": [1, 2]}                 a mutable container
+    {"python": "set", "items": [1, 2]}                 one of Python's other containers
     {"decimal": "1.50"}                                a Decimal
     {"engine": "Snapshot", "value": {…}}               one of the engine's values, inside a user's value
 """
@@ -13,12 +13,13 @@ import contextlib
 import dataclasses
 import functools
 import json
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum, Flag
 from types import MemberDescriptorType
 from typing import Any
 
-from raft_lab.base.values import FrozenList, FrozenMap, FrozenSet
+from raft_lab.base.own_data import frozendict
+from raft_lab.base.values import FrozenDict, FrozenList, FrozenMap, FrozenSet
 from raft_lab.raft import Log, log, machine, membership, messages, state
 from raft_lab.sim.saved import values
 from raft_lab.sim.saved.class_table import load_class
@@ -26,8 +27,7 @@ from raft_lab.sim.saved.values import Unsavable, decode, encode, is_own
 
 _ADVICE = "use numbers, text, bytes, tuples, lists, sets, dicts, dataclasses, named tuples or enums"
 _MAX_BITS = 14_000  # Python refuses to read numbers with more than 4,300 digits
-MUTABLE: dict[str, type] = {"list": list, "set": set, "dict": dict}
-WORKING_COPIES = ("_Dict", "_List")  # `apply` gets its data in these classes, and may put a part into a dataclass
+BUILT_IN: dict[str, type] = {"list": list, "set": set, "dict": dict, "frozendict": frozendict}
 ENGINE: dict[str, type] = {
     kind.__name__: kind
     for module in (log, machine, membership, messages, state)
@@ -111,10 +111,12 @@ class Encoder:
             return self._encode_own(value)
         if kind is FrozenMap:
             return {"map": self._items(value)}
+        if kind is FrozenDict:
+            return {"map": self._items(value), values.KIND_OF_DICT: self._encode(value.form)}
         if kind in (tuple, frozenset, FrozenList, FrozenSet):
             data = {"tuple" if isinstance(value, tuple) else "set": self._items(value)}
             return {**data, "is_mutable": True} if kind in (FrozenList, FrozenSet) else data
-        if kind.__name__ in (*MUTABLE, *WORKING_COPIES):
+        if kind.__name__ in BUILT_IN:
             items = self._items(value)
             return {"json": value} if _is_json(value) else {"python": kind.__name__, "items": items}
         if values.is_registered(kind) or isinstance(value, bytes | int | str):
@@ -127,7 +129,7 @@ class Encoder:
 
     def _items(self, container: Any) -> list[Any]:
         """Return the items of a container. A dict keeps its order, because a program can see it."""
-        if isinstance(container, dict):
+        if isinstance(container, Mapping):
             pairs = [[self._encode(key), self._encode(item)] for key, item in container.items()]
             return sorted(pairs, key=json.dumps) if self._for_hash else pairs
         items = [self._encode(item) for item in container]

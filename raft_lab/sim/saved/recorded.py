@@ -2,27 +2,33 @@
 
 Every value is written once, and steps refer to it by its number. So a log entry in many messages takes little space.
 
-A read returns all data. In a file with *short reads*, it is saved without them if they are those of its server. They
-then follow from the log, and our own state machine rebuilds them, whatever has become of the user's class.
+A step leaves out what follows from the one before it, without a user's code. Our own state machine rebuilds its data
+from the log; other data, a class's own fields and a leader's role are saved as their changes. A read returns all data,
+and a *short read* is saved without them, because they are those of its server.
+
+Files before version 6 also leave out the data of a user's state machine, so only today's class can rebuild that.
 """
 
+import functools
 import json
 from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any, get_origin
 
-from raft_lab.base.values import FrozenMap
-from raft_lab.raft import AppendEntries, Command, Entry, Event, Log, Machine, Message, Outcome, State
+from raft_lab.base.values import FrozenMap, is_same
+from raft_lab.raft import AppendEntries, Command, Entry, Event, Leader, Log, Machine, Message, Outcome, State
 from raft_lab.raft.messages import Envelope, VoteWithEntries
 from raft_lab.raft.state import Answer, ReadDone
 from raft_lab.sim.actions import Action, Swap
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.cluster.checking import runs_only_our_code
-from raft_lab.sim.ghosts import SESSION_METHODS
+from raft_lab.sim.same_outcome import outcome_of
 from raft_lab.sim.saved.outcomes import pack_outcome, unpack_outcome
 from raft_lab.sim.saved.own_values import Encoder
+from raft_lab.sim.saved.patches import patch_between, patched
 from raft_lab.sim.saved.values import decode, encode, is_own
 from raft_lab.sim.tape import Step
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
 
 _WRITTEN_IN_PLACE = (int, str | None)  # fields of these types contain their value, and not its number
@@ -34,15 +40,13 @@ class Writer:
 
     Args:
         checks_fields: whether a user's handlers made the values, so that their fields may have the wrong types.
-        has_short_reads: whether reads leave out their data.
 
     Attributes:
         values: all values so far, as JSON. A value's number is its position here.
         own: encodes the user's values.
     """
 
-    def __init__(self, checks_fields: bool = False, has_short_reads: bool = False) -> None:
-        self.has_short_reads = has_short_reads
+    def __init__(self, checks_fields: bool = False) -> None:
         self.values: list[Any] = []
         self.own = Encoder()
         self._checks_fields = checks_fields
@@ -92,9 +96,9 @@ def _as_ranges(numbers: Iterable[int]) -> list[tuple[int, int]]:
 
 
 class Reader:
-    """Reads what a `Writer` wrote, given its `values`."""
+    """Reads what a `Writer` wrote, given its `values`. Files before version 6 have no short reads."""
 
-    def __init__(self, values: list[Any], has_short_reads: bool = False) -> None:
+    def __init__(self, values: list[Any], has_short_reads: bool = True) -> None:
         self.has_short_reads = has_short_reads
         self._values = values
         self._decoded: dict[tuple[int, str], Any] = {}  # by number and type
@@ -133,81 +137,123 @@ def pack(step: Step, write: Writer) -> list[Any]:
 
     Returns:
         `[]` if the step concerns no server, `[{"new": state}]` if it starts a new one, and otherwise the form of
-        outcomes.py. That leaves out the state machine if it follows from the log.
+        outcomes.py. Among its changes, "patches" stands for the state machine, the own fields and a leader's role.
     """
     assert step.parent is not None
-    world, done = step.parent.world, step.transition
-    name = step.action.actor if step.action else ""
-    if name not in done.world.servers:
+    assert step.action is not None
+    world, outcome = step.parent.world, outcome_of(step.action, step.transition)
+    if outcome is None:
         return []
-    after = done.world.servers[name]
-    if name not in world.servers:
+    after = outcome.state
+    if after.id not in world.servers:
         return [{"new": write(after)}]
-    before = world.servers[name]
-    outcome = Outcome(after, done.sent, done.timer_reset == name)
-    applier = _our_part_of(world.behaviour) if write.has_short_reads else world.behaviour
-    # The reader computes the state machine from the log, unless the changes contain it.
+    before, patches = world.servers[after.id], {}
+    if after is not before:
+        patches = _patches_between(before, after, world.behaviour, write)
+        role = after.role if "leader" in patches else before.role
+        before = replace(before, machine=after.machine, extra=after.extra, role=role)  # so they are no changes
+    changes, *rest, _ = pack_outcome(before, replace(outcome, answers=()), write)
+    if patches:
+        changes["patches"] = patches
+    return [changes, *rest, [_pack_answer(answer, after, write) for answer in outcome.answers]]
+
+
+def _patches_between(before: State, after: State, behaviour: Behaviour, write: Writer) -> dict[str, Any]:
+    patches: dict[str, Any] = {}
+    if not _follows_from_log(before, after, behaviour):
+        old, new = before.machine, after.machine
+        data, sessions = (
+            patch_between(old.data, new.data, write.own),
+            patch_between(old.sessions, new.sessions, write.own),
+        )
+        patches["machine"] = [data, sessions, new.clock_us]
+    if not is_same(before.extra, after.extra):
+        patches["extra"] = patch_between(before.extra, after.extra, write.own)
+    was, role = before.role, after.role
+    if type(was) is Leader and type(role) is Leader and was is not role and was.progress.keys() == role.progress.keys():
+        news = {peer: progress for peer, progress in role.progress.items() if progress != was.progress[peer]}
+        patches["leader"] = write(replace(role, progress=FrozenMap(news)))
+    return patches
+
+
+def _follows_from_log(before: State, after: State, behaviour: Behaviour) -> bool:
+    """Return whether our own state machine gets from one state's machine to the other's."""
+    machine = _machine_from_log(_our_part_of(behaviour), before, after)
     # Keep the new one on the left: a `Chain` in it then adopts the list of the run, so the next comparison is quick.
-    if after is not before and _machine_from_log(applier, before, after) == after.machine:
-        with_same_machine = replace(before, machine=after.machine)  # so that it does not appear among the changes
-        changes, *rest, _ = pack_outcome(with_same_machine, outcome, write)
-    else:
-        changes, *rest, _ = pack_outcome(before, outcome, write)
-        if changes:  # write the machine even if it has not changed, because the log would give another one
-            changes["machine"] = write(after.machine)
-    may_only_seem_unchanged = after.extra is not before.extra and "extra" not in changes  # as from 1 to True
-    if may_only_seem_unchanged and json.dumps(write.own(after.extra)) != json.dumps(write.own(before.extra)):
-        changes["extra"] = write(after.extra)
-    return [changes, *rest, [_pack_answer(answer, after, write) for answer in done.answers]]
+    if machine is None or machine != after.machine:
+        return False
+    return not ServerTraits(behaviour).has_own_program or is_same(machine.data, after.machine.data)
 
 
 def _pack_answer(answer: Answer, after: State, write: Writer) -> Any:
     """Return the number of an answer. That of a short read is in a list."""
-    if write.has_short_reads and type(answer) is ReadDone and answer.data is after.machine.data:
+    if type(answer) is ReadDone and answer.data is after.machine.data:
         return [write(replace(answer, data=None))]
     return write(answer)
-
-
-def has_our_machine(server: type) -> bool:
-    """Return whether a class applies its commands with our own code, so that its reads can be short."""
-    ours = _our_part_of(server)
-    return all(getattr(server, name) is getattr(ours, name) for name in ("apply", *SESSION_METHODS))
 
 
 def _our_part_of(server: Any) -> Any:
     return next(parent for parent in server.__mro__ if runs_only_our_code(parent))
 
 
-def perform(before: Step, action: Action, data: Any, read: Reader, now_us: int) -> Transition:
-    """Do an action again, with the outcome that `pack` turned into `data`."""
-    world = before.world
-    if isinstance(action, Swap) or not data:  # no handler runs, so there is nothing to play back
-        return action.perform(world, now_us)
-    # For this one action, replace the handlers with ones that return what was recorded.
-    playback = _Playback(world.behaviour, _unpack(world, action.actor, data, read))
-    done = action.perform(replace(world, behaviour=playback), now_us)
-    return replace(done, world=replace(done.world, behaviour=world.behaviour))
-
-
-def _unpack(world: World, name: str, data: Any, read: Reader) -> Outcome:
-    """Return the outcome that `pack` turned into `data`, with the state machine that it has left out."""
-    if name not in world.servers:
+def unpack(world: World, action: Action, data: Any, read: Reader) -> Outcome | None:
+    """Return the outcome that `pack` turned into `data`, or None if no handler has run."""
+    if isinstance(action, Swap) or not data:
+        return None
+    if action.actor not in world.servers:
         return Outcome(read(data[0]["new"], State))
     changes, messages, timer_reset, answers = data
-    before = world.servers[name]
-    outcome = unpack_outcome(before, [changes, messages, timer_reset, []], read)
+    before = world.servers[action.actor]
+    plain = changes and {name: change for name, change in changes.items() if name != "patches"}
+    outcome = unpack_outcome(before, [plain, messages, timer_reset, []], read)
     after = outcome.state
-    if changes is not None and "machine" not in changes:
-        applier = _our_part_of(world.behaviour) if read.has_short_reads else world.behaviour
-        # If today's handlers fail on these entries, keep the old machine.
-        after = replace(after, machine=_machine_from_log(applier, before, after) or before.machine)
+    if changes is not None:
+        patches = changes.get("patches", {})
+        after = _patched(after, patches, read)
+        if "machine" not in changes and "machine" not in patches:
+            applier = _our_part_of(world.behaviour) if read.has_short_reads else world.behaviour
+            # If today's handlers fail on these entries, keep the old machine.
+            after = replace(after, machine=_machine_from_log(applier, before, after) or before.machine)
     return replace(outcome, state=after, answers=tuple(_unpack_answer(answer, after, read) for answer in answers))
+
+
+def _patched(state: State, patches: dict[str, Any], read: Reader) -> State:
+    if "machine" in patches:
+        data, sessions, clock_us = patches["machine"]
+        old = state.machine
+        machine = Machine(patched(old.data, data), patched(old.sessions, sessions), decode(clock_us, int))
+        state = replace(state, machine=machine)
+    if "extra" in patches:
+        state = replace(state, extra=FrozenMap(patched(state.extra, patches["extra"])))
+    if "leader" in patches:
+        was: Any = state.role
+        news = read(patches["leader"], Leader)
+        state = replace(state, role=replace(news, progress=FrozenMap({**was.progress, **news.progress})))
+    return state
 
 
 def _unpack_answer(data: Any, after: State, read: Reader) -> Any:
     if read.has_short_reads and isinstance(data, list):
         return replace(read(data[0], ReadDone), data=after.machine.data)
     return read(data, Answer)
+
+
+def play_back(world: World, action: Action, outcome: Outcome | None, now_us: int) -> Transition:
+    """Do an action again, with the outcome that it had then."""
+    if outcome is None:
+        return action.perform(world, now_us)
+    # For this one action, replace the handlers with ones that return what was recorded.
+    try:
+        done = action.perform(replace(world, behaviour=_Playback(world.behaviour, outcome)), now_us)
+    except Exception:  # the ghosts apply each command with today's program, which may no longer understand it
+        server = _without_program(ServerTraits(world.behaviour).server)
+        done = action.perform(replace(world, behaviour=_Playback(server, outcome)), now_us)
+    return replace(done, world=replace(done.world, behaviour=world.behaviour))
+
+
+@functools.cache
+def _without_program(server: Any) -> Any:
+    return type(server.__name__, (server,), {"apply": lambda _server, data, _op: (data, None)})
 
 
 class _Playback:

@@ -1,22 +1,22 @@
 """Runs as files: versioned JSON that appears whole or not at all. Nothing in a file is ever executed.
 
-Format version 2 keeps what every action did, next to the action. So a run is shown as it was recorded, also after a
-handler has changed. Version 3 adds what users asked of pods and other clients. Version 1 kept only the actions, which
-are repeated with today's handlers. If these act differently from the ones of that time, the run opens as far as it can
-be repeated, and `Cluster.differs` says so.
+A file keeps what every action did, next to the action. So a run is shown as it was recorded, also after a handler has
+changed. We write only the latest version, and read all:
 
-Versions 4 and 5 say which rules etcd's store follows (sim/earlier_rules.py). Their key `with_clients` says whether
-they have clients. Version 6 has the rules of version 5, and short reads (recorded.py). Only runs that can have such
-reads use it.
+1. has only the actions, which are repeated with today's handlers, as far as that is possible.
+2. adds their outcomes, and 3. what users asked of pods and other clients.
+4. and 5. say which rules etcd's store follows (sim/earlier_rules.py), and have the key `with_clients`.
+6. has short reads (recorded.py).
+7. has patches (patches.py), the types of a user's collections, the key `edition`, and programs.py's `unsaved`.
 """
 
 import contextlib
 import hashlib
 import json
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from os import PathLike
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.errors import RaftLabError, TraceError
@@ -25,17 +25,19 @@ from raft_lab.base.files import Unreadable, write_own
 from raft_lab.base.terminal import own_name
 from raft_lab.base.values import Value
 from raft_lab.raft import Server
-from raft_lab.sim.actions import Instruct, Read, Swap
+from raft_lab.sim.actions import Swap
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.earlier_rules import Edition, edition_in, edition_of, with_edition
 from raft_lab.sim.fitting import why_unfit
 from raft_lab.sim.saved.action_text import BY_VERB, FindAction, action_text, read_action
-from raft_lab.sim.saved.final_state import hashed_forms, to_hash
+from raft_lab.sim.saved.final_state import hashed_forms
 from raft_lab.sim.saved.own_values import run_fingerprint
-from raft_lab.sim.saved.recorded import Writer, has_our_machine, pack
+from raft_lab.sim.saved.own_values_of_2_0 import add_type_of_data
+from raft_lab.sim.saved.programs import UnsavedProgram
+from raft_lab.sim.saved.recorded import Writer, pack
 from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_classes_in, server_named
 from raft_lab.sim.saved.values import decode, encode
-from raft_lab.sim.saved.violations import encode_violations
+from raft_lab.sim.saved.violations import encode_deleted_steps
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.switches.switching import switched
 from raft_lab.sim.tape import Step, Tape, Violation
@@ -44,10 +46,10 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 FORMAT = "raft_lab trace"
-WITHOUT_CLIENTS = 2  # the versions of the first edition
 WITH_CLIENTS = 3
 WITH_SHORT_READS = 6
-LATEST_VERSION = WITH_SHORT_READS
+WITH_PATCHES = 7
+LATEST_VERSION = WITH_PATCHES
 _LATER_VERSIONS = {Edition.V1_6: 4, Edition.V1_8: 5}
 _BEGINNING = f'{{"format":"{FORMAT}"'  # of every file
 
@@ -60,7 +62,7 @@ class Recorded(Value):
         action: finds the action, given the step before it.
         timed: whether the clock chose the action.
         now_us: the clock after the step.
-        outcome: what the action did, for `perform` in recorded.py. It is None in version 1.
+        outcome: what the action did, for `unpack` in recorded.py. It is None in version 1.
         violations: the invariants that the step broke.
     """
 
@@ -75,7 +77,21 @@ class Recorded(Value):
 # Writing
 
 
-def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_clients: bool = False) -> None:
+class SavedClients(NamedTuple):
+    """What a file says about clients and pods.
+
+    Attributes:
+        go_on: whether they repeat their part after a load. If not, their requests are like those of a user.
+        left_out: the numbers of the instructions that the file lacks.
+        unsaved: the programs that cannot go on.
+    """
+
+    go_on: bool
+    left_out: Collection[int]
+    unsaved: Sequence[UnsavedProgram] = ()
+
+
+def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, clients: SavedClients) -> None:
     """Write a run to a file.
 
     Args:
@@ -83,7 +99,7 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
         tape: all steps, with their branches and names.
         cursor: the step that is shown when the file is opened.
         origin: the Python code that created the cluster.
-        with_clients: whether to keep what users asked of clients; see `Step.moves`.
+        clients: what to keep of the clients.
 
     Raises:
         TraceError: the run was read from logs, has a value that cannot be saved, or is too large to be loaded again.
@@ -91,43 +107,34 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
     """
     if _was_read_from_logs(tape):
         raise TraceError("this run was read from logs; keep those, or save a web page with save_html(path) of its lab")
-    kept = [step for step in tape.steps if with_clients or not isinstance(step.action, Instruct)]
+    kept = [step for step in tape.steps if step is tape.start or step.id not in clients.left_out]
     numbers = _numbers_in_file(tape, kept)
     servers = server_classes_in(kept)
     has_own_handlers = not all(map(is_all_ours, servers))
-    version = _version_fields(kept, servers, with_clients)
-    write = Writer(checks_fields=has_own_handlers, has_short_reads=version["version"] >= WITH_SHORT_READS)
+    write = Writer(checks_fields=has_own_handlers)
     content = {
         "format": FORMAT,
-        **version,
+        "version": LATEST_VERSION,
+        "edition": edition_of(tape.start.world.behaviour).value,
+        "with_clients": clients.go_on,
+        "unsaved": [[one.what, numbers.get(one.first_step, 0), numbers.get(one.last_step)] for one in clients.unsaved],  # type: ignore[arg-type]
         "origin": origin,
         "schedule": encode(tape.start.schedule, write.own),
         "behaviour": _encode_behaviour(tape.start.world.behaviour),
         "world": encode(tape.start.world, write.own),
-        "steps": [_encode_step(step, numbers, write, with_clients) for step in kept[1:]],
+        "steps": [_encode_step(step, numbers, write, clients.go_on) for step in kept[1:]],
         "values": write.values,
         "names": [[numbers[step.id], tape.names[step.id]] for step in tape.steps if step.id in tape.names],
         "cursor": numbers[cursor.id],
-        # After steps were deleted, only some of the remaining ones have lost their old ghosts. So leave those out.
-        "outcome": run_fingerprint(to_hash(cursor.world.without_old_ghosts() if tape.first else cursor.world)),
+        "outcome": run_fingerprint(cursor.world.servers),
     }
     if tape.start.deleted_before:
-        content["deleted"] = encode_violations(tape.start)
+        content |= encode_deleted_steps(tape.start)
     if has_own_handlers:
         write.own.check_fields(replace(tape.start.world, behaviour=Server), World)
     write.own.check_names(servers)
     text = json.dumps({**content, "checksum": _checksum(content)}, separators=(",", ":"), ensure_ascii=False)
     write_own(path, text + "\n", OWN_RUN)
-
-
-def _version_fields(steps: list[Step], servers: list[type], with_clients: bool) -> dict[str, Any]:
-    edition = edition_of(steps[0].world.behaviour)
-    has_reads = any(isinstance(step.action, Read) for step in steps)
-    if edition == Edition.V1_8 and has_reads and all(map(has_our_machine, servers)):
-        return {"version": WITH_SHORT_READS, "with_clients": with_clients}
-    if version := _LATER_VERSIONS.get(edition):
-        return {"version": version, "with_clients": with_clients}
-    return {"version": WITH_CLIENTS if with_clients else WITHOUT_CLIENTS}
 
 
 def _was_read_from_logs(tape: Tape) -> bool:
@@ -217,11 +224,20 @@ def has_clients(content: dict[str, Any]) -> bool:
     return bool(decode(content["with_clients"], bool))
 
 
+def unsaved_programs(content: dict[str, Any]) -> tuple[UnsavedProgram, ...]:
+    """Return the programs of which a file has only the steps."""
+    return tuple(UnsavedProgram(*decode(one, tuple[str, int, int | None])) for one in content.get("unsaved", []))
+
+
 def start_of(content: dict[str, Any], known: ServerClasses) -> tuple[World, Schedule, str]:
     """Return the state in which a saved run starts, and the Python code that created it."""
     # The class comes first: importing it registers the types of its commands and data, which the world contains.
     behaviour = _decode_behaviour(content["behaviour"], known)
-    behaviour = with_edition(behaviour, edition_in(content["version"], _LATER_VERSIONS))
+    if content["version"] >= WITH_PATCHES:
+        behaviour = with_edition(behaviour, Edition(content["edition"]))
+    else:
+        behaviour = with_edition(behaviour, edition_in(content["version"], _LATER_VERSIONS))
+        add_type_of_data(content, behaviour)
     world = replace(decode(content["world"], World), behaviour=behaviour)
     if why := why_unfit(behaviour, world):
         raise Unreadable(why)
@@ -267,9 +283,15 @@ def _decode_behaviour(data: Any, known: ServerClasses) -> type[Server]:
     return switched(server_named(decode(data["class"], str), known), on=on, off=off)
 
 
-def difference(world: World, outcome: str) -> str:
-    """Say that a loaded run has not led to the world whose fingerprint `outcome` was saved. Return '' if it has."""
-    if outcome in map(run_fingerprint, hashed_forms(world, world.without_old_ghosts())):
+def difference(now: Step, content: dict[str, Any]) -> str:
+    """Say that a loaded run has not led to the saved state, or return ''. The log alone gives some state machines."""
+    world, outcome = now.world, decode(content["outcome"], str)
+    if content["version"] >= WITH_PATCHES:
+        is_as_saved = outcome == run_fingerprint(world.servers)
+    else:  # these hashed the ghosts, too, but cannot rebuild them if steps were deleted
+        forms = hashed_forms(world)
+        is_as_saved = bool(now.path()[0].deleted_before) or outcome in map(run_fingerprint, forms)
+    if is_as_saved:
         return ""
     name = behaviour_name(world.behaviour)
     return f"This run no longer ends as it did when it was saved, so {name} has changed since."

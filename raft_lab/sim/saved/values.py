@@ -19,7 +19,8 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import TraceError
-from raft_lab.base.values import NEVER, Chain, FrozenList, FrozenMap, FrozenSet, Value, extend
+from raft_lab.base.own_data import special_dict
+from raft_lab.base.values import NEVER, Chain, FrozenDict, FrozenList, FrozenMap, FrozenSet, Value, extend
 from raft_lab.raft import AppendEntries, Entry, Log, Snapshot, State
 from raft_lab.raft.messages import Envelope
 from raft_lab.sim.saved.class_table import load_class
@@ -27,7 +28,9 @@ from raft_lab.sim.saved.class_table import load_class
 LATER = {"later": True}
 """Metadata for a field that is added to a saved dataclass. Files leave it out while it is empty, as older files do."""
 
-_NOT_HASHED = ("base_deletions", "is_mutable")
+KIND_OF_DICT = "kind_of_dict"  # beside "map", this key has the `form` of a `FrozenDict`
+
+_NOT_HASHED = ("base_deletions", "is_mutable", KIND_OF_DICT)
 """Details that older versions did not keep. A fingerprint leaves them out, so that their runs still end as saved."""
 
 _SCALARS = frozenset({type(None), bool, int, float, str})
@@ -170,7 +173,8 @@ def encode_any(value: Any) -> Any:
         return value
     if isinstance(value, FrozenMap):
         pairs = [[encode_any(key), encode_any(item)] for key, item in value.items()]
-        return {"map": sorted(pairs, key=json.dumps)}
+        form = {KIND_OF_DICT: encode_any(value.form)} if isinstance(value, FrozenDict) else {}
+        return {"map": sorted(pairs, key=json.dumps), **form}
     if isinstance(value, FrozenSet):
         return {**encode_any(frozenset(value)), "is_mutable": True}
     if isinstance(value, frozenset):
@@ -336,6 +340,8 @@ def _decode_any(data: Any) -> Any:
             return data
         case {"map": list(pairs)} if len(data) == 1:
             return FrozenMap({_decode_any(key): _decode_any(item) for key, item in pairs})
+        case {"map": list(pairs), "kind_of_dict": form} if len(data) == 2:
+            return special_dict(_decode_any({"map": pairs}), _decode_any(form))
         case {"set": list(items)} if len(data) == 1:
             return frozenset(_decode_any(item) for item in items)
         case {"tuple": list(items)} if len(data) == 1:

@@ -1,4 +1,4 @@
-"""Violations in run files, which keep only their names and their sentences."""
+"""Violations in run files, which keep only their names and their sentences, and what remains of deleted steps."""
 
 import re
 from collections.abc import Iterable
@@ -17,12 +17,15 @@ def with_servers(saved: Violation, servers: Iterable[str]) -> Violation:
     return replace(saved, servers=tuple(named))
 
 
-def encode_violations(start: Step) -> list[list[Any]]:
-    """Return the violations up to a file's first step. That step is number 0, so deleted ones have negative numbers."""
-    return [
+def encode_deleted_steps(start: Step) -> dict[str, Any]:
+    """Return what a file says about deleted steps. Its first step is number 0, so these have negative numbers."""
+    assert start.deleted_before is not None
+    violations = [
         [step.id - start.id, step.schedule.now_us, violation.invariant, violation.reason]
         for step, violation in start._known_violations()
     ]
+    modifications = [[words, number - start.id] for words, number in start.deleted_before.modifications]
+    return {"deleted": violations, "modified": modifications}
 
 
 def restore_deleted_steps(start: Step, content: dict[str, Any]) -> None:
@@ -39,4 +42,5 @@ def restore_deleted_steps(start: Step, content: dict[str, Any]) -> None:
             step = Step(decode(number, int), None, None, False, start.transition, schedule, (violation,))
             earlier.append((step, violation))
     object.__setattr__(start, "violations", tuple(own))
-    object.__setattr__(start, "deleted_before", DeletedSteps(tuple(earlier)))
+    modifications = decode(content.get("modified", []), tuple[tuple[str, int], ...])
+    object.__setattr__(start, "deleted_before", DeletedSteps(tuple(earlier), modifications))

@@ -7,6 +7,7 @@ from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.words import names
 from raft_lab.kube.pods.state import PodState
 from raft_lab.kube.pods.timeline import WORKS, Interval
+from raft_lab.sim import ActionRefused
 from raft_lab.view.leaders import Period
 
 if TYPE_CHECKING:
@@ -56,6 +57,10 @@ class PodTables:
 def _periods(electors: PodState) -> list[Period]:
     """Divide the run at each time at which a pod began or ended its work."""
     history = electors.cluster.history
+    if history[0].deleted_before:
+        raise ActionRefused(
+            "the beginning of this run was deleted, so this table would lack rows: use electors.timeline"
+        )
     first_us = history[0].schedule.now_us
     work = electors.timeline.intervals(WORKS)
     changes_us = {us for interval in work for us in (interval.begin_us, interval.end_us) if us and us > first_us}

@@ -1,0 +1,33 @@
+"""Tell whether a server did the same in two attempts at one step.
+
+Nothing less can show that a step is still valid. A user may have changed a method, a class attribute, a global variable
+or an item in one, so the lab does not look for such changes. It takes the step again, and compares.
+"""
+
+from raft_lab.base.values import is_same
+from raft_lab.raft import Applied, Outcome
+from raft_lab.sim.actions import Action
+from raft_lab.sim.saved.values import is_own
+from raft_lab.sim.traits import ServerTraits
+from raft_lab.sim.world import Transition
+
+
+def outcome_of(action: Action, done: Transition) -> Outcome | None:
+    """Return what an action did to its server, or None if it concerns no server."""
+    state = done.world.servers.get(action.actor)
+    return None if state is None else Outcome(state, done.sent, done.timer_reset == action.actor, done.answers)
+
+
+def is_same_outcome(one: Outcome | None, other: Outcome | None, behaviour: object) -> bool:
+    """Return whether two outcomes are equal, and a user's values in them also have the same types and order."""
+    if one is None or other is None:
+        return one is other
+    return one == other and is_same(_users_values(one, behaviour), _users_values(other, behaviour))
+
+
+def _users_values(outcome: Outcome, behaviour: object) -> list[object]:
+    values: list[object] = [outcome.state.extra, *(sent for sent in outcome.messages if is_own(type(sent)))]
+    if ServerTraits(behaviour).has_own_program:
+        replies = (answer.reply for answer in outcome.answers if isinstance(answer, Applied))
+        values += [outcome.state.machine.data, *replies]
+    return values
