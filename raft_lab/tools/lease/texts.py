@@ -9,6 +9,7 @@ from raft_lab.kube.pasted.texts import lines_in, names_a_file
 from raft_lab.kube.records import BadRecord
 from raft_lab.tools.replay.files.finding import log_of, logs_in
 from raft_lab.tools.replay.files.logs import Log, RawLine, Unread
+from raft_lab.tools.replay.files.masking import Masks
 
 PASTED = "the text"  # what messages call a text that is not from a file
 
@@ -24,7 +25,7 @@ def texts_in(given: object, encoding: str = "utf-8") -> tuple[list[Log], list[Un
         if str(given) != "-" and not Path(given).exists():
             raise BadRecord(f"there is no file {str(given)!r}")
         return logs_in([given], encoding)
-    return [log_of(PASTED, PASTED, partial(_numbered, lines_in(given, encoding)))], []
+    return [log_of(PASTED, PASTED, partial(_numbered, lines_in(given, encoding)), Masks())], []
 
 
 def locks_in_files(given: object) -> list[PastedLock]:

@@ -39,7 +39,8 @@ def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]], encoding
     while a file is unread or a warning is unexplained, the report gives no all-clear.
 
     The report says who led when. For etcd and the other products, it also quotes the lines that matter, and explains
-    their words in general. It does not conclude what caused an incident.
+    their words in general. It does not conclude what caused an incident. Passwords and tokens are replaced as the logs
+    are read, as in `password=MASKED_1`.
 
     The clocks of the servers may differ. Messages and elections that appear in several files show by how much. If the
     logs contain several tests, you get one that broke a rule, or else one that failed, or else the last of those with
