@@ -242,6 +242,23 @@ def test_the_leases_of_nodes_and_api_servers_are_heartbeats(metadata, heartbeat_
 
 
 @pytest.mark.parametrize(
+    ("metadata", "more", "heartbeat_of"),
+    [
+        ({"labels": {"apiserver.kubernetes.io/identity": "extension"}}, {}, "an API server"),
+        ({}, {"holderIdentity": f"apiserver-{'a2' * 13}_7"}, "an API server"),
+        ({"ownerReferences": [{"kind": "Node"}]}, {}, "a node"),
+        ({"name": "managed-cluster-lease", "resourceVersion": "7"}, {}, "its holder"),
+        ({"resourceVersion": "7"}, {"leaseTransitions": 0}, ""),
+        ({"resourceVersion": "7"}, {"acquireTime": "2026-04-12T07:00:00.000000Z"}, ""),
+        ({"name": "only-a-part"}, {}, ""),
+    ],
+)
+def test_a_lease_that_is_renewed_but_was_never_acquired_is_a_heartbeat(metadata, more, heartbeat_of):
+    spec = {"holderIdentity": "a", "leaseDurationSeconds": 40, "renewTime": "2026-04-12T07:00:18.000000Z", **more}
+    assert locks_in([{"metadata": metadata, "spec": spec}])[0].heartbeat_of == heartbeat_of
+
+
+@pytest.mark.parametrize(
     ("document", "why"),
     [
         ({"items": None}, "the List is empty"),

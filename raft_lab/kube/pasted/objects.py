@@ -13,6 +13,7 @@ from raft_lab.kube.records import (
     TRANSITIONS_IN_ANNOTATION,
     BadRecord,
     LeaderElectionRecord,
+    heartbeat_named,
     of_annotation,
     of_spec,
 )
@@ -36,7 +37,8 @@ class PastedLock(Value):
         fields: the record's fields, as they were written.
         is_annotation: whether the record is an annotation, and not the `spec` of a Lease.
         resource_version: the object's version, or "".
-        heartbeat_of: "a node" or "an API server" if the Lease only shows that one is alive; "" for an election.
+        heartbeat_of: "a node", "an API server" or "its holder" if the Lease only shows that this one is alive; "" for
+            an election.
     """
 
     name: str
@@ -137,7 +139,7 @@ def _lock_in(item: object) -> PastedLock | None:
         return PastedLock(name, of_annotation(_as_json(item)), item, True)
     spec = _part(item, "spec") or item
     if item.get("kind") == "Lease" or not spec.keys().isdisjoint({"holderIdentity", "leaseDurationSeconds"}):
-        return PastedLock(name, of_spec(spec), spec, False, version, _heartbeat_of(metadata))
+        return PastedLock(name, of_spec(spec), spec, False, version, _heartbeat_of(metadata, spec))
     return None
 
 
@@ -150,12 +152,20 @@ def _part(whole: _Json, name: str) -> _Json:
     return part if isinstance(part, Mapping) else {}
 
 
-def _heartbeat_of(metadata: _Json) -> str:
-    if metadata.get("namespace") == "kube-node-lease":
-        return "a node"
-    if re.fullmatch(r"(kube-)?apiserver-[a-z2-7]{26}", str(metadata.get("name"))):
+def _heartbeat_of(metadata: _Json, spec: _Json) -> str:
+    name = metadata.get("name") or str(spec.get("holderIdentity")).partition("_")[0]
+    if owner := heartbeat_named(str(metadata.get("namespace")), str(name)):
+        return owner
+    if "apiserver.kubernetes.io/identity" in _part(metadata, "labels"):
         return "an API server"
-    return ""
+    owners = metadata.get("ownerReferences")
+    is_acquired = bool(spec.get("acquireTime")) or "leaseTransitions" in spec  # an elector always writes both
+    if is_acquired:
+        return ""
+    if isinstance(owners, list) and any(isinstance(one, Mapping) and one.get("kind") == "Node" for one in owners):
+        return "a node"
+    is_whole_object = bool(metadata.get("resourceVersion"))  # from a part, these fields may be missing by chance
+    return "its holder" if is_whole_object and spec.get("renewTime") and not spec.get("strategy") else ""
 
 
 def _without_cut_off_field(annotation: str) -> str:

@@ -9,6 +9,13 @@ _MAX_NOTES = 4
 _NAMES = re.compile(r'https?://[^\s"]*|[\w.-]+/[\w.-]+')  # a URL or the name of a lease may contain any word
 _THROTTLING = r"client-side throttling|Throttling request"
 _NOTES = {
+    r"Attempting to recover": (
+        "means that the process goes on, and tries to renew the Lease that it had. "
+        "Its work is not canceled, but clients behind the elector's write gate refuse to write."
+    ),
+    r"Stopped attempting to recover": (
+        "means that the elector ends: the Lease was taken or deleted, RecoveryDeadline ran out, or the program stops."
+    ),
     r"end of term": (
         "means that the API server prefers another pod, in a coordinated election. "
         "The leader then stops renewing on purpose, until its RenewDeadline runs out."

@@ -39,6 +39,8 @@ class LeaseReport(Value):
         stories: for each log, or each pod that it names, its `summary` and all its `events`.
         remarks: sentences about the Leases, and about input that was not used.
         assumptions: what the figures assume, in sentences.
+        has_recovery: whether the input shows that the elector uses Recovery, an option of client-go 0.38. The work then
+            outlives a lost lease, so `outages` and `overlaps` are empty.
     """
 
     settings: Settings
@@ -50,6 +52,7 @@ class LeaseReport(Value):
     stories: tuple[LeaseStory, ...]
     remarks: tuple[str, ...]
     assumptions: tuple[str, ...]
+    has_recovery: bool
 
     def __bool__(self) -> bool:
         raise unclear_truth("a report on a lease", "Test one of its answers, as in report.overlaps[fault].possible")
@@ -62,7 +65,12 @@ class LeaseReport(Value):
 
     def _sections(self, *, is_for_notebook: bool) -> list[Section]:
         verdicts = verdict_sections(
-            self.settings, self.origins, self.overlaps, self.remarks, is_for_notebook=is_for_notebook
+            self.settings,
+            self.origins,
+            self.overlaps,
+            self.remarks,
+            has_recovery=self.has_recovery,
+            is_for_notebook=is_for_notebook,
         )
         return [*story_sections(self.stories), *verdicts]
 
@@ -81,7 +89,8 @@ def lease_report(
     """Say how long the API server may be away, how long a takeover takes, and when two pods can work at once.
 
     For a log, it quotes the lines about the lease, and the errors near its loss. If a verdict needs a setting that you
-    have not passed, the report asks for it. The command `raft-lab lease` does the same.
+    have not passed, the report asks for it. Passwords and tokens are masked. The command `raft-lab lease` does the
+    same.
 
     Args:
         *given: any of the following, as text or as files:
@@ -128,13 +137,14 @@ def lease_report(
     return LeaseReport(
         settings=settings,
         origins=origins,
-        outages=figures.outages(settings),
+        outages={} if sources.has_recovery else figures.outages(settings),
         after_crash=after_crash,
         after_stop=figures.takeover_after_release(settings) if settings.release_on_cancel else after_crash,
-        overlaps=_overlaps(settings, origins),
+        overlaps={} if sources.has_recovery else _overlaps(settings, origins),
         stories=tuple(map(story_of, sources.logs)),
         remarks=tuple(sources.remarks),
         assumptions=_assumptions(settings, origins, source_of_guesses),
+        has_recovery=sources.has_recovery,
     )
 
 

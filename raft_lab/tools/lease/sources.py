@@ -31,6 +31,7 @@ CALLED = NAMES | {
 }
 """The six settings that matter, as fields of `Settings` and in words."""
 _COORDINATED = "The API server coordinates this election, so its figures may differ from this report's"
+_OF_COORDINATION = (LeaseLineKind.SAW_SUCCESSOR, LeaseLineKind.SAW_EXPIRY, LeaseLineKind.IS_CANDIDATE)
 _MAX_NAMES = 8  # of Leases in a message
 _URL_OF_A_LOCK = re.compile(
     r"https?://\S{1,700}?/(?:leases|endpoints|configmaps)/[a-z0-9.-]+(\?[\w=&.]*)?"
@@ -62,6 +63,7 @@ class Sources:
         locks: the Leases and annotations.
         logs: the logs that have lines about leases.
         remarks: sentences about the input, which a report puts before its figures.
+        has_recovery: whether a log or Go code shows that the elector uses client-go's option Recovery.
     """
 
     name: str = ""
@@ -70,6 +72,7 @@ class Sources:
     locks: list[PastedLock] = field(default_factory=list)
     logs: list[ElectorLog] = field(default_factory=list)
     remarks: list[str] = field(default_factory=list)
+    has_recovery: bool = False
 
     def read(self, arguments: Iterable[object], has_durations: bool = False) -> None:
         """Read the positional arguments of `lease_report`. Refuse a useless text only if there is nothing else to use.
@@ -192,6 +195,7 @@ class Sources:
                 f"Lease or a manifest: it has more than {MAX_TEXT_CHARS:,} characters"
             )
         if not lines:
+            self.has_recovery |= "leaderelection.RecoveryConfig" in whole
             return self._read_parts(log.name, parts_in(whole))
 
         if named and has_config_file:
@@ -241,7 +245,8 @@ class Sources:
         if leases and not any(map(self._is_chosen, leases)):
             raise BadRecord(f"the lease {self.name!r} was not recognized in {log.name}, only {_some(leases)}")
         self.logs += split_by_pod(log._replace(lines=chosen), file)
-        if any(line.kind in (LeaseLineKind.SAW_SUCCESSOR, LeaseLineKind.SAW_EXPIRY) for _, line in chosen):
+        self.has_recovery |= any(line.shows_recovery for _, line in chosen)
+        if any(line.kind in _OF_COORDINATION for _, line in chosen):
             self.remarks.append(f"{_COORDINATED}.")
         for _, line in chosen:
             if not line.lease and len(leases) > 1:
@@ -253,7 +258,8 @@ class Sources:
     def _drop_ambiguous(self) -> None:
         """Forget the settings that may be those of another lease, and those about which the logs disagree."""
         named = {lease for log in self.logs for lease in log.leases if self._is_chosen(lease)}
-        named |= {lock.name for lock in self.locks if "/" in lock.name and self._is_chosen(lock.name)}
+        elections = [lock.name for lock in self.locks if not lock.heartbeat_of]
+        named |= {name for name in elections if "/" in name and self._is_chosen(name)}
         has_several_leases = bool(self.logs) and len(named) > 1
         if has_several_leases:
             self.remarks.append(

@@ -5,6 +5,7 @@ A line belongs to a lease only if it names that lease.
 """
 
 from collections import defaultdict
+from collections.abc import Container
 from typing import NamedTuple
 
 from raft_lab.base.terminal import own_name
@@ -12,7 +13,7 @@ from raft_lab.base.words import counted
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.tools.lease.pod_logs import MAX_DISTANCE_S, ElectorLog, Numbered, Similar
 from raft_lab.tools.lease.quoting import message_of
-from raft_lab.tools.replay.readers.lease_lines import LeaseLineKind
+from raft_lab.tools.replay.readers.lease_lines import LeaseLine, LeaseLineKind
 
 MAX_LEASES = 3  # that a report shows for one pod
 _SENTENCES = {
@@ -23,14 +24,25 @@ _SENTENCES = {
     LeaseLineKind.NOT_TAKEN: "It did not get {lease}.",
     LeaseLineKind.SAW_SUCCESSOR: "It was asked to give way to another holder of {lease}.",
     LeaseLineKind.SAW_EXPIRY: "It saw that {lease} had expired.",
+    LeaseLineKind.IS_CANDIDATE: "It tried to register as a candidate in a coordinated election.",
     LeaseLineKind.SAW_NO_LEASE: "It did not find {lease}.",
     LeaseLineKind.REQUEST_FAILED: "A request for {lease} failed.",
     LeaseLineKind.RELEASE_FAILED: "An attempt to release {lease} failed.",
+    LeaseLineKind.IS_STUCK: "Its health check reported that the elector was stuck.",
     LeaseLineKind.GAVE_UP: "It gave up renewing {lease}.",
     LeaseLineKind.REPORTED_LOSS: "It reported that it had lost the election.",
+    LeaseLineKind.RECOVERS: "It began trying to recover {lease}.",
+    LeaseLineKind.RECOVERED: "It led {lease} again.",
+    LeaseLineKind.NOT_RECOVERED: "An attempt to recover {lease} failed.",
+    LeaseLineKind.SAW_TAKEOVER: "It saw that it no longer held {lease}.",
+    LeaseLineKind.SAW_DELETION: "It saw that {lease} had been deleted.",
+    LeaseLineKind.ENDED_RECOVERY: "It stopped trying to recover {lease}.",
 }
-_TURNS = (LeaseLineKind.WAITS, LeaseLineKind.TOOK, LeaseLineKind.RELEASE_FAILED)
-_WITHOUT_ERROR = (LeaseLineKind.WAITS, LeaseLineKind.TOOK, LeaseLineKind.RENEWED)
+_STOPPED_LEADING = "It stopped leading {lease}."  # an elector with Recovery has not given up at that point
+_STARTS = (LeaseLineKind.WAITS, LeaseLineKind.TOOK, LeaseLineKind.RECOVERED)
+_RECOVERY = (LeaseLineKind.RECOVERS, LeaseLineKind.RECOVERED, LeaseLineKind.ENDED_RECOVERY)
+_TURNS = (*_STARTS, *_RECOVERY, LeaseLineKind.RELEASE_FAILED)
+_WITHOUT_ERROR = (*_STARTS, LeaseLineKind.RENEWED, LeaseLineKind.RECOVERS)
 
 
 class LeaseEvent(NamedTuple):
@@ -45,6 +57,7 @@ class LeaseEvent(NamedTuple):
         calculation: how often they are repeated, or how long after a loss they came, or "".
         lease: the lease that the elector names in it, or "".
         is_loss: whether it says that the program stopped renewing, or lost the election.
+        is_recovery: whether it reports the beginning or the end of an attempt to lead again after a loss.
     """
 
     number: int
@@ -55,6 +68,7 @@ class LeaseEvent(NamedTuple):
     calculation: str = ""
     lease: str = ""
     is_loss: bool = False
+    is_recovery: bool = False
 
 
 class LeaseStory(NamedTuple):
@@ -62,7 +76,7 @@ class LeaseStory(NamedTuple):
 
     Attributes:
         log: the name of the log, or that of the pod if the log names several.
-        summary: which line reports the last loss of each lease, or that none was recognized.
+        summary: which lines report the last loss of each lease and a recovery from it, or that no loss was recognized.
         events: the elector's lines, oldest first.
         coverage: how much of the log was used.
         has_loss: whether a line reports a loss, other than by "context canceled".
@@ -82,10 +96,11 @@ class LeaseStory(NamedTuple):
 def story_of(log: ElectorLog) -> LeaseStory:
     """Return the story of one pod's lines."""
     losses = _losses(log.lines)
+    recovering = {line.lease for _, line in log.lines if line.shows_recovery}
     return LeaseStory(
         log=log.pod or log.name,
-        summary=_summary(losses),
-        events=_events(log.lines),
+        summary=" ".join([_summary(losses, recovering), *_recoveries(log.lines)]),
+        events=_events(log.lines, recovering),
         coverage=_coverage(log),
         has_loss=not all(map(_is_canceled, losses)),
         nearby=tuple(map(_quoted, log.nearby)),
@@ -93,13 +108,19 @@ def story_of(log: ElectorLog) -> LeaseStory:
     )
 
 
-def _events(lines: list[Numbered]) -> tuple[LeaseEvent, ...]:
+def _sentence(line: LeaseLine, recovering: Container[str]) -> str:
+    """Return what a line says. `recovering` has the leases whose elector uses Recovery."""
+    goes_on = line.kind is LeaseLineKind.GAVE_UP and line.lease in recovering
+    return (_STOPPED_LEADING if goes_on else _SENTENCES[line.kind]).format(lease=line.lease or "a lease")
+
+
+def _events(lines: list[Numbered], recovering: Container[str]) -> tuple[LeaseEvent, ...]:
     events = []
     last_losses: dict[str, Numbered] = {}
     for numbered, similar in _grouped(lines):
         line = numbered.line
-        sentence = _SENTENCES[line.kind].format(lease=line.lease or "a lease")
-        event = _quoted(similar)._replace(sentence=sentence, lease=line.lease, is_loss=line.kind.is_loss)
+        event = _quoted(similar)._replace(sentence=_sentence(line, recovering), lease=line.lease)
+        event = event._replace(is_loss=line.kind.is_loss, is_recovery=line.kind in _RECOVERY)
         if line.kind in _WITHOUT_ERROR:
             event = event._replace(error="")
         elif line.kind is LeaseLineKind.GAVE_UP and line.lease:
@@ -161,7 +182,7 @@ def _losses(lines: list[Numbered]) -> list[Numbered]:
         if kind is LeaseLineKind.GAVE_UP or (kind is LeaseLineKind.REPORTED_LOSS and not has_given_up):
             losses.append(numbered)
             has_given_up = True
-        elif kind in (LeaseLineKind.WAITS, LeaseLineKind.TOOK):
+        elif kind in _STARTS:
             has_given_up = False
     return losses
 
@@ -170,21 +191,31 @@ def _is_canceled(loss: Numbered) -> bool:
     return loss.line.kind is LeaseLineKind.GAVE_UP and "context canceled" in loss.line.detail
 
 
-def _summary(losses: list[Numbered]) -> str:
+def _summary(losses: list[Numbered], recovering: Container[str]) -> str:
     lines_saying: dict[str, list[Numbered]] = defaultdict(list)
     for loss in reversed(losses):
-        if loss.line.kind is LeaseLineKind.GAVE_UP:
-            lines_saying[f"gave up renewing {loss.line.lease or 'a lease'}"].append(loss)
-        else:
-            lines_saying["reported that it had lost the election"].append(loss)
-
-    sentences = []
-    for what, lines in list(lines_saying.items())[:MAX_LEASES]:
-        number, line = lines[0]
-        when = f" at {line.time}" if line.time else ""
-        repeats = f", one of at least {len(lines):,} such lines" if len(lines) > 1 else ""
-        sentences.append(f"The program {what}{when} (line {number}{repeats}).")
+        lines_saying[_sentence(loss.line, recovering)].append(loss)
+    sentences = [_with_source(sentence, lines) for sentence, lines in list(lines_saying.items())[:MAX_LEASES]]
     return " ".join(reversed(sentences)) or "No line was recognized as the loss of a lease."
+
+
+def _recoveries(lines: list[Numbered]) -> list[str]:
+    """Say for each lease how far the recovery from its last loss has come."""
+    latest: dict[str, Numbered] = {}
+    for numbered in lines:
+        if numbered.line.kind is LeaseLineKind.GAVE_UP:
+            latest.pop(numbered.line.lease, None)
+        elif numbered.line.kind in _RECOVERY:
+            latest[numbered.line.lease] = numbered
+    return [_with_source(_sentence(last.line, ()), [last]) for last in list(latest.values())[-MAX_LEASES:]]
+
+
+def _with_source(sentence: str, lines: list[Numbered]) -> str:
+    """Turn "It took …" into a sentence for a summary, with the time and the number of the first of its lines."""
+    number, line = lines[0]
+    when = f" at {line.time}" if line.time else ""
+    repeats = f", one of at least {len(lines):,} such lines" if len(lines) > 1 else ""
+    return f"The program {sentence.removeprefix('It ').removesuffix('.')}{when} (line {number}{repeats})."
 
 
 def _coverage(log: ElectorLog) -> str:

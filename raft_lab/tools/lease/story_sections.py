@@ -62,7 +62,8 @@ def _by_lease(story: LeaseStory) -> dict[str, list[LeaseEvent]]:
 
 def _around_last_loss(events: list[LeaseEvent]) -> list[LeaseEvent]:
     last_loss = max((index for index, event in enumerate(events) if event.is_loss), default=len(events))
-    end = max(_MAX_EVENTS, last_loss + 1 + _MAX_EVENTS_AFTER_LOSS)
+    last_recovery = max((index for index, event in enumerate(events) if event.is_recovery), default=0)
+    end = max(_MAX_EVENTS, last_loss + 1 + _MAX_EVENTS_AFTER_LOSS, last_recovery + 1)
     return events[:end][-_MAX_EVENTS:]
 
 

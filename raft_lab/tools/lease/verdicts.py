@@ -31,6 +31,17 @@ _OPTIONS = {
     "time_to_stop": "`--time-to-stop`",
 }
 _DEFAULTS = "In general, Kubernetes' default durations are 15, 10 and 2 s, and OpenShift's are 137, 107 and 26 s."
+_WITH_RECOVERY = Section(
+    "There is no verdict on outages, or on two pods at once, because this elector uses Recovery.",
+    notes=(
+        "In general, such an elector does not cancel the work when it stops leading. It blocks only the writes of "
+        "clients behind its write gate. It leads again if the Lease still names it when the API server answers.",
+    ),
+)
+_LATE_RELEASE = (
+    "Before client-go 0.38, a release that comes after a takeover erases the successor's name, so a third pod can "
+    "start beside the successor. Since 0.38, the release leaves that name alone."
+)
 
 
 def verdict_sections(
@@ -39,6 +50,7 @@ def verdict_sections(
     overlaps: Mapping[str, ElectionAnswer],
     remarks: tuple[str, ...],
     *,
+    has_recovery: bool,
     is_for_notebook: bool,
 ) -> list[Section]:
     """Return the settings that were read, what is missing, and the answers that the settings allow."""
@@ -52,7 +64,12 @@ def verdict_sections(
     )
     read = (*facts_from(settings, origins, Origin.GIVEN, Origin.LEASE, Origin.LOG), *remarks)
 
-    if missing := [spelling for setting, spelling in NAMES.items() if setting in assumed]:
+    missing = [spelling for setting, spelling in NAMES.items() if setting in assumed]
+    if has_recovery:
+        found = [Section(known, read)] if known or read else []
+        takeover = [] if missing else [_takeover_section(settings, assumed)]
+        return [*found, *takeover, _WITH_RECOVERY]
+    if missing:
         heading = f"There is no verdict on the settings without {names(missing)}."
         if known:
             return [Section(known, read), Section(heading, (request,), notes=(_DEFAULTS,))]
@@ -96,13 +113,13 @@ def premises(settings: Settings) -> tuple[str, ...]:
     """Return what the arithmetic takes for granted, even if all settings are known."""
     sentences = []
     if settings.release_on_cancel:
-        sentences.append("The answers about ReleaseOnCancel are for client-go 0.31 or newer.")
+        sentences.append("The answers about ReleaseOnCancel are for client-go 0.31 to 0.38.")
     if settings.release_on_cancel and settings.time_to_stop:
         sentences.append("In an orderly stop, the program cancels its elector without waiting for its work to end.")
     sentences.append(
         "All pods use client-go, Kubernetes' Go library, with these settings, an identity of their own, and a good "
-        "clock. Nobody else writes the Lease. A healthy API server answers at once, and a retry gets a working "
-        "connection."
+        "clock. They do not use Recovery, an option of client-go 0.38. Nobody else writes the Lease. A healthy API "
+        "server answers at once, and a retry gets a working connection."
     )
     return tuple(sentences)
 
@@ -206,14 +223,16 @@ def _overlap_section(settings: Settings, assumed: list[str], overlaps: Mapping[s
     heading = f"Two pods can work at once after {joined(harmful, 'or')}." if harmful else "Can two pods work at once?"
     if undecided:
         heading += f" There is no verdict for {joined(undecided, 'or')}."
-    notes = ("The calculations use assumed settings.",) if assumed else ()
-    return Section(heading, rows=tuple(rows), notes=notes)
+    notes = ["The calculations use assumed settings."] if assumed else []
+    if may_release:
+        notes.append(_LATE_RELEASE)
+    return Section(heading, rows=tuple(rows), notes=tuple(notes))
 
 
 def is_safe(settings: Settings, origins: Mapping[str, Origin], overlaps: Mapping[str, ElectionAnswer]) -> bool | None:
     """Return whether two pods never work at once after an orderly stop or one cut, or None if that is open."""
     assumed = [setting for setting in CALLED if origins[setting] is Origin.ASSUMED]
-    if any(setting in assumed for setting in NAMES):
+    if not overlaps or any(setting in assumed for setting in NAMES):
         return None
     certain = [
         answer.possible if _holds_without_assumptions(fault, answer, settings, assumed) else None

@@ -10,6 +10,7 @@ import re
 from enum import Enum, auto
 from typing import NamedTuple
 
+from raft_lab.kube.records import heartbeat_named
 from raft_lab.tools.replay.files.logs import RAW_COLOUR
 from raft_lab.tools.replay.sorting.times import date_of, is_date, time_of
 
@@ -24,15 +25,24 @@ class LeaseLineKind(Enum):
     NOT_TAKEN = auto()  # only in verbose logs
     SAW_SUCCESSOR = auto()  # in a coordinated election, the API server prefers another pod; only in verbose logs
     SAW_EXPIRY = auto()  # only in a coordinated election
+    IS_CANDIDATE = auto()  # about its LeaseCandidate, in a coordinated election
     SAW_NO_LEASE = auto()
     REQUEST_FAILED = auto()
     RELEASE_FAILED = auto()
+    IS_STUCK = auto()  # from the elector's health check
     GAVE_UP = auto()
     REPORTED_LOSS = auto()  # the program's own words. Many programs also write them when they are asked to stop.
+    # The others come only from an elector with Recovery, an option of client-go 0.38.
+    RECOVERS = auto()
+    RECOVERED = auto()
+    NOT_RECOVERED = auto()  # one attempt has failed; only in verbose logs
+    SAW_TAKEOVER = auto()
+    SAW_DELETION = auto()
+    ENDED_RECOVERY = auto()
 
     @property
     def is_loss(self) -> bool:
-        """Whether the line says that the program no longer tries to keep its lease."""
+        """Whether the line says that the program has stopped leading."""
         return self in (LeaseLineKind.GAVE_UP, LeaseLineKind.REPORTED_LOSS)
 
 
@@ -57,34 +67,57 @@ class LeaseLine(NamedTuple):
     writer: str
     text: str
 
+    @property
+    def shows_recovery(self) -> bool:
+        """Whether only an elector with Recovery writes this. Such an elector goes on after it has stopped leading."""
+        return self.kind in _OF_RECOVERY or bool(_ERROR_OF_RECOVERY.search(self.text))
 
+
+_OF_RECOVERY = {
+    LeaseLineKind.RECOVERS: r"attempting to recover leader lease",
+    LeaseLineKind.RECOVERED: r"successfully recovered lease",
+    LeaseLineKind.NOT_RECOVERED: r"failed attempt to recover lease",
+    LeaseLineKind.SAW_TAKEOVER: r"lease lock changed holder",
+    LeaseLineKind.SAW_DELETION: r"lease lock was deleted",
+    LeaseLineKind.ENDED_RECOVERY: r"(?:giving up on recovering|stopped attempting to recover) leader lease",
+}
+_ERROR_OF_RECOVERY = re.compile(r"lease changed hands or was deleted|stopped attempting to renew leadership")
 _WORDINGS = {
     LeaseLineKind.WAITS: r"attempting to acquire leader lease",
     LeaseLineKind.TOOK: r"successfully acquired lease",
     LeaseLineKind.RENEWED: r"successfully renewed lease",
-    LeaseLineKind.SAW_HOLDER: r"(?:lock|lease) is held (?:by|and)",
+    LeaseLineKind.SAW_HOLDER: r"(?:lock|lease) is held (?:by \S+ and has not yet expired:|by|and)",
     LeaseLineKind.NOT_TAKEN: r"failed to acquire lease",
     LeaseLineKind.SAW_SUCCESSOR: r"(?:lock|lease) is marked as 'end of term':?",
     LeaseLineKind.SAW_EXPIRY: r"(?:lock|lease) has expired:?",
+    LeaseLineKind.IS_CANDIDATE: r"creat(?:ing|ed) lease candidate|lease candidate exists|ensuring lease failed",
     LeaseLineKind.SAW_NO_LEASE: r"lease lock not found:?",
     LeaseLineKind.REQUEST_FAILED: (
         r"error retrieving (?:resource|lease) lock|failed to update (?:lock|lease)"
         r"|error initially creating (?:leader election record|lease lock)"
     ),
     LeaseLineKind.RELEASE_FAILED: r"failed to release (?:lock|lease)|conflict when releasing lease",
+    LeaseLineKind.IS_STUCK: r"(?:failed election|stopped attempting) to renew leadership on lease",
     LeaseLineKind.GAVE_UP: r"failed to renew lease",
     LeaseLineKind.REPORTED_LOSS: r"leader ?election lost",
+    **_OF_RECOVERY,
 }
 _WORDING = re.compile("|".join(f"(?P<{kind.name}>{words})" for kind, words in _WORDINGS.items()), re.IGNORECASE)
 _IN_COMMON_WORDS = (LeaseLineKind.SAW_EXPIRY, LeaseLineKind.NOT_TAKEN)  # any program with a lock may say these
 
 _NAME = r"[a-z0-9][a-z0-9.-]{0,252}"
-_NAME_AFTER_WORDING = re.compile(rf' +({_NAME}/{_NAME})(?:[:"\s]|$)')
-_NAME_IN_FIELD = re.compile(rf'\block"? ?[=:] ?"?({_NAME}/{_NAME})(?:"|\s|$)')
-_NAME_IN_URL = re.compile(rf"/namespaces/({_NAME})/(?:leases|endpoints|configmaps)/({_NAME})")
+_NAMESPACE = r"[a-z0-9][a-z0-9-]{0,62}"  # it has no dots, unlike the subnet that DHCP or flannel leases
+_NAME_AFTER_WORDING = re.compile(rf'(?<!update lease)(?<!release lease) +({_NAMESPACE})/({_NAME})(?:[:"\s]|$)')
+_NAME_IN_FIELD = re.compile(rf'(?<!release )\block"? ?[=:] ?"?({_NAMESPACE})/({_NAME})(?:"|\s|$)')
+_NAME_IN_URL = re.compile(rf"/namespaces/({_NAMESPACE})/(?:leases|endpoints|configmaps)/({_NAME})")
 _ONLY_THE_ELECTOR_SAYS = re.compile(
-    r"leader ?election|leader lease|lock optimis?tically|failed to update lock: ", re.IGNORECASE
+    r"leaderelection(?![\w-])|leader election (?:lost|record)|leader lease|leadership on lease|lease ?candidate"
+    r"|lock optimis?tically|failed to update lock: |and has not yet expired"
+    r"|failed to release lock: .*coordination\.k8s\.io",
+    re.IGNORECASE,
 )
+_OF_ANOTHER_LIBRARY = re.compile(r"\d (?!leader|klog)\w+\.go:\d+\] |\blease_?id\b|\bexpiration: ", re.IGNORECASE)
+"""klog names the source file of each line, and Vault gives its leases ids."""
 
 _TIME = re.compile(
     r"\b[IWEF](?P<month>0[1-9]|1[0-2])(?P<day>\d\d) (?P<clock>\d\d:\d\d:\d\d(?:\.\d+)?)"  # klog
@@ -113,15 +146,23 @@ def lease_line(written: str) -> LeaseLine | None:
     if wording is None:
         return None
 
-    named = _NAME_AFTER_WORDING.match(text, wording.end()) or _NAME_IN_FIELD.search(text)
     kind = LeaseLineKind[str(wording.lastgroup)]
-    signs = (named, _ONLY_THE_ELECTOR_SAYS.search(text))  # the kubelet and Vault have leases, too
-    if not (_NAME_IN_FIELD.search(text) or (all(signs) if kind in _IN_COMMON_WORDS else any(signs))):
+    named = _NAME_AFTER_WORDING.match(text, wording.end()) or _NAME_IN_FIELD.search(text)
+    if not _is_from_an_election(text, kind, named):
         return None
     named = named or _NAME_IN_URL.search(text)
     lease = "/".join(named.groups()).rstrip(".") if named else ""
     detail = text[wording.start() :].partition('"stacktrace"')[0].strip()
     return LeaseLine(kind, lease, detail, *time_in(written), writer_of(written), written)
+
+
+def _is_from_an_election(text: str, kind: LeaseLineKind, named: re.Match[str] | None) -> bool:
+    """Return whether more than its wording points to the elector. Nodes, etcd and Vault have leases, too."""
+    if _ONLY_THE_ELECTOR_SAYS.search(text):
+        return bool(named) or kind not in _IN_COMMON_WORDS
+    if named is None or heartbeat_named(*named.groups()) or _OF_ANOTHER_LIBRARY.search(text):
+        return False
+    return kind not in _IN_COMMON_WORDS or bool(_NAME_IN_FIELD.search(text))
 
 
 def writer_of(text: str) -> str:
