@@ -2,19 +2,11 @@
 
 from typing import Unpack
 
-from raft_lab.base.usage_warnings import is_called_by_user
 from raft_lab.kube.election.settings import SIDECAR, SettingChanges
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.guarded import NONE
 from raft_lab.kube.pods.network import Faults
-from raft_lab.kube.pods.starting import (
-    CALM as CALM,
-    RESTART_AFTER_S,
-    USUAL_SEED,
-    pod_names,
-    running_etcd,
-    warn_of_unused,
-)
+from raft_lab.kube.pods.starting import CALM as CALM, RESTART_AFTER_S, USUAL_SEED, pod_names, running_etcd
 from raft_lab.kv import Put, Txn
 from raft_lab.sim import Cluster, Step, Timing
 from raft_lab.sim.actions import Propose
@@ -54,7 +46,7 @@ def three_pods(
     Raises:
         BadConfig: client-go refuses the durations.
         TypeError: there is no such setting.
-        ValueError: a setting or `fencing` is invalid.
+        ValueError: a setting or `fencing` is invalid, or pods of this `kind` would ignore a setting.
 
     Example:
         >>> from raft_lab.kube import scenarios
@@ -63,8 +55,6 @@ def three_pods(
     """
     options: ElectionOptions = {"restart_after": RESTART_AFTER_S, **settings}
     electors = Electors(running_etcd(seed, servers, timing), fencing=fencing, **options)
-    if is_called_by_user():
-        warn_of_unused(settings, electors.settings.kind)
     electors._start_all(PODS)
     return electors
 

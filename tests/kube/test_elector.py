@@ -258,14 +258,14 @@ def test_release_leaves_alone_what_belongs_to_somebody_else():
     assert api.calls == ["get"]
 
 
-def test_release_gives_back_what_is_somebody_elses_by_now_if_it_has_not_heard_of_that():
-    """It reads the record for its version only, and asks IsLeader of what it saw before: so it is in client-go."""
+@pytest.mark.parametrize(("config", "holder"), [({}, "bing"), ({"release_checks_holder": False}, "")])
+def test_only_before_0_38_a_release_erases_a_successor_that_it_has_not_heard_of(config, holder):
     api = OneObject()
     api.written(object_with(Record("bing", 10)))
-    baz = Candidate(api)
+    baz = Candidate(api, **config)
     baz.observes(Record("baz", 10), BEGIN)
     assert baz.do(baz.elector.release())
-    assert api.object["spec"]["holderIdentity"] == ""
+    assert api.object["spec"]["holderIdentity"] == holder
 
 
 QUICK = {"lease_duration_us": 15 * SECOND, "renew_deadline_us": 2 * SECOND, "retry_period_us": SECOND}

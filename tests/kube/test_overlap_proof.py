@@ -167,7 +167,14 @@ def test_no_write_is_late_if_tokens_grow_or_if_nothing_overlaps_and_nothing_is_d
 # Assumptions
 
 BY_TIMING, BY_A_FENCE = Proof("", spare_s=3), Proof("")
-USUAL = ["does not release", "after 5 s (the default here", "stops the instant", "No wall clock", "same settings"]
+USUAL = [
+    "does not release",
+    "after 5 s (the default here",
+    "stops the instant",
+    "Recovery",
+    "No wall clock",
+    "same settings",
+]
 ABOUT_TOKENS = ["Each write has the token", "in one step", "not restored from a backup"]
 
 
@@ -186,12 +193,12 @@ def expect_sentences(sentences, parts):
         (asked(release_on_cancel=True, cuts=1), BY_TIMING, ["The reply to", *USUAL[1:3], "0.31 or newer", *USUAL[3:]]),
         (asked(request_timeout=0), BY_TIMING, [USUAL[0], "Requests have no timeout", *USUAL[2:]]),
         (asked(request_timeout=3, time_to_stop=1), BY_TIMING, [USUAL[0], "after 3 s.", "within 1 s", *USUAL[3:]]),
-        (asked(waits=(15,)), BY_TIMING, [*USUAL[:4], "Your may_take_over", USUAL[4]]),
+        (asked(waits=(15,)), BY_TIMING, [*USUAL[:5], "Your may_take_over", USUAL[5]]),
         (asked(fence="resourceVersion"), BY_A_FENCE, [*ABOUT_TOKENS, "same settings"]),
         (
             asked(fence=keeps_the_newest),
             BY_A_FENCE,
-            [*ABOUT_TOKENS, "9 and 10, 9 and 12, 1 and 2, 10 and 11, 999 and 70000.", "remembers only", USUAL[4]],
+            [*ABOUT_TOKENS, "9 and 10, 9 and 12, 1 and 2, 10 and 11, 999 and 70000.", "remembers only", USUAL[5]],
         ),
     ],
 )

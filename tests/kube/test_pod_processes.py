@@ -380,10 +380,11 @@ def test_the_election_has_its_own_namespace_lock_and_guarded_key():
     assert Electors(electors.cluster, namespace="shop").settings == Settings()  # the namespace may exist
 
 
-def test_the_tape_has_only_plain_arguments_that_differ_from_the_defaults():
+def test_the_tape_has_the_version_of_client_go_and_the_plain_arguments_that_differ_from_the_defaults():
     electors = quiet(election="demo", fencing="resourceVersion", lease_duration=np.int64(18))
     [given] = electors.cluster.now.action.how.by_place
-    assert (given, type(given["lease_duration"])) == ({"fencing": "resourceVersion", "lease_duration": 18}, int)
+    assert given == {"client_go": "0.38", "fencing": "resourceVersion", "lease_duration": 18}
+    assert type(given["lease_duration"]) is int
     electors.fail_api(seconds=np.int64(3))
     assert electors.code() == "electors.fail_api(seconds=3)"
 

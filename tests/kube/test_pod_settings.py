@@ -12,6 +12,7 @@ from raft_lab.kube.election.settings import check_durations, duration_us, to_us
 def test_the_defaults_are_those_of_kubernetes_own_components():
     assert asdict(Settings()) == {
         "kind": "client-go",
+        "client_go": "0.38",
         "lock": "leases",
         "elector": LeaderElector,
         "ttl": 10,
@@ -34,6 +35,7 @@ def test_the_defaults_are_those_of_kubernetes_own_components():
     ("name", "accepted", "refused"),
     [
         ("speed", [0.001, 999.9], [0, -0.5, 1000, 1001, "1"]),
+        ("client_go", ["0.37", "0.38"], [0.37, "0.30", None]),
         ("jitter", [None, 0, 0.5, 1], [-0.1, 1.1, "0"]),
         ("work_every", [0, 0.5], [-0.000001]),
         ("restart_after", [None, 0, 0.5], [-0.000001]),

@@ -6,6 +6,7 @@ import pytest
 
 from raft_lab import ActionRefused, Cluster, Electors, KVServer, UnknownName
 from raft_lab.kube import Get, explain, scenarios
+from raft_lab.kube.election.elector import LeaderElector
 from raft_lab.kube.records import ANNOTATION
 
 QUICK = {"lease_duration": 3, "renew_deadline": 2, "retry_period": 0.5}
@@ -156,13 +157,38 @@ def test_servers_without_a_store_are_refused_and_stay_as_they_were():
     assert (len(cluster.tape), cluster.clients) == (1, None)
 
 
-def test_a_setting_that_these_pods_never_read_gets_a_warning():
-    with pytest.warns(UserWarning, match="ttl"):
-        Electors(1, ttl=5)
-    with pytest.warns(UserWarning, match="lease_duration"):
-        electors = scenarios.three_pods(kind="sidecar", lease_duration=30)
-    with pytest.warns(UserWarning, match="retry_period"):
-        electors.start("pod-d", retry_period=1)
+@pytest.mark.parametrize("start", [lambda **given: Electors(3, **given), scenarios.three_pods])
+@pytest.mark.parametrize(
+    ("kind", "name", "value"),
+    [
+        ("client-go", "ttl", 3),
+        ("sidecar", "lease_duration", 15),
+        ("sidecar", "renew_deadline", 4),
+        ("sidecar", "retry_period", 1),
+        ("sidecar", "request_timeout", 1),
+        ("sidecar", "release_on_cancel", True),
+        ("sidecar", "lock", "leases"),
+        ("sidecar", "elector", LeaderElector),
+        ("sidecar", "client_go", "0.37"),
+    ],
+)
+def test_a_setting_that_these_pods_would_ignore_is_refused(start, kind, name, value):
+    with pytest.raises(ValueError, match=name):
+        start(kind=kind, **{name: value})
 
-    electors.start("pod-e", ttl=5, lock="endpoints")
-    electors.undo()  # repeating the run warns of nothing
+
+def test_a_single_pod_with_such_a_setting_does_not_start():
+    electors = Electors(1)
+    electors.start("old", kind="sidecar", ttl=3)
+    electors.crash("old")
+    steps = len(electors.cluster.tape)
+
+    with pytest.raises(ValueError, match="ttl"):
+        Electors(electors.cluster, election="other", ttl=3)
+    with pytest.raises(ValueError, match="ttl"):
+        electors.start("pod-d", ttl=3)
+    with pytest.raises(ValueError, match="retry_period"):
+        electors.restart(name="old", retry_period=1)  # it is still a sidecar
+    assert len(electors.cluster.tape) == steps
+
+    assert electors.restart("old", ttl=5, lock="endpoints", release_on_cancel=False).settings.ttl == 5

@@ -23,7 +23,7 @@ _QUICK_READS = 0.07
 
 def pods_with(**settings: object) -> str:
     """Return the code for a `Line` that starts a strip's pods with these settings."""
-    arguments = ", ".join(f"{name}={value}" for name, value in {"jitter": _QUICK_READS, **settings}.items())
+    arguments = ", ".join(f"{name}={value!r}" for name, value in {"jitter": _QUICK_READS, **settings}.items())
     return f"scenarios.three_pods({arguments})"
 
 

@@ -1,14 +1,15 @@
-"""The clauses of "Releasing". The last two are the traps of client-go's option ReleaseOnCancel."""
+"""The clauses of "Releasing". The last two are the traps of client-go's option ReleaseOnCancel.
+
+client-go 0.38 has fixed the last one, so its run has pods with an older version.
+"""
 
 from functools import partial
 
 from raft_lab.kube.clauses.overlap import WithDeadline, outstay_the_gap
 from raft_lab.kube.clauses.pod_script import PodScript, pod_clause, pods_with
-from raft_lab.kube.election.elector import LeaderElector
-from raft_lab.kube.records import LeaderElectionRecord
 from raft_lab.sim.clauses.clause import OwnHarm
 from raft_lab.sim.clauses.script import PanelCaption
-from raft_lab.sim.switches.clause_text import Line, Part
+from raft_lab.sim.switches.clause_text import Line
 
 _RELEASES = pods_with(release_on_cancel=True)
 _LONGEST_READ_INTERVAL_S = 4.4
@@ -79,17 +80,9 @@ def _release_beside_unfinished_work(s: PodScript) -> None:
     )
 
 
-class ChecksTheName(LeaderElector):
-    """Leaves a record as it is if it names another pod. client-go does not."""
-
-    def _released(self, old: LeaderElectionRecord) -> LeaderElectionRecord:
-        return super()._released(old) if old.holder_identity == self.lock.identity else old
-
-
 def _release_late(s: PodScript) -> None:
     s.lanes = ("pod-a", "pod-b", "pod-c")
-    s.three_pods(release_on_cancel=True, elector=s.variant)
-    s.electors.pause("pod-a", 60)
+    s.start_by_the_line().electors.pause("pod-a", 60)
     s.electors.stop("pod-a")
     s.await_work("pod-b").ask_the_printer("pod-b")
     s.moment(
@@ -161,10 +154,11 @@ CLAUSES = (
     pod_clause(
         name="only its own name",
         words="only its own name",
-        struck=Part(
-            ChecksTheName,
-            LeaderElector,
-            "Recent versions of client-go lack this clause. To avoid the harm, leave ReleaseOnCancel off.",
+        struck=Line(
+            _RELEASES,
+            pods_with(release_on_cancel=True, client_go="0.37"),
+            "Before 0.38, client-go lacks this clause:",
+            starts_the_pods=True,
         ),
         script=_release_late,
         condition="If a late release erases any name",

@@ -8,7 +8,7 @@ leader". It works like this:
 - The leader writes a new renewTime every RetryPeriod. If it cannot do so for RenewDeadline, it gives up. This should
   happen before the wait of any other candidate is over.
 
-All durations are microseconds. Names, order and conditions are client-go's.
+All durations are microseconds. Names, order and conditions are those of client-go 0.38, without its option Recovery.
 """
 
 from collections.abc import Callable
@@ -60,6 +60,7 @@ class LeaderElectionConfig(Value):
         retry_period_us: the pause between attempts.
         release_on_cancel: release the lease at the end, so that the next leader need not wait. Use this only if the
             work has ended by then.
+        release_checks_holder: leave the lease alone if it names another holder, as client-go does since 0.38.
     """
 
     lock: Lock
@@ -68,6 +69,7 @@ class LeaderElectionConfig(Value):
     renew_deadline_us: int = 10 * SECOND
     retry_period_us: int = 2 * SECOND
     release_on_cancel: bool = False
+    release_checks_holder: bool = True
 
     def check(self) -> None:
         """Check the configuration like NewLeaderElector. The first problem is reported.
@@ -242,14 +244,15 @@ class LeaderElector:
     def release(self) -> Program:
         """Release the lease by writing an empty holder, so that others can take it at once. Return whether that worked.
 
-        Like client-go, it checks the record that it saw last, not the one it has just read. So it can release a lease
-        that another candidate has taken since.
+        Before 0.38, client-go checked only the record that it saw last, and not the one that it has just read. So it
+        could release a lease that another candidate had taken since.
         """
         context = Context(self.clock).with_timeout(self.config.renew_deadline_us)
         while True:
             try:
                 old, _ = yield from self.lock.get(context)
-                if not self.is_leader:
+                names_another = old.holder_identity != self.lock.identity
+                if not self.is_leader or (names_another and self.config.release_checks_holder):
                     return True
                 record = self._released(old)
                 yield from self.lock.update(context, record)

@@ -21,6 +21,8 @@ from raft_lab.kube.election.sidecar import Sidecar
 
 CLIENT_GO = "client-go"
 SIDECAR = "sidecar"
+NEWEST_VERSION = "0.38"  # of client-go
+OLDER_VERSION = "0.37"
 MAX_DURATION_S = 1e9  # about thirty years
 
 
@@ -53,6 +55,8 @@ class Settings(Value, Shown):
             ends only after that, and a release of the lease does not wait for it.
         jitter: a number from 0 to 1 that replaces a candidate's random numbers; None keeps them. A candidate pauses for
             `retry_period * (1 + 1.2 * jitter)` between its attempts.
+        client_go: the version of a "client-go" candidate: "0.38", or "0.37". They differ only in a release that comes
+            after a takeover: before 0.38, it erases the successor's name.
 
     Raises:
         ValueError: a field has the wrong type or an impossible value. Whether the three durations fit together is
@@ -83,10 +87,16 @@ class Settings(Value, Shown):
     elector: type[LeaderElector] = LeaderElector
     time_to_stop: float = 0.0
     jitter: float | None = None
+    client_go: str = NEWEST_VERSION
 
     def __post_init__(self) -> None:
         if self.kind not in (CLIENT_GO, SIDECAR):
             raise ValueError(f"kind is {CLIENT_GO!r} or {SIDECAR!r}, not {self.kind!r}")
+        if self.client_go not in (NEWEST_VERSION, OLDER_VERSION):
+            raise ValueError(
+                f"client_go is {NEWEST_VERSION!r}, or {OLDER_VERSION!r} for the versions before it, "
+                f"not {self.client_go!r:.60}"
+            )
         if self.lock not in LOCK_TYPES:
             raise ValueError(f"lock is one of {', '.join(LOCK_TYPES)}, not {self.lock!r}")
         if not (isinstance(self.speed, int | float) and 0 < self.speed < 1000):
@@ -152,6 +162,7 @@ class SettingChanges(TypedDict, total=False):
     elector: type[LeaderElector]
     time_to_stop: float
     jitter: float | None
+    client_go: str
 
 
 def check_durations(settings: Settings) -> None:
@@ -211,6 +222,7 @@ def new_candidate(
         renew_deadline_us=to_us(settings.renew_deadline),
         retry_period_us=to_us(settings.retry_period),
         release_on_cancel=settings.release_on_cancel,
+        release_checks_holder=settings.client_go == NEWEST_VERSION,
     )
     return settings.elector(config, clock, jitter)
 

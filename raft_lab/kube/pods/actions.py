@@ -6,7 +6,6 @@ from functools import wraps
 from typing import Any, Unpack, cast
 
 from raft_lab.base.errors import with_python
-from raft_lab.base.usage_warnings import is_called_by_user
 from raft_lab.base.values import FrozenMap
 from raft_lab.guard.numpy_values import without_numpy
 from raft_lab.kube.api.dispatch import perform
@@ -14,7 +13,7 @@ from raft_lab.kube.api.requests import Request
 from raft_lab.kube.election.settings import SettingChanges, duration_us, to_us
 from raft_lab.kube.pods.network import FAILURES
 from raft_lab.kube.pods.pod import API, BACK, CRASHED, DELETED, STORE, THERE, Pod
-from raft_lab.kube.pods.starting import warn_of_unused
+from raft_lab.kube.pods.starting import check_all_have_effect
 from raft_lab.kube.pods.state import PodState
 from raft_lab.kube.pods.timeline import PAUSED
 from raft_lab.kv.clients.process import Process
@@ -35,10 +34,11 @@ def _action[Method: Callable[..., Any]](method: Method) -> Method:
     def on_the_tape(self: "PodActions", *by_place: Any, **by_name: Any) -> Any:
         by_place = tuple(map(_as_recorded, by_place))
         by_name = {name: _as_recorded(value) for name, value in by_name.items()}
-        result = self._clients.instruct(self.name, method.__name__, Arguments(by_place, FrozenMap(by_name)))
-        if isinstance(result, Pod) and is_called_by_user():  # not in the method's body, which runs again after `back`
-            warn_of_unused(by_name, result.settings.kind)
-        return result
+        if method.__name__ in ("start", "restart"):  # not in the method's body, which also runs for a saved run
+            name = by_place[0] if by_place else by_name.get("name")
+            previous = self.pods.get(name) if isinstance(name, str) else None
+            check_all_have_effect(by_name, (previous or self).settings.kind)
+        return self._clients.instruct(self.name, method.__name__, Arguments(by_place, FrozenMap(by_name)))
 
     _ACTIONS[method.__name__] = method
     return cast("Method", on_the_tape)
@@ -81,7 +81,7 @@ class PodActions(PodState):
             ActionRefused: a pod of this name is running or paused.
             BadConfig: client-go refuses the durations.
             TypeError: the name is not text, or there is no such setting.
-            ValueError: a setting has an impossible value.
+            ValueError: a setting has an impossible value, or a pod of this `kind` would ignore it.
 
         Example:
             >>> from raft_lab.kube import scenarios
@@ -175,6 +175,7 @@ class PodActions(PodState):
             UnknownName: there is no such pod.
             ActionRefused: the pod still has a process.
             BadConfig: client-go refuses the durations.
+            ValueError: a setting has an impossible value, or a pod of this `kind` would ignore it.
 
         Example:
             >>> from raft_lab.kube import scenarios

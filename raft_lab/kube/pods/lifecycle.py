@@ -7,7 +7,7 @@ from typing import Any, NamedTuple, Self
 
 from raft_lab.kube.election.context import DEADLINE_EXCEEDED, Ask, Context, NoAnswer, Sleep, Wait
 from raft_lab.kube.election.elector import SECOND
-from raft_lab.kube.election.settings import MAX_DURATION_S, Settings, duration_us, new_candidate, to_us
+from raft_lab.kube.election.settings import MAX_DURATION_S, OLDER_VERSION, Settings, duration_us, new_candidate, to_us
 from raft_lab.kube.pods.guarded import TRANSITIONS, Guarded, Turn, work
 from raft_lab.kube.pods.network import Chance, Network
 from raft_lab.kube.pods.observer import Observer
@@ -99,7 +99,8 @@ class PodLifecycle:
         self.election: str = arguments.pop("election")
         guarded = Guarded(f"guarded/{self.namespace}/{self.election}", arguments.pop("fencing"))
         self.guarded = self._as_handle("guarded", guarded)
-        self.settings = Settings().with_changes(arguments)  # all remaining arguments are settings
+        # All remaining arguments are settings. Only a run from before raft_lab 2.1 names no version of client-go.
+        self.settings = Settings(client_go=OLDER_VERSION).with_changes(arguments)
 
         self.has_begun = False
         self.pods: dict[str, Pod] = {}
@@ -127,7 +128,7 @@ class PodLifecycle:
         """Begin the election, without any pods. The cluster's clients call this when they reach its step on the tape.
 
         Args:
-            given: the keyword arguments of `Electors` that differ from their defaults.
+            given: the keyword arguments of `Electors` that differ from their defaults, and always `client_go`.
         """
         self._given = given
         self.start_over()

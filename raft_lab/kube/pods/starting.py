@@ -23,7 +23,9 @@ RESTART_AFTER_S = 20.0
 
 _NOT_FOR_A_SIDECAR = (
     "lock", "lease_duration", "renew_deadline", "retry_period", "release_on_cancel", "request_timeout", "elector",
+    "client_go",
 )  # fmt: skip
+_TRUE_OF_A_SIDECAR = (("lock", "endpoints"), ("release_on_cancel", False))
 
 
 def running_etcd(seed: int, servers: int = 3, timing: Timing = CALM) -> Cluster:
@@ -84,17 +86,17 @@ def warn_of_earlier_pods(cluster: Cluster, given: Mapping[str, object]) -> None:
         )
 
 
-def warn_of_unused(given: Mapping[str, object], kind: str) -> None:
-    """Warn if a user has given settings that pods of this kind never read."""
+def check_all_have_effect(given: Mapping[str, object], inherited_kind: str) -> None:
+    """Refuse settings that these pods would never read. They have the `inherited_kind`, unless another is `given`."""
+    kind = given.get("kind", inherited_kind)
     if kind == CLIENT_GO and "ttl" in given:
-        warn(
-            "ttl counts only for pods with kind='sidecar'. Others take lease_duration, renew_deadline and retry_period."
+        raise ValueError(
+            "ttl is only for pods with kind='sidecar', so give both. Other pods take three durations, as in "
+            "lease_duration=6, renew_deadline=4, retry_period=1"
         )
-    unused = [name for name in _NOT_FOR_A_SIDECAR if name in given]
-    if given.get("lock") == "endpoints":
-        unused.remove("lock")
+    unused = [name for name in _NOT_FOR_A_SIDECAR if name in given and (name, given[name]) not in _TRUE_OF_A_SIDECAR]
     if kind == SIDECAR and unused:
-        warn(
-            f"Pods with kind='sidecar' ignore {names(unused)}. Their lock is always an Endpoints object, and all their "
-            "durations follow from ttl, as in ttl=10."
+        raise ValueError(
+            f"pods with kind='sidecar' cannot use {names(unused)}. Their lock is always an Endpoints object, and all "
+            "their durations follow from ttl, as in ttl=10"
         )

@@ -43,6 +43,7 @@ def about_settings(question: Question, proof: Proof) -> list[str]:
         assumptions += [_release(question), _timeout(question), _time_to_stop(question)]
         if question.settings.release_on_cancel and question.allowed.cuts:
             assumptions.append("client-go is version 0.31 or newer. With older ones, a release can be less safe.")
+        assumptions.append("The elector ends when it gives up: it does not use Recovery, an option of client-go 0.38.")
         assumptions.append("No wall clock is set back, and only these pods write the Lease.")
     else:
         assumptions.append("Each write has the token from the write with which its own pod took the lease.")

@@ -31,6 +31,7 @@ delay is at most D, so keeping one cut for the end takes at least as long. A slo
 before the release. After a failed renewal, it is canceled when the reply to the release arrives. So a release is safe
 only if S is 0 and no second cut can hold that reply. This needs client-go 0.31. Before that, a release had no deadline.
 Before 0.30, a renewal began with a read, so one cut that holds only replies could fail it and let the release through.
+Before 0.38, a release after a takeover erases the successor's name. The spans include the release, so none is so late.
 
 A pause can last longer than any lease, and nobody waits for a deleted Lease. So there is no proof with these faults.
 

@@ -219,8 +219,8 @@ def test_the_lessons_own_loop_stays_safe_with_14_s_but_not_with_17(renew_deadlin
 
 
 @pytest.mark.slow
-def test_a_late_release_erases_the_successor_so_that_two_pods_without_a_fault_work_for_10_s():
-    electors = Electors(3, release_on_cancel=True, request_timeout=0)
+def test_before_0_38_a_late_release_erases_the_successor_so_that_two_pods_without_a_fault_work_for_10_s():
+    electors = Electors(3, release_on_cancel=True, request_timeout=0, client_go="0.37")
     electors.run(4)
     electors.pause("pod-a", 8)
     electors.cut("pod-a")
