@@ -125,7 +125,7 @@ def test_without_faults_it_tries_the_usual_ones():
         "  - A deleted Lease (deleted_leases=1): Yes",
     ]
     assert lines[8].startswith('Each "Never" assumes')
-    assert lines[9:-2] == [f"  - {assumption}" for assumption in answer.by_fault["one cut"].assumptions[:5]]
+    assert lines[9:-2] == [f"  - {assumption}" for assumption in answer.by_fault["one cut"].assumptions[:6]]
     assert lines[-2].startswith("For a whole answer, name the fault.")
     assert lines[-1] == "To see the run with one pause, call .lab()."
 

@@ -50,15 +50,16 @@ def test_a_pods_line_leads_up_to_the_overlap(name):
     pods, lab = pasted(name)
     lab.close()
     only_waits = name == "Releasing: erasing its name"
+    successor = "pod-c" if name == "Releasing: only its own name" else "pod-b"
 
     assert lab.electors is pods
-    assert "pod-b" not in pods.workers
+    assert successor not in pods.workers
     assert not pods.overlaps()
 
     with_the_whole_rule = course.run_of(name, struck=False)
     for each in (pods, with_the_whole_rule):
         each.run(22)
-    assert "pod-b" in pods.workers
+    assert successor in pods.workers
     assert bool(pods.overlaps()) is not only_waits
     assert not with_the_whole_rule.overlaps()
 

@@ -13,6 +13,7 @@ from raft_lab.sim.switches.clause_text import Line
 
 _RELEASES = pods_with(release_on_cancel=True)
 _LONGEST_READ_INTERVAL_S = 4.4
+_UNTIL_JUST_AFTER_THE_TAKEOVER_S = 14.9  # pod-a then wakes up between pod-b's takeover and pod-c's next read
 
 
 def _stop_the_leader(s: PodScript) -> None:
@@ -82,7 +83,7 @@ def _release_beside_unfinished_work(s: PodScript) -> None:
 
 def _release_late(s: PodScript) -> None:
     s.lanes = ("pod-a", "pod-b", "pod-c")
-    s.start_by_the_line().electors.pause("pod-a", 60)
+    s.start_by_the_line().electors.pause("pod-a", _UNTIL_JUST_AFTER_THE_TAKEOVER_S)
     s.electors.stop("pod-a")
     s.await_work("pod-b").ask_the_printer("pod-b")
     s.moment(
@@ -92,8 +93,7 @@ def _release_late(s: PodScript) -> None:
             fact=s.electors.workers == ("pod-b",),
         )
     )
-    s.electors.resume("pod-a")
-    s.electors.run(0.1)
+    s.electors.run_until(lambda: not s.electors["pod-a"].lives)
     s.moment(
         PanelCaption(
             "pod-a wakes up, and exits.", "It finds pod-b’s name, and leaves it there.", fact=s.holder == "pod-b"
