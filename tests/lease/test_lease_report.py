@@ -292,3 +292,14 @@ def test_a_log_without_known_lines_is_named_and_the_rest_is_used(tmp_path, other
         assert any(log.name in remark for remark in sources.remarks)
     with pytest.raises(BadRecord, match=r"old-elector\.log"):
         lease_report(log, log)
+
+
+@pytest.mark.parametrize(
+    "given",
+    [
+        '{"lease_id": "database/creds/app/x7", "lease_duration": 3600, "renewable": true}',
+        "agent --cluster-lease-duration=40s --heartbeat-lease-duration=40s --dhcp-lease-duration=1h",
+    ],
+)
+def test_the_duration_of_another_kind_of_lease_is_not_the_elections(given):
+    assert lease_report(given, retry_period=2).origins["lease_duration"] == "assumed"

@@ -64,7 +64,7 @@ def _as_lines(value: object, key: str = "", depth: int = 0) -> Iterator[str]:
         is_record = "holderIdentity" in value or (key == "spec" and "leaseDurationSeconds" in value)
         if "name" in value and isinstance(value.get("value"), str | int | float):  # an environment variable
             yield f"{value['name']}={value['value']}"
-        elif not is_record:
+        elif not is_record and "renewable" not in value:  # Vault describes its own leases with that field
             for name, part in value.items():
                 yield from _as_lines(part, str(name), depth + 1)
     elif isinstance(value, list | tuple):

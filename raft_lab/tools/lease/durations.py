@@ -26,6 +26,7 @@ _NAMED = re.compile(
     r"(?![\w.*]| \*|,\d| (?:d|days?|[nuµ]s)\b)",  # the duration must not go on in a way that is not understood
     re.IGNORECASE,
 )
+_HAS_OTHER_LEASES = re.compile(r"(node|endpoint|identity|heartbeat|--cluster|dhcp|token)[\W_]?$", re.IGNORECASE)
 _FIELDS = {spelling.lower(): field for field, spelling in NAMES.items()}
 
 
@@ -77,7 +78,7 @@ def mentioned_in(line: str) -> list[str]:
 
 def _is_of_an_election(found: re.Match[str]) -> bool:
     before = found.string[max(0, found.start() - 10) : found.start()]
-    return not re.search(r"(node|endpoint|identity)[\W_]?$", before, re.IGNORECASE)  # these have leases, too
+    return not _HAS_OTHER_LEASES.search(before)
 
 
 def _field_of(found: re.Match[str]) -> str:
