@@ -1,6 +1,7 @@
 """No report on a log shows a password or a token. All secrets here are made up."""
 
 import json
+import random
 
 import pytest
 
@@ -103,6 +104,7 @@ def test_secrets_of_other_forms(place, secret):
         '{"initial-cluster-token":"etcd-cluster-1","auth-token":"simple"}',
         '{"log":[{"Command":{"token":7}},{"Command":{"secret":null}}]}',
         '{"msg":"enter your password:","level":"info"}',
+        '{"msg":"unknown flag --token","level":"info"}',
         'secret="shop/tls" secretName=tls token_ttl=30s --token-file=/run/token',
         "password= user=ops",
         "password=*** token=[REDACTED] token=${TOKEN}",
@@ -118,6 +120,21 @@ def test_facts_stay(fact):
     assert masked(fact) == fact
 
 
+def test_json_keeps_its_fields_whatever_its_texts_contain():
+    words = ["token", "password", "--token", "cookie", "Bearer ", "://a:", "-u a:", "?sig=", "hunter2pw", "value"]
+    pieces = [*words, *"=:=: \"'\\,;&@[]{}\n"]
+    chance = random.Random(1)
+
+    def text():
+        return "".join(chance.choices(pieces, k=chance.randint(0, 6)))
+
+    for _ in range(2000):
+        line = json.dumps({"msg": text(), "term": 3, "token": text(), "log": [text(), text()], "role": "leader"})
+        for result in (masked(line), json.loads(masked(json.dumps(line)))):
+            fields = json.loads(result)
+            assert (fields["term"], len(fields["log"]), fields["role"]) == (3, 2, "leader"), line
+
+
 def test_a_number_in_json_becomes_a_text():
     assert masked('[{"password":1234},{"a":1}]') == '[{"password":"MASKED_1"},{"a":1}]'
 
@@ -131,9 +148,10 @@ def test_a_message_that_journald_has_written_as_bytes_is_masked():
     "piece",
     ["://a:", "://a:b@c", "token", "token ", "token=", 'token="', "token='", "--token ", "cookie=a=", "eyJ", *"@-!\\ "],
 )
-def test_a_long_line_is_read_only_once(piece):
+@pytest.mark.parametrize("opening", ["", '\\"'])
+def test_a_long_line_is_read_only_once(piece, opening):
     """A pattern that began again at each piece would make this test hang."""
-    line = f"? -u bearer s. @ password=hunter2pw token={piece * (200_000 // len(piece))}a"
+    line = f"? -u bearer s. @ password=hunter2pw token={opening}{piece * (100_000 // len(piece))}a"
     assert masked(line).startswith("? -u bearer s. @ password=MASKED_")
 
 

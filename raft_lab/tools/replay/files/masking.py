@@ -17,12 +17,12 @@ from raft_lab.tools.replay.files.logs import RawLine
 _CHOSEN_BY_PEOPLE = r"passw(?:or)?d|passphrase|pwd|(?<!by)pass(?==|\\*[\"']:)"  # `go test` writes "PASS: TestName"
 _NAME = (
     rf"(?P<name>(?P<password>{_CHOSEN_BY_PEOPLE})|(?<!initial.cluster.)token|secret(?:[-_]?id)?|credentials?"
-    r"|authorization|cookie|encrypt(?==|\\*\":)"
+    r"|authorization|cookie|(?:auth|encrypt)(?==|\\*\":)"
     r"|(?:api|access|secret|private|client|encryption|unseal)[-_ ]?key(?:-data| \d)?)"
 )
 """How the name of a secret ends. etcd's initial-cluster-token is no secret, and explains a wrong cluster ID."""
 _IN_NAMES = (
-    "pass", "pwd", "token", "secret", "credential", "authoriz", "cookie", "encrypt", "unseal",
+    "pass", "pwd", "token", "secret", "credential", "auth", "cookie", "encrypt", "unseal",
     "_key", "-key", "apikey", "api key", "accesskey", "access key", "privatekey", "private key",
 )  # fmt: skip
 
@@ -33,31 +33,36 @@ _THEN_VALUE = rf"(?:{_QUOTE}?,?[ _]?{_QUOTE}?(?:variable-)?value)?"  # as in {"n
 _SCHEME = r"(?:(?:bearer|basic|token|negotiate|apikey) (?=\S))?+"
 _VALUE = (
     # A text may also end with "password:". Then the quote after it closes that text. CSV doubles its quotes.
-    rf"\[?+(?:(?P<quote>\"\"(?=\w)|\\{{0,7}}\")(?(quoted_name)|(?![,}}\]\s]|$)){_SCHEME}"
-    r"(?P<quoted>(?:[^\"\\]++|(?!(?P=quote))(?:\\{3}\"|\\.))*+)"
-    r"|'(?P<single>[^']*+)'"
+    rf"\[?+(?:(?P<escapes>\\{{0,7}})\"(?:\"(?=\w))?+(?(quoted_name)|(?![,}}\]\s]|$)){_SCHEME}"
+    # In JSON within JSON, each backslash and each quote has as many more backslashes as the opening quote.
+    r"(?P<quoted>(?:[^\"\\]++|(?P=escapes)\\(?P=escapes)[\\\"]|\\++(?!\"))*+)"
+    r"|'(?P<single>(?:[^'\"]|\"(?![,:}\]]))*+)'"
     rf"|(?!\{{|\$[{{(]){_SCHEME}"
     r"(?P<bare>(?(quoted_name)[^\s\"\\,}\[\]]++"  # a number in JSON
     r"|(?:[^\s\"\\&,;]++|[&,;](?![\w.-]{1,40}[=:]|[\s\"\\]|$)|\\(?![\\\"nrt]|u0026))++)))"
 )
+_NO_NAME = rf"(?!{_QUOTE}?-|{_QUOTE}[^\"\\]{{0,99}}{_QUOTE} ?:)"  # neither the next flag, nor the next field of JSON
 _WORD = r"[\w+/=.~-]"
 _START = r"(?:(?<![\w.-])|(?<=\\[nt])|(?<=%20))"
 
 _SIGNS_AND_PATTERNS = {
+    # https://user:SECRET@host
     ("@",): (
         r":\\?/\\?/[^\s\"/:\[]*+:(?!\d+[/?,])(?P<bare>(?:[^\s\"@:]|:(?!\\?/\\?/))++(?:@[^\s\"@/]++(?=@))*+)@",
         r":\\?/\\?/(?P<bare>[\w.~%-]{20,}+)(?::\w*+)?@",  # a token in place of the user's name
         r":(?P<bare>[^\s\"@:]++)@(?:tcp|unix)\(",  # MySQL's addresses need no scheme
     ),
+    # In a query, even a number is a secret.
     ("?",): (r"(?:[?&]|\\u0026)(?:[\w-]{0,30}(?:sig|signature|token)|auth|key(?==[\w-]{16}))=(?P<bare>[\w%+/=.~-]++)",),
     ("-u",): (rf"(?<![\w-])(?:-u|--user)[ =]{_QUOTE}?[\w.@-]++:(?P<bare>[^\s\"'\\]++)",),
     ("cookie",): (
         rf"cookie{_QUOTE}?[:=] ?\[?{_QUOTE}?"
         r"(?P<bare>[\w-]{1,99}=(?:(?!cookie)[^\s\"\\;])*+(?:; [\w-]++=[^\s\"\\;]*+)++)",
     ),
+    # name=SECRET and its relatives; --name SECRET; and a word with digits after "password" or "token"
     _IN_NAMES: (
         rf"{_NAME}{_THEN_VALUE}(?P<quoted_name>\"\"|{_QUOTE})?{_COLOUR}{_SEPARATOR}{_COLOUR}{_VALUE}",
-        rf"(?<![\w.-])--?(?:[\w.-]{{0,40}}[-_.])?{_NAME}(?: +|(?P<quoted_name>{_QUOTE}), ?)(?!{_QUOTE}?-){_VALUE}",
+        rf"(?<![\w.-])--?(?:[\w.-]{{0,40}}[-_.])?{_NAME}(?: +|(?P<quoted_name>{_QUOTE}), ?){_NO_NAME}{_VALUE}",
         rf"(?:password|token) (?:is )?{_QUOTE}?(?={_WORD}*\d)(?={_WORD}*[a-z])(?P<bare>{_WORD}{{7,}}+)",
     ),
     ("bearer", "basic"): (
