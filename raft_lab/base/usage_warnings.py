@@ -60,21 +60,21 @@ def _outside_wrappers(caller: FrameType) -> FrameType:
     return caller
 
 
-def warn_if_compared(kind: type, advice: Callable[[Any], str]) -> None:
-    """Make a dataclass warn if a user compares it with something that it can never equal.
+def check_comparisons(kind: type, suspects: tuple[type, ...], check: Callable[[Any, Any], None]) -> None:
+    """Make a dataclass notice if a user compares it with something that it can never equal, with `==` or `!=`.
 
     Args:
         kind: the dataclass.
-        advice: gets the other side of the comparison, which has another class. It returns the warning, or ''.
+        suspects: the types of the other side that can be a mistake.
+        check: gets both sides of such a comparison. It may warn, or raise an error.
     """
     are_equal: Any = kind.__eq__
 
     def compare(self: object, other: object) -> Any:
         if type(other) is type(self):
             return are_equal(self, other)
-        is_suspicious = isinstance(other, str | bytes | type) and is_called_by_user()
-        if is_suspicious and (warning := advice(other)):
-            warn(warning)
+        if isinstance(other, suspects) and is_called_by_user():
+            check(self, other)
         return NotImplemented
 
     kind.__eq__ = compare  # type: ignore[assignment,method-assign]

@@ -58,7 +58,7 @@ def until_led_again(cluster: Cluster) -> float | None:
     """
     cluster.run_until(leader=True)
     cluster.run(200)
-    while cluster.leader is None:  # with short timeouts, the first leader may have been deposed already
+    while not cluster.leaders:  # with short timeouts, the first leader may have been deposed already
         cluster.run_until(leader=True)
     cluster.crash(cluster._leader_to_ask)
     return _ms_until_led(cluster, limit_us=10_000_000)
@@ -66,7 +66,7 @@ def until_led_again(cluster: Cluster) -> float | None:
 
 def _ms_until_led(cluster: Cluster, limit_us: int) -> float | None:
     begun_us = cluster.schedule.now_us
-    while cluster.leader is None:
+    while not cluster.leaders:
         due = cluster.next_due()
         if due is not None and due.at_us > begun_us + limit_us:
             return None

@@ -6,7 +6,7 @@ from typing import Any, Self
 from raft_lab.base.errors import unclear_truth
 from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.shared_map import shares_maps
-from raft_lab.base.usage_warnings import warn_if_compared
+from raft_lab.base.usage_warnings import check_comparisons, warn
 from raft_lab.base.values import NEVER, FrozenMap, ShownValue, Value
 from raft_lab.raft.log import Command, Log
 from raft_lab.raft.machine import Machine
@@ -169,19 +169,18 @@ class Leader(ShownValue):
 Role = Follower | PreCandidate | Candidate | Leader
 
 
-def _role_advice(other: object) -> str:
-    """Explain `role == "leader"` and `role == Leader`, which are never true. Return '' for other comparisons."""
+def _warn_about_comparing(_role: object, other: object) -> None:
+    """Explain `role == "leader"` and `role == Leader`, which are never true."""
     for role in (Follower, PreCandidate, Candidate, Leader):
         if other is role or (isinstance(other, str) and other.lower() == role.__name__.lower()):
-            return (
+            warn(
                 f"A role never equals a name or a class. Write isinstance(….role, {role.__name__}) instead, "
                 f"after `from {__name__} import {role.__name__}`."
             )
-    return ""
 
 
 for _role in (Follower, PreCandidate, Candidate, Leader):
-    warn_if_compared(_role, _role_advice)
+    check_comparisons(_role, (str, type), _warn_about_comparing)
 
 
 class Disk(ShownValue):

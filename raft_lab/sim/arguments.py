@@ -180,14 +180,22 @@ def check_command(op: object, server: object) -> None:
     has_standard_machine = traits.has_machine_of(Server) and not traits.program
     if not isinstance(op, str) or not has_standard_machine:
         return
-    match op.split(maxsplit=2):
+    if not is_known_command(op, server) and _LIKE_A_COMMAND.match(op.strip()):
+        warn(
+            f"The servers will replicate {shown(op)}, but it does nothing to their data. "
+            "The commands are 'set KEY VALUE', 'add KEY VALUE' and 'get KEY'."
+        )
+
+
+def is_known_command(op: object, server: object) -> bool:
+    """Return whether the servers have the standard state machine or the shop's, and this is one of its commands."""
+    traits = ServerTraits(server)
+    if traits.has_machine_of(Shop):
+        return shop_order_of(op) is not None
+    match op.split(maxsplit=2) if isinstance(op, str) else []:
         case ["set" | "add", _, _] | ["get", _]:
-            pass
-        case _ if _LIKE_A_COMMAND.match(op.strip()):
-            warn(
-                f"The servers will replicate {shown(op)}, but it does nothing to their data. "
-                "The commands are 'set KEY VALUE', 'add KEY VALUE' and 'get KEY'."
-            )
+            return traits.has_machine_of(Server)
+    return False
 
 
 def check_order(op: object, server: object) -> None:

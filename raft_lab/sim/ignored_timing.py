@@ -1,8 +1,7 @@
-"""Warnings about settings of a `Timing` that have no effect on the cluster to which they are given."""
+"""Refuse the settings of a `Timing` that would have no effect on the cluster to which they are given."""
 
 from collections.abc import Iterator, Mapping
 
-from raft_lab.base.usage_warnings import warn
 from raft_lab.raft import Server
 from raft_lab.raft.rules import rule
 from raft_lab.sim.behaviour import behaviour_name
@@ -14,11 +13,16 @@ from raft_lab.sim.world import World
 _USUAL = Timing()
 
 
-def warn_about_ignored_timing(timing: Timing, world: World) -> None:
-    """Warn about each setting that does nothing in this world. It is no error, because the cluster can still change."""
-    for check in (_unknown_servers, _unused_disks, _unused_latencies):
-        for text in check(timing, world):
-            warn(text)
+def refuse_ignored_timing(timing: Timing, world: World) -> None:
+    """Raise a `ValueError` if a setting would do nothing in this world."""
+    if why := why_ignored(timing, world):
+        raise ValueError(why)
+
+
+def why_ignored(timing: Timing, world: World) -> str:
+    """Return which setting would do nothing in this world, and why; or ''."""
+    checks = (_unknown_servers, _unused_disks, _unused_latencies)
+    return next((text for check in checks for text in check(timing, world)), "")
 
 
 def _unknown_servers(timing: Timing, world: World) -> Iterator[str]:
@@ -26,7 +30,8 @@ def _unknown_servers(timing: Timing, world: World) -> Iterator[str]:
         if isinstance(value, Mapping) and (unknown := [name for name in value if name not in world.servers]):
             yield (
                 f"Timing({setting}=…) names {unknown[0]!r}, but the servers are {', '.join(world.servers)}. "
-                "This has no effect unless you add a server of that name later."
+                f"For a server that joins later, call cluster.boot({unknown[0]!r}), and go on with "
+                "Cluster.at(cluster.world, timing=…)"
             )
 
 

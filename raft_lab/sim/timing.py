@@ -22,7 +22,8 @@ class Timing(ShownValue):
     """How long things take, and how unreliable the network is. Give it to a cluster: `Cluster(5, timing=…)`.
 
     Give each duration in milliseconds (`_ms`) or in whole microseconds (`_us`). If both are given, the milliseconds
-    count. Durations are stored in microseconds, so you read them as `timing.heartbeat_us`.
+    count. Durations are stored in microseconds, so you read them as `timing.heartbeat_us`. A cluster refuses a
+    setting that would have no effect on it.
 
     Args:
         election_timeout_ms: shortest and longest election timeout; usually (150, 300). Every timer gets a random one

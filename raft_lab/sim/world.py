@@ -13,7 +13,6 @@ from raft_lab.base.errors import with_python
 from raft_lab.base.shared_map import StoredMap, shares_maps
 from raft_lab.base.showing import Parts, Unquoted, shown_fields
 from raft_lab.base.values import FrozenMap, ShownValue
-from raft_lab.base.words import names
 from raft_lab.raft import Message, Server
 from raft_lab.raft.messages import ReadIndex
 from raft_lab.raft.state import Accepted, Answer, Event, Leader, Outcome, Rejected, State
@@ -82,8 +81,6 @@ class World(ShownValue):
         except (KeyError, TypeError):
             if name is None and not any(state.is_leader for state in self.servers.values()):
                 raise NoLeader(f"there is no leader now; {self._leader_advice()}") from None
-            if len(tied := self._newest_leaders()) > 1 and name == names(tied):
-                raise UnknownName(f"{name} lead the same term, so name one of them, such as {tied[0]!r}") from None
             if isinstance(name, State):
                 raise UnknownName(f"give the server's name, {name.id!r}, instead of its state") from None
             raise UnknownName(f"there is no server {name!r}; the servers are {', '.join(self.servers)}") from None

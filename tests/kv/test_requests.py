@@ -1,5 +1,6 @@
 """What a request is made of is looked at where it is made."""
 
+import copy
 import pickle
 import sys
 
@@ -126,10 +127,26 @@ def test_a_range_response_is_true_if_it_has_keys_or_a_count():
     assert [bool(response) for response in responses] == [False, True, True]
 
 
-def test_comparing_a_range_response_warns_only_for_text():
-    assert etcd.RangeResponse(2) != etcd.RangeResponse
-    with pytest.warns(UserWarning, match="never equals a text"):
-        assert etcd.RangeResponse(2) != b"1"
+X_IS_1 = KeyValue(b"x", b"1")
+RESULTS = [
+    *(X_IS_1, etcd.Event("PUT", X_IS_1), etcd.RangeResponse(2, (X_IS_1,))),
+    *(etcd.PutResponse(2), etcd.DeleteRangeResponse(2, 1), etcd.TxnResponse(2, True), etcd.LeaseGrantResponse(2)),
+]
+
+
+@pytest.mark.parametrize("result", RESULTS, ids=lambda result: type(result).__name__)
+def test_comparing_a_result_with_a_plain_value_is_refused(result):
+    for plain in ("1", b"1", 1, True, [], {"x": "1"}):
+        with pytest.raises(TypeError, match="can never equal"):
+            assert result != plain
+        with pytest.raises(TypeError, match="can never equal"):
+            assert plain == result
+
+
+def test_results_can_be_compared_with_each_other_and_with_none():
+    assert [RESULTS.index(copy.copy(result)) for result in RESULTS] == list(range(len(RESULTS)))
+    assert None not in RESULTS
+    assert len(set(RESULTS)) == len(RESULTS)
 
 
 @pytest.mark.parametrize("op", [Put("a"), Range("a"), DeleteRange("a"), Txn()], ids=str)

@@ -81,8 +81,8 @@ def test_a_heartbeat_gets_a_warning_if_it_is_below_a_millisecond_and_a_tenth_of_
         assert warns(arguments.check_timing, timing) == is_suspicious, timing
 
 
-def test_a_region_for_a_server_that_does_not_exist_gets_a_warning():
-    with pytest.warns(UserWarning, match=r"regions=…\) names 'S8'"):
+def test_a_region_for_a_server_that_does_not_exist_is_refused():
+    with pytest.raises(ValueError, match=r"regions=…\) names 'S8'"):
         Cluster(1, timing=Timing(regions=dict.fromkeys(["S1", "S8", "S9"], "Tokyo")))
 
 

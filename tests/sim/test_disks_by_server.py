@@ -55,11 +55,30 @@ ALL_IN_TOKYO = {"S1": "Tokyo", "S2": "Tokyo", "S3": "Tokyo"}
         (Timing(disk_ms={"S2": (20, 30)}), {"rules": ["pre-vote"]}, r"rules=\['pre-vote', 'slow disk'\]"),
         (Timing(disk_ms=(20, 30)), {"server": as_server(Raft)}, "as_server"),
         (Timing(disk_ms={"s2": (20, 30)}), {"rules": ["slow disk"]}, "'s2'"),
+        (Timing(speeds={"s1": 2}), {}, "names 's1', but the servers"),
         (Timing(regions={"S1": "Tokyo"}), {}, "S2, S3"),
         (Timing(regions=ALL_IN_TOKYO, latency_ms=(1, 2)), {}, "latency_ms"),
         (Timing(regions=ALL_IN_TOKYO, answer_ms=(1, 2)), {}, "answer_ms"),
     ],
 )
-def test_a_setting_without_an_effect_gets_a_warning(timing, arguments, named):
-    with pytest.warns(UserWarning, match=named):
+def test_a_setting_without_an_effect_is_refused(timing, arguments, named):
+    with pytest.raises(ValueError, match=named):
         Cluster(3, timing=timing, **arguments)
+    with pytest.raises(ValueError, match=named):
+        Cluster.at(Cluster(3, **arguments).world, timing=timing)
+
+
+def test_a_server_that_joins_later_can_get_its_own_disk():
+    cluster = Cluster(3, rules=["slow disk"])
+    cluster.boot("S4")
+    assert "S4" in Cluster.at(cluster.world, timing=Timing(disk_ms={"S4": (200, 300)})).schedule.timing.disk_us
+
+
+@pytest.mark.parametrize("setting", ["disk_us=200000-300000", "speeds=S9:2", "regions=S1:Tokyo"])
+def test_an_old_line_with_a_setting_without_an_effect_still_opens_and_has_code(setting):
+    cluster = Cluster.from_share(f"raft-lab:1;3;{setting};step:30")
+    usual = Cluster.from_share("raft-lab:1;3;step:30")
+    assert (cluster.world, cluster.time_ms) == (usual.world, usual.time_ms)
+    names = {"Cluster": Cluster}
+    exec(cluster.code(), names)
+    assert names["cluster"].world == usual.world

@@ -132,7 +132,6 @@ def test_a_file_is_given_by_its_name(cluster, tmp_path):
 
 WARNED = {
     "a word for a number": (lambda c: Cluster("three"), "only one server, which is called 'three'"),
-    "a clock of no server": (lambda c: Cluster(3, timing=Timing(speeds={"s1": 2})), "names 's1', but the servers"),
     "ms for µs": (lambda c: Cluster(3, timing=Timing(heartbeat_us=50)), "write heartbeat_ms=50"),
     "a command without effect": (lambda c: c.propose("set x=1"), "does nothing to their data"),
     "a role's name": (lambda c: c["S1"].role == "leader", r"isinstance\(…\.role, Leader\)"),

@@ -1,4 +1,4 @@
-"""If a broken Raft has two leaders of one term, both are named."""
+"""If a broken Raft has two leaders of one term, `leaders` lists both, and `leader` refuses to choose."""
 
 import pytest
 
@@ -20,7 +20,7 @@ def with_two_leaders(server=Server):
 @pytest.mark.parametrize("server", [Server, KVServer])
 def test_the_cluster_names_both(server):
     cluster = with_two_leaders(server)
-    assert cluster.leader == "S1 and S2"
+    assert cluster.leaders == ["S1", "S2"]
     assert "S1 and S2 lead term 1" in repr(cluster)
 
 
@@ -30,12 +30,15 @@ def test_the_table_names_both_even_if_one_is_cut_off():
     assert list(cluster.tables.leaders.leader) == ["nobody", "S1", "S1 and S2"]
 
 
-def test_a_call_that_needs_one_server_asks_for_a_choice():
+def test_the_leader_is_refused_until_only_one_is_left():
     cluster = with_two_leaders()
-    with pytest.raises(UnknownName, match="S1 and S2 lead the same term"):
-        cluster.crash(cluster.leader)
+    with pytest.raises(UnknownName, match=r"S1 and S2 lead the same term.*cluster\.leaders"):
+        cluster.reconfigure(learners={cluster.leader})
+    assert cluster.servers == ("S1", "S2", "S3")
     cluster.crash("S1")
-    assert cluster.leader == "S2"
+    assert (cluster.leader, cluster.leaders) == ("S2", ["S2"])
+    cluster.crash("S2")
+    assert (cluster.leader, cluster.leaders) == (None, [])
 
 
 def test_a_request_without_a_server_goes_to_the_first():
@@ -44,12 +47,19 @@ def test_a_request_without_a_server_goes_to_the_first():
     assert [cluster[name].log.last_index for name in ("S1", "S2")] == [2, 1]
 
 
-def test_waiting_for_the_second_of_them_is_over_at_once():
+@pytest.mark.parametrize("name", ["S1", "S2"])
+def test_waiting_for_one_of_them_is_over_at_once(name):
     cluster = with_two_leaders()
-    cluster.deliver("S2", "S3")
     step = cluster.now
-    cluster.run_until(leader="S2")
+    cluster.run_until(leader=name, max_steps=5)
     assert cluster.now is step
+
+
+@pytest.mark.parametrize("leader", [False, "S3"])
+def test_waiting_for_something_else_takes_its_time(leader):
+    cluster = with_two_leaders()
+    cluster.partition({"S1"}, {"S2", "S3"})
+    assert cluster.run_until(leader=leader, at_most_ms=100) is None
 
 
 def test_the_lab_says_why_nothing_is_committed():

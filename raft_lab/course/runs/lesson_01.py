@@ -6,7 +6,7 @@ from raft_lab.course.runs.steps import run_until
 
 def first_leader(cluster: Cluster) -> None:
     """The server whose timer runs out first wins."""
-    run_until(cluster, lambda: cluster.leader is not None)
+    run_until(cluster, lambda: bool(cluster.leaders))
 
 
 def bens_order_is_erased(cluster: Cluster) -> None:

@@ -18,7 +18,7 @@ def link_returns_three_times(cluster: Cluster) -> None:
 
 def lose_the_link(cluster: Cluster) -> None:
     """Once there is a leader, etcd-1 is cut off for longer than its election timeout."""
-    run_until(cluster, lambda: cluster.leader is not None)
+    run_until(cluster, lambda: bool(cluster.leaders))
     cluster.partition({FLAPPING_MEMBER})
     cluster.run(MS_WITHOUT_LINK)
 

@@ -37,7 +37,7 @@ def your_shop() -> Lab:
     def first_sale(cluster: Cluster) -> Progress:
         has_sold = bool(cluster.world.customers.tickets())
         milestones = (
-            ("Press Next event until a server leads.", has_sold or cluster.leader is not None),
+            ("Press Next event until a server leads.", has_sold or bool(cluster.leaders)),
             ("Order a seat below, and press Play.", has_sold),
         )
         return Progress("Sell a ticket.", _who_plays(written), has_sold, milestones, asks_for="Next event")

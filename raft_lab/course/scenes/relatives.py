@@ -85,9 +85,9 @@ def _from_here(cluster: Cluster) -> Cluster:
 def _until_cleo_is_answered(shop: type[Shop]) -> Cluster:
     """S3 campaigns first. If it loses, S2 campaigns. Then Cleo orders Ben's seat."""
     cluster = relatives.stale_candidate(shop)
-    if cluster.leader is None:
+    if not cluster.leaders:
         Director(cluster).elect("S2", "S3")
-    assert cluster.leader is not None
+    assert cluster.leaders
     cleo_orders(cluster, cluster._leader_to_ask)
     return cluster
 

@@ -11,6 +11,7 @@ from raft_lab.raft.state import Accepted, Applied, Leader, ReadDone
 from raft_lab.sim.actions import Crash, Propose, Read, Reconfigure, TransferLeadership
 from raft_lab.sim.cluster.descent import comes_from
 from raft_lab.sim.cluster.paths import StepPath
+from raft_lab.sim.cluster.skipped import was_skipped
 from raft_lab.sim.invariants.promised import may_change_terms
 from raft_lab.sim.leading import leads
 from raft_lab.sim.tape import Step
@@ -28,6 +29,7 @@ class Fate(NamedTuple):
         is_entry_committed: whether its entry is committed. That is only the first half of a joint change.
         is_entry_replaced: whether another entry was committed at its index.
         answer: the first result that any server had for it, or None.
+        is_skipped: whether its session has taken it for a repeat, although it was never applied.
         is_answered: whether its client has heard the result.
         has_crashed: whether the server that was asked has crashed, and so has lost the connection to the client.
         is_final: whether later steps need not be read.
@@ -37,6 +39,7 @@ class Fate(NamedTuple):
     is_entry_committed: bool = False
     is_entry_replaced: bool = False
     answer: Applied | ReadDone | None = None
+    is_skipped: bool = False
     is_answered: bool = False
     has_crashed: bool = False
     is_final: bool = False
@@ -184,7 +187,10 @@ def _of_a_write(step: Step, fate: Fate, write: Propose, entry: Accepted) -> Fate
         term = term_of_applied_entry(step.action.actor, entry.index, _world_before(step), step.world)
         if term == entry.term or (fate.is_entry_committed and may_change_terms(step.world.behaviour)):
             is_heard = step.action.actor == write.server and not fate.has_crashed
-            fate = fate._replace(answer=fate.answer or answer, is_answered=fate.is_answered or is_heard)
+            if fate.answer is None:
+                is_skipped = was_skipped(answer, step.world.servers[step.action.actor], step.world.ghosts)
+                fate = fate._replace(answer=answer, is_skipped=is_skipped)
+            fate = fate._replace(is_answered=fate.is_answered or is_heard)
     if not fate.ending or fate.answer is None:
         return fate
     is_too_late = fate.has_crashed or step.world.servers[write.server].last_applied >= entry.index

@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.words import inflected, names
 from raft_lab.raft.messages import is_of_kind
 from raft_lab.raft.own_messages import USUAL_KINDS
 from raft_lab.sim.cluster.awaited import NEEDS_A_CHANGE, Awaited, Lull, latest_proposals, why_it_failed
@@ -46,7 +47,7 @@ def goal_of(cluster: Simulation, condition: Any, leader: Any, committed: Any) ->
     if committed is not None:
         return CommandCommitted(cluster, committed)
     if leader is False:
-        return _Condition(cluster, lambda: cluster.leader is None)
+        return _Condition(cluster, lambda: not cluster.leaders)
     if leader is True:
         return _Led(cluster, name=None)
     if isinstance(leader, str):
@@ -72,7 +73,8 @@ class _Condition(Awaited):
 class _Led(Awaited):
     """A server leads, and a quorum knows it. `name` is the server that should lead, or None for any.
 
-    If any leader will do, one that is cut off counts only if the others are not going to replace it.
+    If any leader will do, one that is cut off counts only if the others are not going to replace it. If a broken
+    Raft has several leaders of one term, the named one counts at once, because a quorum may never settle on it.
     """
 
     def __init__(self, cluster: Simulation, name: str | None) -> None:
@@ -81,8 +83,10 @@ class _Led(Awaited):
         self._successor_us: int | None = None  # when a leader that can work is expected
 
     def is_reached(self) -> bool:
-        world = self.cluster.world
-        wanted = (world.servers[name] for name in world._newest_leaders() if self.name in (None, name))
+        world, leaders = self.cluster.world, self.cluster.leaders
+        if len(leaders) > 1 and self.name in leaders:
+            return True
+        wanted = (world.servers[name] for name in leaders if self.name in (None, name))
         leader = next((state for state in wanted if is_known(state, world)), None)
         if leader is None:
             return False
@@ -117,19 +121,19 @@ class _Led(Awaited):
         return step.schedule.now_us
 
     def why_hopeless(self, steps_taken: int) -> str:
-        leader = self.cluster.leader
-        if leader is None:
+        leaders = self.cluster.leaders
+        if not leaders:
             why = self._why_stuck()
             return f"{NEEDS_A_CHANGE} {why}" if why else ""
         if self._is_a_quorum_running():
             return ""  # they may still hear of this leader, or elect another
         why = self._why_stuck()
         quorum = "majority" if quorums_in(self.cluster.world).are_majorities else "quorum"
-        verb = "leads" if leader in self.cluster.servers else "lead"
-        return f"{NEEDS_A_CHANGE} {leader} {verb}, but no {quorum} knows it. {why}" if why else ""
+        verb = inflected(len(leaders), "leads", "lead")
+        return f"{NEEDS_A_CHANGE} {names(leaders)} {verb}, but no {quorum} knows it. {why}" if why else ""
 
     def why_late(self) -> str:
-        if self.name is None or self.cluster.leader not in self.cluster.servers:
+        if self.name is None or len(self.cluster.leaders) != 1:
             return ""
         return f"{self.cluster.leader} leads, and can hand over: cluster.transfer_leadership({self.name!r})"
 

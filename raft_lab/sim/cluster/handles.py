@@ -3,15 +3,17 @@
 from dataclasses import dataclass
 from typing import Any
 
-from raft_lab.base.errors import unclear_truth
+from raft_lab.base.errors import RaftLabError, unclear_truth
 from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.showing import Shown
 from raft_lab.raft.clients import EXPIRED
 from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
 from raft_lab.sim.actions import Propose
+from raft_lab.sim.arguments import is_known_command
 from raft_lab.sim.cluster.fates import Fate, fate_after, joint_configuration
 from raft_lab.sim.cluster.paths import StepPath
 from raft_lab.sim.cluster.simulation import Simulation
+from raft_lab.sim.external import REFUSED
 from raft_lab.sim.invariants.promised import may_change_terms
 from raft_lab.sim.leading import leads
 from raft_lab.sim.shop.orders import SOLD_OUT, UNKNOWN_TICKET
@@ -113,8 +115,9 @@ class Proposal(Handle):
     - "unknown": the server crashed or no longer leads. The entry may still be committed or lost.
     - "done": a server without Raft has carried it out at once. Other servers may never learn of it.
 
-    In an `if`, a request is true if it has succeeded, and false if it has failed or was answered with "sold out".
-    While it is "pending" or "unknown", that raises `TypeError`.
+    In an `if`, a request is true if it has succeeded, and false if it has failed or was answered with "sold out" or
+    an error. It is also false if it is committed, but its session has never applied it, as when two commands have the
+    same `seq`. While it is "pending" or "unknown", an `if` raises `TypeError`.
 
     Attributes:
         cluster: the cluster that was asked.
@@ -161,6 +164,8 @@ class Proposal(Handle):
     def result(self) -> Any:
         """What `apply` has returned for the command. It is None unless the status is "committed" or "done".
 
+        It is None, too, if the command was never applied because its session had used up its number.
+
         Example:
             >>> from raft_lab import Cluster
             >>> cluster = Cluster(3)
@@ -171,7 +176,7 @@ class Proposal(Handle):
             'ab'
         """
         answer = self._applied()
-        return answer.reply if answer is not None and self._has_succeeded() else None
+        return answer.reply if answer is not None and self._has_succeeded() and not self._is_skipped() else None
 
     @property
     def is_answered(self) -> bool:
@@ -193,14 +198,37 @@ class Proposal(Handle):
         return isinstance(self.reply, Rejected) or (fate is not None and fate.is_answered)
 
     def __bool__(self) -> bool:
-        """Return whether the command has succeeded. One that a shop or a session has turned down has not."""
+        """Return whether the command has succeeded. One that was turned down or never applied has not."""
         return super().__bool__() and not self._is_turned_down()
 
     def _is_turned_down(self) -> bool:
         if ServerTraits(self.step.world.behaviour).sells_tickets and self.result in (SOLD_OUT, UNKNOWN_TICKET):
             return True
-        has_session = isinstance(self.step.action, Propose) and bool(self.step.action.client)
-        return has_session and self.result == EXPIRED
+        return isinstance(self.result, RaftLabError) or bool(self._why_not_applied())
+
+    def _why_not_applied(self) -> str:
+        """Return why the command had no effect although the server did not refuse it at once, or ''."""
+        action, answer, server = self.step.action, self._applied(), self.step.world.behaviour
+        if answer is None or not isinstance(action, Propose):
+            return ""
+        if ServerTraits(server).program and answer.reply == REFUSED:
+            return f"The program has answered with {REFUSED}."
+        if not action.client:
+            return ""
+        if answer.reply == EXPIRED:
+            return f"It was not applied, because {action.client!r} has no open session. Open one with seq=0."
+        if action.seq == 0 and answer.reply is None and is_known_command(action.op, server):
+            return "It was not applied, because seq=0 only opens the session. Number its commands from seq=1."
+        if self._is_skipped():
+            return (
+                f"It was not applied, because the session of {action.client!r} had already reached seq={action.seq} "
+                "with other commands. Give each new command a higher number."
+            )
+        return ""
+
+    def _is_skipped(self) -> bool:
+        fate = self._fate(self.cluster._path)
+        return fate is not None and fate.is_skipped
 
     def _applied(self) -> Applied | None:
         """Return the first result that a server had for the command, or None."""
@@ -219,7 +247,9 @@ class Proposal(Handle):
         if isinstance(self.reply, Accepted):
             facts.append(f"entry {self.reply.index} of term {self.reply.term}")
         has_own_program = ServerTraits(self.step.world.behaviour).has_own_program
-        if self._is_turned_down() or (has_own_program and self.result is not None):
+        if self.result is None and self._why_not_applied():
+            facts.append("never applied")
+        elif self._is_turned_down() or (has_own_program and self.result is not None):
             facts.append(f"result {self.result!r}")
         if self.status in ("committed", "lost") and not self.is_answered:
             facts.append("but its client has no answer")

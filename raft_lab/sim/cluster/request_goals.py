@@ -5,7 +5,6 @@ from typing import Any
 
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.raft import Accepted, AppendEntries, Command, Entry, Leader, Log, State
-from raft_lab.raft.clients import EXPIRED
 from raft_lab.raft.messages import VoteWithEntries
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import shown
@@ -19,7 +18,6 @@ from raft_lab.sim.cluster.awaited import (
 )
 from raft_lab.sim.cluster.handles import Handle, Proposal, ReadHandle, Transfer
 from raft_lab.sim.cluster.simulation import Simulation
-from raft_lab.sim.external import REFUSED
 from raft_lab.sim.leading import can_work, leads, newest_leader, supporters_of
 from raft_lab.sim.narration.stuck import why_stuck, why_waiting
 from raft_lab.sim.traits import ServerTraits
@@ -102,7 +100,7 @@ class _Write(_Ended):
 
     def is_reached(self) -> bool:
         fate, reply = self.handle._fate(self.cluster._path), self.handle.reply
-        if fate is None or self._why_not_applied():
+        if fate is None or self.handle._why_not_applied():
             return False
         if not isinstance(reply, Accepted):
             return fate.is_answered
@@ -110,19 +108,7 @@ class _Write(_Ended):
         return fate.is_entry_committed and not may_still_answer
 
     def _cause_of_failure(self) -> str:
-        return self._why_not_applied() or super()._cause_of_failure()
-
-    def _why_not_applied(self) -> str:
-        """Return why the command had no effect although the server did not refuse it at once, or ''."""
-        action, answer = self.handle.step.action, self.handle._applied()
-        assert isinstance(action, actions.Propose)
-        if answer is None:
-            return ""
-        if action.client and answer.reply == EXPIRED:
-            return f"It was not applied, because {action.client!r} has no open session. Open one with seq=0."
-        if ServerTraits(self.cluster.world.behaviour).program and answer.reply == REFUSED:
-            return f"The program has answered with {REFUSED}."
-        return ""
+        return self.handle._why_not_applied() or super()._cause_of_failure()
 
 
 class _Read(_Ended):

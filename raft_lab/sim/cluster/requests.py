@@ -405,7 +405,7 @@ class Requests(Simulation):
 
     def _the_leader(self, method: str) -> str:
         """Return the leader's name, or explain how to call `method` without one."""
-        if self.leader is None:
+        if not self.leaders:
             running = [name for name in self.world.servers if not self.world.standstill(name)]
             other_way = f", or name a server: cluster.{method}(…, server={running[0]!r})" if running else ""
             raise ActionRefused(f"there is no leader to ask now: {self.world._leader_advice()}{other_way}")

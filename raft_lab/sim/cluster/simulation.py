@@ -21,8 +21,8 @@ from raft_lab.sim.cluster.blocks import GuardedBlock
 from raft_lab.sim.cluster.checking import is_lease_read, violations_now_or_later
 from raft_lab.sim.cluster.fates import NewsIndex
 from raft_lab.sim.cluster.paths import Collect, PathCache, StepPath
-from raft_lab.sim.errors import ActionRefused
-from raft_lab.sim.ignored_timing import warn_about_ignored_timing
+from raft_lab.sim.errors import ActionRefused, UnknownName
+from raft_lab.sim.ignored_timing import refuse_ignored_timing
 from raft_lab.sim.recording import Arrive, Record
 from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.schedule import Schedule
@@ -115,6 +115,7 @@ class Simulation:
 
         Raises:
             TypeError: `world` is not a world.
+            ValueError: a setting of `timing` would have no effect.
         """
         if not isinstance(world, World):
             raise TypeError(
@@ -122,7 +123,7 @@ class Simulation:
                 "cluster.goto([step for step in cluster.history if step.time_ms <= 300][-1])"
             )
         if timing is not None and is_called_by_user():
-            warn_about_ignored_timing(timing, world)
+            refuse_ignored_timing(timing, world)
         return cls.resume(world, Schedule.begin(world, seed, timing or Timing(), now_us), origin)
 
     @classmethod
@@ -211,15 +212,27 @@ class Simulation:
 
         After a partition, an older leader may still believe that it leads: `cluster["S1"].is_leader`.
 
-        If a broken Raft has several leaders of that term, this names them all, as in "S1 and S2". A call that needs one
-        server refuses that. A request that names no server goes to the first of them.
+        Raises:
+            UnknownName: a broken Raft has several leaders of that term. `leaders` lists them.
         """
-        return names(self.world._newest_leaders()) or None
+        if len(tied := self.leaders) > 1:
+            raise UnknownName(
+                f"{names(tied)} lead the same term, so there is no single leader. cluster.leaders lists them"
+            )
+        return next(iter(tied), None)
+
+    @property
+    def leaders(self) -> list[str]:
+        """The names of the running leaders with the highest term. Only a broken Raft has more than one.
+
+        A request that names no server goes to the first of them.
+        """
+        return self.world._newest_leaders()
 
     @property
     def _leader_to_ask(self) -> str | Any:
         """The same as `leader`, but the first of several."""
-        return next(iter(self.world._newest_leaders()), None)
+        return next(iter(self.leaders), None)
 
     @property
     def messages(self) -> list[Message]:

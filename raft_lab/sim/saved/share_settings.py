@@ -18,7 +18,7 @@ from raft_lab.raft import Server, base
 from raft_lab.sim.arguments import server_names
 from raft_lab.sim.earlier_rules import Edition, with_edition
 from raft_lab.sim.given_logs.contradictions import why_impossible
-from raft_lab.sim.ignored_timing import warn_about_ignored_timing
+from raft_lab.sim.ignored_timing import why_ignored
 from raft_lab.sim.saved import prepared_start
 from raft_lab.sim.saved.class_table import SERVERS
 from raft_lab.sim.saved.limits import Limits
@@ -155,11 +155,11 @@ def read_start(
     if word:
         return prepared_start.unpack(word, arguments["server"], arguments["seed"], arguments["timing"], limits)
     logs_terms = {name: [term for term, _ in log] for name, log in arguments.get("logs", {}).items()}
-    if why_impossible(logs_terms):  # earlier versions accepted some logs that `Cluster` refuses
-        names = server_names(arguments["servers"])
-        world = first_world(names, arguments["server"], arguments["logs"])
-        warn_about_ignored_timing(arguments["timing"], world)
-        return PreparedStart(world, Schedule.begin(world, arguments["seed"], arguments["timing"]))
+    has_impossible_logs, timing = why_impossible(logs_terms), arguments["timing"]
+    if has_impossible_logs or timing.changes():  # earlier versions accepted logs and timings that `Cluster` refuses
+        world = first_world(server_names(arguments["servers"]), arguments["server"], arguments.get("logs", {}))
+        if has_impossible_logs or why_ignored(timing, world):
+            return PreparedStart(world, Schedule.begin(world, arguments["seed"], timing))
     return arguments
 
 

@@ -19,7 +19,7 @@ def two_datacentres(server: type[Server] = Server) -> Cluster:
     cluster.reconfigure(learners={"S4", "S5", "S6"})
     cluster.run(300)
     cluster.reconfigure(voters={"S4", "S5", "S6"})
-    cluster.run_until(lambda c: c.leader in ("S4", "S5", "S6"))
+    cluster.run_until(lambda c: c._leader_to_ask in ("S4", "S5", "S6"))
     after_the_move = order_for(cluster, "Cleo", 15, otherwise="set x 2")
     cluster.propose(after_the_move)
     cluster.run_until(committed=after_the_move)

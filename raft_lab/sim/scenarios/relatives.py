@@ -108,7 +108,7 @@ def one_cut_link(server: type[Server] = Shop, *, orders: int = 20, seed: int = 1
     cluster.cut("S3", "S1")
     cluster.name("The link is cut")
     for seat in range(1, orders + 1):
-        if cluster.leader is not None:
+        if cluster.leaders:
             director.order("Ben" if seat % 2 else "Cleo", seat, cluster._leader_to_ask)
         cluster.run(_MS_BETWEEN_ORDERS)
     return _named(director, "The customers have stopped ordering")

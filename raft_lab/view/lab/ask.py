@@ -96,7 +96,7 @@ def _prediction(cluster: Cluster, question: str) -> Json:
 
 def _newest_entry(cluster: Cluster) -> Json:
     """Ask about the last entry in the leader's log, which must not be committed yet."""
-    if cluster.leader is None:
+    if not cluster.leaders:
         raise ActionRefused(f"this question is about a leader, and there is none: {cluster.world._leader_advice()}")
     log = cluster[cluster._leader_to_ask].log
     index, term = log.last_index, log.last_term
@@ -116,6 +116,6 @@ def _run_until_judged(cluster: Cluster, prediction: Json) -> None:
         while cluster.world.ghosts.committed.last_index < prediction["index"]:
             requests.run_until(cluster, "commit")
     else:
-        if cluster.leader is None:
+        if not cluster.leaders:
             requests.run_until(cluster, "leader")
         requests.run_until(cluster, "equal")

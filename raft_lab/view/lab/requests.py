@@ -256,10 +256,10 @@ def _why_not_reached(what: str, cluster: Cluster, ahead: Cluster, passed_us: int
     passed_s = passed_us // 100_000 / 10  # rounded down to tenths
     text = f"Unless you change something, there is no {_GOALS[what].noun} in the next {passed_s:g} s."
     # While there is a leader, it is normal that no new one is elected.
-    needs_progress = what in ("event", "commit") or (what == "leader" and not cluster.leader)
+    needs_progress = what in ("event", "commit") or (what == "leader" and not cluster.leaders)
     if not needs_progress:
         return text
     why = why_stuck(ahead.now)
-    if not why and ahead.leader:
+    if not why and ahead.leaders:
         why = why_waiting(ahead.now, ahead[ahead._leader_to_ask])
     return f"{text} {why}".strip()

@@ -41,7 +41,7 @@ def wait_for(cluster: Cluster, or_else: str, is_done: Callable[[], object]) -> N
 
 def run_until_appended(cluster: Cluster, count: int) -> None:
     """Let time pass until the leader has appended this many more entries."""
-    leader = str(cluster.leader)
+    leader = cluster._leader_to_ask
     last_index = cluster[leader].log.last_index + count
     cluster.run_until(lambda: cluster[leader].log.last_index >= last_index)
 
@@ -72,11 +72,12 @@ def colours(*, loses_majority: bool = False, server: type[Server] = KVServer) ->
         cluster.crash("S1")
         cluster.run_until(leader=True)
         wait_for(cluster, "the new leader does not apply the put", lambda: _is_applied_everywhere(cluster))
+        leader = cluster._leader_to_ask
         film.sum_up(
-            f"{cluster.leader} is Raft’s new leader.",
+            f"{leader} is Raft’s new leader.",
             "S1 crashed, so its heartbeats stopped. S2 and S3 are still a majority, and held an election.",
         )
-    text = f"{cluster.leader} leads now, and it has the entry, so the key is still pink. *Does the page still follow?*"
+    text = f"{leader} leads now, and it has the entry, so the key is still pink. *Does the page still follow?*"
     with film.move(text, "Put green", "Two of three servers are a majority."):
         page.put("green")
         _await_colour(cluster, page, "green")
@@ -104,7 +105,7 @@ def _is_applied_everywhere(cluster: Cluster) -> bool:
 
 def _put_without_majority(film: Film, page: WatchingPage) -> None:
     cluster = film.cluster
-    [follower] = {"S2", "S3"} - {cluster.leader}
+    [follower] = {"S2", "S3"} - {cluster._leader_to_ask}
     text = f"The page missed nothing. Now *kill {follower}, too*, and let Ada put a third colour."
     with film.move(text, f"Kill {follower}", "Can one server commit an entry?"):
         cluster.crash(follower)
@@ -122,8 +123,8 @@ def _put_without_majority(film: Film, page: WatchingPage) -> None:
         _await_colour(cluster, page, "navy")
         film.sum_up(
             "The page turns navy.",
-            f"{cluster.leader} still had Ada’s entry. It won an election with {follower}’s vote, copied the entry to "
-            f"{follower}, and committed it.",
+            f"{cluster._leader_to_ask} still had Ada’s entry. It won an election with {follower}’s vote, copied the "
+            f"entry to {follower}, and committed it.",
         )
 
 

@@ -104,8 +104,8 @@ def _crash_both_leaders(film: Film, electors: Electors, pods: TwoPods) -> None:
         _run_until_answered(electors)
         film.sum_up(
             "Raft has a new leader, but the pods do not.",
-            f"S1 crashed, and {electors.cluster.leader} won the election. It had the Lease in its log, so pod-a’s "
-            "next renewal succeeded.",
+            f"S1 crashed, and {electors.cluster._leader_to_ask} won the election. It had the Lease in its log, so "
+            "pod-a’s next renewal succeeded.",
         )
     text = "No: Raft’s new leader has the Lease in its log, and *pod-a keeps renewing it*. What if pod-a dies?"
     with film.move(text, "Kill pod-a", "Nobody renews the Lease now. Watch pod-b."):

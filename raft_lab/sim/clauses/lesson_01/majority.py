@@ -88,7 +88,7 @@ def _stay_a_candidate(s: ClauseScript) -> None:
         PanelCaption(
             "S3 unseats S1.",
             "It ignores the heartbeats, and waits for votes until its timer runs out. Then it starts term 2.",
-            fact=s.cluster.leader is None and s.term_of("S1") == 2,
+            fact=not s.cluster.leaders and s.term_of("S1") == 2,
             notes={"S3": "asks again"},
             arrow=("S3", "S1"),
         ),

@@ -86,7 +86,7 @@ def _ask_again_and_again(s: ClauseScript) -> None:
         PanelCaption(
             "S3 asks first, five times in a row.",
             "We give it the shortest timeout each time. S2 refuses, and restarts its own timer.",
-            fact=s.term_of("S2") == 6 and s.cluster.leader is None,
+            fact=s.term_of("S2") == 6 and not s.cluster.leaders,
             notes={"S2": "timer restarts"},
             arrow=("S3", "S2"),
         ),

@@ -30,7 +30,7 @@ def _return_after_a_second(s: ClauseScript) -> None:
         PanelCaption(
             "S3 returns, and unseats S1.",
             "Its higher term makes the healthy leader step down.",
-            fact=s.cluster.leader is None,
+            fact=not s.cluster.leaders,
             notes={"S1": "steps down"},
             arrow=("S3", "S1"),
         ),

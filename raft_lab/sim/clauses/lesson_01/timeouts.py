@@ -109,7 +109,7 @@ def _compete_with_the_winner(s: ClauseScript) -> None:
         PanelCaption(
             "S3 unseats S2.",
             "It starts term 3 before the first heartbeat arrives.",
-            fact=s.cluster.leader is None and s.term_of("S2") == 3,
+            fact=not s.cluster.leaders and s.term_of("S2") == 3,
             arrow=("S3", "S2"),
         ),
     )

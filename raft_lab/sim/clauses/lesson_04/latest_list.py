@@ -89,7 +89,7 @@ def _overwrite_the_change(s: ClauseScript) -> None:
         PanelCaption(
             "S2 fails, and nobody can win.",
             "S3 lacks the no-op. S1 waits for a third vote, but the unused S4 and S5 are switched off.",
-            fact=s.cluster.leader is None and s.cluster["S3"].log.last_index < s.cluster["S1"].log.last_index,
+            fact=not s.cluster.leaders and s.cluster["S3"].log.last_index < s.cluster["S1"].log.last_index,
         ),
     )
 

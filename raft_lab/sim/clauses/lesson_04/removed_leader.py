@@ -38,7 +38,7 @@ def _replace_all_three(s: ClauseScript) -> None:
         PanelCaption(
             "S1 appends the new list, and steps down.",
             "It has not sent that list yet, so the others still use both. Nobody takes Ben’s order.",
-            fact=only_s1_has_it and cluster.leader is None,
+            fact=only_s1_has_it and not cluster.leaders,
             notes={"S1": "steps down"},
         ),
     )
@@ -55,7 +55,7 @@ def _replace_all_three(s: ClauseScript) -> None:
         PanelCaption(
             f"{second} wins, and steps down, too.",
             "With the joint entry, an old server can still win. It appends the new list, and leaves before sending it.",
-            fact=second in THREE and cluster.leader is None and s.use("new", second),
+            fact=second in THREE and not cluster.leaders and s.use("new", second),
             notes={second: "steps down"},
         ),
     )

@@ -38,7 +38,7 @@ def _remove_s3_and_let_it_ask(s: ClauseScript, struck_reason: str) -> None:
         PanelCaption(
             "S3’s term unseats S1.",
             struck_reason,
-            fact=cluster.leader is None and cluster["S1"].current_term == 2 and cluster["S1"].voted_for is None,
+            fact=not cluster.leaders and cluster["S1"].current_term == 2 and cluster["S1"].voted_for is None,
             notes={"S1": "steps down", "S3": "asks for votes"},
         ),
     )
@@ -66,7 +66,7 @@ def _unseat_two_leaders(s: ClauseScript) -> None:
         PanelCaption(
             "S3 unseats the leader again.",
             f"{leader} has won an election, and sold to Ben at last. But it sends S3 no heartbeats either.",
-            fact=s.has_ticket("Ben") and s.cluster.leader is None,
+            fact=s.has_ticket("Ben") and not s.cluster.leaders,
             notes={"S3": "asks again"},
         ),
     )

@@ -144,7 +144,7 @@ class ControlPlane:
 
         def answers_a_read() -> bool:
             if time.monotonic() > deadline_s:
-                lack = "has committed no entry" if self.cluster.leader else "has no leader"
+                lack = "has committed no entry" if self.cluster.leaders else "has no leader"
                 raise RaftLabError(f"After {MAX_ELECTION_S} seconds, this Raft {lack}. Does it pass its check?")
             try:
                 self.live.run(one_request(Range(b"/")), timeout=1)
