@@ -207,7 +207,7 @@ def test_a_data_folder_is_private_even_if_an_earlier_version_made_it(tmp_path):
     for _ in range(2):
         with Journal(folder) as journal:
             journal.open(Cluster(1, server=KVServer))
-            assert modes_in(folder) == {"data": 0o700, FILE: 0o600, f"{FILE}-wal": 0o600}
+            assert modes_in(folder) == {"data": 0o700, FILE: 0o600, f"{FILE}-wal": 0o600, f"{FILE}-count": 0o600}
         folder.chmod(0o755)
         (folder / FILE).chmod(0o644)
 
@@ -255,6 +255,6 @@ def test_a_copy_without_the_latest_changes_is_refused(tmp_path):
 
     with contextlib.closing(sqlite3.connect(original / FILE)) as other_program:
         other_program.execute("SELECT * FROM about")
-    assert [path.name for path in original.iterdir()] == [FILE]  # it has moved the changes into the file
+    assert sorted(path.name for path in original.iterdir()) == [FILE, f"{FILE}-count"]  # the WAL is in the file now
     with Served(original) as served:
         assert served.ask("KV/Range", key=b"x").kvs[0].version == 250

@@ -7,6 +7,10 @@ stored once for all logs that contain it. A removed server keeps only its term, 
 SQLite appends changes to a second file, the WAL. It moves them to the main file at a checkpoint, and when it closes.
 While we run, the main file alone is marked as incomplete, and the WAL takes that mark back. So a copy that lacks its
 WAL is noticed, and any program that closes the database properly leaves one unmarked file.
+
+SQLite notices no damage inside a value, so we keep a checksum. If the WAL is damaged, SQLite silently drops everything
+from there on, and the rest has a correct checksum. So while we run, a third file says how many writes were finished.
+It is changed after each write, and so is never ahead of the database, even after a crash.
 """
 
 import contextlib
@@ -16,7 +20,7 @@ import sqlite3
 import stat
 from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from raft_lab import Cluster, Entry, Log, RaftLabError, Snapshot
 from raft_lab.base.values import FrozenMap
@@ -24,17 +28,20 @@ from raft_lab.raft.state import Disk, State
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.saved.values import decode, encode
 from raft_lab.sim.world import World
+from raft_lab.tools.serve import checksum
 
 FILE = "raft-lab.sqlite3"
-VERSION = 1
+VERSION = 2
+_VERSION_WITHOUT_CHECKSUM = 1
 SNAPSHOT_EVERY = 10_000  # log entries between snapshots. A snapshot contains the whole store, so it should be rare.
 _WRITES_PER_CHECKPOINT = 200  # about as often as SQLite would make one
 
-# about      the version of this format, and the cluster's time
+# about      the version of this format, the cluster's time, and the number of writes
 # servers    `place` is the server's place in the order of all servers. `snapshot` is the last index in its snapshot, or
 #            NULL if the server was removed.
 # logs       which entries each server has after its snapshot. In all tables, `position` is an index in the log.
 # peers      the peer URLs that clients have set, as JSON
+# checksum   that of all other tables
 _TABLES = """
 CREATE TABLE IF NOT EXISTS about (name TEXT PRIMARY KEY, value);
 CREATE TABLE IF NOT EXISTS servers (name TEXT PRIMARY KEY, place INTEGER, term INTEGER, vote TEXT, snapshot INTEGER);
@@ -42,7 +49,9 @@ CREATE TABLE IF NOT EXISTS logs (server TEXT, position INTEGER, term INTEGER, PR
 CREATE TABLE IF NOT EXISTS entries (position INTEGER, term INTEGER, value TEXT, PRIMARY KEY (position, term));
 CREATE TABLE IF NOT EXISTS snapshots (position INTEGER PRIMARY KEY, value TEXT);
 CREATE TABLE IF NOT EXISTS peers (server TEXT PRIMARY KEY, urls TEXT);
+CREATE TABLE IF NOT EXISTS checksum (value INTEGER);
 """
+_CHECKED_TABLES = ("about", "servers", "logs", "entries", "snapshots", "peers")
 
 
 class JournalError(RaftLabError):
@@ -78,7 +87,9 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
         self.path = Path(folder) / FILE
         self.peers: dict[str, tuple[str, ...]] = {}
         self._saved: dict[str, Disk | None] = {}  # what the file has for each server; None if the server was removed
-        self._writes = 0
+        self._writes = 0  # by this process
+        self._earlier_writes = 0
+        self._count_file = Path(f"{self.path}-count")
         wal = Path(f"{self.path}-wal")
         try:
             _create_privately(self.path)
@@ -93,6 +104,7 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
             self._db.execute("PRAGMA fullfsync = ON")  # otherwise macOS may leave data in the disk's cache
             self._db.execute("PRAGMA wal_autocheckpoint = 0")
             self._db.executescript(f"BEGIN IMMEDIATE;{_TABLES}COMMIT;")
+            checksum.keep_up_to_date(self._db, _CHECKED_TABLES)
             (is_incomplete,) = self._db.execute("PRAGMA user_version").fetchone()
         if is_incomplete and not has_wal:
             self._db.close()
@@ -105,6 +117,9 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
     def __exit__(self, *_: object) -> None:
         with contextlib.suppress(sqlite3.Error):
             self._db.execute("PRAGMA user_version = 0")  # a checkpoint may have failed halfway
+        if self._saved:  # otherwise, the file is from an earlier process, and has not been checked
+            with contextlib.suppress(OSError):
+                self._count_file.unlink()
         self._db.close()
 
     def open(self, fresh: Cluster) -> Cluster:
@@ -119,18 +134,62 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
         """
         with self._as_journal_errors():
             about = dict(self._db.execute("SELECT name, value FROM about"))
+            version = about.get("version", VERSION)
+            if version not in (VERSION, _VERSION_WITHOUT_CHECKSUM):
+                raise JournalError(f"{self.path} comes from another version of raft_lab ({version!r})")
+            self._check_for_damage(about)
             if not about:
                 self.write(fresh.world, now_us=0)
                 return fresh
-            if about.get("version") != VERSION:
-                raise JournalError(f"{self.path} comes from another version of raft_lab ({about.get('version')!r})")
             try:
                 world = self._load(fresh)
             except (KeyError, TypeError, ValueError) as error:
                 raise JournalError(f"{self.path} is damaged: {error}") from None
+            self._earlier_writes = about.get("writes", 0)
+            self._note_count(self._earlier_writes)
+            if version == _VERSION_WITHOUT_CHECKSUM:
+                self._add_checksum()
         origin = f"cluster = ...  # as saved in {self.path.parent}"
         schedule = fresh.schedule
         return Cluster.at(world, seed=schedule.seed, timing=schedule.timing, origin=origin, now_us=about["now_us"])
+
+    # --- Noticing damage ---
+
+    def _check_for_damage(self, about: Mapping[str, Any]) -> None:
+        """Refuse a file that is not as it was written, and leave it and its WAL as they are."""
+        if damage := self._damage(about):
+            self._db.setconfig(sqlite3.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE)
+            self._db.close()
+            raise JournalError(f"{self.path} is damaged: {damage}")
+
+    def _damage(self, about: Mapping[str, Any]) -> str:
+        """Return what is wrong with the file, or ''."""
+        advice = "Use a copy of the folder, or start with a new one"
+        if self._db.execute("PRAGMA integrity_check(1)").fetchall() != [("ok",)]:
+            return f"SQLite's own check fails. {advice}"
+        stored = checksum.stored(self._db)
+        is_old = stored is None and about.get("version") == _VERSION_WITHOUT_CHECKSUM
+        if not is_old and (stored or 0) != checksum.computed(self._db, _CHECKED_TABLES):
+            return f"its data does not match its checksum. {advice}"
+        if self._count_file.exists() and int.from_bytes(self._count_file.read_bytes()) > about.get("writes", 0):
+            return f"its latest changes are lost. To start without them, delete {self._count_file}"
+        return ""
+
+    def _add_checksum(self) -> None:
+        """Convert a file of version 1. It is one transaction, so an interruption leaves the old file or the new one."""
+        with self._db:
+            self._db.execute("BEGIN IMMEDIATE")
+            self._db.execute("INSERT OR REPLACE INTO about VALUES ('version', ?)", (VERSION,))
+            self._db.execute("INSERT INTO checksum VALUES (?)", (checksum.computed(self._db, _CHECKED_TABLES),))
+
+    def _note_count(self, writes: int) -> None:
+        """Note outside the database how many writes it has. Overwrite the number in place, since that is quick."""
+        try:
+            self._count_file.touch(0o600)
+            with self._count_file.open("r+b") as file:
+                file.write(writes.to_bytes(8))
+        except OSError as error:
+            raise JournalError(f"{self._count_file} cannot be written: {error}") from None
 
     # --- Writing ---
 
@@ -160,14 +219,18 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
                 self._db.executescript("PRAGMA user_version = 1; PRAGMA wal_checkpoint; PRAGMA user_version = 0;")
             self._writes += 1
             self._db.execute("BEGIN IMMEDIATE")
+            if not self._saved:
+                self._db.execute("INSERT INTO checksum VALUES (0)")
             self._write_servers(new_disks, world)
             peer_rows = [(name, json.dumps(urls)) for name, urls in new_peers.items()]
             self._db.executemany("INSERT OR REPLACE INTO peers VALUES (?, ?)", peer_rows)
-            about_rows = [("version", VERSION), ("now_us", now_us)]
+            writes = self._earlier_writes + self._writes
+            about_rows = [("version", VERSION), ("now_us", now_us), ("writes", writes)]
             self._db.executemany("INSERT OR REPLACE INTO about VALUES (?, ?)", about_rows)
         self._check_files_exist()
         self._saved.update(new_disks)
         self.peers.update(new_peers)
+        self._note_count(writes)
 
     def _check_is_empty(self) -> None:
         """Refuse to write to a file with a saved cluster that was not opened, since this would mix two clusters."""
@@ -276,6 +339,8 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
     def _as_journal_errors(self) -> Iterator[None]:
         try:
             yield
+        except UnicodeDecodeError:  # SQLite's message quotes a damaged definition of a table
+            raise JournalError(f"{self.path} is damaged: its tables cannot be read") from None
         except sqlite3.Error as error:
             reason = "another process is using it" if "locked" in str(error) else str(error)
             raise JournalError(f"{self.path}: {reason}") from None
@@ -287,7 +352,9 @@ def _create_privately(file: Path) -> None:
     folder.mkdir(0o700, parents=True, exist_ok=True)
     if not file.exists():
         file.touch(0o600)
-    ours = {path for path in folder.iterdir() if path.name in (FILE, f"{FILE}-wal", f"{FILE}-shm")}
+    elif file.stat().st_size == 0:  # SQLite would take it for a new file, and delete its WAL
+        raise JournalError(f"{file} is empty, so its data is lost. To start a new cluster, delete that file")
+    ours = {path for path in folder.iterdir() if path.name in (FILE, f"{FILE}-wal", f"{FILE}-shm", f"{FILE}-count")}
     with contextlib.suppress(PermissionError):  # some disks have no modes, and only its owner may change a file's
         for path in ours:
             path.chmod(0o600)
