@@ -7,7 +7,7 @@ is before the kernel has confirmed it; an act always waits for the kernel. Numbe
 The server has the extension `raft_lab.cli.no_delay`, as with `raft-lab lessons`. Without it (`--plain-server`), an
 answer is often 40 ms late if the click comes less than 200 ms after the kernel's last message. Linux mistakes two
 messages of the same size, here "idle" and "busy", for parts of a long transfer, and delays its acknowledgement. This
-needs at least 536 bytes: a lab's status messages are longer, since they name a subshell, and the bare widget's are not.
+needs at least 536 bytes: status messages are longer if they name a subshell, as in a JupyterLab that uses those.
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ import pytest
 import needs
 from browser.driver import Browser, expect
 from browser.jupyter import Jupyter, running_jupyter
-from browser.notebook import LAPTOP, Notebook, waiting_cell, write_notebook
+from browser.notebook import LAPTOP, Notebook, write_notebook
 from lessons.cells import COURSE, code_cells
 from sim.told import opens
 
@@ -66,17 +66,15 @@ def notebook_7(tmp_path: Path) -> Iterator[Jupyter]:
         yield running
 
 
-def test_notebook_7_answers_clicks_while_a_cell_runs_and_keeps_the_lab(browser: Browser, notebook_7: Jupyter) -> None:
+def test_notebook_7_answers_clicks_and_keeps_the_lab(browser: Browser, notebook_7: Jupyter) -> None:
     page = browser.new_page(reduced_motion="reduce")
     path = write_notebook(notebook_7.root / "notebook-7.ipynb", CELLS[0])
     notebook = Notebook(page, notebook_7, path, "notebooks")
     notebook.run_all()
     lab = notebook.lab()
     lab.press_step()
-    lab.press_step()  # two clicks, so that the comm has found its subshell
-    notebook.start_in_kernel(waiting_cell("cluster.now.id == 3"))
+    lab.press_step()
     assert lab.press_step() == 3
-    assert notebook.finish_in_kernel() == "it came"
 
     notebook.await_in_file(lambda saved: '"cursor": 3' in json.dumps(saved))
     page.goto("about:blank")

@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 from browser.driver import Page, expect
+from browser.jupyter import Jupyter
 from browser.notebook import Notebook, close_notebooks, waiting_cell
 from sim.told import About
 
@@ -18,14 +19,11 @@ pytestmark = pytest.mark.browser
 
 CLUSTER = "from raft_lab import Cluster\ncluster = Cluster(5, seed=7)"
 LAB = "cluster.lab()"
-WITHHOLD_SUBSHELLS = """() => {
-  const { kernel } = jupyterapp.shell.currentWidget.sessionContext.session;
-  const send = kernel._sendMessage.bind(kernel);
-  kernel._sendMessage = (message, ...rest) => {
-    if (message.header.msg_type === "create_subshell_request") window.awaitsSubshell = true;
-    else send(message, ...rest);
-  };
-}"""
+CLOSE_FIGURES_AFTER_EACH_MESSAGE = """
+figures = []
+get_ipython().events.register("post_execute", lambda: figures.clear())
+"""
+"""This is what matplotlib does with the figures that are open."""
 SLOW_SCRIPTS = """
 const create = URL.createObjectURL;
 URL.createObjectURL = (blob) => {
@@ -171,30 +169,24 @@ def test_two_labs_on_one_cluster_stay_in_step(open_notebook: OpenNotebook) -> No
     one.expect_step(1)
 
 
-def test_a_click_is_answered_while_a_cell_runs(open_notebook: OpenNotebook) -> None:
-    notebook = open_notebook(CLUSTER, LAB)
+def test_a_click_waits_for_a_running_cell_and_leaves_its_figure_open(
+    open_notebook: OpenNotebook, jupyter: Jupyter
+) -> None:
+    notebook = open_notebook(CLUSTER + CLOSE_FIGURES_AFTER_EACH_MESSAGE, LAB)
     lab = notebook.lab()
     lab.press_step()
-    before = lab.press_step()  # two clicks, so that the comm has found its subshell
+    before = lab.press_step()
+    wait = waiting_cell("os.path.exists('end-the-cell')")
+    notebook.start_in_kernel(f"import os\nfigures.append(1)\n{wait}\nprint(figures, cluster.now.id)")
 
-    notebook.start_in_kernel(waiting_cell(f"cluster.now.id == {before + 1}"))
     lab.press("Step")
+    expect(lab.root.locator(".rl-silent")).to_contain_text("the lab goes on when it ends", timeout=20_000)
+    (jupyter.root / "end-the-cell").touch()
+
+    assert notebook.finish_in_kernel() == f"it came\n[1] {before}"
+    notebook.await_in_kernel(f"cluster.now.id == {before + 1}")
     lab.expect_step(before + 1)
-
-    assert notebook.finish_in_kernel() == "it came"
-
-
-def test_a_lab_that_still_waits_for_its_subshell_steps_and_closes_without_an_error(
-    open_notebook: OpenNotebook, page: Page
-) -> None:
-    notebook = open_notebook(CLUSTER, "")
-    page.evaluate(WITHHOLD_SUBSHELLS)
-    notebook.rewrite("cell-1", LAB)
-    page.wait_for_function("() => window.awaitsSubshell")
-
-    assert notebook.lab().press_step() == 1
-    with page.expect_console_message(lambda said: "clicks wait while a cell runs" in said.text):
-        close_notebooks(page)
+    expect(lab.root.locator(".rl-silent")).to_be_empty()
 
 
 def test_a_lab_that_is_closed_right_after_a_step_asks_for_no_picture(open_notebook: OpenNotebook, page: Page) -> None:

@@ -313,7 +313,7 @@ def test_without_a_kernel_the_lab_says_so_quietly(lab_apart: LabPage) -> None:
     lab.show(sample_tapes.election())
     lab.button("Step").click()
     lab.page.clock.fast_forward(4500)
-    assert "a cell is still running, or the connection to Jupyter is lost." in lab.text(".rl-silent")
+    assert "If a cell is running, the lab goes on when it ends." in lab.text(".rl-silent")
     lab.button("Back").click()
     assert lab.step == 3
     lab.button("Step").click()

@@ -58,7 +58,7 @@ class GameSession:
     """
 
     def __init__(self, level: int | Level | None = None, line: str = "") -> None:
-        self._lock = threading.RLock()  # JupyterLab sends requests on another thread while a cell runs
+        self._lock = threading.RLock()  # some notebooks send requests on another thread while a cell runs
         self._listeners: list[Callable[[Play], object]] = []
         self._serial = 0
         self._rematch: Rematch | None = None

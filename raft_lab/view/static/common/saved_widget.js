@@ -22,7 +22,6 @@ export async function initialize({ model }) {
   if (!manager?.get_model) return; // a page without a notebook
   const id = model.get("own_id");
   const widget = await manager.get_model(id);
-  allowMessagesWhileCellsRun(widget);
   repairConnection(widget);
   widget.on("change:_memory", () => { // after a reload, the widget gets its state from the kernel
     if (canSend(widget)) widget.send({ do: "remember", memory: widget.get("_memory") });
@@ -84,21 +83,6 @@ function countSuccesses(
   return [...remembered, progress?.solved, ...Object.values(ticks)].filter((
     fact,
   ) => fact === true).length;
-}
-
-/**
- * Ask JupyterLab to deliver our messages even while a cell runs. It does so only on request, since not every widget
- * allows it.
- * @param {any} widget
- */
-function allowMessagesWhileCellsRun(widget) {
-  const comm = widget.comm?.jsServicesComm;
-  if (!comm || isClosed(widget)) return;
-  comm.commsOverSubshells = "perCommTarget";
-  // The request fails if the notebook closes or the kernel restarts before the answer comes.
-  comm.subshellStarted?.catch((/** @type {unknown} */ reason) => {
-    console.debug("raft_lab got no subshell, so clicks wait while a cell runs:", reason);
-  });
 }
 
 /**

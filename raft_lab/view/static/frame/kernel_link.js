@@ -4,6 +4,9 @@
  * We number our messages, and each message of the kernel says which of them it had read; see `request_numbers.py`. So
  * we know whether an answer is missing, and can tell the user when the kernel is busy or gone.
  *
+ * While a cell runs, our messages wait. Do not ask JupyterLab to send them over a subshell: each one would then run
+ * IPython's `post_execute` hooks in the middle of that cell, and matplotlib's hook closes the cell's figures.
+ *
  *     const link = new KernelLink({ onMessage: show, onChange: () => frame.showNotice(link.notice) });
  *     link.attach(model, () => isDisconnected(root));
  *     link.request({ do: "run" });
@@ -20,8 +23,8 @@ export const NO_MESSAGE = 0;
 const ANSWER_WITHIN_MS = 4000;
 const PROBE_AFTER_MS = 2000;
 
-const NO_ANSWER_YET =
-  "The kernel has not answered yet. Either a cell is still running, or the connection to Jupyter is lost.";
+const NO_ANSWER_YET = "The kernel has not answered yet. If a cell is running, the lab goes on when it ends. " +
+  "If not, the connection may be lost.";
 const RECORDED = "This is a recording. You can play it and look at every step.";
 const RESTARTED = "The kernel was restarted or disconnected. Run this cell again.";
 const NEVER_RAN = "This was saved earlier. Running this cell starts it from the beginning.";
