@@ -23,14 +23,16 @@ def loop(count):
     {loop.setup}
     for n in range(count):
         {loop.work}
+    before_end = time.process_time()
     {loop.end}
+    return before_end
 
 loop(2)  # imports modules, and fills caches
 for count in ({loop.count}, 10 * {loop.count}):
     gc.collect()
     start = time.process_time()
-    loop(count)
-    print(time.process_time() - start)
+    before_end = loop(count)
+    print(time.process_time() - (before_end if {loop.times_only_the_end} else start))
 """
 
 
@@ -41,6 +43,7 @@ class Loop(NamedTuple):
     setup: str
     work: str
     end: str = ""
+    times_only_the_end: bool = False
 
 
 CLUSTER = "cluster = Cluster(3); cluster.run(500)"
@@ -48,6 +51,7 @@ STORE = "store = KV(Cluster(3, server=KVServer)); watch = store.watch('w')"
 PODS = "electors = Electors(Cluster(3, server=KVServer))"
 THREE_PODS = f"{PODS}; electors.start('pod-0'); electors.start('pod-1'); electors.start('pod-2')"
 WRITE = "write = cluster.propose(f'set x {n}')"
+SESSION = "for i in 0, 1, 2: cluster.run_until(cluster.propose(f'set k{n} 1' if i else '', client=f'c{n}', seq=i))"
 LOOPS = {
     "step": Loop(1000, CLUSTER, "cluster.step()"),
     "status": Loop(100, CLUSTER, f"{WRITE}; cluster.run_until(lambda: write.status == 'committed')"),
@@ -59,6 +63,7 @@ LOOPS = {
     "leaders": Loop(30, CLUSTER, "cluster.run(50); cluster.tables.leaders"),
     "history": Loop(500, CLUSTER, "cluster.step(); cluster.history[-1]"),
     "violations": Loop(300, CLUSTER, "cluster.step(); assert not cluster.violations"),
+    "sessions": Loop(20, CLUSTER, SESSION, end="assert not cluster.violations", times_only_the_end=True),
     "keys": Loop(100, CLUSTER, "cluster.propose(f'set k{n} 1'); cluster.run(40)"),
     "follower-down": Loop(100, f"{CLUSTER}; cluster.crash('S1')", f"{WRITE}; cluster.run(40)"),
     "paused": Loop(200, f"{CLUSTER}; cluster.pause('S1')", "cluster.run(100)"),
