@@ -137,6 +137,14 @@ def test_a_verdict_has_the_line_the_harm_and_the_rule():
     assert verdict.counterexample.cluster().world.customers.tickets("Cleo")
 
 
+def test_a_verdict_threatens_no_harm_that_no_run_has_shown():
+    """Two of four servers commit, and three of four elect. That is not Raft, but these quorums overlap."""
+    majority = "self.is_majority([self.id, *followers]) and"
+    verdict = YOUR_RAFT.check(our_page_with([(majority, "2 * (1 + len(followers)) >= 1 + len(self.peers) and")]))
+    assert not verdict.passed
+    assert verdict.harm.startswith("The check has found no run in which this harms a customer")
+
+
 def test_a_partial_page_learns_that_the_engine_does_not_update_its_field():
     verdict = YOUR_RAFT.check(page_of(edited(["caches-last-term"]), stages=1))
     assert "does not update your own last_term." in str(verdict).splitlines()[-1]
@@ -334,7 +342,7 @@ def test_every_kind_of_mistake_has_a_valid_template_and_rule():
     for kind in kinds().values():
         assert list(Formatter().parse(kind.text))
         assert 0 <= kind.rule <= 14
-        assert kind.harm
+        assert bool(kind.harm) != kind.is_unsafe
         assert not (kind.is_remark and kind.is_unsafe)
 
 

@@ -273,3 +273,16 @@ def test_the_logs_of_random_runs_can_occur_and_their_committed_entries_are_safe(
         assert answer.can_occur_with_no_ops or not has_no_ops, logs
         assert max(map(len, answer.safe.values())) >= committed.last_index, logs
         check_runs(answer, logs)
+
+
+@pytest.mark.parametrize(
+    ("logs", "words"),
+    [
+        ("1 1 / 1 1 / 1 / 1", "But entry 2 is not committed yet"),
+        ("1 1 1 / 1 1", "But entry 3 is not committed yet"),
+        ("1 1 1 / 1", "But entries 2 and 3 are not committed yet"),
+        ("1 1 / 1 1 / 1 1 / 1", "No other entry is committed yet"),
+    ],
+)
+def test_half_of_the_servers_keep_an_entry_safe_but_do_not_commit_it(logs, words):
+    assert words in str(examine(logs))

@@ -14,6 +14,8 @@ from raft_lab.course.exercises.feedback.harms import harm_of
 from raft_lab.course.exercises.verdict import EXPLORATION
 from raft_lab.sim import Violation
 
+_NO_HARM_FOUND = "The check has found no run in which this harms a customer, but Raft does not allow this step."
+
 
 def failed_at(stage: int, mistake: str) -> CapstoneVerdict:
     """Return the verdict on a page whose earlier stages have passed."""
@@ -47,7 +49,9 @@ def explained(page: PageAnswer, finding: FoundMistake, evidence: Evidence) -> Ca
     violation = evidence.harmed.violation if evidence.harmed else Violation(promise, sentence, (wrong.new.id,))
     run, number = shown_run(evidence, violation)
     when = "After" if violation.invariant == "Leader Completeness" else "In"  # the leader may have won much earlier
-    harm = f"{when} step {len(run.actions)}, {violation.reason} {harm_of(violation)}" if evidence.harmed else kind.harm
+    harm = kind.harm or _NO_HARM_FOUND
+    if evidence.harmed:
+        harm = f"{when} step {len(run.actions)}, {violation.reason} {harm_of(violation)}"
     verdict = replace(verdict, counterexample=run, wrong_step=number, harm=harm, code=finding.lines(page, wrong))
     return replace(verdict, rule=_rule_in_words(kind.rule), rule_number=kind.rule)
 

@@ -9,7 +9,17 @@ from raft_lab.course.problems.plans import Reign, reigns_of
 from raft_lab.course.problems.what_can_be_lost import proof_of_shield
 from raft_lab.sim.given_logs.future import Takeover
 from raft_lab.sim.given_logs.past import MAX_ENTRIES, MAX_SERVERS, MAX_TERM, is_too_large, leaders_logs, past_of
-from raft_lab.sim.given_logs.terms import Logs, Terms, end_of, entries, holders, is_shield, shared_length, voters_for
+from raft_lab.sim.given_logs.terms import (
+    Logs,
+    Terms,
+    end_of,
+    entries,
+    holders,
+    is_shield,
+    majority_of,
+    shared_length,
+    voters_for,
+)
 
 ASSUMPTIONS = "This assumes that no message is in flight, that no replaced leader still acts, and that no disk fails."
 LIMITS = f"The search takes at most {MAX_SERVERS} logs of {MAX_ENTRIES} entries, with terms up to {MAX_TERM}."
@@ -192,11 +202,20 @@ def _safe(logs: Logs, future: Future) -> tuple[str, str, tuple[str, ...]]:
     if length == 0:
         return "None.", "", ()
     verdict = _upper(entries(1, length))
-    reason = "No other entry is committed yet."
+    reason = _not_committed(logs, logs[owner][:length])
     if len(holders(logs, logs[owner][:length])) < len(logs):
         verdict += f" of {owner}"
         reason = f"So is every copy of {inflected(length, 'it', 'them')}. {reason}"
     return f"{verdict}.", reason, (" ".join(proof_of_safety(logs, owner, length)),)
+
+
+def _not_committed(logs: Logs, safe: Terms) -> str:
+    """Say what is not committed. Half of the servers can keep an entry safe, but they cannot commit it."""
+    lacking = [index for index in range(1, len(safe) + 1) if len(holders(logs, safe[:index])) < majority_of(logs)]
+    if not lacking:
+        return "No other entry is committed yet."
+    are, them = inflected(len(lacking), "is", "are"), inflected(len(lacking), "it", "them")
+    return f"But {entries(lacking[0], lacking[-1])} {are} not committed yet, because no majority has {them}."
 
 
 def proof_of_safety(logs: Logs, owner: str, length: int) -> tuple[str, ...]:

@@ -18,7 +18,7 @@ class MistakeKind(NamedTuple):
         is_remark: whether a safe design may do this. The page then passes, with a remark.
         is_unsafe: whether it may lead to a broken property of Figure 3.
         is_stall: whether it takes a whole run without progress to show that this is a mistake.
-        harm: what can follow from it.
+        harm: what can follow from it; or '' if it `is_unsafe`, because then only a run can show that.
     """
 
     text: str
@@ -33,8 +33,8 @@ class MistakeKind(NamedTuple):
 def kinds() -> dict[str, MistakeKind]:
     """Return all kinds of mistakes by name."""
     table = tomllib.loads(Path(__file__).with_name("mistakes.toml").read_text(encoding="utf-8"))
-    harms = table.pop("harms")
-    return {name: MistakeKind(**{**fields, "harm": harms[fields["harm"]]}) for name, fields in table.items()}
+    harms = table.pop("harms") | {"": ""}
+    return {name: MistakeKind(**{**fields, "harm": harms[fields.get("harm", "")]}) for name, fields in table.items()}
 
 
 class Mistake:
