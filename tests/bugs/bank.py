@@ -136,7 +136,7 @@ def _try_to_commit(cluster: Cluster) -> bool:
     committed = [entry.value for _, entry in cluster.world.ghosts.committed]
     if any(isinstance(value, Command) and value.op == "set done yes" for value in committed):
         return True
-    if cluster.leader:
+    if cluster.leaders:
         cluster.propose("set done yes")
     return False
 

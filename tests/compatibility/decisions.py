@@ -99,7 +99,7 @@ def of_links() -> Decisions:
     saved = json.loads((TESTS / "compatibility" / "links.json").read_text(encoding="utf-8"))
     for name, example in saved.items():
         cluster = Cluster.from_share(f"https://example.org/play.html#{example['link']}")
-        yield f"link {name}", (bool(cluster.differs), cluster.leader, len(cluster.violations))
+        yield f"link {name}", (bool(cluster.differs), cluster.leaders, len(cluster.violations))
 
 
 if __name__ == "__main__":

@@ -170,7 +170,7 @@ def goes_on(cluster: Cluster, seconds: int) -> bool:
     begun = cluster.world.ghosts.committed.last_index
     for number in range(seconds):
         cluster.run(1000)
-        if cluster.leader:
+        if cluster.leaders:
             cluster.propose(f"set y {number}")
     return cluster.world.ghosts.committed.last_index > begun
 

@@ -42,6 +42,7 @@ const NEVER_RAN = "This was saved earlier. Running this cell starts it from the 
  * @property {() => void} [catchUp] asks the kernel for what we may have missed. It is called when a view opens, when
  *   the connection returns, and when an answer is overdue
  * @property {() => Record<string, unknown>} [greeting] returns a message that changes nothing, for `probe`
+ * @property {() => boolean} [expectsNews] whether the user waits for the kernel even without a request
  * @property {string} [stillPossible] a sentence for the notices, which says what works without a kernel
  * @property {boolean} [isRecording] whether the widget has no kernel by design
  */
@@ -268,7 +269,7 @@ export class KernelLink {
     this.#patienceMs *= 2;
     if (this.state !== "silent") {
       this.state = "silent";
-      if (this.isWaiting) this.#showNoAnswerYet();
+      if (this.isWaiting || this.#options.expectsNews?.()) this.#showNoAnswerYet();
       this.#options.onChange?.("state");
     }
     this.#options.catchUp?.();

@@ -14,6 +14,8 @@ import { Tape } from "./tape.js";
 
 /** While the user drags along the tape, we tell the kernel at most this often. */
 const REPORT_AFTER_MS = 80;
+/** If a live cluster has sent nothing for this long, a running cell may be holding it up, so we ask. */
+const LIVE_SILENCE_MS = 2000;
 /** This compares as later than the number of any message to the kernel. */
 const STILL_TO_SEND = Infinity;
 
@@ -40,6 +42,7 @@ export class KernelSync {
   #cursorReport = NO_MESSAGE;
   /** Runs while that message is still to be sent, and is 0 otherwise. */
   #reportTimer = 0;
+  #silenceTimer = 0;
 
   /**
    * @param {import("./session.js").Session} session
@@ -52,6 +55,7 @@ export class KernelSync {
       onChange: (news) => session.notify(news === "state" ? "repaint" : news),
       catchUp: () => this.catchUp(),
       greeting: () => this.#greeting(),
+      expectsNews: () => session.live?.paused === false,
       stillPossible: "You can still play the recorded steps.",
       isRecording,
     });
@@ -151,6 +155,8 @@ export class KernelSync {
     const { session } = this;
     if (content.type === "text") return this.#completeEntry(content);
     if (content.live) this.link.send({ do: "look" }); // the kernel sends no more until we have read this
+    clearTimeout(this.#silenceTimer);
+    if (content.live?.paused === false) this.#silenceTimer = setTimeout(() => this.catchUp(), LIVE_SILENCE_MS);
 
     if (content.type === "refused") this.#onRunRecorded = undefined;
     const formerNotice = session.notice.text;
