@@ -43,7 +43,7 @@ def test_a_response_in_an_if_means_what_it_seems_to(store):
 
 
 def test_a_response_is_not_its_value(store):
-    with pytest.warns(UserWarning, match=r"response\.kvs\[0\]\.value == b'1'"):
+    with pytest.raises(TypeError, match=r"\.kvs\[0\]\.value == b'1'"):
         assert store.get("a") != "1"
 
 
