@@ -57,7 +57,7 @@ def add_command(commands: Commands) -> None:
         type=int,
         default=_DEFAULT_BUDGET,
         metavar="N",
-        help=f"the maximum number of search steps (default: {_DEFAULT_BUDGET:,})",
+        help=f"the maximum number of search steps (default: {_DEFAULT_BUDGET:,}); more steps also get more time",
     )
     parser.add_argument("--picture", type=Path, metavar="PAGE.html", help="also draw the history on a web page")
 

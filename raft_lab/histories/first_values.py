@@ -4,18 +4,27 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
 
-from raft_lab.base.values import FrozenMap
+from raft_lab.base.values import FrozenMap, Value
+from raft_lab.histories.errors import HistoryError
 from raft_lab.histories.history import History
+from raft_lab.histories.models.choosing import missing_value
 from raft_lab.histories.models.key_value_store import key_value
 from raft_lab.histories.models.model import ANY, Model
 from raft_lab.histories.models.small_objects import counter, versioned_register
 from raft_lab.histories.operation import Operation
-from raft_lab.histories.transactions import key_of_part, kind_of_part
+from raft_lab.histories.transactions import Txn, key_of_part, kind_of_part
 
 _ABSENT = object()  # the value of a key that is known not to exist
+_SOME_VALUE = object()  # the value of a key that is only known to have existed
 _WRITES = ("write", "put", "set")
 
 _Data = FrozenMap[Any, Any]
+
+
+class _NoneOf(Value):
+    """Stands for a first value that is still unknown, although refused `cas` operations have ruled out these."""
+
+    values: frozenset[Any] = frozenset()
 
 
 def with_unknown_first_values(history: History, name: str) -> Model:
@@ -24,7 +33,7 @@ def with_unknown_first_values(history: History, name: str) -> Model:
     Counters, lists and texts start empty if something is added to them before they are read.
     """
     if name in ("register", "key-value store"):
-        model = _store_with_unknown_data()
+        model = _store_with_unknown_data(missing_value(history))
     elif name == "counter":
         model = _with_unknown_value(counter())
     else:
@@ -55,15 +64,15 @@ def values_observed(operation: Operation) -> Iterator[tuple[Any, Any]]:
     may_have_succeeded = operation.unknown or operation.result
     match operation:
         case Operation(kind="txn", returned=int(), failed=False):
-            for part, reply in operation.replies:
-                if kind_of_part(part) == "get":
-                    yield key_of_part(part), reply
+            first_parts = {key_of_part(part): (part, reply) for part, reply in reversed(operation.replies)}
+            yield from ((key, reply) for key, (part, reply) in first_parts.items() if kind_of_part(part) == "get")
         case Operation(kind="read" | "get", returned=int(), failed=False):
             yield operation.key, operation.result
         case Operation(kind="cas", argument=(old, _)) if may_have_succeeded:
             yield operation.key, old
-        case Operation(kind="delete") if operation.result is not False:
-            yield operation.key, "anything"
+        case Operation(kind="delete"):
+            found_nothing = operation.result is not None and not operation.result
+            yield operation.key, None if found_nothing else _SOME_VALUE
         # The value of a versioned register is `(version, value)`.
         case Operation(kind="read (versioned)", result=(int(), _)):
             yield operation.key, operation.result
@@ -94,35 +103,52 @@ def _keys_overwritten(operation: Operation) -> list[Any]:
     return [operation.key] if operation.kind in _WRITES else []
 
 
-def _store_with_unknown_data() -> Model:
-    """Return a key-value store whose state has only the keys that are known. Some of them may be `_ABSENT`."""
-    store = key_value()
+def _store_with_unknown_data(missing: Any) -> Model:
+    """Return a key-value store whose state has only the keys that were used. Values may be `_ABSENT` or `_NoneOf`."""
+    store = key_value(missing)
 
-    def step(known: _Data, operation: Operation) -> tuple[bool, _Data]:
-        if operation.kind == "cas" and operation.result is False and operation.key not in known:
-            return True, known  # it shows what the value was not, which is not worth remembering
-        before = _data_seen_by(operation, known)
-        fits, after = store.step(before, operation)
-        observed_keys = [key for key, _ in values_observed(operation)]
+    def step(state: _Data, operation: Operation) -> tuple[bool, _Data]:
+        unknown = _unknown_keys(state, store.keys(operation) or ())
+        if unknown and _is_conditional_transaction(operation):
+            raise HistoryError(
+                f"{operation.client}'s {operation!s:.100} depends on first values that no read has shown. Name them "
+                "with --initial, such as --initial nil"
+            )
+        if unknown and operation.kind == "cas" and not operation.unknown and not operation.result:
+            old, _ = operation.argument
+            return True, state.with_item(operation.key, _NoneOf(unknown[operation.key].values | {old}))
+        observed = {key: value for key, value in values_observed(operation) if key in unknown}
+        if any((missing if value is None else value) in unknown[key].values for key, value in observed.items()):
+            return False, state
+        before = _known_data(state) | {key: value for key, value in observed.items() if value not in (None, missing)}
+        fits, after = store.step(FrozenMap(before), operation)
         # The store leaves out keys that were deleted, or were read and did not exist. Remember that they are known.
-        absent = {key: _ABSENT for key in [*before, *observed_keys] if key not in after}
-        return fits, FrozenMap({**known, **after, **absent})
+        absent = {key: _ABSENT for key in [*before, *observed] if key not in after}
+        return fits, FrozenMap({**state, **after, **absent})
 
-    def reply(known: _Data, operation: Operation) -> Any:
+    def reply(state: _Data, operation: Operation) -> Any:
         assert store.reply is not None
-        is_known = all(key in known for key in store.keys(operation) or ())
-        return store.reply(_data_seen_by(operation, known), operation) if is_known else ANY
+        if _unknown_keys(state, store.keys(operation) or ()):
+            return ANY
+        return store.reply(FrozenMap(_known_data(state)), operation)
 
     return replace(store, step=step, reply=reply)
 
 
-def _data_seen_by(operation: Operation, known: _Data) -> _Data:
-    """Return the known data, and for each other key, the first value that the operation has observed in it."""
-    data = {key: value for key, value in known.items() if value is not _ABSENT}
-    for key, value in values_observed(operation):
-        if key not in known and value is not None:
-            data.setdefault(key, value)
-    return FrozenMap(data)
+def _unknown_keys(state: _Data, keys: tuple[Any, ...]) -> dict[Any, _NoneOf]:
+    """Return those of the keys whose values are unknown, each with the values that are ruled out."""
+    return {key: value for key in keys if isinstance(value := state.get(key, _NoneOf()), _NoneOf)}
+
+
+def _known_data(state: _Data) -> dict[Any, Any]:
+    return {key: value for key, value in state.items() if value is not _ABSENT and not isinstance(value, _NoneOf)}
+
+
+def _is_conditional_transaction(operation: Operation) -> bool:
+    if operation.kind != "txn":
+        return False
+    txn = Txn.of(operation.argument)
+    return bool(txn.compare) or any(kind_of_part(part) in ("cas", "delete") for part in txn.parts)
 
 
 def _with_unknown_value(model: Model) -> Model:

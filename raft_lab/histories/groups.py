@@ -48,6 +48,8 @@ def _is_relevant(operation: Operation, model: Model) -> bool:
         raise HistoryError(f"a {model.name} supports {known}, but {operation.client} sent {operation.kind!r}")
     if operation.failed:
         return False
+    if model.validate is not None:
+        model.validate(operation)
     return not (operation.unknown and model.reads(operation))
 
 

@@ -7,6 +7,7 @@ operations in between. `search.py` explains how operations are numbered, and the
 import functools
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
+from itertools import accumulate
 from math import inf
 from typing import Any
 
@@ -40,6 +41,8 @@ class LostValues:
         self._has_appends = LONGER in self._writers
         self._observers = [number for number, operation in enumerate(answered) if _observes_a_value(operation)]
         self._sources_of = functools.cache(self._find_sources_of)
+        self._operations = [*answered, *unanswered]
+        self._times_of_sources = functools.cache(self._find_times_of_sources)
         self._sources = [(number, self._sources_of(_value_seen_by(answered[number]))) for number in self._observers]
         self._returns = [operation.returned or 0 for operation in answered]
 
@@ -73,23 +76,31 @@ class LostValues:
         if not _observes_a_value(observer):
             return False
         value = _value_seen_by(observer)
-        answered, unanswered = self._sources_of(value)
-        last_written = inf if unanswered else self._returns[answered[0]] if answered else -inf
-        if len(answered) + unanswered.bit_count() == 1:
+        calls, last_returns = self._times_of_sources(value)
+        possible_sources = bisect_right(calls, self._returns[number])
+        last_written = last_returns[possible_sources]
+        if possible_sources == 1:
             last_written = min(last_written, self._first_seen.get(value, inf))
         first = bisect_right(self._witnesses, last_written, key=self._returns.__getitem__)
         end = bisect_left(self._witnesses, observer.called, key=self._returns.__getitem__)
         later = (n for n in self._witnesses[first:end] if self._answered[n].called > last_written)
         return any(not self._can_become(self._values_after[n], value) for n in later)
 
-    def _find_sources_of(self, value: Any) -> tuple[list[int], int]:
-        """Return the operations that can leave `value`, or leave something that appends can turn into it.
+    def _find_times_of_sources(self, value: Any) -> tuple[list[int], list[float]]:
+        """Return the calls of the value's sources in order, and when the first 0, 1, 2, … of them had all returned."""
+        sources = sorted((self._operations[n] for n in self._numbers_of_sources(value)), key=lambda one: one.called)
+        returns = (inf if source.returned is None else source.returned for source in sources)
+        return [source.called for source in sources], list(accumulate(returns, max, initial=-inf))
 
-        The answered ones come as their numbers, the highest first, and the others as a mask.
-        """
+    def _numbers_of_sources(self, value: Any) -> list[int]:
+        """Return the operations that can leave `value`, or leave something that appends can turn into it."""
         # With appends, any written value may be the beginning of `value`. Without them, it must be `value` itself.
         effects = [one for one in self._writers if self._can_become(one, value)] if self._has_appends else [ANY, value]
-        numbers = sorted(number for effect in effects for number in self._writers.get(effect, ()))
+        return sorted(number for effect in effects for number in self._writers.get(effect, ()))
+
+    def _find_sources_of(self, value: Any) -> tuple[list[int], int]:
+        """Return the value's answered sources as their numbers, the highest first, and the others as a mask."""
+        numbers = self._numbers_of_sources(value)
         count = len(self._answered)
         unanswered = sum(1 << (number - count) for number in numbers if number >= count)
         return [number for number in reversed(numbers) if number < count], unanswered

@@ -4,10 +4,14 @@ import contextlib
 from math import isnan
 from typing import Any
 
-from raft_lab.base.values import ShownValue, Value
+from raft_lab.base.values import MAX_COPIED_ITEMS, FrozenMap, ShownValue, Value
 from raft_lab.histories.errors import HistoryError
 from raft_lab.histories.texts import value_text
 from raft_lab.histories.transactions import ETCD_TXN, Part, Txn
+
+_MISSING: Any = (
+    None  # `called` follows optional fields, so it needs a default. Any number would let operations overlap.
+)
 
 
 class Operation(ShownValue):
@@ -21,15 +25,15 @@ class Operation(ShownValue):
         kind: the kind of request, such as "write", "read" or "acquire". Each `Model` knows certain kinds.
         key: the key that the request reads or writes, or None if the object has no keys.
         argument: the request's argument, such as the value to write, or None.
-        called: the moment at which the client sent the request.
+        called: the moment at which the client sent the request. It is required.
         returned: the moment at which the client got the result. None if it never did; then nobody knows whether the
             operation happened or still will.
         result: the result that the client got. An operation with a result needs `returned`.
         failed: whether the client was told that the operation did not happen and never will.
 
     Raises:
-        HistoryError: if a moment is not a number, or the operation returns before it is called. Also if the key, the
-            argument or the result cannot be hashed: use tuples instead of lists.
+        HistoryError: if `called` is missing, a moment is not a number, or the operation returns before it is called.
+            Also if the key, the argument or the result cannot be hashed: use tuples instead of lists.
 
     Example:
         >>> from raft_lab import Operation
@@ -47,20 +51,23 @@ class Operation(ShownValue):
     kind: str
     key: Any = None
     argument: Any = None
-    called: int = 0
+    called: int = _MISSING
     returned: int | None = None
     result: Any = None
     failed: bool = False
 
     def __post_init__(self) -> None:
+        if self.called is _MISSING:
+            raise HistoryError(f"{self.client}'s {self} needs the moment at which it was sent: give it called=…")
         has_nan = any(isinstance(moment, float) and isnan(moment) for moment in (self.called, self.returned))
-        if isinstance(self.called, str | None) or isinstance(self.returned, str) or has_nan:
+        if isinstance(self.called, str) or isinstance(self.returned, str) or has_nan:
             moments = f"{self.called!r} and {self.returned!r}"
             raise HistoryError(f"{self.client}'s {self} must be called and return at numbers, not at {moments}")
         if self.returned is not None and self.returned < self.called:
             raise HistoryError(f"{self.client}'s {self} returns before it is called")
+        is_large_map = isinstance(self.result, FrozenMap) and len(self.result) > MAX_COPIED_ITEMS  # slow to hash
         try:
-            hash((self.key, self.argument, self.result))
+            hash((self.key, self.argument, None if is_large_map else self.result))
         except TypeError:
             raise HistoryError(
                 f"{self.client}'s {self.kind} contains something that can change: its key, argument and result must "

@@ -6,7 +6,7 @@ could only have returned 1."
 """
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from raft_lab.histories.growing_sets import SetOrder
@@ -137,9 +137,6 @@ class _Explanation:
         """Return the other results that the operation could have had, at any point in any order of the others."""
         if not isinstance(self.search, OrderSearch) or self.model.reply is None:
             return []
-        unread = self.search.unread
-        if unread and any(other.kind == "append" for other in [*unread, *self.search.operations]):
-            return []  # the unread values may have been joined in any order
         replies = [self.model.reply(state, self.impossible) for state in self.search.states_before_failure()]
         results = {} if ANY in replies else dict.fromkeys(map(self._reply, replies))
         return [result for result in results if result != self._reply(self.impossible.result)]
@@ -158,12 +155,18 @@ class _Explanation:
 def _text_that_looks_like_another_value(history: History) -> str:
     """Return a text in the history that looks like another value without its quotes, such as "1" and 1, or ''."""
     values: set[tuple[type, Any]] = set()  # with their types, because True equals 1
+    items: set[tuple[Any, Any]] = set()
     for operation in history.operations:
         # Kinds such as "read (versioned)" and "txn (etcd)" contain versions or revisions, and a drain numbers its
         # steps. These numbers are not values, and neither are a shop's seats.
         if operation.kind.endswith(")") or operation.kind == "drain" or order_in(operation):
             continue
-        values.update((type(value), value) for value in (operation.key, operation.argument, operation.result))
+        result = operation.result
+        if isinstance(result, Mapping):  # reads of all data have most of their items in common
+            items.update(result.items())
+            result = None
+        values.update((type(value), value) for value in (operation.key, operation.argument, result))
+    values.update((tuple, item) for item in items)
     words = {word for _, value in values for word in _QUOTED_STRING_OR_WORD.findall(value_text(value, quotes=True))}
     also_in_quotes = [word for word in words if f'"{word}"' in words]
     return min(also_in_quotes, default="")

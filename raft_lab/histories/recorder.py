@@ -1,16 +1,17 @@
 """Record the requests and results of a run's clients: action by action, or afterwards from a cluster's tape."""
 
+import heapq
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from math import inf
 from typing import Any
 
 from raft_lab.histories.history import History
 from raft_lab.histories.models import Model
+from raft_lab.histories.models.state_machine import name_of_machine
 from raft_lab.histories.operation import Mark, Operation
 from raft_lab.histories.proposed import ProposedEntries, terms_identify_commands
 from raft_lab.histories.shop_operations import KINDS, QUESTION
-from raft_lab.raft import Accepted, Applied, Command, Entry, ReadDone, Rejected
+from raft_lab.raft import Accepted, Applied, Command, Entry, ReadDone, Rejected, Server
 from raft_lab.raft.clients import ANSWERED, EXPIRED
 from raft_lab.raft.state import Answer
 from raft_lab.sim import Transition, World
@@ -37,7 +38,8 @@ def history_of(cluster: BaseCluster) -> History:
 
     If a session repeats a command, that is the same operation: a client only repeats what was not answered
     (dissertation 6.3). Clients without a session are named c1, c2 and so on, so that each has one operation at a time.
-    The customers of a `Shop` keep their names.
+    The customers of a `Shop` keep their names. The history remembers the servers' class, so that it is checked against
+    their state machine.
 
     Args:
         cluster: the cluster. It does not change.
@@ -62,13 +64,25 @@ def history_of(cluster: BaseCluster) -> History:
         assert step.parent is not None
         assert step.action is not None
         recorder.record(step.parent.world, step.action, step.transition)
+    behaviour = cluster.world.behaviour
+    server = behaviour if isinstance(behaviour, type) and issubclass(behaviour, Server) else Server
+    unanswered = [request for request in recorder.requests if request.returned is None and request.op is not None]
+    committed = committed_commands(cluster.world)
     return replace(
         recorder.history(),
+        machine=name_of_machine(server),
+        behaviour=server,
+        uncommitted=frozenset(request.called for request in unanswered if request.op not in committed),
         source=f"{len(cluster.servers)} servers, steps {steps[0].id} to {steps[-1].id}",
         times_us=tuple(step.schedule.now_us for step in steps),
         steps=tuple(step.id for step in steps),
         lacks_beginning=steps[0].deleted_before is not None,
     )
+
+
+def committed_commands(world: World) -> set[Any]:
+    """Return the operations of all commands that are committed in this world."""
+    return {entry.value.op for _, entry in world.ghosts.committed if isinstance(entry.value, Command)}
 
 
 def recorder_for(start: World) -> "Recorder":
@@ -98,6 +112,7 @@ class RecordedRequest:
         can_be_answered: False for an outdated command of a session. A session has one command at a time, so an older
             command gets the reply to the latest one. That reply says nothing about it.
         order: what a customer of a shop asks for, or None.
+        op: the command as it was proposed, or None for a read.
     """
 
     client: str
@@ -111,6 +126,7 @@ class RecordedRequest:
     attempts: int = 0
     can_be_answered: bool = True
     order: Order | None = None
+    op: Any = None
 
     def answer(self, moment: int, result: Any) -> None:
         """Record the result, unless the client already has one."""
@@ -149,6 +165,7 @@ class Recorder:
     def __init__(self, start: World) -> None:
         self.moment = 0
         self._is_shop = start.is_shop
+        self._has_own_program = ServerTraits(start.behaviour).has_own_program
         self.marks: list[Mark] = []
         self.requests: list[RecordedRequest] = []
         self._session_commands: dict[
@@ -230,7 +247,9 @@ class Recorder:
 
     def _new_command(self, client: str, op: Any) -> RecordedRequest:
         kind, key, argument = command_parts(op)
-        request = RecordedRequest(client, kind, key, argument, called=self.moment)
+        if self._has_own_program and key is not None and op != " ".join(filter(None, (kind, key, argument))):
+            kind, key, argument = "command", None, op  # its spaces may matter to the user's `apply`
+        request = RecordedRequest(client, kind, key, argument, called=self.moment, op=op)
         if self._is_shop and client != EARLIER:
             request.order = shop_order_of(op)
         self.requests.append(request)
@@ -322,11 +341,17 @@ def _commands_after(index: int, world: World) -> list[Command]:
 
 def _name_clients(requests: list[RecordedRequest]) -> None:
     """Give each request to the first of the clients c1, c2, … that is not waiting for an answer at its call."""
-    busy_until: dict[str, float] = {}
+    count = 0
+    idle: list[int] = []  # a heap of the clients' numbers
+    busy: list[tuple[int, int]] = []  # a heap of the moments at which clients get their answers, with their numbers
     for request in requests:
-        idle_clients = (client for client, moment in busy_until.items() if moment < request.called)
-        request.client = next(idle_clients, f"c{len(busy_until) + 1}")
-        busy_until[request.client] = inf if request.returned is None else request.returned
+        while busy and busy[0][0] < request.called:
+            heapq.heappush(idle, heapq.heappop(busy)[1])
+        number = heapq.heappop(idle) if idle else count + 1
+        count = max(count, number)
+        request.client = f"c{number}"
+        if request.returned is not None:
+            heapq.heappush(busy, (request.returned, number))
 
 
 def _marks(before: World, action: Action, after: World) -> Iterator[tuple[str, str]]:

@@ -23,14 +23,20 @@ from dataclasses import dataclass
 from itertools import accumulate, compress
 from math import inf
 from operator import attrgetter
+from time import monotonic
 from typing import Any
 
+from raft_lab.histories.counters import Sums, adds_whole_numbers
 from raft_lab.histories.lost_values import LOOKAHEAD, LostValues, is_about_one_value
 from raft_lab.histories.models.model import Model
 from raft_lab.histories.operation import Operation
-from raft_lab.histories.unanswered import sort_unanswered
+from raft_lab.histories.unanswered import APPENDS, sort_unanswered
+from raft_lab.histories.urgent_keys import UrgentKeys, only_reads_connect_keys
 
 _DOES_NOT_FIT = -1  # in place of the number of a state
+_VISITS_PER_STEP = 32  # comparing a node with this many earlier visits takes about as long as a step
+_STEPS_FOR_ALTERNATIVES = 4  # for each operation, to find out what a stale read could have returned
+_MAX_STATES_FOR_ALTERNATIVES = 10_000
 type _Order = tuple[int, _Order] | None  # the latest operation's number and the order before it, so no copies
 
 
@@ -62,7 +68,7 @@ class OrderSearch:
         model: the model that the order must satisfy.
         operations: the operations, by their numbers.
         returns: the moments at which the answered operations returned, by their numbers.
-        steps: how many times the search has tried to place an operation.
+        steps: how many times the search has tried to place an operation. Long look-ups in its cache count, too.
         furthest: the highest `base` so far. After `locate_failure`, this operation fits nowhere.
         unread: the operations without an answer whose values the search does not try; see `unanswered.py`.
         found_order: whether an order explains all results; None while the search is not finished.
@@ -99,17 +105,27 @@ class OrderSearch:
         self._stand_ins = answered + [kind[0] for kind in kinds for _ in kind]
 
         # The model's states and their numbers, and which state an operation turns a state into
-        self._states: list[Any] = [model.initial]
-        self._state_numbers: dict[Any, int] = {model.initial: 0}
+        self._states: list[Any] = []
+        self._state_numbers: dict[Any, int] = {}
+        self._variants: dict[tuple[int, str], int] = {}  # for states that equal an earlier one, but print differently
+        self._first_of_size: dict[int, int] = {}  # the number of the first state that is a map with this many keys
         self._next_states: dict[tuple[int, int], int] = {}
 
-        self._lost_values = LostValues(answered, unanswered, model) if is_about_one_value(operations, model) else None
+        self._lookahead: LostValues | Sums | None = None
+        if is_about_one_value(operations, model):
+            self._lookahead = LostValues(answered, unanswered, model)
+        elif model.sums and adds_whole_numbers(operations):
+            self._lookahead = Sums(answered, unanswered, model.initial)
+        self._last_suspect = -1  # the latest operation at which the search was stuck
+
+        self._urgent_keys = UrgentKeys(self.operations, model) if only_reads_connect_keys(operations, model) else None
+        self._last_postponed = -1  # the highest `base` at which writes to other keys were not tried
 
         # For each `(base, placed_answered, state)` that the search has reached, the `placed_unanswered` of each visit
         self._visited: dict[tuple[int, int, int], list[int]] = {}
         self._dead_ends: list[tuple[int, int, int, int, int, _Order]] = []  # `_doomed`, and the arguments of `_enter`
         self._stack: list[_Node] = []  # the nodes to which the search can backtrack
-        self._enter(base=0, placed_answered=0, placed_unanswered=0, state=0, order=None)
+        self._enter(base=0, placed_answered=0, placed_unanswered=0, state=self._number_of(model.initial), order=None)
 
     @property
     def best_order(self) -> list[int]:
@@ -120,11 +136,16 @@ class OrderSearch:
             numbers.append(number)
         return numbers[::-1]
 
-    def run(self, max_steps: int, until: float = inf) -> None:
-        """Continue for at most `max_steps` steps. Stop early if all returns up to the moment `until` are explained."""
+    def run(self, max_steps: int, deadline: float, until: float = inf) -> None:
+        """Continue for at most `max_steps` steps, and at most until `time.monotonic()` reaches the `deadline`.
+
+        Stop early if all returns up to the moment `until` are explained.
+        """
         last_step = self.steps + max_steps
         enough_explained = inf if until == inf else bisect_right(self.returns, until)
         while self.found_order is None and self.steps < last_step and self.furthest < enough_explained:
+            if monotonic() > deadline:
+                return
             if not self._stack:
                 self.found_order = False
                 self.failed = True
@@ -134,23 +155,35 @@ class OrderSearch:
                 self._try_next_operation(node)
             else:
                 self._stack.pop()
+                if self._last_suspect < self.furthest and not self._is_locating:
+                    self._last_suspect = self.furthest
+                    if self._fail_if_stale(self.furthest):
+                        self.found_order = False
 
-    def locate_failure(self, max_steps: int, until: float = inf) -> None:
+    def look_for_stale_read(self, deadline: float) -> None:
+        """Examine the operations that an unfinished search has not reached. A stale read decides the verdict."""
+        for number in range(self.furthest, self._goal):
+            if monotonic() > deadline or self._fail_if_stale(number):
+                return
+
+    def locate_failure(self, max_steps: int, deadline: float, until: float = inf) -> None:
         """After a failure, move `furthest` on to the impossible operation. The arguments are those of `run`.
 
         The search has left its dead ends early. Now it follows those that may lead further than it has got.
         If that takes too long, a stale read is blamed, because it is certainly impossible.
         """
+        if self.furthest == self._goal:  # the search only goes on to list the results that were possible
+            max_steps = min(max_steps, _STEPS_FOR_ALTERNATIVES * max(len(self.operations), 100))
         self.found_order, self._is_locating = None, True
         for doomed, base, placed_answered, placed_unanswered, state, order in reversed(self._dead_ends):
-            if doomed >= self.furthest:
+            if doomed >= self.furthest and monotonic() <= deadline:
                 self._enter(base, placed_answered, placed_unanswered, state, order)
-        self.run(max_steps, until)
+        self.run(max_steps, deadline, until)
         if self.found_order is None and self._goal < self._answered_count:
             self.furthest = self._goal
 
     def states_before_failure(self) -> list[Any]:
-        """Return the model's states in all visited nodes in which the operation `furthest` could be placed next."""
+        """Return all states in which the operation `furthest` could be placed next, or none if some may be missing."""
         number = self.furthest
         earliest_base = bisect_left(self.returns, self.operations[number].called)
         states = set()
@@ -159,7 +192,20 @@ class OrderSearch:
                 states.add(state)
         found = [self._states[state] for state in sorted(states)]
         unread = [operation for operation in self.unread if operation.called <= self.returns[number]]
+        unread_keys = {operation.key for operation in unread}
+        may_combine = len(unread_keys) > 1 or (
+            unread and any(one.kind in APPENDS for one in self.unread + self.operations)
+        )
+        are_too_many = len(found) * (1 + len(unread)) > _MAX_STATES_FOR_ALTERNATIVES
+        if may_combine or are_too_many or self._last_postponed >= earliest_base:
+            return []
         return found + [self.model.step(state, operation)[1] for operation in unread for state in found]
+
+    def _fail_if_stale(self, number: int) -> bool:
+        """Return whether an operation is the first one known to fit in no order at all. If so, record the failure."""
+        if number < self._goal and self._lookahead and self._lookahead.is_stale(number):
+            self._goal, self.failed = number, True
+        return number == self._goal
 
     def _called_before_each_return(self, operations: Sequence[Operation], wanted: list[bool], shift: int) -> list[int]:
         """For each answered operation, return a mask of the wanted `operations` that were called before it returned.
@@ -190,7 +236,15 @@ class OrderSearch:
     def _number_of(self, model_state: Any) -> int:
         """Return the number of a state of the model. A new state gets the next free number."""
         free_number = len(self._states)
+        if isinstance(model_state, dict):  # hashing a large map is slow, and needless until another one has its size
+            first = self._first_of_size.setdefault(len(model_state), free_number)
+            if first == free_number:
+                self._states.append(model_state)
+                return first
+            self._state_numbers.setdefault(self._states[first], first)
         number = self._state_numbers.setdefault(model_state, free_number)
+        if self.model.exact_states and number != free_number and repr(model_state) != repr(self._states[number]):
+            number = self._variants.setdefault((number, repr(model_state)), free_number)
         if number == free_number:
             self._states.append(model_state)
         return number
@@ -229,8 +283,7 @@ class OrderSearch:
         if doomed is not None and self._is_locating and doomed < self.furthest:
             return
         if doomed is not None and not self._is_locating:
-            if doomed < self._goal and self._lost_values and self._lost_values.is_stale(doomed):
-                self._goal, self.failed = doomed, True
+            self._fail_if_stale(doomed)
             if base == self._goal:
                 self.found_order = False
             if base == self._goal or doomed < self._goal:
@@ -239,6 +292,7 @@ class OrderSearch:
 
         # An earlier visit that had placed a subset of these unanswered operations had every choice that this one has.
         earlier_visits = self._visited.setdefault((base, placed_answered, state), [])
+        self.steps += len(earlier_visits) // _VISITS_PER_STEP
         for placed_earlier in earlier_visits:
             if placed_earlier & placed_unanswered == placed_earlier:
                 return
@@ -247,6 +301,15 @@ class OrderSearch:
         untried_answered = self._next_writes[base] & ~placed_answered
         next_of_each_kind = (self._firsts | placed_unanswered << 1) & ~placed_unanswered
         untried_unanswered = self._next_unanswered[base] & next_of_each_kind
+        choices = untried_answered.bit_count() + untried_unanswered.bit_count()
+        if self._urgent_keys and choices > 1:
+            urgent = self._urgent_keys.worth_trying(
+                self._states[state], base, self._next_reads[base] & ~placed_answered
+            )
+            untried_answered &= urgent >> base
+            untried_unanswered &= urgent >> self._answered_count
+            if untried_answered.bit_count() + untried_unanswered.bit_count() < choices:
+                self._last_postponed = max(self._last_postponed, base)
         node = _Node(base, placed_answered, placed_unanswered, state, untried_answered, untried_unanswered, order)
         self._stack.append(node)
 
@@ -279,7 +342,7 @@ class OrderSearch:
     def _doomed(self, base: int, placed_answered: int, placed_unanswered: int, state: int) -> int | None:
         """Return the number of one of the next operations that can never have its result from here, if we notice one.
 
-        There are two ways to notice that: the model's `too_late`, and a value that is overwritten before it is read.
+        There are two ways to notice that: the model's `too_late`, and a value or sum that is gone before it is read.
         """
         too_late = self.model.too_late
         if too_late is not None:
@@ -287,6 +350,6 @@ class OrderSearch:
                 is_placed = placed_answered & (1 << (number - base))
                 if not is_placed and too_late(self._states[state], self.operations[number]):
                     return number
-        if self._lost_values is None:
+        if self._lookahead is None:
             return None
-        return self._lost_values.doomed(self._states[state], base, placed_answered, placed_unanswered)
+        return self._lookahead.doomed(self._states[state], base, placed_answered, placed_unanswered)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import os
 import random
 
 import pytest
@@ -71,6 +72,30 @@ def test_a_read_of_nil_is_only_mentioned_if_it_matters():
     assert judge(history(("read x", 0, 1, None), ("write x 1", 2, 3, None), nil_is_unknown=True)).reason == ""
 
 
+def test_a_key_that_a_delete_found_missing_has_no_first_value():
+    missing, read = ("delete x", 4, 5, False), ("get x", 15, 18, 2)
+    assert judge(history(missing, ("put x 1", 15, 18, None), read)).impossible.result == 2
+    assert judge(history(missing, read), initial="as-read").linearizable is False
+
+
+def test_a_refused_cas_rules_out_a_first_value():
+    refused = ("cas x 1 2", 0, 1, False)
+    assert judge(history(refused, ("read x", 2, 3, 1)), initial="as-read").linearizable is False
+    assert judge(history(refused, ("read x", 2, 3, 3)), initial="as-read").linearizable is True
+
+
+def test_a_condition_on_an_unknown_first_value_gets_no_verdict():
+    txn = Operation("a", "txn", None, ((("x", "=", 1),), (("put", "y", 2),), ()), 0, 1, (True, (None,)))
+    with pytest.raises(HistoryError, match="first values that no read has shown"):
+        judge(History([txn]))
+    assert judge(History([txn]), initial="1").linearizable is True
+
+
+def test_a_deleted_key_reads_as_empty_text_whatever_its_first_value():
+    operations = ("get x", 0, 1, "old"), ("delete x", 2, 3, True), ("get x", 4, 5, "")
+    assert judge(history(*operations), initial="as-read").linearizable is True
+
+
 def random_history(rng: random.Random, kinds: str) -> History:
     """Return five operations on two keys with random answers. Only some of them are possible."""
     operations = []
@@ -78,7 +103,9 @@ def random_history(rng: random.Random, kinds: str) -> History:
         called, returned = sorted(rng.sample(range(12), 2))
         kind, key, new = rng.choice(kinds.split()), rng.choice("xxy"), rng.randrange(3)
         argument = {"put": new, "cas": (rng.randrange(3), new)}.get(kind)
-        result = {"get": rng.choice([None, 0, 1, 2]), "cas": True}.get(kind)
+        result = {"get": rng.choice([None, 0, 1, 2]), "cas": rng.random() < 0.6}.get(kind)
+        if kind == "delete":
+            result = rng.choice([None, True, False])
         if kind == "txn":
             argument, result, key = ((), (("get", "x"), ("put", "y", new)), ()), (True, (rng.randrange(3), None)), None
         returned = None if rng.random() < 0.2 else returned
@@ -86,13 +113,12 @@ def random_history(rng: random.Random, kinds: str) -> History:
     return History(tuple(operations))
 
 
-@pytest.mark.sample(1)
 @pytest.mark.slow
-@pytest.mark.parametrize("kinds", ["get put cas", "get put delete", "get put txn"])
+@pytest.mark.parametrize("kinds", ["get put cas", "get put delete", "get put txn", "get cas delete"])
 def test_unknown_first_values_are_like_trying_all(kinds):
     rng = random.Random(f"first values {kinds}")
     verdicts = [0, 0]
-    for _ in range(150):
+    for _ in range(int(os.environ.get("RAFT_LAB_RUNS", "150"))):
         one = random_history(rng, kinds)
         firsts = itertools.product([None, 0, 1, 2, "another"], repeat=2)
         stores = (

@@ -383,7 +383,7 @@ def test_a_file_that_is_not_there_is_said(tmp_path):
 
 def test_an_operation_is_made_of_values():
     with pytest.raises(HistoryError, match="contains something that can change"):
-        Operation("c1", "write", "x", [1])
+        Operation("c1", "write", "x", [1], called=0)
     with pytest.raises(HistoryError, match="returns before it is called"):
         Operation("c1", "read", "x", None, 3, 2)
 
@@ -393,7 +393,9 @@ def test_slips_in_a_history_that_was_written_by_hand_are_explained():
         History([("alice", "write", 1)])
     with pytest.raises(HistoryError, match="must be called and return at numbers"):
         Operation("alice", "write", "x", 1, called="10", returned="20")
-    never_returned = History((Operation("alice", "write", "x", 1), Operation("bob", "read", "x", result=2)))
+    never_returned = History(
+        (Operation("alice", "write", "x", 1, 0), Operation("bob", "read", "x", called=0, result=2))
+    )
     with pytest.raises(HistoryError, match="no moment at which it returned"):
         check_linearizable(never_returned)
 

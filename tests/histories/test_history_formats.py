@@ -312,6 +312,54 @@ def etcd_delete_if(condition: dict, succeeded: bool, call: int, revision: int) -
     return etcd_request(request, {"Txn": answer, "Revision": revision}, call)
 
 
+def etcd_range(request: dict, found: list[dict], revision: int, **more: object) -> str:
+    """Return a read of x, which begins when all other requests have ended."""
+    answer = {"Range": {"KVs": found, "Count": len(found)} | more, "Revision": revision}
+    return etcd_request({"Type": "range", "Range": {"Start": "x"} | request}, answer, 90)
+
+
+def x_with(value: str, changed: int, **more: object) -> dict:
+    return {"Key": "x", "Value": {"Value": value}, "ModRevision": changed} | more
+
+
+@pytest.mark.parametrize(
+    ("last", "said"),
+    [
+        (etcd_range({"KeysOnly": True}, [x_with("", 4)], 4), True),
+        (etcd_range({"KeysOnly": True}, [], 1), False),
+        (etcd_range({"KeysOnly": True, "End": "z"}, [x_with("", 3)], 4), False),
+        (etcd_range({"Revision": 1}, [], 4), True),
+        (etcd_range({"Revision": 2}, [x_with("a", 2)], 4), True),
+        (etcd_range({"Revision": 3}, [x_with("b", 3)], 4), True),
+        (etcd_range({"Revision": 3}, [x_with("a", 2)], 4), False),
+        (etcd_range({"Revision": 2}, [x_with("c", 4)], 4), False),
+        (etcd_range({"Revision": 2}, [x_with("a", 2)], 3), False),
+        (etcd_range({"Revision": 9}, [x_with("c", 4)], 4), "an answer from the earlier revision 4"),
+        (etcd_range({}, [x_with("c", 4, Version=3)], 4), True),
+        (etcd_range({}, [x_with("c", 4, Version=2)], 4), False),
+        (etcd_range({}, [x_with("c", 4), x_with("b", 3)], 4), False),
+        (etcd_range({}, [x_with("c", 4)], 4, Count=0), False),
+        (etcd_range({"End": "\0"}, [x_with("c", 4)], 4), True),
+        (etcd_range({"CountOnly": True}, [], 4), "line 4: etcd's field 'CountOnly' cannot be checked"),
+        (etcd_request({"Type": "range", "Range": {"Start": "x", "Revision": 2}}, {"ClientError": "old"}, 90), True),
+        (etcd_request({"Type": "leaseGrant"}, {"Revision": 4}, 90), True),
+        (etcd_request({"Type": "leaseGrant"}, {"Revision": 2}, 90), False),
+        (etcd_request({"Type": "range"}, {"Revision": 4}, 90), "line 4: it does not have the form"),
+        (etcd_put("d", 90, 5, Txn={"Results": [{}, {}]}), "one result for each operation"),
+        (etcd_put("d", 90, 0, Persisted=True), "not recorded by a client"),
+    ],
+)
+def test_all_that_etcd_has_answered_is_checked_or_refused(tmp_path, last, said):
+    verdict = judged(tmp_path, "\n".join([etcd_put("a", 10, 2), etcd_put("b", 20, 3), etcd_put("c", 30, 4), last]))
+    assert verdict is said or (isinstance(said, str) and said in str(verdict)), verdict
+
+
+def test_a_history_of_etcd_names_the_requests_that_it_leaves_out(tmp_path):
+    compact = etcd_request({"Type": "compact", "Compact": {"Revision": 2}}, {"Revision": -1}, 20)
+    assert judged(tmp_path, f"{etcd_put('a', 10, 2)}\n{compact}") is True
+    assert "without 1 request to compact" in History.load(tmp_path / "history").source
+
+
 def etcd_list(values: list[str], call: int, revision: int) -> str:
     """Return a read of all keys from a to z. It finds x with this value from revision 2, or nothing."""
     found = [{"Key": "x", "Value": {"Value": value}, "ModRevision": 2} for value in values]

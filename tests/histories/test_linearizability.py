@@ -143,7 +143,7 @@ def small_history(rng: random.Random, model: Model) -> History:
                 argument, result = None, tuple(told or "") if model.only_grows else told
             case "add" as kind:
                 argument, result = new, None
-            case "write" | "put" | "append" | "enqueue" as kind:
+            case "write" | "put" | "set" | "append" | "enqueue" as kind:
                 argument, result = new, None
             case "cas" as kind:
                 argument, result = (old, new), rng.random() < 0.6
@@ -209,7 +209,7 @@ def test_leaving_out_unread_writes_agrees_with_trying_every_order(kinds):
 @pytest.mark.slow
 @pytest.mark.parametrize("kinds", KINDS_WITH_TIMEOUTS)
 def test_the_shortcuts_blame_the_same_operation_and_hide_no_possible_result(kinds):
-    rng, plain = random.Random(kinds), replace(key_value(), effect=None, overwrites=False)
+    rng, plain = random.Random(kinds), replace(key_value(), effect=None, overwrites=False, request=None)
     for _ in range(400):
         one = history_with_timeouts(rng, kinds.split(), most=10)
         verdict = check_linearizable(one, key_value())

@@ -1,6 +1,7 @@
 """A history that can be read in two ways, or only in part, gets no verdict."""
 
 import json
+from dataclasses import replace
 
 import pytest
 
@@ -152,6 +153,57 @@ HALF_READABLE = {
 def test_a_file_is_refused_if_reading_it_would_lose_an_event_or_its_time(file_with, text):
     with pytest.raises(HistoryError, match=r"looks like an event|same key twice|contradicts"):
         History.load(file_with(text))
+
+
+def put_then_get(output, value="1"):
+    """Return Porcupine's operations: a put of 1, a put of 2 with this output, and a get."""
+    requests = [({"op": "put", "value": "1"}, None), ({"op": "put", "value": "2"}, output), ({"op": "get"}, value)]
+    return json.dumps(
+        [{"input": asked, "call": 2 * n, "return": 2 * n + 1, "output": got} for n, (asked, got) in enumerate(requests)]
+    )
+
+
+def versioned(request, output):
+    return json.dumps({"input": {"key": "x", "version": 0} | request, "call": 1, "return": 2, "output": output})
+
+
+NOT_UNDERSTOOD = {
+    "ErrWrongLeader": put_then_get("ErrWrongLeader"),
+    "returned False": put_then_get(False),
+    "returned 'ErrMaybe'": put_then_get({"value": "ErrMaybe"}),
+    "is 1, then 2": "0 :invoke :write 1\n0 :ok :write 2",
+    "is 1, then :full": "0 :invoke :enqueue 1\n0 :ok :enqueue :full",
+    "true or false": "0 :invoke :cas [1 2]\n0 :ok :cas :timeout",
+    "takes none": '{"input": {"op": "acquire", "value": "door"}, "call": 1, "return": 2, "output": true}',
+    "a get takes none": '{"input": {"op": "get", "value": "7"}, "call": 1, "return": 2}',
+    "never started it": "0 :info :write 1\n1 :invoke :read nil\n1 :ok :read 1",
+    "different spellings": '{"input": {"op": "get"}, "call": 1, "return": 2, "output": "7", "Output": null}',
+    "#_ is not understood": f"{LOST_WRITE}#_{{:process 2, :type :invoke, :f :write, :value nil}}",
+    "'err' is unknown": '{"Kind": false, "Value": {"op": "get"}, "Id": 0, "Err": "no"}',
+    "'stale' is unknown": versioned({"op": 0}, {"err": "ErrNoKey", "stale": True}),
+    'needs its "version"': versioned({"op": 0}, {"value": "7", "err": "OK"}),
+    'needs an "err"': versioned({"op": 1, "value": "7"}, {}),
+}
+
+
+@pytest.mark.parametrize("said", NOT_UNDERSTOOD)
+def test_no_part_of_a_request_or_an_answer_is_dropped(file_with, capsys, said):
+    assert main(["check-history", file_with(NOT_UNDERSTOOD[said])]) == 2
+    assert said in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("confirmation", [None, True, "OK", "ok", "2"])
+@pytest.mark.parametrize("value", ["1", "2"])
+def test_a_write_may_be_confirmed_in_the_same_ways_in_a_file_and_in_python(file_with, confirmation, value):
+    loaded = History.load(file_with(put_then_get(confirmation, value)))
+    first, put, get = loaded.operations
+    for history in (loaded, History([first, replace(put, result=confirmation), get])):
+        assert check_linearizable(history).linearizable is (value == "2")
+
+
+def test_an_operation_needs_the_moment_of_its_call():
+    with pytest.raises(HistoryError, match="called=…"):
+        Operation("a", "write", "x", 1, returned=1)
 
 
 def test_a_title_is_blamed_instead_of_the_events_below_it(file_with):

@@ -6,7 +6,7 @@ The step at position n of a run happens at moment 2n. A call that begins after t
 import pytest
 
 from kv.quiet import QUIET, quiet_cluster, settle, store_after
-from raft_lab import Cluster, History, Operation, check_linearizable
+from raft_lab import Cluster, History, HistoryError, Operation, check_linearizable
 from raft_lab.kv import KV, Clients, DeleteRange, KeyValue, Put, Range, Unknown, etcd
 from raft_lab.kv.clients.call import Call
 from raft_lab.kv.clients.history import LEASES_END, REQUEST, history_of
@@ -90,6 +90,7 @@ def test_reads_that_may_be_stale_are_left_out_and_each_call_comes_after_the_prev
 
     write, read = store.history().operations
 
+    assert store.history().source.endswith("without 1 serializable read")
     assert (write.argument, read.argument) == (PUT, Range("x"))
     assert write.called < write.returned < read.called < read.returned
 
@@ -182,6 +183,24 @@ def test_a_read_that_misses_the_key_of_an_expired_lease_is_linearizable():
 
     assert store.get("x").count == 0
     assert check_linearizable(store.history(), etcd()).linearizable
+
+
+def test_the_tape_of_a_store_with_leases_gets_no_verdict():
+    store = KV(quiet_cluster(1))
+    store.put("x", "1", lease=store.lease(2))
+    store.get("x")
+
+    with pytest.raises(HistoryError, match=r"store\.history\(\)"):
+        check_linearizable(store.cluster)
+
+
+def test_a_run_that_begins_with_data_is_checked_from_there():
+    earlier = KV(quiet_cluster(1))
+    earlier.put("x", "1")
+    store = KV(Cluster.at(earlier.cluster.world))
+
+    assert store.get("x").count == 1
+    assert check_linearizable(store.history(), etcd())
 
 
 # The model

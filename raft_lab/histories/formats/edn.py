@@ -85,6 +85,8 @@ def _words(text: str, tokens: re.Pattern[str]) -> Iterator[tuple[int, str]]:
     line = 1
     for token in tokens.finditer(text):
         if word := token["word"]:
+            if word.startswith("#_"):  # as a tag, it would be skipped, and what it cancels would be read
+                raise WrongFile("#_ is not understood: delete it and the value after it", line)
             is_tag = word[0] == "#" and not word.startswith(("#{", "##"))  # #{ opens a set, and ##NaN is a number
             if not is_tag:
                 yield line, word

@@ -4,11 +4,15 @@ These tests cause many faults, so many requests end with an error. Such a reques
 and the search would have to try every order of them. But etcd's answers contain revisions, which rule out most orders.
 """
 
+from bisect import bisect_left
 from collections.abc import Iterator
 from dataclasses import replace
+from itertools import accumulate
 from typing import NamedTuple
 
 from raft_lab.histories.errors import HistoryError
+from raft_lab.histories.formats.etcd_requests import OLD_REVISION
+from raft_lab.histories.models.etcd_store import KEYS_ONLY
 from raft_lab.histories.operation import Operation
 from raft_lab.histories.transactions import EtcdResult, Txn, kind_of_part
 
@@ -32,9 +36,25 @@ def settle(operations: list[Operation]) -> list[Operation]:
     Raises:
         HistoryError: if the store has changed in ways that no request in the file explains.
     """
+    refused = [operation for operation in operations if operation.failed]
+    operations = _date_old_reads([operation for operation in operations if not operation.failed])
     operations = _answer_writes_that_were_read(operations)
     free_revisions = _free_revisions(operations)
-    return [replace(operation, result=free_revisions) if operation.unknown else operation for operation in operations]
+    return [replace(one, result=free_revisions) if one.unknown else one for one in operations] + refused
+
+
+def _date_old_reads(operations: list[Operation]) -> list[Operation]:
+    """Move the call of each read of an old revision back to the last call that certainly came before that revision."""
+    timely = [one for one in operations if not one.unknown and not one.client.endswith(OLD_REVISION)]
+    timely.sort(key=_revision_after)
+    first_call = min((operation.called for operation in operations), default=0)
+    last_calls = list(accumulate((operation.called for operation in timely), max, initial=first_call))
+
+    def dated(read: Operation) -> Operation:
+        earlier = bisect_left(timely, _revision_after(read), key=_revision_after)
+        return replace(read, called=min(read.called, last_calls[earlier]))
+
+    return [dated(one) if one.client.endswith(OLD_REVISION) else one for one in operations]
 
 
 def _answer_writes_that_were_read(operations: list[Operation]) -> list[Operation]:
@@ -79,8 +99,8 @@ def _values_read(operation: Operation) -> Iterator[tuple[str, str, int]]:
     """Yield the keys that an answered request has read, each with its value and the revision of its last change."""
     for part, reply in operation.replies:
         match part, reply:
-            case ("range", *_), (_, keys):
-                yield from keys
+            case ("range", _, _, _, *options), (_, keys) if KEYS_ONLY not in options:
+                yield from (found[:3] for found in keys)
             case ("get", key), (value, revision):
                 yield key, value, revision
 

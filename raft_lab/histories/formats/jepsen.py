@@ -16,7 +16,8 @@ from typing import Any
 
 from raft_lab.histories.errors import WrongFile
 from raft_lab.histories.formats.jepsen_events import NEMESIS, EventType, JepsenEvent, TxnPart, is_pair, read_events
-from raft_lab.histories.formats.records import KINDS_WITHOUT_RESULT, FileContents, FileRecord, client_name
+from raft_lab.histories.formats.records import KNOWN_KINDS, FileContents, FileRecord, client_name
+from raft_lab.histories.models.answers import KINDS_WITHOUT_RESULT, only_confirms
 from raft_lab.histories.operation import Mark, Operation
 from raft_lab.histories.texts import value_text
 from raft_lab.histories.transactions import Txn
@@ -94,7 +95,9 @@ class _Joiner:
         self.open_calls: dict[str, _OpenCall] = {}  # by process
 
     def add(self, event: JepsenEvent, moment: int) -> None:
-        is_remark = event.type is EventType.INFO and event.process not in self.open_calls
+        is_remark = (
+            event.type is EventType.INFO and event.process not in self.open_calls and event.kind not in KNOWN_KINDS
+        )
         if event.process == NEMESIS or is_remark:
             self.marks.append(_mark(event, moment))
         elif event.type is EventType.INVOKE:
@@ -213,15 +216,14 @@ def _result(call: JepsenEvent, end: JepsenEvent, is_versioned: bool) -> Any:
     """Return the result of an operation that ended with `:ok`."""
     if call.parts or call.kind == "txn":
         return _result_of_transaction(call, end)
+    confirms = only_confirms(end.value, call.value)
     if is_versioned:
-        return end.version, end.value
-    if end.kind in ("cas", "acquire", "release"):  # successful, unless the value says otherwise
-        return end.value is not False
-    if end.kind in ("write", "put", "append"):  # the value at their end is ignored
-        return None
-    if end.kind in KINDS_WITHOUT_RESULT:  # such as `add` or `enqueue`, whose end may repeat the argument
-        if end.value is not None:
+        if end.kind != "read" and not confirms:
             _check_that_value_is_repeated(call, end)
+        return end.version, end.value
+    if end.kind in ("cas", "acquire", "release"):
+        return True if confirms else end.value
+    if end.kind in KINDS_WITHOUT_RESULT and confirms:
         return None
     _check_that_value_is_repeated(call, end)
     return end.value

@@ -6,7 +6,8 @@ from typing import Any, Literal, NamedTuple
 
 from raft_lab.base.values import Value, freeze
 from raft_lab.histories.errors import WrongFile
-from raft_lab.histories.formats.records import KINDS_WITHOUT_RESULT, FileRecord, kind_named
+from raft_lab.histories.formats.records import FileRecord, kind_named
+from raft_lab.histories.models.answers import KINDS_WITHOUT_RESULT
 from raft_lab.histories.texts import value_text
 
 NEMESIS = "nemesis"

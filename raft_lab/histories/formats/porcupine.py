@@ -14,11 +14,11 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from raft_lab.base.values import freeze
-from raft_lab.histories.errors import WrongFile
+from raft_lab.base.words import counted
+from raft_lab.histories.errors import HistoryError, WrongFile
 from raft_lab.histories.formats.etcd_requests import read_request
 from raft_lab.histories.formats.etcd_unanswered import settle
 from raft_lab.histories.formats.records import (
-    KINDS_WITHOUT_RESULT,
     ClientCall,
     Fields,
     FileContents,
@@ -27,6 +27,7 @@ from raft_lab.histories.formats.records import (
     fields_of,
     kind_named,
 )
+from raft_lab.histories.models.answers import KINDS_WITHOUT_ARGUMENT, KINDS_WITHOUT_RESULT, only_confirms
 from raft_lab.histories.operation import Operation
 from raft_lab.histories.transactions import ETCD_TXN
 
@@ -34,6 +35,8 @@ EXAMPLE = '{"clientId": 0, "input": {"op": "put", "key": "x", "value": "1"}, "ca
 
 _OUTPUT_WITHOUT_TIME = 'it has an "output", but no "return". Add that time, or leave out "output" if it got no reply'
 _FIELDS = {"clientid", "input", "call", "output", "return", "metadata"}
+_FIELDS_OF_EVENTS = {"clientid", "kind", "value", "id", "metadata"}
+_MAINTENANCE = ("compact", "defragment")  # etcd's requests that neither read nor change keys
 _KINDS_BY_CODE = {"false": "write", "true": "read", "0": "get", "1": "put", "2": "append"}
 _READS = ("get", "read")
 _ZERO_VALUES = (None, "", 0)  # what Go writes for a field that was never set
@@ -47,13 +50,15 @@ def read(records: list[FileRecord]) -> FileContents:
         records = _join_events(records)
     requests = [fields_of(fields.get("input", {}), line) for line, fields in records]
     operations = _read_operations(records, requests)
-    if operations and operations[0].kind == ETCD_TXN:
+    if operations and all(operation.kind == ETCD_TXN for operation in operations):
         operations = settle(operations)
+    skipped = sum(request.get("type") in _MAINTENANCE for request in requests)
     operations, times_us = _replace_times_with_moments(operations)
     return FileContents(
         tuple(operations),
         times_us=() if are_events else times_us,  # events have an order, but no real times
         start=0 if all(map(_is_from_porcupines_example, requests)) else None,
+        left_out=f"{counted(skipped, 'request')} to compact or defragment" if skipped else "",
     )
 
 
@@ -69,6 +74,7 @@ def _join_events(events: list[FileRecord]) -> list[FileRecord]:
     for time, (line, event) in enumerate(events):
         if not event.keys() >= {"kind", "id", "value"} or type(event["kind"]) is not bool:
             raise WrongFile('an event needs "Kind" (false for a call, true for its return), "Value" and "Id"', line)
+        _refuse_unknown_fields(event.keys() - _FIELDS_OF_EVENTS, line)
         number = event["id"]
         is_return = event["kind"]
         if is_return:
@@ -95,18 +101,27 @@ def _read_operations(records: list[FileRecord], requests: list[Fields]) -> list[
         client = fields.get("clientid", len(operations))  # without an id, each operation has a client of its own
         call = ClientCall(client_name(client), called, returned)
         output = fields.get("output")
-        if "type" in request:  # only etcd's requests have a type
-            operation = read_request(call, request, output or {})
-        elif "version" in request:
-            operation = _read_versioned(call, request, fields_of(output or {}, line), line)
-        else:
-            operation = _read_plain(call, request, output, values_are_objects, line)
-        if operation is None:
+        if request.get("type") in _MAINTENANCE:
             continue
-        if operation.unknown and operation.result is not None:
+        if "type" in request:  # only etcd's requests have a type
+            found = _read_etcd(call, request, output or {}, line)
+        elif "version" in request:
+            found = [_read_versioned(call, request, fields_of(output or {}, line), line)]
+        else:
+            found = [_read_plain(call, request, output, values_are_objects, line)]
+        if any(operation.unknown and operation.result is not None for operation in found):
             raise WrongFile(_OUTPUT_WITHOUT_TIME, line)
-        operations.append(operation)
+        operations += found
     return operations
+
+
+def _read_etcd(call: ClientCall, request: Fields, output: Any, line: int) -> list[Operation]:
+    try:
+        return read_request(call, request, output)
+    except HistoryError as error:
+        raise WrongFile(str(error), line) from None
+    except (KeyError, TypeError, AttributeError) as error:
+        raise WrongFile(f"it does not have the form of etcd's requests and responses ({error!r})", line) from None
 
 
 def _check_fields(fields: Fields, line: int) -> None:
@@ -155,8 +170,9 @@ def _read_plain(call: ClientCall, request: Fields, output: Any, values_are_objec
         raise WrongFile(_OUTPUT_WITHOUT_TIME, line)
 
     kind = kind_named(op)
-    argument = None if kind in _READS else freeze(value)
-    return call.operation(kind, freeze(request.get("key")), argument, _result(kind, output))
+    is_unused = kind in KINDS_WITHOUT_ARGUMENT and value in _ZERO_VALUES
+    argument = None if is_unused else freeze(value)
+    return call.operation(kind, freeze(request.get("key")), argument, _result(kind, argument, freeze(output)))
 
 
 def _kind_for_code(op: int, value: Any, output: Any, line: int) -> str | None:
@@ -172,24 +188,34 @@ def _kind_for_code(op: int, value: Any, output: Any, line: int) -> str | None:
     return kind
 
 
-def _result(kind: str, output: Any) -> Any:
-    if kind == "add" and output:  # in the lab's state machine, `add` returns the new value
-        return freeze(output)
-    return None if kind in KINDS_WITHOUT_RESULT else freeze(output)
+def _result(kind: str, argument: Any, output: Any) -> Any:
+    """Return the output, or None if it only confirms a write. The model decides what any other output means."""
+    if kind not in KINDS_WITHOUT_RESULT:
+        return output
+    is_empty = not output and output is not False
+    is_new_value = kind == "add" and output == argument  # the lab's state machine returns that
+    return None if is_empty or (only_confirms(output, argument) and not is_new_value) else output
 
 
 def _read_versioned(call: ClientCall, request: Fields, output: Fields, line: int) -> Operation:
     """Return an operation of a store that counts the changes of each key. A put names the version that it expects."""
+    _refuse_unknown_fields(request.keys() - {"op", "key", "value", "version"}, line)
+    _refuse_unknown_fields(output.keys() - {"value", "version", "err"}, line)
     key = request.get("key")
     error = output.get("err")
     match request.get("op"):
         case 0 | "get" | "Get":
-            version = output.get("version", 0)
-            value = output.get("value") if version else None  # version 0 means that the key does not exist
+            version, value = output.get("version", 0), output.get("value")
+            if not version and value in _ZERO_VALUES:  # the key does not exist
+                value = None
+            elif error == "ErrNoKey" or "version" not in output:
+                raise WrongFile('a get that finds a value needs its "version", and cannot have "ErrNoKey"', line)
             if error not in (None, "", "OK", "ErrNoKey") or (call.returned is None and not any(output.values())):
                 return call.unanswered().operation("read (versioned)", key)
             return call.operation("read (versioned)", key, result=(version, value))
         case 1 | "put" | "Put":
+            if not error and call.returned is not None:
+                raise WrongFile('a put with a version needs an "err", such as "OK", "ErrVersion" or "ErrMaybe"', line)
             matched = _VERSION_MATCHED.get(str(error))
             if matched is None:  # for example after ErrMaybe: the put may have happened, or still may
                 call = call.unanswered()

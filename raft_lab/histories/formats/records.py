@@ -9,9 +9,7 @@ from raft_lab.histories.models.catalog import MODELS
 from raft_lab.histories.operation import Mark, Operation
 from raft_lab.histories.texts import value_text
 
-KINDS_WITHOUT_RESULT = ("write", "put", "set", "append", "add", "enqueue")
-
-_KNOWN_KINDS = frozenset[str]().union(*(make_model().kinds for make_model in MODELS.values()))
+KNOWN_KINDS = frozenset[str]().union(*(make_model().kinds for make_model in MODELS.values()))
 _SEPARATORS = str.maketrans("", "", ":_-")
 
 Fields = dict[str, Any]
@@ -41,13 +39,14 @@ class ClientCall(NamedTuple):
 
 
 class FileContents(Value):
-    """What a reader has found in a file. The fields mean the same as those of `History`."""
+    """What a reader has found in a file. `left_out` names requests that it skips; `History` explains the rest."""
 
     operations: tuple[Operation, ...]
     marks: tuple[Mark, ...] = ()
     times_us: tuple[int, ...] = ()
     start: Any = None
     nil_is_unknown: bool = False
+    left_out: str = ""
 
 
 def fields_of(value: Any, line: int) -> Fields:
@@ -56,7 +55,10 @@ def fields_of(value: Any, line: int) -> Fields:
         raise _not_an_operation(repr(value)[:50], line)
     if "level" in value and "msg" in value:
         raise _not_an_operation("a line of a log", line)
-    return {str(name).translate(_SEPARATORS).lower(): item for name, item in value.items()}
+    fields = {str(name).translate(_SEPARATORS).lower(): item for name, item in value.items()}
+    if len(fields) < len(value):
+        raise WrongFile("a map has the same key twice, in different spellings", line)
+    return fields
 
 
 def _not_an_operation(description: str, line: int) -> WrongFile:
@@ -69,7 +71,7 @@ def _not_an_operation(description: str, line: int) -> WrongFile:
 
 def kind_named(name: str) -> str:
     """Return a kind of operation as our models spell it: "Put" becomes "put". Unknown kinds keep their spelling."""
-    return name.lower() if name.lower() in _KNOWN_KINDS else value_text(name)
+    return name.lower() if name.lower() in KNOWN_KINDS else value_text(name)
 
 
 def client_name(client: Any) -> str:

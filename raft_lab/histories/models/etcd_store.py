@@ -7,6 +7,10 @@ from raft_lab.histories.models.model import Model, deterministic_model
 from raft_lab.histories.operation import Operation
 from raft_lab.histories.transactions import ETCD_TXN, Comparison, EtcdResult, Part, Txn, kind_of_part
 
+# The options of a range
+KEYS_ONLY = "keys only"
+WITH_VERSIONS = "with versions"
+
 
 class _Item(NamedTuple):
     """What the store knows about one key."""
@@ -32,6 +36,8 @@ def etcd() -> Model:
 
     - `("get", key)`: the value and the revision of its last change, or None.
     - `("range", start, end, limit)`: the number of keys, and `(key, value, revision)` for the first `limit` of them.
+      If `end` is None, it reads one key. Options may follow: "keys only" makes the values empty, and "with versions"
+      adds the version of each key.
     - `("put", key, value, lease or None)`: None.
     - `("delete", key)`: the number of deleted keys.
     - `("revoke", lease)`: None. It deletes the keys of the lease.
@@ -74,10 +80,9 @@ def _apply_part(data: _Data, part: Part, next_revision: int) -> tuple[_Data, Any
     match part:
         case "get", key if key in data:
             return data, (data[key].value, data[key].mod_revision)
-        case "range", start, end, limit:
-            keys = sorted(key for key in data if start <= key < end)
-            items = tuple((key, data[key].value, data[key].mod_revision) for key in keys[:limit])
-            return data, (len(keys), items)
+        case "range", start, end, limit, *options:
+            keys = sorted(key for key in data if _is_in_range(key, start, end))
+            return data, (len(keys), tuple(_as_read(key, data[key], options) for key in keys[:limit]))
         case "put", key, value, lease:
             version = data.get(key, _ABSENT).version + 1
             return data.with_item(key, _Item(value, next_revision, version, lease)), None
@@ -88,6 +93,17 @@ def _apply_part(data: _Data, part: Part, next_revision: int) -> tuple[_Data, Any
         case "revoke", lease if any(item.lease == lease for item in data.values()):
             return FrozenMap({key: item for key, item in data.items() if item.lease != lease}), None
     return data, None  # a get of a missing key, or the revoke of a lease without keys
+
+
+def _is_in_range(key: str, start: str, end: str | None) -> bool:
+    if end is None:
+        return key == start
+    return start <= key and (key < end or end == "\0")  # for etcd, that end means all further keys
+
+
+def _as_read(key: str, item: _Item, options: list[str]) -> tuple[Any, ...]:
+    found = (key, "" if KEYS_ONLY in options else item.value, item.mod_revision)
+    return (*found, item.version) if WITH_VERSIONS in options else found
 
 
 def _can_have_created(unanswered: Operation, revision: int) -> bool:

@@ -6,7 +6,8 @@ from typing import Any
 
 from raft_lab.base.values import FrozenMap, Value
 from raft_lab.histories.errors import HistoryError
-from raft_lab.histories.models.model import Model, changes_nothing, deterministic_model, value_left_by
+from raft_lab.histories.models.answers import KINDS_WITHOUT_RESULT
+from raft_lab.histories.models.model import Model, changes_nothing, deterministic_model, plain_request, value_left_by
 from raft_lab.histories.operation import Operation
 from raft_lab.histories.transactions import Comparison, Txn, key_of_part, kind_of_part
 
@@ -28,8 +29,8 @@ def register(initial: Any = None) -> Model:
 def key_value(missing: Any = None, data: Mapping[Any, Any] = FrozenMap()) -> Model:
     """Return a key-value store with `get` or `read`, `put`, `set` or `write`, `append`, `delete`, `cas`, and `txn`.
 
-    The result of `set` can be anything, because stores answer with "OK", the new value or nothing. The result of
-    `delete` is whether the key existed, or None. `append` works on strings and tuples.
+    A write returns nothing, True, "OK" or its own value; any other result is refused, because it may be an error. The
+    result of `delete` is whether the key existed, or None. `append` works on strings and tuples.
 
     The argument of a `txn` is `(compare, then, otherwise)`. `compare` is a tuple of `(key, "=" or "!=", value)`; the
     others are tuples of `(kind, key)` or `(kind, key, argument)`. It returns `(whether all comparisons hold, replies)`.
@@ -48,7 +49,7 @@ def key_value(missing: Any = None, data: Mapping[Any, Any] = FrozenMap()) -> Mod
         reads=_only_reads,
         effect=rules.effect,
     )
-    return replace(model, overwrites=True)
+    return replace(model, overwrites=True, request=plain_request)
 
 
 class _Rules(Value):
@@ -61,8 +62,7 @@ class _Rules(Value):
         if operation.kind == "txn":
             return self._apply_transaction(data, Txn.of(operation.argument))
         data, reply = self._apply_to_key(data, operation.kind, operation.key, operation.argument)
-        any_result_is_right = operation.kind == "set" or (operation.kind == "delete" and operation.result is None)
-        if any_result_is_right:
+        if operation.kind in KINDS_WITHOUT_RESULT or (operation.kind == "delete" and operation.result is None):
             return data, operation.result
         return data, reply
 

@@ -1,10 +1,11 @@
 """What a model is, and the pieces from which our own models are built."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Hashable, Iterable
 from typing import Any
 
 from raft_lab.base.values import Value
 from raft_lab.histories.errors import HistoryError
+from raft_lab.histories.models.answers import refuse_unclear
 from raft_lab.histories.operation import Operation
 
 ANY = object()
@@ -23,6 +24,11 @@ def _its_own_key(operation: Operation) -> tuple[Any, ...]:
 
 def _never(_: Operation) -> bool:
     return False
+
+
+def plain_request(operation: Operation) -> Hashable:
+    """Return what an operation asks for, without its client; see `Model.request`."""
+    return operation.kind, operation.key, operation.argument
 
 
 class Model(Value):
@@ -49,8 +55,16 @@ class Model(Value):
             give the operation its result. For example, the revision has passed the one in the result. Like `effect`,
             it only shortens the search.
         only_grows: whether this is a set with only `add` and `read`, whose order needs no search.
-        overwrites: whether its operations are those of `key_value`, so that a write leaves no trace once it is
-            overwritten. Then the search leaves out writes that nobody has answered or read.
+        overwrites: whether its operations are those of `key_value` or the standard `machine`, so that a write leaves no
+            trace once it is overwritten. Then the search leaves out writes that nobody has answered or read.
+        sums: whether this is a counter with only `add` and `read`. Then the search notices reads that are out of reach.
+        request: a function that returns all that decides an operation's effect. Of the operations without an answer
+            that have the same request, the search tries only the first unused one.
+        differing_key: for objects in which only reads touch several keys, a function `differing_key(state, read)` that
+            returns a key whose value must change before that read can have its result.
+        validate: a function that raises a `HistoryError` for an operation that `step` would misunderstand.
+        takes_start: whether a history's `start`, if it has one, replaces `initial`.
+        exact_states: whether `step` may tell equal states apart, such as dicts with their keys in another order.
 
     Example:
         A machine that hands out numbered tickets must not hand out the same number twice.
@@ -76,6 +90,12 @@ class Model(Value):
     too_late: Callable[[Any, Operation], bool] | None = None
     only_grows: bool = False
     overwrites: bool = False
+    sums: bool = False
+    request: Callable[[Operation], Hashable] | None = None
+    differing_key: Callable[[Any, Operation], Any] | None = None
+    validate: Callable[[Operation], None] | None = None
+    takes_start: bool = False
+    exact_states: bool = False
 
 
 def changes_nothing(operation: Operation) -> bool:
@@ -132,6 +152,7 @@ def deterministic_model(
         reads=with_clear_errors(name, reads),
         reply=reply,
         effect=with_clear_errors(name, effect) if effect else None,
+        validate=refuse_unclear,
     )
 
 

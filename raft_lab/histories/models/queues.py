@@ -3,6 +3,7 @@
 from typing import Any, NamedTuple
 
 from raft_lab.base.values import FrozenMap
+from raft_lab.histories.models.answers import refuse_unclear
 from raft_lab.histories.models.model import Model
 from raft_lab.histories.operation import Operation
 
@@ -41,7 +42,7 @@ def queue(ordered: bool = True) -> Model:
 
     name = "queue" if ordered else "unordered queue"
     empty = _Queue(elements=(), drains=FrozenMap(), maybe_taken=0)
-    return Model(name, frozenset(["enqueue", "dequeue", "drain"]), empty, step)
+    return Model(name, frozenset(["enqueue", "dequeue", "drain"]), empty, step, validate=refuse_unclear)
 
 
 def _enqueue(state: _Queue, element: Any, ordered: bool) -> _Queue:

@@ -1,8 +1,16 @@
 """The models of small objects that Jepsen tests: locks, versioned registers, counters and sets."""
 
+from dataclasses import replace
 from typing import Any
 
-from raft_lab.histories.models.model import Model, changes_nothing, deterministic_model, with_clear_errors
+from raft_lab.histories.models.answers import refuse_unclear
+from raft_lab.histories.models.model import (
+    Model,
+    changes_nothing,
+    deterministic_model,
+    plain_request,
+    with_clear_errors,
+)
 from raft_lab.histories.operation import Operation
 
 _Versioned = tuple[int, Any]  # a version and a value
@@ -43,6 +51,8 @@ def versioned_register() -> Model:
         initial=(0, None),
         step=with_clear_errors("versioned register", _step_of_versioned_register),
         reads=changes_nothing,
+        request=plain_request,
+        validate=refuse_unclear,
     )
 
 
@@ -75,9 +85,10 @@ def counter(initial: int = 0) -> Model:
     def apply(total: int, operation: Operation) -> tuple[int, int | None]:
         if operation.kind == "read":
             return total, total
-        return total + operation.argument, None
+        return total + operation.argument, operation.result  # it only confirms the add
 
-    return deterministic_model("counter", kinds=["add", "read"], initial=initial, apply=apply)
+    model = deterministic_model("counter", kinds=["add", "read"], initial=initial, apply=apply)
+    return replace(model, sums=True, request=plain_request)
 
 
 def growing_set() -> Model:
@@ -89,4 +100,5 @@ def growing_set() -> Model:
         result = operation.result or ()
         return len(result) == len(elements) and frozenset(result) == elements, elements
 
-    return Model("set", frozenset(["add", "read"]), frozenset(), step, reads=changes_nothing, only_grows=True)
+    kinds = frozenset(["add", "read"])
+    return Model("set", kinds, frozenset(), step, reads=changes_nothing, only_grows=True, validate=refuse_unclear)

@@ -10,12 +10,14 @@ from collections.abc import Iterator, Sequence
 from raft_lab.base.words import counted
 from raft_lab.histories.history import History
 from raft_lab.histories.operation import Operation
+from raft_lab.histories.recorder import committed_commands
 from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.process import TimedCall
 from raft_lab.kv.protocol.errors import NO_LEADER, TIMED_OUT
 from raft_lab.kv.protocol.etcdctl import parse_request
 from raft_lab.kv.protocol.requests import LeaseExpire, Range
 from raft_lab.kv.protocol.responses import LeaseExpireResponse
+from raft_lab.kv.store.store import Store
 from raft_lab.raft import Accepted, Command
 from raft_lab.sim.tape import Step
 from raft_lab.sim.world import World
@@ -27,7 +29,9 @@ LEASES_END = "leases end"
 
 
 def history_of(calls: Sequence[TimedCall], other_requests: Sequence[Step], path: Sequence[Step]) -> History:
-    """Return every request, and every expiry of leases, as operations. Leave out reads that may be stale.
+    """Return every request, and every expiry of leases, as operations.
+
+    Serializable reads may be stale, so they are left out, and the history's `source` says so.
 
     Args:
         calls: the calls of all programs.
@@ -37,9 +41,21 @@ def history_of(calls: Sequence[TimedCall], other_requests: Sequence[Step], path:
     steps_by_moment = []
     for step in path:
         steps_by_moment += [step, step]  # each step has two moments
+    checked = [
+        timed for timed in calls if not (isinstance(timed.call.request, Range) and timed.call.request.serializable)
+    ]
+    source = f"{counted(len(path[-1].world.servers), 'server')}, {counted(len(calls), 'request')}"
+    if len(checked) < len(calls):
+        source += f", without {counted(len(calls) - len(checked), 'serializable read')}"
+    requests = list(_calls_of_programs(checked, path))
+    committed = committed_commands(path[-1].world)
+    ghosts = path[0].world.ghosts
+    start = ghosts.machine(ghosts.committed.last_index).data
     return History(
-        (*_calls_of_programs(calls, path), *_other_writes(other_requests, path), *_expiries_of_leases(path)),
-        source=f"{counted(len(path[-1].world.servers), 'server')}, {counted(len(calls), 'request')}",
+        (*requests, *_other_writes(other_requests, path), *_expiries_of_leases(path)),
+        source=source,
+        start=None if start == Store() else start,
+        uncommitted=frozenset(one.called for one in requests if one.unknown and one.argument not in committed),
         times_us=tuple(step.schedule.now_us for step in steps_by_moment),
         steps=tuple(step.id for step in steps_by_moment),
     )
@@ -59,8 +75,6 @@ def _calls_of_programs(calls: Sequence[TimedCall], path: Sequence[Step]) -> Iter
     position_of = {step.id: position for position, step in enumerate(path)}
     for timed in calls:
         request, outcome = timed.call.request, timed.call.outcome
-        if isinstance(request, Range) and request.serializable:
-            continue
         called = _moment_after(position_of[timed.called])
         if timed.returned is None or timed.returned not in position_of or isinstance(outcome, Unknown):
             # It has no answer, or got one only on another branch of the run.

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from raft_lab.histories.models.model import Model
+from raft_lab.histories.models.model import Model, plain_request
 from raft_lab.histories.operation import Operation
 from raft_lab.kv.clients.history import LEASES_END, REQUEST
 from raft_lab.kv.protocol import requests as api
@@ -35,6 +35,8 @@ def etcd() -> Model:
         keys=lambda _: None,  # all keys share the revision, so they cannot be checked separately
         reads=_only_reads,
         too_late=_is_too_late,
+        request=plain_request,
+        takes_start=True,
     )
 
 

@@ -1,0 +1,67 @@
+"""A history remembers the state machine of its servers, and is never judged against another one."""
+
+from dataclasses import replace
+
+import pytest
+
+from raft_lab import Cluster, History, HistoryError, Operation, Server, check_linearizable, history_of
+from raft_lab.histories.models import machine
+
+
+class Bank(Server):
+    def apply(self, data, op):
+        data["ada"] = data.get("ada", 0) + len(op)
+        return data, data["ada"]
+
+
+def after(command, server=Bank):
+    cluster = Cluster(1, server=server)
+    cluster.run_until(leader=True)
+    cluster.run_until(cluster.propose(command))
+    cluster.run_until(cluster.read())
+    return cluster
+
+
+def saved_and_loaded(history, folder):
+    history.save(folder / "history.json")
+    return History.load(folder / "history.json")
+
+
+@pytest.mark.parametrize("command", ["deposit ada 5", "set ada 5", "set  ada 5", "get ada "])
+def test_every_form_of_a_history_is_judged_against_the_servers_own_apply(command, tmp_path):
+    cluster = after(command)
+    for subject in (cluster, history_of(cluster), cluster.operations):
+        assert check_linearizable(subject)
+
+    loaded = saved_and_loaded(cluster.operations, tmp_path)
+    assert check_linearizable(loaded, machine(Bank))
+    with pytest.raises(HistoryError, match=r"machine\(Bank\)"):
+        check_linearizable(saved_and_loaded(loaded, tmp_path))
+
+
+def test_a_history_that_does_not_name_its_machine_gets_no_verdict_on_unknown_commands():
+    history = after("deposit ada 5").operations
+    for nameless in (History(history.operations), replace(history, machine="", behaviour=None)):
+        with pytest.raises(HistoryError, match="does not name"):
+            check_linearizable(nameless)
+
+
+@pytest.mark.parametrize("first", ["a", "b"])
+def test_the_order_of_a_dict_counts_if_apply_uses_it(first):
+    class Line(Server):
+        def apply(self, data, op):
+            return (data, next(iter(data))) if op == "first" else (data | {op: True}, None)
+
+    joins = [Operation(name, "command", None, name, called=0, returned=1) for name in "ab"]
+    question = Operation("c", "command", None, "first", called=2, returned=3, result=first)
+    assert check_linearizable(History([*joins, question]), machine(Line))
+
+
+def test_a_saved_history_of_the_standard_machine_needs_no_class(tmp_path):
+    assert check_linearizable(saved_and_loaded(after("hello", Server).operations, tmp_path))
+
+
+def test_a_machine_that_is_passed_in_begins_with_the_data_of_the_history(tmp_path):
+    later = Cluster.at(after("deposit ada 5").world)
+    later.run_until(later.read())
+    assert check_linearizable(saved_and_loaded(later.operations, tmp_path), machine(Bank))
