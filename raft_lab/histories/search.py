@@ -26,9 +26,11 @@ from operator import attrgetter
 from time import monotonic
 from typing import Any
 
+from raft_lab.base.values import FrozenMap
 from raft_lab.histories.counters import Sums, adds_whole_numbers
 from raft_lab.histories.lost_values import LOOKAHEAD, LostValues, is_about_one_value
 from raft_lab.histories.models.model import Model
+from raft_lab.histories.models.state_machine import READS_OF_ALL_DATA
 from raft_lab.histories.operation import Operation
 from raft_lab.histories.unanswered import APPENDS, sort_unanswered
 from raft_lab.histories.urgent_keys import UrgentKeys, only_reads_connect_keys
@@ -227,8 +229,12 @@ class OrderSearch:
         """Return the state after an operation, or `_DOES_NOT_FIT` if it cannot have had its result in `state`."""
         next_state = self._next_states.get((number, state))
         if next_state is None:
-            before = self._states[state]
-            fits, after = self.model.step(before, self._stand_ins[number])
+            before, operation = self._states[state], self._stand_ins[number]
+            fits, after = self.model.step(before, operation)
+            has_read_all = fits and operation.kind in READS_OF_ALL_DATA and isinstance(operation.result, FrozenMap)
+            if has_read_all and self.model.overwrites:
+                # The result equals the state. Keeping only one saves memory, and makes the next comparison quicker.
+                self._states[state] = operation.result
             next_state = _DOES_NOT_FIT if not fits else state if after is before else self._number_of(after)
             self._next_states[number, state] = next_state
         return next_state

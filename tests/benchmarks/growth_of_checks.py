@@ -3,7 +3,7 @@
     python -m benchmarks.growth_of_checks [--only WORD] [--rounds 5]
 
 Each time is the lowest of all rounds. For a cluster, it includes reading the history from the run. The last row shows
-how long a search takes to give up.
+how long a search takes to give up. In "reads of many keys", ten times the reads each return ten times the keys.
 """
 
 import argparse

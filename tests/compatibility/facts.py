@@ -44,7 +44,9 @@ def facts(cluster: Cluster) -> Iterator[str]:
 
 def history_facts(history: History) -> Iterator[str]:
     """Yield every operation and mark of a history, and then its other fields."""
-    yield from map(plain, (*history.operations, *history.marks))
+    for operation in history.operations:
+        yield plain(operation).replace(", called=0", "")  # the facts leave out defaults, and up to 2.0, this was one
+    yield from map(plain, history.marks)
     for name in ("source", "times_us", "steps", "start", "nil_is_unknown"):
         yield f"{name}: {plain(getattr(history, name))}"
 

@@ -15,6 +15,7 @@ from raft_lab.histories.first_values import with_unknown_first_values
 from raft_lab.histories.models import counter, machine, register
 from raft_lab.histories.readings import judge
 from raft_lab.histories.shop_operations import KINDS
+from raft_lab.histories.texts import value_text
 
 RUNS = int(os.environ.get("RAFT_LAB_RUNS", "60"))
 
@@ -85,18 +86,19 @@ def test_the_shortcuts_agree_with_trying_every_order(name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", OBJECTS)
-def test_the_shortcuts_blame_what_a_plain_search_blames_and_list_the_same_results(name):
+def test_the_shortcuts_blame_what_a_plain_search_blames_and_hide_no_possible_result(name):
     model, ask = OBJECTS[name]
     for seed in range(RUNS):
         history = random_history(seed, model, ask, size=11)
         verdict, plain = (check_linearizable(history, one) for one in (model, without_shortcuts(model)))
         assert (verdict.linearizable, verdict.impossible) == (plain.linearizable, plain.impossible), history.operations
-        _, listed, possible = verdict.reason.partition("could only have returned ")
-        if listed and name != "shop":  # other customers' seats are in another group
-            plain_possible = plain.reason.partition(listed)[2]
-            assert sorted(possible.replace(" or ", "")) == sorted(plain_possible.replace(" or ", "")), (
-                history.operations
-            )
+        blamed, (_, _, listed) = verdict.impossible, verdict.reason.partition("could only have returned ")
+        if not listed or name == "shop":  # a shop has its own words for results
+            continue
+        for result in {one.result for one in history.operations if one.kind == blamed.kind}:
+            other = History(replace(one, result=result) if one is blamed else one for one in history.operations)
+            if check_linearizable(other, without_shortcuts(model)).linearizable:
+                assert sorted(value_text(result)) in map(sorted, listed[:-1].split(" or ")), history.operations
 
 
 @pytest.mark.slow

@@ -194,6 +194,25 @@ def test_the_tape_of_a_store_with_leases_gets_no_verdict():
         check_linearizable(store.cluster)
 
 
+@pytest.mark.slow
+def test_a_history_knows_that_puts_at_a_cut_off_leader_were_not_committed():
+    def put(key):
+        yield Put(key, "1")
+
+    store = KV(5, seed=0)
+    store.put("x", "1")
+    cluster, old_leader = store.cluster, store.cluster.leader
+    cluster.partition([old_leader])
+    for number in range(20):
+        Clients(cluster).start(put(f"k{number}"), member=old_leader)
+    cluster.run(100)
+
+    history = store.history()
+    assert sum(one.unknown for one in history.operations) == len(history.operations) - 1 == 20
+    assert history.uncommitted == {one.called for one in history.operations if one.unknown}
+    assert check_linearizable(history, etcd(), budget=100)
+
+
 def test_a_run_that_begins_with_data_is_checked_from_there():
     earlier = KV(quiet_cluster(1))
     earlier.put("x", "1")
