@@ -9,9 +9,8 @@ from raft_lab.histories.errors import HistoryError
 from raft_lab.histories.texts import value_text
 from raft_lab.histories.transactions import ETCD_TXN, Part, Txn
 
-_MISSING: Any = (
-    None  # `called` follows optional fields, so it needs a default. Any number would let operations overlap.
-)
+_MISSING: Any = None
+"""`called` follows optional fields, so it needs a default. Any number would let operations overlap."""
 
 
 class Operation(ShownValue):

@@ -20,6 +20,7 @@ from raft_lab.sim.cluster.history import TimeTravel
 from raft_lab.sim.cluster.long_runs import with_progress
 from raft_lab.sim.earlier_rules import TODAY, edition_of
 from raft_lab.sim.errors import ActionRefused, UnknownName
+from raft_lab.sim.ignored_timing import why_ignored
 from raft_lab.sim.saved import links, own_values, share, trace
 from raft_lab.sim.saved.class_table import SERVERS, load_class
 from raft_lab.sim.saved.limits import OF_LINES, Limits
@@ -302,8 +303,9 @@ class Saving(Clock, TimeTravel):
         return cluster
 
     def _keep_earlier_rules_in_code(self) -> None:
-        """Let the code of an old run of etcd's store begin with a line. `Cluster(…)` would follow today's rules."""
-        if edition_of(self.world.behaviour) < TODAY and self.origin.startswith("cluster = Cluster("):
+        """Begin the code of an old run with a line, if `Cluster(…)` would follow other rules or refuse its timing."""
+        is_old = edition_of(self.world.behaviour) < TODAY or why_ignored(self.schedule.timing, self.world)
+        if is_old and self.origin.startswith("cluster = Cluster("):
             self.origin = _code_from_line(self.now)
 
     def share_way(self) -> str:
