@@ -11,6 +11,8 @@ import builtins
 from collections import Counter, OrderedDict, defaultdict
 from collections.abc import (
     Callable,
+    Collection,
+    Container,
     Hashable,
     Iterable,
     Iterator,
@@ -19,15 +21,17 @@ from collections.abc import (
     MutableSequence,
     MutableSet,
     Sequence,
+    Set,
 )
-from dataclasses import is_dataclass
+from dataclasses import fields, is_dataclass
 from enum import Enum
 from functools import partial
 from itertools import compress, count
 from operator import is_, is_not
-from types import MethodType
+from types import FunctionType, MethodType, ModuleType
 from typing import Any
 
+from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import ABSENT, FrozenDict, FrozenList, FrozenMap, FrozenSet, freeze, is_same
 
@@ -46,9 +50,15 @@ _NAME_OF = {kind: name for name, kind in DICTS.items()}
 _ATOMS = frozenset({type(None), bool, int, float, str, bytes})
 _USUAL_FACTORIES = (bool, int, float, str, bytes, tuple, list, set, frozenset, dict, Counter, OrderedDict)
 _COLLECTIONS = (Mapping, MappingView, MutableSequence, MutableSet)
+_CONSTANTS = (int, float, str, bytes, Enum, BaseException, type, FunctionType, ModuleType, partial)
+"""These have attributes, or their subclasses have. But programs treat them as constants."""
 _ADVICE = (
     "Use numbers, strings, tuples, frozen dataclasses, lists, sets, dicts, Counter, defaultdict or OrderedDict instead"
 )
+
+
+class CannotBeKept(HandlerError):
+    """A value in a user's fields or data could not come back as it was."""
 
 
 def stored(value: Any, old: Any = ABSENT) -> Any:
@@ -67,37 +77,55 @@ def stored(value: Any, old: Any = ABSENT) -> Any:
     if kind in (list, FrozenList):
         return _stored_list(value, old)
     if kind in (set, FrozenSet):
-        is_unchanged = type(old) is FrozenSet and len(old) == len(value) and set(map(id, old)) == set(map(id, value))
-        return old if is_unchanged else FrozenSet(value)
+        return _stored_set(value, old)
     if kind is dict or kind is FrozenDict or kind in _NAME_OF:
         return _stored_dict(value, old)
     if isinstance(value, tuple):
         return _with_items(value, [item if type(item) in _ATOMS else stored(item) for item in value])
-    if kind is frozenset:
-        return value
     if isinstance(value, _COLLECTIONS) or _can_change(value):
-        raise HandlerError(f"a server cannot keep an object of the class {kind.__name__} between steps. {_ADVICE}")
+        raise CannotBeKept(f"a server cannot keep an object of the class {kind.__name__} between steps. {_ADVICE}")
     freeze(value)  # raises if it cannot be hashed or compared
+    if isinstance(value, frozenset):
+        _check_constants(value)
+    elif is_dataclass(value) and not isinstance(value, type) and not is_ours(kind):
+        _check_constants([getattr(value, field.name, None) for field in fields(value)])
     return value
 
 
-def _stored_list(value: Sequence[Any], old: Any) -> FrozenList[Any]:
+def _check_constants(items: Collection[Any], known: Container[Any] = ()) -> None:
+    """Refuse the keys, members or fields that can change. Those that are `known` have been checked before."""
+    if not _ATOMS.issuperset(map(type, items)):
+        for item in items:
+            if item not in known:
+                stored(item)
+
+
+def _stored_set(value: Set[Any], old: object) -> FrozenSet[Any]:
+    before: FrozenSet[Any] = old if type(old) is FrozenSet else FrozenSet()
+    if before is old and set(map(id, before)) == set(map(id, value)):
+        return before
+    _check_constants(value, before)
+    return FrozenSet(value)
+
+
+def _stored_list(value: Sequence[Any], old: object) -> FrozenList[Any]:
     before: FrozenList[Any] = old if type(old) is FrozenList else FrozenList()
     kept = count_identical(before, value) if before.is_flat else 0
     rest = value[kept:]
     items = [stored(item, before[place] if place < len(before) else ABSENT) for place, item in enumerate(rest, kept)]
-    if before is old and len(old) == len(value) and all(map(is_, old[kept:], items)):
+    if before is old and len(before) == len(value) and all(map(is_, before[kept:], items)):
         return before
     result = FrozenList(before[:kept] + tuple(items))
     result.is_flat = all(map(is_, items, rest))
     return result
 
 
-def _stored_dict(value: Mapping[Any, Any], old: Any) -> FrozenMap[Any, Any]:
+def _stored_dict(value: Mapping[Any, Any], old: object) -> FrozenMap[Any, Any]:
     before = old if isinstance(old, FrozenMap) else FrozenMap()
     items = {
         key: item if type(item) in _ATOMS else stored(item, before.get(key, ABSENT)) for key, item in value.items()
     }
+    _check_constants(value, before)
     form = _form_of(value)
     has_same_items = len(before) == len(items) and all(map(is_, before.values(), items.values()))
     if before is old and has_same_items and all(map(is_, before, items)) and is_same(getattr(old, "form", ()), form):
@@ -115,7 +143,8 @@ def _form_of(value: Mapping[Any, Any]) -> tuple[Any, ...]:
         case Counter():
             return ("Counter", 0)
         case defaultdict() if value.default_factory is not None:
-            return ("defaultdict", _default_of(value.default_factory))
+            is_tree = getattr(value.default_factory(), "default_factory", None) is value.default_factory
+            return ("tree",) if is_tree else ("defaultdict", _default_of(value.default_factory))
     return () if type(value) is dict else (_NAME_OF[type(value)],)
 
 
@@ -126,7 +155,7 @@ def _default_of(factory: Callable[[], Any]) -> Any:
     sees_changes = isinstance(factory, MethodType) or not are_constants
     default = stored(factory())
     if sees_changes or not is_same(default, stored(factory())):
-        raise HandlerError(
+        raise CannotBeKept(
             "a server can keep a defaultdict only if its default is always the same, as in defaultdict(list) or "
             "defaultdict(lambda: 1). Use a dict and its method setdefault instead"
         )
@@ -138,10 +167,10 @@ def _can_change(value: Any) -> bool:
     if is_dataclass(value) and not isinstance(value, type):
         return not value.__dataclass_params__.frozen  # type: ignore[attr-defined]
     kind: Any = type(value)
-    compares_identity = kind.__eq__ is object.__eq__
-    is_constant = isinstance(value, Enum) or callable(value)
-    has_state = isinstance(value, Iterator) or getattr(value, "__dict__", None) or getattr(value, "__slots__", None)
-    return compares_identity and not is_constant and bool(has_state)
+    if isinstance(value, _CONSTANTS) or (is_ours(kind) and not isinstance(value, Iterator)):
+        return False
+    has_attributes = hasattr(value, "__dict__") or isinstance(value, Iterator)
+    return has_attributes or (kind.__eq__ is object.__eq__ and bool(getattr(value, "__slots__", None)))
 
 
 def thawed(value: Any) -> Any:
@@ -155,6 +184,8 @@ def thawed(value: Any) -> Any:
         return _thawed_items(value)
     if kind is FrozenDict:
         name, *default = value.form
+        if name == "tree":
+            return _tree(_thawed_items(value))
         if name == "defaultdict":
             return defaultdict(_factory_for(*default) if default else None, _thawed_items(value))
         return DICTS[name](_thawed_items(value))
@@ -173,6 +204,11 @@ def _has_collections(items: Iterable[object]) -> bool:
     return any(issubclass(kind, (tuple, FrozenMap, FrozenSet)) for kind in set(map(type, items)))
 
 
+def _tree(items: Iterable[Any] = ()) -> defaultdict[Any, Any]:
+    """Return a defaultdict whose default is another such dict."""
+    return defaultdict(_tree, items)
+
+
 def _factory_for(default: Any) -> Callable[[], Any]:
     example = thawed(default)
     is_empty = type(example) in _USUAL_FACTORIES and not example
@@ -186,7 +222,7 @@ def _with_items(original: tuple[Any, ...], items: list[Any]) -> tuple[Any, ...]:
 
 def special_dict(items: Mapping[Any, Any], form: object) -> FrozenDict[Any, Any]:
     """Return a `FrozenDict` that a file or another process describes, or raise a `ValueError`."""
-    if not (type(form) is tuple and len(form) in (1, 2) and form[0] in DICTS):
+    if not (type(form) is tuple and len(form) in (1, 2) and form[0] in (*DICTS, "tree")):
         raise ValueError(f"{form!r:.100} is no kind of dict")
     return FrozenDict(items, form)
 

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError, failure_kind_of
+from raft_lab.base.own_data import CannotBeKept
 from raft_lab.guard.checks import check_results, mistake
 from raft_lab.guard.explaining import explain
 from raft_lab.guard.numpy_values import without_numpy
@@ -56,6 +57,8 @@ def _explained_step(cls: type[Core], state: State, event: Event, now: int) -> Ou
             if _says_no_by_none(cls, method):
                 return step(_with_truth_values(cls, method), state, event, now)  # type: ignore[arg-type]
             raise HandlerError(f"{failed}: {mistake('returned nothing', cls, method=method)}") from error
+        if isinstance(error, CannotBeKept):
+            raise HandlerError(f"{failed}: {error}") from None
         if isinstance(error, HandlerError):
             raise
         raise HandlerError(f"{failed}: {explain(error)}", kind=failure_kind_of(error)) from error

@@ -8,6 +8,7 @@ clock, no randomness and no I/O here. The environment says when a timer runs out
 from collections.abc import Callable, Collection, Mapping
 from typing import Any, ClassVar
 
+from raft_lab.base.authorship import is_ours
 from raft_lab.base.own_data import stored, thawed
 from raft_lab.base.values import FrozenMap, is_same
 from raft_lab.raft.log import Command, Log
@@ -53,7 +54,9 @@ class Core:
             fields: dict[str, Any] = {}
             for base in reversed(cls.__mro__):
                 fields |= base.__dict__.get(kind, {})
-            setattr(cls, kind, fields)
+            # A switched class has no copy unless it adds fields, so it follows later edits of a user's class.
+            if not is_ours(cls) or list(fields) != list(getattr(cls, kind)):
+                setattr(cls, kind, fields)
 
     @classmethod
     def initial(cls, id: str, log: Log, current_term: int = 0, voted_for: str | None = None) -> State:

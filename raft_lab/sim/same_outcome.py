@@ -9,7 +9,7 @@ from raft_lab.raft import Applied, Outcome
 from raft_lab.sim.actions import Action
 from raft_lab.sim.saved.values import is_own
 from raft_lab.sim.traits import ServerTraits
-from raft_lab.sim.world import Transition
+from raft_lab.sim.world import Transition, World
 
 
 def outcome_of(action: Action, done: Transition) -> Outcome | None:
@@ -23,6 +23,12 @@ def is_same_outcome(one: Outcome | None, other: Outcome | None, behaviour: objec
     if one is None or other is None:
         return one is other
     return one == other and is_same(_users_values(one, behaviour), _users_values(other, behaviour))
+
+
+def have_same_servers(one: World, other: World) -> bool:
+    """Return whether all servers have the same states, in the sense of `is_same_outcome`."""
+    pairs = zip(one.servers.values(), other.servers.values(), strict=True)
+    return all(is_same_outcome(Outcome(state), Outcome(twin), one.behaviour) for state, twin in pairs)
 
 
 def _users_values(outcome: Outcome, behaviour: object) -> list[object]:

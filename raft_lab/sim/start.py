@@ -171,3 +171,20 @@ def origin_code(world: World, schedule: Schedule) -> str:
     if logs := logs_argument(world):
         arguments.append(f"logs={logs!r}")
     return f"cluster = Cluster({', '.join(arguments)})"
+
+
+def todays_first_world(world: World, schedule: Schedule, origin: str) -> World | None:
+    """Return the world in which the code `origin` would begin today, because a user may have edited the class since.
+
+    Return None if the class is ours, or if the run did not begin as a new cluster.
+    """
+    server: Any = world.behaviour
+    is_users_class = isinstance(server, type) and not is_all_ours(server) and not ServerTraits(server).program
+    if not is_users_class or origin != origin_code(world, schedule):
+        return None
+    return first_world(tuple(world.servers), server, logs_argument(world))
+
+
+def has_same_timers(world: World, schedule: Schedule) -> bool:
+    """Return whether a new cluster in this world would have the timers with which a schedule has begun."""
+    return Schedule.begin(world, schedule.seed, schedule.timing).timers == schedule.timers

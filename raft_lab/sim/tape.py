@@ -19,7 +19,7 @@ from raft_lab.base.values import Value, is_same
 from raft_lab.raft.derived_classes import modifications, modified
 from raft_lab.raft.log import Entry
 from raft_lab.sim.actions import Action, Instruct, Propose, Read, Swap, Wait
-from raft_lab.sim.same_outcome import is_same_outcome, outcome_of
+from raft_lab.sim.same_outcome import have_same_servers, is_same_outcome, outcome_of
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.world import Transition, World
 
@@ -272,6 +272,9 @@ def _did_the_same(one: Step, other: Step) -> bool:
         return False
     outcomes = (outcome_of(one.action, one.transition), outcome_of(one.action, other.transition))
     if not is_same_outcome(*outcomes, one.world.behaviour):
+        return False
+    is_first_step = one.parent is not None and one.parent.parent is None
+    if is_first_step and not have_same_servers(one.world, other.world):  # see `Simulation._todays_start`
         return False
     wait_for_same_check = _stored_violations.__get__(one) is _stored_violations.__get__(other)
     return wait_for_same_check or one.violations == other.violations

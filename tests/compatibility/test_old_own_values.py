@@ -3,10 +3,13 @@
 Three servers have applied "ada" twice, and S1 has taken a snapshot. Then the first 256 steps were deleted.
 """
 
+import shutil
 from collections import Counter
 from pathlib import Path
 
-from raft_lab import Cluster, Server
+import pytest
+
+from raft_lab import Cluster, Server, TraceError
 
 
 class Poll(Server):
@@ -34,3 +37,10 @@ def test_fields_and_data_get_their_declared_types_and_go_on():
     cluster.run(100)
     assert ([vote.result for vote in votes], cluster.violations) == ([3, 1], [])
     assert repr(cluster["S2"].extra) == "{'terms': [1, 2], 'askers': {'S1'}, 'asked': Counter({'S1': 2})}"
+
+
+def test_the_file_is_not_replaced_by_what_another_program_makes_of_it(tmp_path):
+    file = shutil.copy(Path(__file__).with_name("old_own_values.json"), tmp_path)
+    changed = Cluster.load(file, type("Poll", (Poll,), {"on_append_entries": lambda *_: None}))
+    with pytest.raises(TraceError, match="choose another name"):
+        changed.save(file)

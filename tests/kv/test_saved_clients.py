@@ -1,5 +1,7 @@
 """A run file keeps clients and pods by default. Of a user's own program, it keeps the steps, and says so."""
 
+import copy
+
 import pytest
 
 from raft_lab import KV, ActionRefused, Cluster, Electors, TraceError
@@ -12,7 +14,7 @@ def reopened(tmp_path):
     def save_and_load_twice(cluster, **options):
         cluster.save(tmp_path / "run.json")
         first_text = (tmp_path / "run.json").read_bytes()
-        Cluster.load(tmp_path / "run.json").save(tmp_path / "run.json")
+        Cluster.load(tmp_path / "run.json", **options).save(tmp_path / "run.json")
         assert (tmp_path / "run.json").read_bytes() == first_text
         return Cluster.load(tmp_path / "run.json", **options)
 
@@ -90,3 +92,15 @@ def test_clients_whose_beginning_was_deleted_say_that_they_cannot_go_on(reopened
     assert cluster.let_go(keep=10)
     with pytest.raises(ActionRefused, match="beginning was deleted"):
         reopened(cluster).step()
+    with pytest.raises(ActionRefused, match="beginning was deleted"):
+        copy.copy(cluster).step()
+
+
+def test_pods_and_watches_whose_beginning_was_deleted_cannot_be_copied():
+    pods = Electors(1)
+    watch = KV(pods.cluster).watch("x")
+    pods.cluster.step(600)
+    assert pods.cluster.let_go(keep=10)
+    for handle in (pods, watch):
+        with pytest.raises(ActionRefused, match="was deleted"):
+            copy.deepcopy(handle)

@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from raft_lab import INVARIANTS, Cluster, Server, invariant
+from raft_lab import INVARIANTS, ActionRefused, Cluster, Server, invariant
 
 
 @pytest.fixture(autouse=True)
@@ -67,6 +67,35 @@ def test_the_same_code_adds_no_branch(tmp_path):
     for again in (cluster, Cluster.load(tmp_path / "run.json", server)):
         again.goto(0)
         assert (play(again).id, len(again.branches), again.differs) == (last.id, 1, "")
+
+
+@pytest.mark.parametrize("rules", [(), ("check-quorum",)])
+def test_a_new_branch_from_step_0_has_todays_first_values_also_in_its_file(rules, tmp_path):
+    def may_vote_for(self, candidate):
+        return self.votes > 1 or Server.may_vote_for(self, candidate)
+
+    server = new_class(durable={"votes": 1}, may_vote_for=may_vote_for)
+    cluster = Cluster(3, server=server, rules=rules)
+    assert two_candidates(cluster) == 0
+    server.durable = {"votes": 2}
+    cluster.goto(0)
+    new = Cluster(3, server=server, rules=rules)
+    assert two_candidates(cluster) == two_candidates(new) > 0
+    assert run_of(cluster)[1:] == run_of(new)[1:]
+
+    cluster.save(tmp_path / "run.json")
+    loaded = Cluster.load(tmp_path / "run.json", server)
+    assert (run_of(loaded), bool(loaded.differs)) == (run_of(cluster), True)
+
+
+def test_a_class_that_now_begins_with_other_timers_needs_a_new_cluster():
+    server = new_class()
+    cluster = Cluster(3, server=server)
+    cluster.step()
+    server.may_campaign = lambda self: self.id == "S3"
+    cluster.back()
+    with pytest.raises(ActionRefused, match="create a new cluster"):
+        cluster.step()
 
 
 def count(_server, data, _op):

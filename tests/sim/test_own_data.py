@@ -28,6 +28,10 @@ def rotate(turns):
     return turns
 
 
+def tree():
+    return defaultdict(tree)
+
+
 def changing(function):
     """Return a function that changes a value in place, and then returns it."""
     return lambda value: (function(value), value)[1]
@@ -38,6 +42,7 @@ CASES = {
     "defaultdict": (lambda: defaultdict(list), changing(lambda seen: seen[len(seen)].append(1))),
     "a lambda's default": (lambda: defaultdict(lambda: 7), changing(lambda seen: seen[len(seen)])),
     "two defaultdicts": (lambda: defaultdict(lambda: defaultdict(set)), changing(lambda d: d[0][len(d[0])].add(1))),
+    "a tree": (tree, changing(lambda root: root["a"][len(root["a"])]["b"])),
     "OrderedDict": (lambda: OrderedDict(a=1, b=1, c=1), changing(lambda d: d.move_to_end(next(iter(d))))),
     "only the order": (lambda: {"a": 1, "b": 1, "c": 1}, rotate),
     "frozendict": (lambda: frozendict(a=[]), changing(lambda fixed: fixed["a"].append(1))),
@@ -54,10 +59,10 @@ def kind(value):
     return type(value).__name__
 
 
-def described(value):
+def described(value, depth=3):
     """Return all that code can see of a value."""
     if isinstance(value, dict | frozendict):
-        default = [described(value.default_factory())] if isinstance(value, defaultdict) else []
+        default = [described(value.default_factory(), depth - 1)] if isinstance(value, defaultdict) and depth else []
         return kind(value), default, [(repr(key), described(item)) for key, item in value.items()]
     if isinstance(value, list | tuple):
         return kind(value), [described(item) for item in value]
@@ -131,7 +136,18 @@ class Changing:
     count: int = 0
 
 
+@dataclass(frozen=True)
+class Box:
+    content: object
+
+
 REFUSED = {
+    "an object in a set": lambda _: {Account()},
+    "an object as a key": lambda _: {Account(): 1},
+    "an object in a dataclass": lambda _: Box(Account()),
+    "an object that is still empty": lambda _: type("Empty", (), {})(),
+    "an object that can be called": lambda _: type("Called", (Account,), {"__call__": print})(),
+    "a method of the server": lambda server: server.send,
     "a subclass of dict": lambda _: Tally(),
     "a ChainMap": lambda _: ChainMap(),
     "a deque": lambda _: deque(),
@@ -157,7 +173,7 @@ def test_what_could_not_come_back_is_refused_in_the_step_that_stores_it(make):
         def apply(self, data, op):
             return {"kept": make(self)}, None
 
-    with pytest.raises(HandlerError, match="instead"):
+    with pytest.raises(HandlerError, match=r"InAField failed on S1 .* instead"):
         Cluster(1, server=InAField).timeout("S1")
     cluster = Cluster(1, server=InTheData)
     cluster.timeout("S1")

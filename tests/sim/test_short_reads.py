@@ -1,6 +1,5 @@
 """A file leaves out the data of a read if they follow from the log. Each read still comes back as it was."""
 
-
 import pytest
 
 from raft_lab import KV, Cluster, Electors, Server

@@ -258,7 +258,7 @@ def test_an_old_file_opens_up_to_the_step_that_can_no_longer_be_repeated(tmp_pat
     cluster = of_version_1(tmp_path / "run.json", *steps, cursor=cursor)
     assert (cluster.now.id, cluster.tape.names, len(cluster.branches)) == (now, {1: "1", 2: "2"}, 2)
     assert cluster.differs.startswith("Step 3 can no longer be repeated")
-    with pytest.raises(TraceError, match="would lose them"):
+    with pytest.raises(TraceError, match="would lose a part"):
         cluster.save(tmp_path / "run.json")
     assert cluster.tape.start.schedule == Schedule.begin(Cluster(2).world, 4, cluster.schedule.timing)
 

@@ -61,6 +61,8 @@ class PodLifecycle:
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Copy or pickle only the cluster, whose copy repeats what the pods did."""
+        if self.cluster.tape.first:
+            raise ActionRefused("the beginning of this run was deleted, so its pods cannot be copied")
         other_attributes = {name: value for name, value in vars(self).items() if name not in _FROM_THE_TAPE}
         return self._in_cluster, (self.cluster, self.name, self._given), other_attributes
 

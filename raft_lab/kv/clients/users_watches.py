@@ -38,6 +38,8 @@ class RecordedWatch(Watch):
         self._owner.cancel(self)
 
     def __reduce__(self) -> tuple[Any, ...]:
+        if self._step_id <= self._owner.clients.cluster.tape.first:
+            raise ActionRefused("the step at which this watch began was deleted, so it cannot be copied")
         return _watch_in, (self._owner.clients.cluster, self._step_id, self._was_canceled)
 
 

@@ -231,14 +231,16 @@ class Clock(Simulation):
         return True
 
     def _program_that_cannot_go_on(self) -> UnsavedProgram | None:
-        """Return a program that runs at the present step, although the run's file could not contain it; or None."""
+        """Return a program that runs at the present step, although a file or a copy could not keep it; or None."""
+        if self._goes_on_without_programs:
+            return None
         return next((program for program in self._unsaved_programs if program.runs_after(self._path.has)), None)
 
     def _check_programs(self) -> None:
         """Refuse to let time pass without a program that would have acted."""
         if program := self._program_that_cannot_go_on():
             advice = (
-                " To see those steps, use back and forward. To let the rest of the cluster go on, open the file with "
+                " To see those steps, use back and forward. To let the rest of the cluster go on, open its file with "
                 "Cluster.load(path, without_programs=True)."
             )
             raise ActionRefused(with_python(str(program), advice))

@@ -21,6 +21,7 @@ class Copying(Simulation):
         with self.lock:
             state = {name: value for name, value in vars(self).items() if name not in _NOT_COPIED}
             state["now"] = self.now.id  # the tape lists each step after its parent, so pickle does not recurse there
+            state["_unsaved_programs"] = self._programs_that_stay_behind()
             if self.clients is not None:
                 state["patience_of_clients"] = getattr(self.clients, "patience", None)
             return state

@@ -26,7 +26,7 @@ from raft_lab.sim.saved.class_table import SERVERS, load_class
 from raft_lab.sim.saved.limits import OF_LINES, Limits
 from raft_lab.sim.saved.playing import Player
 from raft_lab.sim.saved.prepared_start import PreparedStart
-from raft_lab.sim.saved.programs import UnsavedProgram, unsavable_instructions
+from raft_lab.sim.saved.programs import unsavable_instructions
 from raft_lab.sim.saved.server_classes import name_without_quorums, saved_name, server_classes_in, servers_by_name
 from raft_lab.sim.saved.share import Part
 from raft_lab.sim.saved.values import decode
@@ -39,7 +39,7 @@ _NEEDS_1_7 = "\n# This run is from raft_lab 1.7 or earlier. With today's rules, 
 class Saving(Clock, TimeTravel):
     """Methods that save runs and open them again."""
 
-    _longer_file: Path | None = None  # the file from which this run was loaded, if that has steps which it lacks
+    _fuller_file: Path | None = None  # the file from which this run was loaded, if today's class cannot rebuild it all
 
     def save(self, path: str | PathLike[str], *, with_clients: bool = True) -> None:
         """Write the whole run with all its branches, clients and pods to a JSON file, for `Cluster.load`.
@@ -63,20 +63,19 @@ class Saving(Clock, TimeTravel):
             <Cluster of 3 at step 6: S3 leads term 1>
         """
         refuse_to_replace(path, OWN_RUN)  # encoding a long run takes a while
-        if file_named(path).resolve() == self._longer_file:
-            raise TraceError(f"{path} has steps that could not be repeated, and would lose them: choose another name")
+        if file_named(path).resolve() == self._fuller_file:
+            raise TraceError(
+                f"today's class cannot rebuild all of {path}, so saving would lose a part: choose another name"
+            )
         with self.lock:
             trace.save(path, self.tape, self.now, self.origin, self._saved_clients(with_clients))
 
     def _saved_clients(self, with_clients: bool) -> trace.SavedClients:
         """Return what a file can keep of the clients."""
-        unsaved = [*self._unsaved_programs] if with_clients else []
-        if with_clients and self.clients is not None:
-            if not self.tape.start.deleted_before:
-                left_out, programs = unsavable_instructions(self.tape, self.clients._end_of)
-                return trace.SavedClients(True, left_out, unsaved + programs)
-            if self.clients._have_work():
-                unsaved.append(UnsavedProgram("the clients or pods whose beginning was deleted", self.tape.first))
+        unsaved = self._programs_that_stay_behind() if with_clients else ()
+        if with_clients and self.clients is not None and not self.tape.first:
+            left_out, programs = unsavable_instructions(self.tape, self.clients._end_of)
+            return trace.SavedClients(True, left_out, [*unsaved, *programs])
         instructions = {step.id for step in self.tape if isinstance(step.action, Instruct)}
         return trace.SavedClients(False, instructions, unsaved)
 
@@ -121,10 +120,11 @@ class Saving(Clock, TimeTravel):
                     cluster = begin()
                     cluster._keep_earlier_rules_in_code()
                     cluster._restore(content, known, player)
-            if not without_programs:
-                cluster._unsaved_programs = trace.unsaved_programs(content)
-        if len(cluster.tape) <= len(content["steps"]):
-            cluster._longer_file = path.resolve()
+            cluster._unsaved_programs = trace.unsaved_programs(content)
+            cluster._goes_on_without_programs = without_programs
+        has_other_data = content["version"] < trace.WITH_PATCHES and servers and cluster.differs
+        if has_other_data or len(cluster.tape) <= len(content["steps"]):
+            cluster._fuller_file = path.resolve()
         if program := cluster._program_that_cannot_go_on():
             cluster.differs = f"{cluster.differs} {program}".lstrip()
         return cluster
@@ -244,7 +244,7 @@ class Saving(Clock, TimeTravel):
         if with_clients and self.was_live and not self._repeats(text, last):
             raise TraceError(
                 "clients would not do the same again, perhaps because other programs have used the cluster while it "
-                "was live: save this run as a file instead"
+                "was live, or a program was not saved: save this run as a file instead"
             )
         return text
 

@@ -24,9 +24,11 @@ from raft_lab.sim.cluster.paths import Collect, PathCache, StepPath
 from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.ignored_timing import refuse_ignored_timing
 from raft_lab.sim.recording import Arrive, Record
+from raft_lab.sim.same_outcome import have_same_servers
 from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.saved.programs import UnsavedProgram
 from raft_lab.sim.schedule import Schedule
+from raft_lab.sim.start import has_same_timers, todays_first_world
 from raft_lab.sim.tape import Step, Tape, Violation
 from raft_lab.sim.timing import Timing
 from raft_lab.sim.traits import ServerTraits
@@ -91,7 +93,8 @@ class Simulation:
 
     checks_invariants: bool = True
     differs: str = ""
-    _unsaved_programs: tuple[UnsavedProgram, ...] = ()  # only in a run that was loaded
+    _unsaved_programs: tuple[UnsavedProgram, ...] = ()  # only in a run that was loaded or copied
+    _goes_on_without_programs: bool = False
     _acts_as_in_1_7: bool = False  # only while an old share line is repeated; see saving.py
     _is_following_a_line: bool = False  # only while any share line or way is repeated; see saving.py
     _interrupt_handler: InterruptHandler | None = None  # only during a change with clients
@@ -428,12 +431,29 @@ class Simulation:
 
     def _after(self, before: Step, action: Action, timed: bool, now_us: int, number: int) -> Step:
         """Compute the step that `action` leads to, without adding it to the tape."""
-        world = before.world
+        start = self._todays_start(before) if before.parent is None else before
+        world = start.world
         local_us = before.schedule.timing.local(action.actor, now_us)
         done = _perform_as_in_1_7(action, world, local_us) if self._acts_as_in_1_7 else action.perform(world, local_us)
         schedule = before.schedule.follow(world, action, done, now_us)
-        violations = violations_now_or_later(before, action, done) if self.checks_invariants else ()
+        violations = violations_now_or_later(start, action, done) if self.checks_invariants else ()
         return Step(number, before, action, timed, done, schedule, violations)  # type: ignore[arg-type]  # see `Step`
+
+    def _todays_start(self, start: Step) -> Step:
+        """Return the step from which a further branch begins: with the first values that the class declares today."""
+        world = todays_first_world(start.world, start.schedule, self.origin) if self.tape.children(start) else None
+        if world is None:
+            return start
+        if not has_same_timers(world, start.schedule):
+            raise ActionRefused("the class has changed, and now begins with other timers: create a new cluster")
+        return start if have_same_servers(world, start.world) else replace(start, transition=Transition(world))
+
+    def _programs_that_stay_behind(self) -> tuple[UnsavedProgram, ...]:
+        """Return the programs that neither a copy nor a file can start again, whatever their code is."""
+        if self.tape.first and self.clients is not None and self.clients._have_work():
+            lost = UnsavedProgram("the clients or pods whose beginning was deleted", self.tape.first)
+            return (*self._unsaved_programs, lost)
+        return self._unsaved_programs
 
     def _check_time_travel(self, step: Step) -> None:
         """Raise `ActionRefused` if the cluster may not move to `step`."""

@@ -15,7 +15,7 @@ from raft_lab.sim.saved.recorded import Reader, play_back, unpack
 from raft_lab.sim.saved.trace import WITH_PATCHES, WITH_SHORT_READS, Recorded
 from raft_lab.sim.saved.violations import with_servers
 from raft_lab.sim.schedule import TIMERS, Schedule
-from raft_lab.sim.start import first_world, logs_argument, origin_code
+from raft_lab.sim.start import has_same_timers, todays_first_world
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
@@ -40,19 +40,15 @@ class Player:
 
     def first_world(self, world: World, schedule: Schedule, origin: str) -> World:
         """Return the world in which the run begins. If that was a new cluster, compare it with today's."""
-        server: Any = world.behaviour
-        if not _can_run(world) or is_all_ours(server):
-            return world
-        if origin == origin_code(world, schedule):
-            todays = first_world(tuple(world.servers), server, logs_argument(world))
+        if todays := todays_first_world(world, schedule, origin):
             pairs = zip(world.servers.values(), todays.servers.values(), strict=True)
-            has_same_timers = Schedule.begin(todays, schedule.seed, schedule.timing).timers == schedule.timers
-            if has_same_timers and all(self._agree(Outcome(saved), Outcome(new), world) for saved, new in pairs):
+            are_alike = all(self._agree(Outcome(saved), Outcome(new), world) for saved, new in pairs)
+            if are_alike and has_same_timers(todays, schedule):
                 return todays
             self._note(world, "it begins with other fields, data or timers")
         if self._has_types:
             return world
-        states = {name: with_typed_fields(state, server) for name, state in world.servers.items()}
+        states = {name: with_typed_fields(state, world.behaviour) for name, state in world.servers.items()}
         return replace(world, servers=FrozenMap(states))
 
     def step(self, number: int, parent: Step, action: Action, recorded: Recorded) -> Step:
@@ -61,6 +57,8 @@ class Player:
         local_us = parent.schedule.timing.local(action.actor, recorded.now_us)
         outcome = unpack(world, action, recorded.outcome, self._read)
         done = None
+        if recorded.world and not self.difference:
+            self._note(world, f"step {number} began with other fields or data")
         is_our_old_engine = self._is_from_1_7 and is_all_ours(world.behaviour)  # type: ignore[arg-type]
         if not self.difference and _can_run(world) and not is_our_old_engine:
             if _was_overtaken(parent, action, recorded):
@@ -71,6 +69,8 @@ class Player:
             if outcome and not self._has_types:
                 outcome = replace(outcome, state=with_typed_fields(outcome.state, world.behaviour))
             done = play_back(world, action, outcome, local_us)
+        if recorded.world:
+            done = replace(done, world=replace(recorded.world, behaviour=done.world.behaviour))
         schedule = parent.schedule.follow(world, action, done, recorded.now_us)
         violations = tuple(with_servers(saved, done.world.servers) for saved in recorded.violations)
         return Step(number, parent, action, recorded.timed, done, schedule, violations)

@@ -31,7 +31,7 @@ class UnsavedProgram(Value):
         return has_step(self.first_step) and not (self.last_step is not None and has_step(self.last_step))
 
     def __str__(self) -> str:
-        return f"The file has only the steps of {self.what}, which cannot go on."
+        return f"This run has only the past steps of {self.what}, which cannot go on."
 
 
 def unsavable_instructions(

@@ -24,7 +24,7 @@ from raft_lab.base.file_kinds import OWN_RUN, RUN, kind_of
 from raft_lab.base.files import Unreadable, write_own
 from raft_lab.base.terminal import own_name
 from raft_lab.base.values import Value
-from raft_lab.raft import Server
+from raft_lab.raft import Server, Snapshot
 from raft_lab.sim.actions import Swap
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.earlier_rules import Edition, edition_in, edition_of, with_edition
@@ -64,6 +64,7 @@ class Recorded(Value):
         now_us: the clock after the step.
         outcome: what the action did, for `unpack` in recorded.py. It is None in version 1.
         violations: the invariants that the step broke.
+        world: the world after it, if it began a branch with other first values than the file's. Otherwise None.
     """
 
     parent: int
@@ -72,6 +73,7 @@ class Recorded(Value):
     now_us: int
     outcome: Any = None
     violations: tuple[Violation, ...] = ()
+    world: World | None = None
 
 
 # Writing
@@ -164,6 +166,8 @@ def _encode_step(step: Step, numbers: dict[int, int], write: Writer, with_client
     assert step.parent is not None
     timed = step.timed if with_clients else step.is_by_servers
     violations = [[violation.invariant, violation.reason] for violation in step.violations]
+    is_first_step = step.parent.parent is None and not step.parent.deleted_before
+    has_own_beginning = is_first_step and _first_snapshot(step) is not _first_snapshot(step.parent)
     return [
         numbers[step.parent.id],
         action_text(step, write.own),
@@ -171,7 +175,12 @@ def _encode_step(step: Step, numbers: dict[int, int], write: Writer, with_client
         step.schedule.now_us,
         pack(step, write),
         violations,
+        *([encode(step.world, write.own)] if has_own_beginning else []),
     ]
+
+
+def _first_snapshot(step: Step) -> Snapshot:
+    return step.world.ghosts.committed.snapshot
 
 
 def _checksum(content: dict[str, Any]) -> str:
@@ -257,10 +266,11 @@ def step_of(step: Any, number: int, known: ServerClasses) -> Recorded:
 
 
 def _decode_step(step: Any, known: ServerClasses) -> Recorded:
-    parent, text, timed, now_us, outcome, broken = step
+    parent, text, timed, now_us, outcome, broken, *own_world = step
     action = read_action(decode(text, str), known)
     violations = tuple(Violation(decode(name, str), decode(reason, str)) for name, reason in broken)
-    return Recorded(decode(parent, int), action, decode(timed, bool), decode(now_us, int), outcome, violations)
+    world = decode(own_world[0], World) if own_world else None
+    return Recorded(decode(parent, int), action, decode(timed, bool), decode(now_us, int), outcome, violations, world)
 
 
 def _decode_step_of_version_1(step: dict[str, Any], number: int, known: ServerClasses) -> Recorded:
