@@ -165,7 +165,7 @@ class WithoutBase(Server):
     [
         (Remembers, "changes votes (an attribute of the class Remembers), which all servers share"),
         (Undeclared, "set self.seen without declaring it"),
-        (Unhashable, "must be made of values, and a bytearray is not one"),
+        (Unhashable, "cannot keep an object of the class bytearray"),
         (Returns, "returned True, which has no effect: use self.send"),
         (SendsNonsense, "sent 'yes', which is not a message"),
         (Server, "Give check() your class. As in the draft, it is a class Mine(….base) with a method on_request_vote"),

@@ -268,7 +268,7 @@ def test_a_value_that_cannot_be_kept_is_refused():
         def on_election_timeout(self):
             self.thing = bytearray(b"x")
 
-    with pytest.raises(HandlerError, match="must be made of values, and a bytearray is not one"):
+    with pytest.raises(HandlerError, match="cannot keep an object of the class bytearray"):
         time_out(server(), Keeping)
 
 
