@@ -65,3 +65,15 @@ def test_a_machine_that_is_passed_in_begins_with_the_data_of_the_history(tmp_pat
     later = Cluster.at(after("deposit ada 5").world)
     later.run_until(later.read())
     assert check_linearizable(saved_and_loaded(later.operations, tmp_path), machine(Bank))
+
+
+def test_a_saved_history_keeps_the_order_of_its_first_data(tmp_path):
+    class Cache(Server):
+        def apply(self, data, op):
+            data.setdefault("shelves", [{"b": 1, "a": 1}])
+            data[op] = True
+            return data, [*data, *data["shelves"][0]]
+
+    later = Cluster.at(after("a", Cache).world)
+    later.run_until(later.propose("c"))
+    assert check_linearizable(saved_and_loaded(later.operations, tmp_path), machine(Cache))

@@ -7,9 +7,9 @@ from typing import Any
 
 from raft_lab.base.file_kinds import OWN_HISTORY
 from raft_lab.base.files import write_own
-from raft_lab.base.values import Value
+from raft_lab.base.values import FrozenDict, FrozenList, FrozenMap, Value
 from raft_lab.histories.errors import WrongFile
-from raft_lab.sim.saved.values import Unsavable, decode, encode, encode_any
+from raft_lab.sim.saved.values import KIND_OF_DICT, Unsavable, decode, encode, encode_any
 
 FORMAT = "raft_lab history"
 VERSION = 1
@@ -24,13 +24,24 @@ def write(history: Value, path: str | PathLike[str]) -> None:
 def _encode_value(value: object) -> object:
     """Return a key, an argument or a result as JSON. A history is read without the user's classes."""
     with contextlib.suppress(TypeError, ValueError):
-        data = encode_any(value)
+        data = _encode_in_order(value)
         again = decode(json.loads(json.dumps(data)), Any)
         if again == value or repr(again) == repr(value):  # NaN does not equal itself
             return data
     raise Unsavable(
         f"{value!r:.100}", "a history file keeps only plain values, so save the run with cluster.save(path)"
     )
+
+
+def _encode_in_order(value: object) -> object:
+    """Encode like `encode_any`, but do not sort maps, because a user's `apply` may depend on their order."""
+    if isinstance(value, FrozenMap):
+        form = {KIND_OF_DICT: encode_any(value.form)} if isinstance(value, FrozenDict) else {}
+        return {"map": [[_encode_in_order(key), _encode_in_order(item)] for key, item in value.items()], **form}
+    if isinstance(value, tuple):
+        form = {"is_mutable": True} if isinstance(value, FrozenList) else {}
+        return {"tuple": [_encode_in_order(item) for item in value], **form}
+    return encode_any(value)
 
 
 def read[Saved: Value](text: str, history_class: type[Saved]) -> Saved:
