@@ -39,6 +39,8 @@ class LostValues:
         for number, effect in enumerate(effects):
             self._writers.setdefault(effect, []).append(number)
         self._has_appends = LONGER in self._writers
+        self._empty_effects = [effect for effect in self._writers if not effect]
+        self._lengths = sorted({len(effect) for effect in self._writers if isinstance(effect, str | tuple)})
         self._observers = [number for number, operation in enumerate(answered) if _observes_a_value(operation)]
         self._sources_of = functools.cache(self._find_sources_of)
         self._operations = [*answered, *unanswered]
@@ -94,8 +96,11 @@ class LostValues:
 
     def _numbers_of_sources(self, value: Any) -> list[int]:
         """Return the operations that can leave `value`, or leave something that appends can turn into it."""
-        # With appends, any written value may be the beginning of `value`. Without them, it must be `value` itself.
-        effects = [one for one in self._writers if self._can_become(one, value)] if self._has_appends else [ANY, value]
+        effects = {ANY, value}
+        if self._has_appends:  # then any beginning of `value` is a source, too
+            effects.update(self._empty_effects)
+            if isinstance(value, str | tuple):
+                effects.update(value[:length] for length in self._lengths[: bisect_left(self._lengths, len(value))])
         return sorted(number for effect in effects for number in self._writers.get(effect, ()))
 
     def _find_sources_of(self, value: Any) -> tuple[list[int], int]:

@@ -178,3 +178,13 @@ def test_the_search_gives_up_when_its_time_is_over(monkeypatch):
     verdict = check_linearizable(History([*writes, Operation("a", "read all", called=20, returned=21)]), machine(Diary))
     assert verdict.linearizable is None
     assert next(clock) < linearizability.SECONDS + 1
+
+
+def test_many_puts_and_appends_to_one_key_get_a_verdict_in_time():
+    operations = []
+    for n in range(6000):
+        steps = [("put", f"v{n}", None), ("append", "+", None), ("get", None, f"v{n}+")]
+        for kind, argument, result in steps:
+            moment = 2 * len(operations)
+            operations.append(Operation("alice", kind, "x", argument, moment, moment + 1, result))
+    assert check_linearizable(History(operations))
