@@ -174,6 +174,7 @@ NOT_UNDERSTOOD = {
     "is 1, then 2": "0 :invoke :write 1\n0 :ok :write 2",
     "is 1, then :full": "0 :invoke :enqueue 1\n0 :ok :enqueue :full",
     "true or false": "0 :invoke :cas [1 2]\n0 :ok :cas :timeout",
+    "with the value 0": "0 :invoke :cas [nil 0]\n0 :ok :cas 0",
     "takes none": '{"input": {"op": "acquire", "value": "door"}, "call": 1, "return": 2, "output": true}',
     "a get takes none": '{"input": {"op": "get", "value": "7"}, "call": 1, "return": 2}',
     "never started it": "0 :info :write 1\n1 :invoke :read nil\n1 :ok :read 1",

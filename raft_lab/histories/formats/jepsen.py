@@ -222,6 +222,8 @@ def _result(call: JepsenEvent, end: JepsenEvent, is_versioned: bool) -> Any:
             _check_that_value_is_repeated(call, end)
         return end.version, end.value
     if end.kind in ("cas", "acquire", "release"):
+        if not confirms and end.value == 0 and end.value is not False:  # it could be a token or the new value
+            raise WrongFile(f"this {end.kind} is :ok with the value 0: write true if it succeeded, or false", end.line)
         return True if confirms else end.value
     if end.kind in KINDS_WITHOUT_RESULT and confirms:
         return None
