@@ -7,7 +7,7 @@ from typing import Any
 
 from raft_lab.histories.history import History
 from raft_lab.histories.models import Model
-from raft_lab.histories.models.state_machine import name_of_machine
+from raft_lab.histories.models.state_machine import SEVERAL, name_of_machine
 from raft_lab.histories.operation import Mark, Operation
 from raft_lab.histories.proposed import ProposedEntries, terms_identify_commands
 from raft_lab.histories.shop_operations import KINDS, QUESTION
@@ -15,7 +15,7 @@ from raft_lab.raft import Accepted, Applied, Command, Entry, ReadDone, Rejected,
 from raft_lab.raft.clients import ANSWERED, EXPIRED
 from raft_lab.raft.state import Answer
 from raft_lab.sim import Transition, World
-from raft_lab.sim.actions import Action, Crash, Cut, Heal, Mend, Partition, Propose, Read, Restart
+from raft_lab.sim.actions import Action, Crash, Cut, Heal, Mend, Partition, Propose, Read, Restart, Swap
 from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.sim.cluster.fates import NO_TERM, term_of_applied_entry
 from raft_lab.sim.shop.orders import Order, look, question_of, shop_order_of
@@ -60,17 +60,20 @@ def history_of(cluster: BaseCluster) -> History:
         raise TypeError(f"history_of needs a Cluster, not {cluster!r}"[:200])
     steps = cluster.history
     recorder = recorder_for(steps[0].world)
+    has_several_machines = False
     for step in steps[1:]:
         assert step.parent is not None
         assert step.action is not None
         recorder.record(step.parent.world, step.action, step.transition)
+        if isinstance(step.action, Swap) and recorder.requests:
+            has_several_machines |= _code_of_apply(step.parent.world) != _code_of_apply(step.world)
     behaviour = cluster.world.behaviour
     server = behaviour if isinstance(behaviour, type) and issubclass(behaviour, Server) else Server
     unanswered = [request for request in recorder.requests if request.returned is None and request.op is not None]
     committed = committed_commands(cluster.world)
     return replace(
         recorder.history(),
-        machine=name_of_machine(server),
+        machine=SEVERAL if has_several_machines else name_of_machine(server),
         behaviour=server,
         uncommitted=frozenset(request.called for request in unanswered if request.op not in committed),
         source=f"{len(cluster.servers)} servers, steps {steps[0].id} to {steps[-1].id}",
@@ -78,6 +81,12 @@ def history_of(cluster: BaseCluster) -> History:
         steps=tuple(step.id for step in steps),
         lacks_beginning=steps[0].deleted_before is not None,
     )
+
+
+def _code_of_apply(world: World) -> object:
+    """Return the code of the servers' `apply`. It stays equal if a cell defines the same class again."""
+    apply = getattr(world.behaviour, "apply", None)
+    return getattr(apply, "__code__", apply)
 
 
 def committed_commands(world: World) -> set[Any]:

@@ -77,3 +77,14 @@ def test_a_saved_history_keeps_the_order_of_its_first_data(tmp_path):
     later = Cluster.at(after("a", Cache).world)
     later.run_until(later.propose("c"))
     assert check_linearizable(saved_and_loaded(later.operations, tmp_path), machine(Cache))
+
+
+def test_answers_from_before_a_swap_are_not_blamed_on_the_new_apply(tmp_path):
+    cluster = after("set x 1", Server)
+    cluster.swap(Server, rules=["pre-vote"])
+    assert cluster.operations.machine == "standard"
+    cluster.swap(Bank)
+    loaded = saved_and_loaded(cluster.operations, tmp_path)
+    for verdict in (check_linearizable(cluster), check_linearizable(loaded, machine(Bank))):
+        assert verdict.linearizable is None
+        assert "A swap changed" in str(verdict)

@@ -73,7 +73,7 @@ def _has_leases(history: History) -> bool:
 
 def _needs_class(history: History) -> str:
     """Say that only the servers' class can tell what the history's commands do, and how to pass it."""
-    name = history.machine.removeprefix("class ") or "YourServer"
+    name = history.machine.removeprefix("class ") if history.machine.startswith("class ") else "YourServer"
     advice = (
         f"the commands of this history were applied by {history.machine or 'a class that it does not name'}, whose "
         "code it does not contain. In Python, import machine from raft_lab.histories.models, and call "

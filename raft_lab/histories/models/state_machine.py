@@ -19,6 +19,7 @@ READS_OF_ALL_DATA = ("read all", "read all (lease)", "read all (local)")
 # Saved histories contain these names.
 STANDARD = "standard"
 SHOP = "shop"
+SEVERAL = "several classes"  # a swap has changed `apply` after the first request
 
 
 def name_of_machine(server: type[Server]) -> str:
