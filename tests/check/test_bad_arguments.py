@@ -152,7 +152,7 @@ class Comparing(Server):
         (Leaving, "Leaving failed on S2 while handling RequestVote: GeneratorExit"),
         (Circling, "Circling left S2 invalid while handling RequestVote: a value is nested without an end"),
         (Deleting, "Deleting left S2 invalid while handling RequestVote"),
-        (Comparing, "a server's state must be made of values, and a Unlike is not one"),
+        (Comparing, "a server cannot keep an object of the class Unlike"),
         (Counting, "set self.current_term to a number that does not fit into 64 bits"),
     ],
 )

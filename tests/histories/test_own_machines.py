@@ -88,3 +88,8 @@ def test_answers_from_before_a_swap_are_not_blamed_on_the_new_apply(tmp_path):
     for verdict in (check_linearizable(cluster), check_linearizable(loaded, machine(Bank))):
         assert verdict.linearizable is None
         assert "A swap changed" in str(verdict)
+
+
+def test_a_reply_that_does_not_equal_itself_is_not_accused():
+    server = type("Mean", (Server,), {"apply": lambda _, data, _op: (data, ("mean", float("nan")))})
+    assert check_linearizable(after("mean", server)).linearizable

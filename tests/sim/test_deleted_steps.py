@@ -45,3 +45,10 @@ def test_a_rule_that_was_off_is_not_forgotten(whole_and_shortened, tmp_path):
     shortened.save(tmp_path / "run.json")
     Cluster.load(tmp_path / "run.json").save(tmp_path / "run.json")
     assert Cluster.load(tmp_path / "run.json").modified.startswith("without one vote per term until step -")
+
+
+def test_a_read_gets_a_free_name_in_a_run_that_begins_in_the_middle():
+    cluster = Cluster(1)
+    cluster.timeout("S1")
+    cluster.read(name="r1")
+    assert Cluster.at(cluster.world).read().status == "answered"

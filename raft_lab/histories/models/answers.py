@@ -37,5 +37,6 @@ def refuse_unclear(operation: Operation) -> None:
         return
     raise HistoryError(
         f"{operation.client}'s {operation!s:.100} returned {result!r:.100}, but it can only return {expected}. If it "
-        "certainly had no effect, mark it as failed or delete it. If nobody knows, leave out its result and its return"
+        "has succeeded, make its result true. If it certainly had no effect, mark it as failed or delete it. If nobody "
+        "knows, leave out its result and its return"
     )

@@ -53,6 +53,13 @@ def machine(server: type[Server] = Server, start: Any = None) -> Model:
             return data, look(data, operation.key)
         return executor._run_program(data, _command(operation))
 
+    def apply_with_nan(data: Any, operation: Operation) -> tuple[Any, Any]:
+        """A user's program may compute NaN, which does not even equal itself."""
+        next_data, result = apply(data, operation)
+        if result != operation.result and "nan" in (text := repr(result)) and text == repr(operation.result):
+            return next_data, operation.result
+        return next_data, result
+
     def keys(operation: Operation) -> tuple[Any, ...] | None:
         if is_plain_shop and operation.kind in shop_kinds and operation.key != ANY:
             seat = key_of(operation.key)  # a ticket also counts the other seats of its customer
@@ -78,7 +85,7 @@ def machine(server: type[Server] = Server, start: Any = None) -> Model:
         "state machine",
         kinds=["set", "add", "get", "command", *READS_OF_ALL_DATA, *shop_kinds],
         initial=ServerTraits(server).first_data if start is None else start,
-        apply=apply,
+        apply=apply_with_nan if ServerTraits(server).has_own_program else apply,
         keys=keys,
         reads=reads,
         effect=None if has_own_commands else effect,

@@ -268,3 +268,10 @@ def can_be_written(text: str) -> bool:
     except UnicodeEncodeError:
         return False
     return True
+
+
+def unused_read_name(world: World, number: int) -> str:
+    """Return a name such as "r7" for a new read. A run that begins in the middle of another may have used that one."""
+    while f"r{number}" in world.ghosts.reads:
+        number += 1
+    return f"r{number}"

@@ -11,6 +11,7 @@ from raft_lab.raft.server import Server
 from raft_lab.raft.state import Rejected
 from raft_lab.sim import actions
 from raft_lab.sim.actions.action import Braces
+from raft_lab.sim.actions.requests import unused_read_name
 from raft_lab.sim.arguments import check_command, check_order, rule_names, server_set
 from raft_lab.sim.cluster.handles import Proposal, ReadHandle, Transfer
 from raft_lab.sim.cluster.rehearsal import Rehearsal
@@ -111,7 +112,7 @@ class Requests(Simulation):
                     f"there is no server {target!r}; the servers are {', '.join(self.servers)}. A read takes no key, "
                     "and returns all data: read = cluster.read(); cluster.run_until(read); read.data"
                 )
-            name = name or f"r{len(self._path)}"
+            name = name or unused_read_name(self.world, len(self._path))
             return ReadHandle(self, self.perform(actions.Read(target, name, how)), target, name)
 
     def order(

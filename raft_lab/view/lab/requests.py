@@ -9,6 +9,7 @@ from raft_lab.raft import Candidate, Message, Server
 from raft_lab.raft.messages import InstallSnapshot
 from raft_lab.raft.state import Rejected
 from raft_lab.sim import ActionRefused, Cluster, Step, UnknownName, World, actions
+from raft_lab.sim.actions.requests import unused_read_name
 from raft_lab.sim.learners import caught_up_learners
 from raft_lab.sim.narration.stuck import why_stuck, why_waiting
 from raft_lab.sim.own_quorums import quorums_in
@@ -102,7 +103,7 @@ def _name_for_read(step: Step) -> str:
     questions = [visit.order for visit in diary.all_visits() if visit.order.kind == "ask"]
     if questions:
         return next(diary.names_for(questions[-1]))
-    return f"r{len(step.path())}"
+    return unused_read_name(step.world, len(step.path()))
 
 
 def _build(kind: type[actions.Action], values: list[Any], step: Step) -> actions.Action:
