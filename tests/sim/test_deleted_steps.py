@@ -51,4 +51,4 @@ def test_a_read_gets_a_free_name_in_a_run_that_begins_in_the_middle():
     cluster = Cluster(1)
     cluster.timeout("S1")
     cluster.read(name="r1")
-    assert Cluster.at(cluster.world).read().status == "answered"
+    assert Cluster.at(cluster.world).read().status == "done"
