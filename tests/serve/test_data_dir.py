@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import re
 import shutil
 import signal
 import sqlite3
@@ -258,3 +259,18 @@ def test_a_copy_without_the_latest_changes_is_refused(tmp_path):
     assert sorted(path.name for path in original.iterdir()) == [FILE, f"{FILE}-count"]  # the WAL is in the file now
     with Served(original) as served:
         assert served.ask("KV/Range", key=b"x").kvs[0].version == 250
+
+
+@pytest.mark.parametrize("endings", [["-wal"], ["-count"], ["-wal", "-count"], [""], ["", "-wal", "-count"]])
+def test_a_folder_without_its_main_file_is_refused_unchanged_with_advice_that_works(tmp_path, endings):
+    files = {FILE + ending: ending.encode() for ending in endings}  # so the main file is empty
+    for name, content in files.items():
+        (tmp_path / name).write_bytes(content)
+    with pytest.raises(JournalError, match="is empty" if FILE in files else "is missing") as refusal:
+        Journal(tmp_path)
+    assert {path.name: path.read_bytes() for path in tmp_path.iterdir()} == files
+
+    for name in re.findall(rf"{FILE}[-\w]*", str(refusal.value).rpartition("delete ")[2]):
+        (tmp_path / name).unlink()
+    with Journal(tmp_path) as journal:
+        assert journal.open(Cluster(1, server=KVServer)).servers == ("S1",)

@@ -24,6 +24,7 @@ from typing import Any, NamedTuple
 
 from raft_lab import Cluster, Entry, Log, RaftLabError, Snapshot
 from raft_lab.base.values import FrozenMap
+from raft_lab.base.words import names
 from raft_lab.raft.state import Disk, State
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.saved.values import decode, encode
@@ -80,7 +81,7 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
         peers: the members' peer URLs that clients have set.
 
     Raises:
-        JournalError: the file cannot be opened, was copied without its `-wal` file, or another process is using it.
+        JournalError: the file cannot be opened, it or its `-wal` file is lost, or another process is using it.
     """
 
     def __init__(self, folder: Path) -> None:
@@ -248,9 +249,9 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
                 raise JournalError(f"{path} was deleted or replaced: the latest changes are lost")
 
     def _write_servers(self, disks: dict[str, Disk | None], world: World) -> None:
-        names = list(world.servers)
+        order = list(world.servers)
         for name, disk in disks.items():
-            place = names.index(name)
+            place = order.index(name)
             if disk is None:
                 state = world.servers[name]
                 row = _ServerRow(name, place, state.current_term, state.voted_for, snapshot_index=None)
@@ -350,11 +351,15 @@ def _create_privately(file: Path) -> None:
     """Create the file and its folder if necessary, and keep other users out. SQLite gives new files the same mode."""
     folder = file.parent
     folder.mkdir(0o700, parents=True, exist_ok=True)
-    if not file.exists():
-        file.touch(0o600)
-    elif file.stat().st_size == 0:  # SQLite would take it for a new file, and delete its WAL
-        raise JournalError(f"{file} is empty, so its data is lost. To start a new cluster, delete that file")
     ours = {path for path in folder.iterdir() if path.name in (FILE, f"{FILE}-wal", f"{FILE}-shm", f"{FILE}-count")}
+    if not ours:
+        file.touch(0o600)
+        ours = {file}
+    elif not file.exists() or file.stat().st_size == 0:  # SQLite would begin a new database, and delete the WAL
+        raise JournalError(
+            f"{file} is {'empty' if file.exists() else 'missing'}. Restore it from a copy. "
+            f"To start a new cluster instead, delete {names(sorted(path.name for path in ours))} in that folder"
+        )
     with contextlib.suppress(PermissionError):  # some disks have no modes, and only its owner may change a file's
         for path in ours:
             path.chmod(0o600)
