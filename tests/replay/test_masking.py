@@ -47,6 +47,19 @@ PLACES = [
     "etcdctl --user=root:{} get a",
     "curl -u ops:{} host",
     'the token "{}" is invalid',
+    "ETCDCTL_USER=root:{} rejected",
+    '{{"variable-name":"ETCDCTL_USER","variable-value":"root:{}"}}',
+    "DB_PASSWORD_PROD={} is wrong",
+    "SECRET_KEY_BASE={}",
+    "tokenString={}",
+    "AccountName=shop;AccountKey={};a=1",
+    "kubeadm join --certificate-key {}",
+    '{{"passwords":["{}"]}}',
+    '{{"token":["{0}","{0}"],"a":["b"]}}',
+    "tokens=[{0} {0}] sent",
+    "ops:{}@10.0.0.1:2379 unreachable",
+    "password={{{}}}",
+    "example.com/token: {}",
     "-----BEGIN EC PRIVATE KEY-----{}-----END EC PRIVATE KEY-----",
 ]
 
@@ -69,6 +82,14 @@ def test_only_the_secret_is_replaced_however_often_the_line_is_wrapped(place):
         ("https://ops:{}@host/a@b", "p@ss:w0rd"),
         ("https://ops:{}@host", "pa/ss?"),
         ("Cookie: {} sent", "theme=dark; session=hunter2pw"),
+        ("Authorization: {} sent", "OAuth hunter2pw"),
+        ("Authorization: {}", "hunter2pw rejected"),
+        ("map[Authorization:[{}] Accept:[*/*]]", "Splunk opensesame"),
+        ("Authorization: {} sent", 'Digest username="ops", response="hunter2pw"'),
+        ("Authorization: {}", "AWS4-HMAC-SHA256 Credential=AKIA/2027, SignedHeaders=host, Signature=hunter2pw"),
+        ("bad password '{}'", "abc1234!pw"),
+        ('login with password "{}" failed', "open sesame"),
+        ("postgres://ops:{}@db", "2024/pw"),
         ("api_key={}", "12345678"),
         ("https://{}@git.example.com", "a1" * 12),
         ("password={} a=1", "a,b;c&d!"),
@@ -99,6 +120,15 @@ def test_secrets_of_other_forms(place, secret):
         "failed to get token: Unauthorized",
         "invalid bearer token: signature is invalid",
         "failed to renew lease shop/db-password: context deadline exceeded",
+        "failed to get token: i/o timeout",
+        "failed to get token: NotFound",
+        "open /run/secrets/serviceaccount/token: input/output error",
+        "getting credentials: ExpiredToken: The security token is expired",
+        "failed to read token: /var/run/shop/token: no such file",
+        "etcd --initial-cluster-token etcd-cluster-1 --authorization-mode=Node",
+        'Get "https://vault-token:8200/v1?timeout=5s": EOF',
+        "authorization: denied by policy",
+        "password_attempts=3 tokens=[1 2] remote_user=system:admin image=etcd:v3@sha256:1234567890",
         'secret "db-token": not found',
         "auth: simple token is not cryptographically signed",
         '{"initial-cluster-token":"etcd-cluster-1","auth-token":"simple"}',
@@ -122,6 +152,7 @@ def test_facts_stay(fact):
 
 def test_json_keeps_its_fields_whatever_its_texts_contain():
     words = ["token", "password", "--token", "cookie", "Bearer ", "://a:", "-u a:", "?sig=", "hunter2pw", "value"]
+    words += ["Authorization: A b", "token=[a", "_user=a:", "@a:22", "password "]
     pieces = [*words, *"=:=: \"'\\,;&@[]{}\n"]
     chance = random.Random(1)
 
@@ -146,7 +177,11 @@ def test_a_message_that_journald_has_written_as_bytes_is_masked():
 
 @pytest.mark.parametrize(
     "piece",
-    ["://a:", "://a:b@c", "token", "token ", "token=", 'token="', "token='", "--token ", "cookie=a=", "eyJ", *"@-!\\ "],
+    [
+        *("://a:", "://a:b@c", "token", "token ", "token=", 'token="', "token='", "--token ", "cookie=a=", "eyJ"),
+        *("token_", "token=[a ", "token={", "password '", "/token: a ", "authorization: A b=", ":a@"),
+        *"@-!\\ ",
+    ],
 )
 @pytest.mark.parametrize("opening", ["", '\\"'])
 def test_a_long_line_is_read_only_once(piece, opening):
@@ -175,6 +210,21 @@ def test_a_report_on_a_lease_keeps_the_address(tmp_path):
     for report in map(lease_report, (text, tmp_path / "controller.log")):
         assert "https://ops:MASKED_1@10.0.0.1:6443" in str(report)
         assert not has_secrets(f"{report} {report._repr_html_()} {report.stories}")
+
+
+@pytest.mark.parametrize("name", ["onepassword", "cloud-credential", "token-refresher", "authorization", "secret"])
+@pytest.mark.parametrize(
+    "error",
+    [
+        "client rate limiter Wait returned an error",
+        'leases.coordination.k8s.io "{0}" is forbidden',
+        'Get "https://10.0.0.1/apis/namespaces/op/leases/{0}": http2: client connection lost',
+        'Operation cannot be fulfilled on leases.coordination.k8s.io "{0}": the object has been modified',
+    ],
+)
+def test_the_name_of_a_lock_hides_nothing(name, error):
+    line = f"error retrieving resource lock op/{name}: {error.format(name)}"
+    assert masked(line) == line
 
 
 def test_a_replay_has_no_secrets_in_its_report_its_steps_or_its_page(tmp_path):
