@@ -33,7 +33,11 @@ def said(what, line):
     [
         ([RECOVERED], said("led shop/billing again", 4)),
         ([], said("began trying to recover shop/billing", 3)),
-        ([*TAKEN, STOPPED], said("stopped trying to recover shop/billing", 6)),
+        (
+            [*TAKEN, STOPPED],
+            f"{said('saw that another pod had taken shop/billing', 4)} "
+            + said("stopped trying to recover shop/billing", 6),
+        ),
     ],
 )
 def test_the_summary_says_when_the_pod_stopped_leading_and_what_came_of_it(messages, outcome):
@@ -45,6 +49,46 @@ def test_the_summary_says_when_the_pod_stopped_leading_and_what_came_of_it(messa
 def test_an_earlier_recovery_does_not_hide_the_last_loss():
     [story] = lease_report(log(FAILED, RECOVERS, RECOVERED, FAILED)).stories
     assert story.summary.endswith("(line 4, one of at least 2 such lines).")
+
+
+def test_an_orderly_stop_hides_no_recovery_and_is_not_counted_as_a_loss():
+    canceled = '"Failed to renew lease" err="context canceled"'
+    [story] = lease_report(log(TOOK, FAILED, RECOVERS, RECOVERED, canceled)).stories
+    assert story.summary == (
+        f"{said('stopped leading shop/billing', 2)} {said('led shop/billing again', 4)} "
+        f'{said("stopped leading shop/billing", 5)} That line says "context canceled", as in an orderly stop.'
+    )
+
+
+def test_recoveries_before_the_last_loss_are_counted():
+    [story] = lease_report(log(*[FAILED, RECOVERS, RECOVERED] * 2, FAILED, RECOVERS, *TAKEN)).stories
+    assert "led shop/billing again at Jan 07 09:30:06 (line 6, one of at least 2 such lines)" in story.summary
+
+
+def test_a_closed_gate_and_a_new_holder_are_explained():
+    refused = 'E0107 09:30:09.000000 1 controller.go:1] "Reconciler error" err="write gate is closed: not leading"'
+    text = str(lease_report(log(FAILED, RECOVERS, *TAKEN) + refused))
+    assert 'In general, "write gate is closed" means' in text
+    assert 'In general, "changed holder" means' in text
+
+
+@pytest.mark.parametrize(
+    ("code", "is_set"),
+    [
+        ("Recovery: opts.Recovery,", True),
+        ("Recovery:    &le.RecoveryConfig{},", True),
+        ('Name: "https://a", Recovery: recovery(),', True),
+        ("config.Recovery = nilOrRecovery", True),
+        ("Recovery:    nil,", False),
+        ("config.Recovery = nil", False),
+        ("// Recovery: &leaderelection.RecoveryConfig{},", False),
+        ("/*\nRecovery: &leaderelection.RecoveryConfig{},\n*/", False),
+        ("if config.Recovery == other {", False),
+    ],
+)
+def test_go_code_gets_a_verdict_unless_it_sets_recovery(code, is_set):
+    report = lease_report(f"LeaseDuration: 15 * time.Second,\n{code}\n", 15, 10, 2, **SAFE)
+    assert is_safe(report.settings, report.origins, report.overlaps) is (None if is_set else True)
 
 
 def test_the_recovery_of_one_lease_says_nothing_about_another():

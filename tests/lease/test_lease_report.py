@@ -181,7 +181,7 @@ def test_of_a_list_with_different_durations_one_lease_must_be_chosen():
     listed = {"items": [lease(15), lease(60, "mail"), lease(40, "node-a", namespace="kube-node-lease")]}
     with pytest.raises(BadRecord, match=r"shop/billing \(15 s\) and shop/mail \(60 s\)\. Choose one"):
         read(listed)
-    with pytest.raises(BadRecord, match="heartbeat of a node, not an election"):
+    with pytest.raises(BadRecord, match="only shows that a node is alive"):
         read(listed, name="node-a")
     assert read(listed, name="mail")[0] == read(listed, name="shop/mail")[0] == (60, 10, 2)
 

@@ -10,6 +10,8 @@ _COMMENT = re.compile(r"(?:^|\s)(?:#|//).*")
 _RELEASE = re.compile(r"""release[-_]?on[-_]?cancel["']?(?: ?:?= *|: *)["']?(true|false)\b""", re.IGNORECASE)
 _NO_ELECTION = re.compile(r"""--leader-elect="?false""")
 _CONFIG_FILE = re.compile(r'FLAG: --config=[\\"]*[\w./]')
+_GO_TEXT_OR_COMMENT = re.compile(r'"[^"\n]*"|//.*|(?<![\w/.*])/\*(?s:.*?)(?:\*/|\Z)')
+_RECOVERY = re.compile(r"\bRecovery(?:[ \t]*+:|(?:, *[\w.]+){0,9}[ \t]*+=)(?!=)\s*+(?!nil\b)\S")
 _ABOUT_THE_ELECTION = re.compile(
     r"leader[-_ ]?elect(?!ion\.go)|renew[-_ ]?deadline|^\s*(leaseDuration|retryPeriod):", re.IGNORECASE
 )
@@ -38,6 +40,11 @@ def configuration_in(documents: Iterable[object], other_lines: Iterable[str]) ->
     mentioned = {setting for line in lines for setting in mentioned_in(line)}
     unreadable = sorted(mentioned - {setting for setting, _ in values})
     return Configuration(list(values), unreadable, any(map(_NO_ELECTION.search, lines)))
+
+
+def sets_recovery(code: str) -> bool:
+    """Return whether Go code sets the field Recovery to anything but nil."""
+    return _RECOVERY.search(_GO_TEXT_OR_COMMENT.sub(" ", code)) is not None
 
 
 def logged_in(line: str) -> list[tuple[str, float]]:

@@ -8,7 +8,13 @@ from raft_lab.base.terminal import own_name
 _MAX_NOTES = 4
 _NAMES = re.compile(r'https?://[^\s"]*|[\w.-]+/[\w.-]+')  # a URL or the name of a lease may contain any word
 _THROTTLING = r"client-side throttling|Throttling request"
+_CLOSED_GATE = r"write gate is closed"
 _NOTES = {
+    _CLOSED_GATE: (
+        "means that the pod was not leading, so its own client refused or canceled a write. "
+        "A write that was already on its way may still have taken effect."
+    ),
+    r"changed holder": "means that the Lease no longer names this pod, so the elector stops trying to recover it.",
     r"Attempting to recover": (
         "means that the process goes on, and tries to renew the Lease that it had. "
         "Its work is not canceled, but clients behind the elector's write gate refuse to write."
@@ -73,11 +79,11 @@ _NOTES = {
 def notes_for(of_elector: Iterable[str], nearby: Iterable[str]) -> tuple[str, ...]:
     """Return the most specific notes for some quotations, each only once.
 
-    A nearby line gets a note only for throttling. In the program's own errors, the other words may mean anything.
+    A nearby line gets a note only for throttling or the write gate. Other words may mean anything there.
     """
-    throttled = [quote for quote in nearby if re.search(_THROTTLING, quote)]
+    of_client_go = [quote for quote in nearby if re.search(f"{_THROTTLING}|{_CLOSED_GATE}", quote)]
     words_for: dict[str, str] = {}
-    for quote in (*of_elector, *throttled):
+    for quote in (*of_elector, *of_client_go):
         without_names = _NAMES.sub("…", quote)
         for pattern in _NOTES:
             if found := re.search(pattern, without_names):

@@ -15,7 +15,7 @@ from raft_lab.kube.pasted.documents import Pasted
 from raft_lab.kube.pasted.objects import HOW_TO_PRINT, MAX_TEXT_CHARS, PastedLock, locks_among, locks_in, parts_in
 from raft_lab.kube.pasted.texts import is_text
 from raft_lab.kube.records import BadRecord
-from raft_lab.tools.lease.configuration import configuration_in, logged_in, names_config_file
+from raft_lab.tools.lease.configuration import configuration_in, logged_in, names_config_file, sets_recovery
 from raft_lab.tools.lease.durations import NAMES, listed_in, seconds_of, written
 from raft_lab.tools.lease.guesses import completed
 from raft_lab.tools.lease.pod_logs import ElectorLog, Numbered, about_throttling, split_by_pod
@@ -195,8 +195,9 @@ class Sources:
                 f"Lease or a manifest: it has more than {MAX_TEXT_CHARS:,} characters"
             )
         if not lines:
-            self.has_recovery |= "leaderelection.RecoveryConfig" in whole
-            return self._read_parts(log.name, parts_in(whole))
+            has_recovery = sets_recovery(whole)
+            self.has_recovery |= has_recovery
+            return self._read_parts(log.name, parts_in(whole)) or has_recovery
 
         if named and has_config_file:
             self.remarks.append(f"The durations in {log.name} are not used, because its --config file may set others.")
@@ -301,7 +302,7 @@ class Sources:
         elections = [lock for lock in chosen if not lock.heartbeat_of]
         if not elections:
             raise BadRecord(
-                f"{chosen[0].name} is the heartbeat of {chosen[0].heartbeat_of}, not an election. "
+                f"{chosen[0].name} only shows that {chosen[0].heartbeat_of} is alive. "
                 "Nobody takes it over, so it has no RenewDeadline and no RetryPeriod"
             )
         held = [lock for lock in elections if lock.record.lease_duration_seconds > 0 and not _is_released(lock)]

@@ -34,13 +34,14 @@ _SENTENCES = {
     LeaseLineKind.RECOVERS: "It began trying to recover {lease}.",
     LeaseLineKind.RECOVERED: "It led {lease} again.",
     LeaseLineKind.NOT_RECOVERED: "An attempt to recover {lease} failed.",
-    LeaseLineKind.SAW_TAKEOVER: "It saw that it no longer held {lease}.",
+    LeaseLineKind.SAW_TAKEOVER: "It saw that another pod had taken {lease}.",
     LeaseLineKind.SAW_DELETION: "It saw that {lease} had been deleted.",
     LeaseLineKind.ENDED_RECOVERY: "It stopped trying to recover {lease}.",
 }
 _STOPPED_LEADING = "It stopped leading {lease}."  # an elector with Recovery has not given up at that point
 _STARTS = (LeaseLineKind.WAITS, LeaseLineKind.TOOK, LeaseLineKind.RECOVERED)
 _RECOVERY = (LeaseLineKind.RECOVERS, LeaseLineKind.RECOVERED, LeaseLineKind.ENDED_RECOVERY)
+_OUTCOMES = (LeaseLineKind.RECOVERED, LeaseLineKind.SAW_TAKEOVER, LeaseLineKind.SAW_DELETION)
 _TURNS = (*_STARTS, *_RECOVERY, LeaseLineKind.RELEASE_FAILED)
 _WITHOUT_ERROR = (*_STARTS, LeaseLineKind.RENEWED, LeaseLineKind.RECOVERS)
 
@@ -76,7 +77,7 @@ class LeaseStory(NamedTuple):
 
     Attributes:
         log: the name of the log, or that of the pod if the log names several.
-        summary: which lines report the last loss of each lease and a recovery from it, or that no loss was recognized.
+        summary: which lines report the last loss of each lease and the recoveries, or that no loss was recognized.
         events: the elector's lines, oldest first.
         coverage: how much of the log was used.
         has_loss: whether a line reports a loss, other than by "context canceled".
@@ -99,7 +100,7 @@ def story_of(log: ElectorLog) -> LeaseStory:
     recovering = {line.lease for _, line in log.lines if line.shows_recovery}
     return LeaseStory(
         log=log.pod or log.name,
-        summary=" ".join([_summary(losses, recovering), *_recoveries(log.lines)]),
+        summary=_summary(log.lines, losses, recovering),
         events=_events(log.lines, recovering),
         coverage=_coverage(log),
         has_loss=not all(map(_is_canceled, losses)),
@@ -191,23 +192,32 @@ def _is_canceled(loss: Numbered) -> bool:
     return loss.line.kind is LeaseLineKind.GAVE_UP and "context canceled" in loss.line.detail
 
 
-def _summary(losses: list[Numbered], recovering: Container[str]) -> str:
-    lines_saying: dict[str, list[Numbered]] = defaultdict(list)
-    for loss in reversed(losses):
-        lines_saying[_sentence(loss.line, recovering)].append(loss)
-    sentences = [_with_source(sentence, lines) for sentence, lines in list(lines_saying.items())[:MAX_LEASES]]
-    return " ".join(reversed(sentences)) or "No line was recognized as the loss of a lease."
+def _summary(lines: list[Numbered], losses: list[Numbered], recovering: Container[str]) -> str:
+    """Say in order when each lease was last lost, and what came of the attempts to recover it."""
+    loss_groups = _by_sentence(losses, recovering)[:MAX_LEASES]
+    outcome_groups = _by_sentence(_outcomes(lines), recovering)[: MAX_LEASES * len(_OUTCOMES)]
+    groups = sorted([*loss_groups, *outcome_groups], key=lambda group: lines.index(group[0]))
+    sentences = [] if losses else ["No line was recognized as the loss of a lease."]
+    for group in groups:
+        sentences.append(_with_source(_sentence(group[0].line, recovering), group))
+        if _is_canceled(group[0]):
+            sentences.append('That line says "context canceled", as in an orderly stop.')
+    return " ".join(sentences)
 
 
-def _recoveries(lines: list[Numbered]) -> list[str]:
-    """Say for each lease how far the recovery from its last loss has come."""
-    latest: dict[str, Numbered] = {}
-    for numbered in lines:
-        if numbered.line.kind is LeaseLineKind.GAVE_UP:
-            latest.pop(numbered.line.lease, None)
-        elif numbered.line.kind in _RECOVERY:
-            latest[numbered.line.lease] = numbered
-    return [_with_source(_sentence(last.line, ()), [last]) for last in list(latest.values())[-MAX_LEASES:]]
+def _by_sentence(lines: list[Numbered], recovering: Container[str]) -> list[list[Numbered]]:
+    """Group the lines that say the same, newest first. An orderly stop does not count as one of the losses."""
+    groups: dict[tuple[str, bool], list[Numbered]] = defaultdict(list)
+    for numbered in reversed(lines):
+        groups[_sentence(numbered.line, recovering), _is_canceled(numbered)].append(numbered)
+    return list(groups.values())
+
+
+def _outcomes(lines: list[Numbered]) -> list[Numbered]:
+    """Return the lines that say how a recovery ended, and for each lease how far the last one has come."""
+    of_recovery = [numbered for numbered in lines if numbered.line.kind in (*_OUTCOMES, *_RECOVERY)]
+    latest = {numbered.line.lease: numbered for numbered in of_recovery}
+    return [each for each in of_recovery if each.line.kind in _OUTCOMES or each is latest[each.line.lease]]
 
 
 def _with_source(sentence: str, lines: list[Numbered]) -> str:
