@@ -278,9 +278,9 @@ def test_the_logs_of_random_runs_can_occur_and_their_committed_entries_are_safe(
 @pytest.mark.parametrize(
     ("logs", "words"),
     [
-        ("1 1 / 1 1 / 1 / 1", "But entry 2 is not committed yet"),
-        ("1 1 1 / 1 1", "But entry 3 is not committed yet"),
-        ("1 1 1 / 1", "But entries 2 and 3 are not committed yet"),
+        ("1 1 / 1 1 / 1 / 1", "Entry 2 cannot be lost, but is not committed yet"),
+        ("1 1 1 / 1 1", "Entry 3 cannot be lost, but is not committed yet"),
+        ("1 1 1 / 1", "Entries 2 and 3 cannot be lost, but are not committed yet"),
         ("1 1 / 1 1 / 1 1 / 1", "No other entry is committed yet"),
     ],
 )

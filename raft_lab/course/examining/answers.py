@@ -215,7 +215,8 @@ def _not_committed(logs: Logs, safe: Terms) -> str:
     if not lacking:
         return "No other entry is committed yet."
     are, them = inflected(len(lacking), "is", "are"), inflected(len(lacking), "it", "them")
-    return f"But {entries(lacking[0], lacking[-1])} {are} not committed yet, because no majority has {them}."
+    which = _upper(entries(lacking[0], lacking[-1]))
+    return f"{which} cannot be lost, but {are} not committed yet, because no majority has {them}."
 
 
 def proof_of_safety(logs: Logs, owner: str, length: int) -> tuple[str, ...]:
