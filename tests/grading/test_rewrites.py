@@ -26,7 +26,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.register import OURS
-from raft_lab.tools.grading.results import BEFORE_A_REMARK, Mark
+from raft_lab.tools.grading.results import BEFORE_A_REMARK, Doubt, Mark
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
@@ -124,6 +124,14 @@ def test_the_notebook_refuses_what_the_grader_refuses(name: str, answer: str, re
 def test_a_forgotten_breakpoint_costs_no_points() -> None:
     answer = "breakpoint()\nallowed = seen is None or token >= seen"
     assert not difference(written(GRADED["may-write"], answer), is_right=True)
+
+
+def test_the_grade_waits_if_an_answer_needs_a_value_that_its_cell_awaits() -> None:
+    """The sandbox has no event loop."""
+    homework = written(GRADED["may-write"], "allowed = token >= (LOWEST if seen is None else seen)")
+    awaiting = "async def lowest():\n    return -1\n\nLOWEST = await lowest()\n"
+    cells = [awaiting + cell if number == homework.own else cell for number, cell in enumerate(homework.cells)]
+    assert by_the_grader(replace(homework, cells=tuple(cells))).doubt is Doubt.UNTESTED
 
 
 def test_numpy_may_be_used() -> None:

@@ -7,6 +7,7 @@ Functions and objects of raft_lab change nothing, so labs and checks are left ou
 
 import ast
 import builtins
+import re
 import symtable
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -217,7 +218,8 @@ class _GlobalNames(NamedTuple):
 
 
 def _global_names(node: ast.AST, code: str) -> _GlobalNames:
-    top_level = symtable.symtable(code, "<cell>", "exec")
+    # A cell may wait outside a function, which `symtable` refuses. Without these keywords, it has the same names.
+    top_level = symtable.symtable(re.sub(r"\b(await|async) ", "", code), "<cell>", "exec")
     binds = {symbol.get_name() for symbol in top_level.get_symbols() if symbol.is_assigned() or symbol.is_imported()}
     if isinstance(node, ast.ImportFrom) and any(alias.name == "*" for alias in node.names):
         binds.add(UNKNOWN_NAMES)
