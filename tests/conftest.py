@@ -28,7 +28,7 @@ if _missing := [name for name in _FOR_THE_QUICK_TESTS if find_spec(name) is None
 pytest_plugins = ["suites", "nightly_jobs", "changed", "scheduling", "needs", "pytester"]
 
 
-def pytest_configure() -> None:
+def pytest_configure(config: pytest.Config) -> None:
     # Obey Ctrl-C, also where a shell has started the tests in the background: some tests interrupt what they run.
     signal.signal(signal.SIGINT, signal.default_int_handler)
 
@@ -39,7 +39,7 @@ def pytest_configure() -> None:
     # The lessons call `practice()` without a seed. Every kernel inherits this one, so that a failure can be repeated.
     os.environ.setdefault("_RAFT_LAB_PRACTICE_SEED", "1")
 
-    _trust_our_answers_without_a_sandbox()
+    _trust_our_answers_without_a_sandbox(config)
 
     # A worker has threads, such as those of gRPC. A forked copy could wait for ever for a lock that one of them held.
     multiprocessing.set_start_method("spawn", force=True)
@@ -51,9 +51,9 @@ def pytest_configure() -> None:
     gc.set_threshold(50_000, 20, 20)
 
 
-def _trust_our_answers_without_a_sandbox() -> None:
+def _trust_our_answers_without_a_sandbox(config: pytest.Config) -> None:
     """Let the tests grade on macOS or an older Linux, too. With a sandbox, they meet the same check as instructors."""
-    if sys.platform != "win32":
+    if sys.platform != "win32" and not config.getoption("--core"):
         from raft_lab.tools.grading.levels.confined import unprotected_programs
 
         if unprotected_programs():  # programs need more of the kernel than notebooks do

@@ -88,7 +88,8 @@ def test_every_command_is_tried() -> None:
 @pytest.mark.parametrize("command", WORK)
 def test_a_command_that_needs_no_extra_works(python: Python, command: str) -> None:
     done = python("-m", "raft_lab", command, *WORK[command])
-    assert done.returncode == 0, done.stderr
+    undecided = 3  # a single run is too little for an all-clear
+    assert done.returncode == (undecided if command == "fuzz" else 0), done.stderr
 
 
 @pytest.mark.nightly

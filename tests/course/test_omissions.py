@@ -4,19 +4,18 @@ from dataclasses import replace
 
 import pytest
 
+from course.answer_cells import solved
 from raft_lab import RequestVoteReply, Server
 from raft_lab.check.compare.differences import single_step_difference
 from raft_lab.course.exercises.check_modes import briefly
-from raft_lab.course.lessons.answer_cells import solved
 from raft_lab.course.lessons.graded import GRADED
-from raft_lab.tools.grading.marks.drafts import handed_out
 
 pytestmark = pytest.mark.slow
 
 
 def our_solution(name: str) -> type[Server]:
     task = GRADED[name]
-    cell = solved(task, handed_out(name).answer_cell)
+    cell = solved(task)
     names = {"__name__": "__main__"}
     exec(cell[: cell.rindex(f"{task.called}.check(")], names)
     return names[task.defines]

@@ -107,7 +107,7 @@ class Term:
             assert points_in_log(self.folder) == self.facts.points()
 
     def run(self, command: str, *arguments: object, cause: str | None) -> None:
-        """Run a command, often after a failed try. Each change must be printed, and must match the `cause`."""
+        """Run a command, often after a failed try. It must print or count each change, and name its `cause`."""
         words = (command, self.folder, *arguments)
         known_changes = len(lines_of(self.folder / "changes.csv"))
         old = state_of(self.folder)
@@ -117,12 +117,15 @@ class Term:
         text = succeed(*words)
         if after_fault != old:
             assert after_fault == state_of(self.folder)
-        for line in lines_of(self.folder / "changes.csv")[known_changes:]:
+        new_lines = lines_of(self.folder / "changes.csv")[known_changes:]
+        for line in new_lines:
             assert cause is not None, line
             without_penalty = re.sub(r"; [\d.]+ points?, \d days? late$", "", line["cause"])
             assert re.fullmatch(cause, without_penalty), line
-            if known_changes and after_fault == old:
-                assert line["student"] in text
+        if known_changes and after_fault == old:
+            unnamed = {line["student"] for line in new_lines if line["student"] not in text}
+            only_counted = re.search(r"and (\d+) more, which are in \S+changes.csv", text)
+            assert len(unnamed) <= (int(only_counted[1]) if only_counted else 0)
 
     def try_with_fault(self, words: tuple[object, ...]) -> None:
         kind = self.chance.choice(KINDS)

@@ -6,7 +6,6 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import History, Operation, check_linearizable
-from raft_lab.cli.dispatch import main
 from raft_lab.histories.errors import HistoryError
 
 LOST_WRITE = """\
@@ -42,7 +41,10 @@ def file_with(tmp_path):
         ("--initial nil --nil unknown", 0),
     ],
 )
+@pytest.mark.tools
 def test_the_command_judges_a_lost_write_only_if_it_knows_what_nil_means(file_with, capsys, options, code):
+    from raft_lab.cli.dispatch import main
+
     assert main(["check-history", file_with(LOST_WRITE), *options.split()]) == code
     assert ("--nil empty or --nil unknown" in capsys.readouterr().err) == (code == 2)
 
@@ -123,12 +125,18 @@ def test_a_request_of_an_unknown_type_is_not_skipped(file_with):
         ("INFO a - 1 :ok :read 7", 2),
     ],
 )
+@pytest.mark.tools
 def test_a_printed_answer_is_never_skipped(file_with, answer, code):
+    from raft_lab.cli.dispatch import main
+
     lines = f"0 :invoke :write 1\n0 :ok :write 1\nINFO the test goes on\n1 :invoke :read nil\n{answer}\n"
     assert main(["check-history", file_with(lines)]) == code
 
 
+@pytest.mark.tools
 def test_the_command_does_not_pass_a_history_without_any_answer(file_with, capsys):
+    from raft_lab.cli.dispatch import main
+
     assert main(["check-history", file_with(LOST_WRITE.splitlines()[0])]) == 2
     assert "shows nothing" in capsys.readouterr().err
 
@@ -188,7 +196,10 @@ NOT_UNDERSTOOD = {
 
 
 @pytest.mark.parametrize("said", NOT_UNDERSTOOD)
+@pytest.mark.tools
 def test_no_part_of_a_request_or_an_answer_is_dropped(file_with, capsys, said):
+    from raft_lab.cli.dispatch import main
+
     assert main(["check-history", file_with(NOT_UNDERSTOOD[said])]) == 2
     assert said in capsys.readouterr().err
 

@@ -10,7 +10,6 @@ import pytest
 
 from lessons.cells import COURSE, LESSONS, TOUR, code_cells, imports_of, parts_of, ungraded_code
 from lessons.sittings import minutes_of_parts, sittings
-from raft_lab.tools.website.content.lesson_pages import read_lesson
 
 pytestmark = pytest.mark.slow
 
@@ -114,7 +113,10 @@ def test_the_site_knows_which_cells_its_pages_cannot_run(lesson):
 
 
 @each_of([TOUR, *COURSE])
+@pytest.mark.tools
 def test_a_lesson_in_other_words_still_makes_a_page(lesson, tmp_path):
+    from raft_lab.tools.website.content.lesson_pages import read_lesson
+
     notebook = nbformat.read(lesson, as_version=4)
     for cell in notebook.cells:
         if cell.cell_type == "markdown":

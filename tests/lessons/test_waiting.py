@@ -8,8 +8,6 @@ import pytest
 from nbclient import NotebookClient
 from nbformat.v4 import new_code_cell, new_notebook
 
-from raft_lab.tools.website.recording import NotebookRunner
-
 pytestmark = pytest.mark.slow
 
 CELLS = {
@@ -73,7 +71,10 @@ def test_a_renderer_that_the_user_has_chosen_is_used(cells):
     assert "application/json" in output.data
 
 
+@pytest.mark.tools
 def test_a_busy_runner_does_not_miss_the_end_of_a_cell_with_an_output_widget():
+    from raft_lab.tools.website.recording import NotebookRunner
+
     class Busy(NotebookRunner):
         def process_message(self, msg, cell, cell_index):
             time.sleep(0.2 if msg["msg_type"] == "stream" else 0)  # meanwhile, the reply arrives

@@ -9,12 +9,10 @@ import time
 import pytest
 
 from raft_lab import ActionRefused, Cluster, History, TraceError, check_linearizable, without
-from raft_lab.cli.dispatch import main
 from raft_lab.kube import scenarios
 from raft_lab.kv import KV, KVServer
 from raft_lab.sim import Step
 from raft_lab.sim.saved.trace import _checksum
-from raft_lab.tools import serve
 from raft_lab.view.lab.client_requests.client_record import record_of
 
 
@@ -137,7 +135,10 @@ def test_a_run_without_its_beginning_is_not_shared(site, tmp_path):
             run.share(site=site)
 
 
+@pytest.mark.tools
 def test_a_stale_read_does_not_become_linearizable(tmp_path, capsys):
+    from raft_lab.cli.dispatch import main
+
     cluster = Cluster(3)
     cluster.elect("S1")
     cluster.run(100)
@@ -198,7 +199,10 @@ def test_pods_remember_that_two_of_them_worked_at_once():
 
 
 @pytest.mark.slow
+@pytest.mark.tools
 def test_a_served_cluster_checks_every_step_and_keeps_what_it_found():
+    from raft_lab.tools import serve
+
     cluster = Cluster(3, server=without(KVServer, "one vote per term"))
     with serve.Live(cluster, speed=1000, keep=10) as live:
         with cluster.lock:
