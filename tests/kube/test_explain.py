@@ -78,7 +78,7 @@ def test_a_list_names_its_objects_and_a_heartbeat_is_no_election():
     assert list(words(explain(node))) == ["name", "holderIdentity", "renewTime"]
     both = explain([election, node])
     assert both.record.holder_identity == "a"
-    assert [(value, "heartbeat" in text) for name, value, text in both.rows if name == "name"] == [
+    assert [(value, "not an election" in text) for name, value, text in both.rows if name == "name"] == [
         ('"app"', False),
         ('"kube-node-lease/n1"', True),
     ]
