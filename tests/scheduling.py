@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Generator
 from itertools import chain
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
 import pytest
 from xdist.scheduler import LoadFileScheduling, LoadScheduling
@@ -78,13 +78,18 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
-    """With `--durations`, also list the slowest files. A file of many short tests does not show among the tests."""
+    """With `--durations`, also list the time of each folder and of the slowest files, so that growth is noticed."""
     if config.getoption("--durations") is None:
         return
-    seconds: Counter[str] = Counter()
+    by_folder: Counter[str] = Counter()
+    by_file: Counter[str] = Counter()
     for report in chain.from_iterable(terminalreporter.stats.values()):
         if isinstance(report, pytest.TestReport):
-            seconds[report.nodeid.partition("::")[0]] += report.duration
-    terminalreporter.section("slowest files")
-    for file, duration in seconds.most_common(SLOWEST_FILES):
-        terminalreporter.line(f"{duration:7.1f}s {file}")
+            file = report.nodeid.partition("::")[0]
+            by_folder["/".join(PurePosixPath(file).parent.parts[:2]) or "."] += report.duration
+            by_file[file] += report.duration
+    sections = {"time by folder": by_folder.most_common(), "slowest files": by_file.most_common(SLOWEST_FILES)}
+    for title, rows in sections.items():
+        terminalreporter.section(title)
+        for name, seconds in rows:
+            terminalreporter.line(f"{seconds:7.1f}s {name}")

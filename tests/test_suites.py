@@ -131,8 +131,9 @@ def test_a_job_cannot_be_combined_with_another_choice_of_tests(pytester, monkeyp
     assert "write -m nightly" in done.stderr.str()
 
 
-def test_with_durations_a_run_lists_its_slowest_files(run):
+def test_with_durations_a_run_lists_its_folders_and_its_slowest_files(run):
     result = run(ONE_OF_EACH_KIND, "--durations=1", "-n2")
+    result.stdout.fnmatch_lines(["*= time by folder =*", "*s ."], consecutive=True)
     result.stdout.fnmatch_lines(["*= slowest files =*", "*s test_with_durations*.py"], consecutive=True)
 
 
