@@ -15,6 +15,9 @@ from raft_lab.sim.traits import ServerTraits
 
 _MARK = "_edition"  # `KVServer` has it, and `Server` lacks it
 
+NEEDS_1_7 = "\n# This run is from raft_lab 1.7 or earlier. With today's rules, these steps end differently."
+"""Ends the `origin` of a run that only the methods of that version can repeat; see sim/saved/engine_of_1_7.py."""
+
 
 class Edition(IntEnum):
     """The rules of the store and its clients. Each edition is named after the version that introduced it.

@@ -8,7 +8,7 @@ and each group has a class and a module of its own. All groups build on `Simulat
 - `faults`: messages that arrive, get lost or are late; crashes and broken links.
 - `clock`: timers, and everything that happens when it is due. `run_until` waits for one of the `goals`.
 - `history`: the steps of a run and its branches. `paths` keeps the steps that lead to the present one.
-- `saving`: runs as files and as lines of text.
+- `saving`: runs as files and as lines of text. `run_files` does the work for files.
 
 `base_cluster` puts them together, and `cluster` adds the constructor and the views.
 """

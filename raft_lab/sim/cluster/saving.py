@@ -1,39 +1,29 @@
 """Saving runs: as files, and as lines of text that people can paste."""
 
 import contextlib
-import io
 from collections.abc import Callable, Iterator, Sequence
-from functools import partial
 from os import PathLike
 from pathlib import Path
 from typing import Any, Self
 
-from raft_lab.base.errors import HandlerError, RaftLabError, TraceError
+from raft_lab.base.errors import RaftLabError, TraceError
 from raft_lab.base.file_kinds import OWN_RUN, SHARE_LINE, kind_of
-from raft_lab.base.files import Unreadable, file_named, read_whole, refuse_to_replace
+from raft_lab.base.files import Unreadable, file_named, refuse_to_replace
 from raft_lab.base.usage_warnings import only_on_the_class
-from raft_lab.raft import Server, base
-from raft_lab.sim.actions import Instruct
+from raft_lab.raft import base
 from raft_lab.sim.behaviour import behaviour_name
 from raft_lab.sim.cluster.clock import Clock
 from raft_lab.sim.cluster.history import TimeTravel
 from raft_lab.sim.cluster.long_runs import with_progress
-from raft_lab.sim.earlier_rules import TODAY, edition_of
-from raft_lab.sim.errors import ActionRefused, UnknownName
+from raft_lab.sim.earlier_rules import NEEDS_1_7, TODAY, edition_of
 from raft_lab.sim.ignored_timing import why_ignored
-from raft_lab.sim.saved import links, own_values, share, trace
-from raft_lab.sim.saved.class_table import SERVERS, load_class
+from raft_lab.sim.saved import links, own_values, share
+from raft_lab.sim.saved.class_table import SERVERS
 from raft_lab.sim.saved.limits import OF_LINES, Limits
-from raft_lab.sim.saved.playing import Player
 from raft_lab.sim.saved.prepared_start import PreparedStart
-from raft_lab.sim.saved.programs import unsavable_instructions
 from raft_lab.sim.saved.server_classes import name_without_quorums, saved_name, server_classes_in, servers_by_name
 from raft_lab.sim.saved.share import Part
-from raft_lab.sim.saved.values import decode
-from raft_lab.sim.saved.violations import restore_deleted_steps
 from raft_lab.sim.tape import Step
-
-_NEEDS_1_7 = "\n# This run is from raft_lab 1.7 or earlier. With today's rules, these steps end differently."
 
 
 class Saving(Clock, TimeTravel):
@@ -62,22 +52,15 @@ class Saving(Clock, TimeTravel):
             >>> Cluster.load("run.json")
             <Cluster of 3 at step 6: S3 leads term 1>
         """
+        from raft_lab.sim.cluster import run_files  # most runs are never saved
+
         refuse_to_replace(path, OWN_RUN)  # encoding a long run takes a while
         if file_named(path).resolve() == self._fuller_file:
             raise TraceError(
                 f"today's class cannot rebuild all of {path}, so saving would lose a part: choose another name"
             )
         with self.lock:
-            trace.save(path, self.tape, self.now, self.origin, self._saved_clients(with_clients))
-
-    def _saved_clients(self, with_clients: bool) -> trace.SavedClients:
-        """Return what a file can keep of the clients."""
-        unsaved = self._programs_that_stay_behind() if with_clients else ()
-        if with_clients and self.clients is not None and not self.tape.first:
-            left_out, programs = unsavable_instructions(self.tape, self.clients._end_of)
-            return trace.SavedClients(True, left_out, [*unsaved, *programs])
-        instructions = {step.id for step in self.tape if isinstance(step.action, Instruct)}
-        return trace.SavedClients(False, instructions, unsaved)
+            run_files.save(self, path, with_clients)
 
     @only_on_the_class
     @classmethod
@@ -102,29 +85,24 @@ class Saving(Clock, TimeTravel):
             >>> Cluster(3).save("run.json")
             >>> cluster = Cluster.load("run.json")
         """
+        from raft_lab.sim.cluster import run_files
+
         known = servers_by_name(servers)
         path = file_named(path)
-        with trace.explained(path):
-            text = read_whole(path)
+        text = run_files.read(path)
         if kind_of(text).description == SHARE_LINE:
             return cls.from_share(text, *servers)
-        with trace.explained(path), own_values.reading(servers):
-            content = trace.content_of(text)
-            world, schedule, origin = trace.start_of(content, known)
-            player = Player(content, is_from_1_7=origin.endswith(_NEEDS_1_7))
-            with _without_prints(servers):
-                begin = partial(cls.resume, player.first_world(world, schedule, origin), schedule, origin)
-                if content["version"] == 1:  # it has only the actions, like a share line
-                    cluster = cls._repeated(begin, lambda cluster: cluster._restore(content, known, player))
-                else:
-                    cluster = begin()
-                    cluster._keep_earlier_rules_in_code()
-                    cluster._restore(content, known, player)
-            cluster._unsaved_programs = trace.unsaved_programs(content)
-            cluster._goes_on_without_programs = without_programs
-        has_other_data = content["version"] < trace.WITH_PATCHES and servers and cluster.differs
-        if has_other_data or len(cluster.tape) <= len(content["steps"]):
+        with run_files.opening(path, servers):
+            file = run_files.RunFile(text, known)
+            if file.has_only_actions:  # like a share line
+                cluster = cls._repeated(lambda: cls.resume(*file.start), file.restore)
+            else:
+                cluster = cls.resume(*file.start)
+                cluster._keep_earlier_rules_in_code()
+                file.restore(cluster)
+        if file.has_more_than(cluster):
             cluster._fuller_file = path.resolve()
+        cluster._goes_on_without_programs = without_programs
         if program := cluster._program_that_cannot_go_on():
             cluster.differs = f"{cluster.differs} {program}".lstrip()
         return cluster
@@ -146,7 +124,7 @@ class Saving(Clock, TimeTravel):
 
     def _repeated_as_in_1_7(self, start: Step, repeat: Callable[[Self], None]) -> Self | None:
         """Return a new cluster that has repeated a run with the methods of version 1.7, or None if they do not fit."""
-        cluster = type(self).resume(start.world, start.schedule, self.origin + _NEEDS_1_7)
+        cluster = type(self).resume(start.world, start.schedule, self.origin + NEEDS_1_7)
         try:
             with cluster._as_in_1_7():
                 repeat(cluster)
@@ -162,55 +140,6 @@ class Saving(Clock, TimeTravel):
             yield
         finally:
             self._acts_as_in_1_7 = False
-
-    def _restore(self, content: dict[str, Any], known: dict[str, type[Server]], player: Player) -> None:
-        """Add the steps and the names of a file, and go to the step at which it was saved.
-
-        If a step cannot be repeated, the run ends before it, and `differs` says why.
-        """
-        restore_deleted_steps(self.tape.start, content)
-        failure = self._repeat_steps(content, known, player)
-        names = decode(content.get("names", []), tuple[tuple[int, str], ...])
-        if failure:
-            last_repeated = len(self.tape) - 1
-            for number, name in names:
-                if number <= last_repeated:
-                    self.name(name, number)
-            self.goto(min(decode(content["cursor"], int), last_repeated))
-            self.differs = failure
-        else:
-            for number, name in names:
-                self.name(name, number)
-            self.goto(decode(content["cursor"], int))
-            self.differs = player.difference or trace.difference(self.now, content)
-
-        if trace.has_clients(content):
-            self.was_live = True  # the file does not say whether it was, so assume it
-            load_class("Clients")(self)  # they attach themselves to the cluster
-
-    def _repeat_steps(self, content: dict[str, Any], known: dict[str, type[Server]], player: Player) -> str:
-        """Add the steps of a file, as far as possible. Return why one could not be repeated, or '' if all could."""
-        try:
-            for step in with_progress(content["steps"], len(content["steps"])):
-                self._repeat(trace.step_of(step, len(self.tape), known), player)
-        except (ActionRefused, HandlerError) as error:
-            return f"Step {len(self.tape)} can no longer be repeated: {error}"
-        return ""
-
-    def _repeat(self, recorded: trace.Recorded, player: Player) -> None:
-        """Add a step of a file: as it was recorded, or with today's handlers if the file has only its action."""
-        number = len(self.tape)
-        parent = self.tape[recorded.parent]
-        action = recorded.action(parent)
-        if recorded.now_us < parent.schedule.now_us:
-            raise UnknownName(f"time goes back at step {number}")
-        if recorded.outcome is None:  # a file of version 1
-            self.now = parent
-            step = self._do(action, timed=recorded.timed, now_us=recorded.now_us)
-            if step.id != number:  # `_do` found this action on the tape, and added nothing
-                raise UnknownName(f"step {number} repeats another one")
-        else:
-            self.tape.add(player.step(number, parent, action, recorded))
 
     def share(self, *, with_clients: bool = False, site: str | None = None) -> str:
         """Return the steps up to the present one as a short line of text or as a link, for `Cluster.from_share`.
@@ -362,15 +291,6 @@ class Saving(Clock, TimeTravel):
             yield
         finally:
             self._is_following_a_line = False
-
-
-def _without_prints(servers: Sequence[type]) -> contextlib.AbstractContextManager[None]:
-    """Hide what a user's handlers print while they are compared with a file. Nobody has asked for these steps."""
-    if not servers:
-        return contextlib.nullcontext()
-    from raft_lab.guard.printing import printing_to  # only a user's code needs the guard
-
-    return printing_to(io.StringIO())
 
 
 def _code_from_line(start: Step) -> str:

@@ -10,9 +10,9 @@ from raft_lab.sim.actions import Action, Wait
 from raft_lab.sim.behaviour import behaviour_name
 from raft_lab.sim.same_outcome import is_same_outcome, outcome_of
 from raft_lab.sim.saved.own_values import run_fingerprint
-from raft_lab.sim.saved.own_values_of_2_0 import with_typed_fields
 from raft_lab.sim.saved.recorded import Reader, play_back, unpack
 from raft_lab.sim.saved.trace import WITH_PATCHES, WITH_SHORT_READS, Recorded
+from raft_lab.sim.saved.values_of_2_0 import with_typed_fields
 from raft_lab.sim.saved.violations import with_servers
 from raft_lab.sim.schedule import TIMERS, Schedule
 from raft_lab.sim.start import has_same_timers, todays_first_world

@@ -32,11 +32,11 @@ from raft_lab.sim.fitting import why_unfit
 from raft_lab.sim.saved.action_text import BY_VERB, FindAction, action_text, read_action
 from raft_lab.sim.saved.final_state import hashed_forms
 from raft_lab.sim.saved.own_values import run_fingerprint
-from raft_lab.sim.saved.own_values_of_2_0 import add_type_of_data
 from raft_lab.sim.saved.programs import UnsavedProgram
 from raft_lab.sim.saved.recorded import Writer, pack
 from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_classes_in, server_named
 from raft_lab.sim.saved.values import decode, encode
+from raft_lab.sim.saved.values_of_2_0 import add_type_of_data
 from raft_lab.sim.saved.violations import encode_deleted_steps
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.switches.switching import switched
