@@ -76,16 +76,17 @@ def check_same_present_and_future(cluster, twins, facts, ms):
 
 
 def check_views(cluster):
+    tables = cluster.tables.of_remaining_steps()
     with warnings.catch_warnings():
         warnings.filterwarnings("ignore", "This table is empty, because no message is in flight")
         for name in TABLES:
-            assert getattr(cluster.tables.of_remaining_steps(), name).to_html(), name
+            assert getattr(tables, name).to_html(), name
     assert cluster._repr_mimebundle_()
     cluster.lab(show="everything").close()
 
     traces = [trace for trace in cluster.timeline().data if trace.name.endswith("leader")]
     bars = [bar for trace in traces for bar in zip(trace.y, trace.base, trace.x, strict=True)]
-    for period in cluster.tables.of_remaining_steps().leaders.query("leader != 'nobody' and duration_ms > 0").itertuples():
+    for period in tables.leaders.query("leader != 'nobody' and duration_ms > 0").itertuples():
         own_bars = [(begin, begin + length) for server, begin, length in bars if server == period.leader]
         assert any(begin - 1e-6 <= period.from_ms and period.until_ms <= end + 1e-6 for begin, end in own_bars)
 
