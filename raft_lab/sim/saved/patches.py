@@ -1,7 +1,7 @@
 """A value as its difference from the one before it. A step changes little, although a user's data may be large.
 
 {"value": …}                                    the whole new value, in a form of own_values.py
-{"first": 3, "last": 1, "between": […]}         a list that keeps so many items at each end
+{"first": 3, "last": 1, "between": […]}         a list that keeps its first three items and its last one
 {"without": […], "add": […]}                    a set
 {"without": […], "with": [[key, patch], …]}     a dict. A key that is in both moves to the end.
 """
