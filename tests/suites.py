@@ -2,6 +2,7 @@
 
 A test is quick unless it has a mark from `NOT_QUICK`. `pytest --suite quick` and `pytest --suite rest` together run
 exactly the tests of plain `pytest`, which are those of CI. Tests with the mark `nightly` need the option `--nightly`.
+The mark `at_night(N)` limits a function's nightly cases, unless the option `--every-case` is given.
 
 `--core` keeps only the tests that work without raft_lab/tools: those in `CORE_FOLDERS` that lack the mark `tools`.
 A test with that mark imports its tool inside the function, so that its file can be collected without the tools.
@@ -15,6 +16,7 @@ import functools
 import hashlib
 import re
 from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import pytest
@@ -47,8 +49,13 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         default="all",
         help="which tests to run. The default is all for plain pytest, and quick for `python3 raft_lab test`",
     )
-    group.addoption("--nightly", "--repetitions", action="store_true", help="also run the tests that CI leaves out")
+    group.addoption("--nightly", action="store_true", help="also run the tests that CI leaves out")
+    group.addoption("--every-case", action="store_true", help="like --nightly, but ignore the mark `at_night`")
     group.addoption("--core", action="store_true", help="run only the tests that work without raft_lab/tools")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.option.nightly |= config.getoption("--every-case")
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
@@ -76,22 +83,28 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 
 @pytest.hookimpl(tryfirst=True, specname="pytest_collection_modifyitems")  # before `-k` and `-m`
-def pytest_choose_samples(items: list[pytest.Item]) -> None:
-    """Give the mark `nightly` to all but N cases of a test with the mark `sample(N)`.
+def pytest_choose_samples(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Let CI run N cases of a test with the mark `sample(N)`. Let the night run N others, if it has `at_night(N)`."""
+    for case in _beyond_the_sample("sample", (item for item in items if suite_of(item) != "nightly")):
+        case.add_marker("nightly")
+    _mark_repetitions(items)
+    if not config.getoption("--every-case"):
+        surplus = set(_beyond_the_sample("at_night", (item for item in items if suite_of(item) == "nightly")))
+        items[:] = [item for item in items if item not in surplus]
+
+
+def _beyond_the_sample(mark: str, items: Iterable[pytest.Item]) -> Iterator[pytest.Item]:
+    """Yield all but N cases of each test with this mark. With `per`, each value of that parameter keeps N cases.
 
     The cases are chosen by a hash of their names. So they are spread evenly, and a new case displaces at most one.
-    With `per`, each value of that parameter gets N cases.
     """
     cases = defaultdict(list)
     for item in items:
-        if (sample := item.get_closest_marker("sample")) and not item.get_closest_marker("nightly"):
+        if sample := item.get_closest_marker(mark):
             group = item.callspec.params[sample.kwargs["per"]] if sample.kwargs else None
             cases[_function_of(item), group, sample.args[0]].append(item)
     for (_, _, size), of_one_test in cases.items():
-        of_one_test.sort(key=lambda case: hashlib.sha256(case.name.encode()).digest())
-        for case in of_one_test[size:]:
-            case.add_marker("nightly")
-    _mark_repetitions(items)
+        yield from sorted(of_one_test, key=lambda case: hashlib.sha256(case.name.encode()).digest())[size:]
 
 
 def _mark_repetitions(items: list[pytest.Item]) -> None:

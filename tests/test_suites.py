@@ -86,6 +86,12 @@ def test_a_sample_can_have_cases_for_each_value_of_a_parameter(run):
     ]
 
 
+def test_the_night_can_take_a_second_sample_and_an_option_runs_every_case(run):
+    test = SAMPLED.format(count=20).replace("(3)", "(3)\n@pytest.mark.at_night(4)")
+    run(test, "--nightly").assert_outcomes(passed=7)
+    run(test, "--every-case").assert_outcomes(passed=20)
+
+
 def test_functions_that_run_only_at_night_come_before_repetitions(run):
     tests = SAMPLED.format(count=4) + "@pytest.mark.nightly\ndef test_only_at_night(): ..."
 

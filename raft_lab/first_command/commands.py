@@ -9,7 +9,7 @@ from pathlib import Path
 from .environment import installed, is_up_to_date
 from .pythons import CHECKOUT, TYPED_COMMAND
 
-_FOR_MORE_THAN_THE_QUICK_TESTS = {"--nightly", "--repetitions", "--job", "--changed", "--since"}
+_FOR_MORE_THAN_THE_QUICK_TESTS = {"--nightly", "--every-case", "--job", "--changed", "--since"}
 _HELP = """\
 usage: {typed} [lessons | test | COMMAND] ...
 
