@@ -1,4 +1,4 @@
-"""Divide the nightly tests into jobs by folder, none of which needs more than about an hour on two cores.
+"""Divide the nightly tests into jobs by folder. On two cores, all jobs together may take 75 minutes.
 
     pytest --job grading
 
@@ -14,13 +14,9 @@ import pytest
 
 TESTS = Path(__file__).parent
 JOBS = {
-    "baseline": ("check/test_baseline.py",),
-    "mechanical": ("check/test_mechanical.py",),
     "check": ("check", "bugs", "compare", "search"),
-    "judges": ("course/test_every_judge.py",),
     "course": ("course", "lessons"),
-    "grading": ("grading",),
-    "programs": ("programs",),
+    "grading": ("grading", "programs"),
     "browser": ("browser", "journeys", "view", "website"),
     "others": (".",),
 }

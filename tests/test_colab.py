@@ -20,10 +20,7 @@ ROOT = TESTS.parent
 VERSIONS = TESTS / "colab-versions.txt"
 PYTHON_OF_COLAB = "3.13"
 KERNEL = "like-colab"
-LESSONS = [
-    pytest.param(path, id=path.stem, marks=() if path.name.startswith("01-") else pytest.mark.nightly)
-    for path in sorted((ROOT / "lessons").glob("*.ipynb"))
-]
+LESSONS = sorted((ROOT / "lessons").glob("*.ipynb"))
 
 pytestmark = pytest.mark.external
 
@@ -77,6 +74,6 @@ def test_in_jupyterlab_the_old_plotly_adds_no_scripts(tmp_path: Path, monkeypatc
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("path", LESSONS)
+@pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.stem)
 def test_a_lesson_runs_without_errors(path: Path, tmp_path: Path) -> None:
     run(nbformat.read(path, as_version=4), tmp_path, kernel=KERNEL)

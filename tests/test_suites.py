@@ -103,7 +103,6 @@ def test_functions_that_run_only_at_night_come_before_repetitions(run):
 @pytest.mark.parametrize(
     ("file", "job"),
     [
-        ("check/test_baseline.py", "baseline"),
         ("check/relatives/test_quorum_pairs.py", "check"),
         ("test_colab.py", "others"),
         ("a_new_folder/test_it.py", "others"),
@@ -123,16 +122,18 @@ def test_each_nightly_job_has_its_files_and_github_starts_it():
 def test_a_job_runs_its_nightly_tests_and_no_others(pytester, monkeypatch):
     def collected(*arguments):
         lines = pytester.runpytest_subprocess("--collect-only", "-q", "-n0", *arguments).outlines
-        return [line for line in lines if "::" in line]
+        return {line for line in lines if "::" in line}
 
     monkeypatch.chdir(TESTS.parent)
-    assert collected("--job", "judges") == collected("-m", "nightly", "tests/course/test_every_judge.py") != []
+    few_files = "--ignore-glob=tests/*/test_[!m]*"  # to collect all of them takes long
+    folders = [f"tests/{folder}" for folder in JOBS["check"]]
+    assert collected("--job", "check", few_files) == collected("-m", "nightly", *folders, few_files) != set()
 
 
 @pytest.mark.parametrize("other_choice", ["tests/raft", "--since=HEAD"])
 def test_a_job_cannot_be_combined_with_another_choice_of_tests(pytester, monkeypatch, other_choice):
     monkeypatch.chdir(TESTS.parent)
-    done = pytester.runpytest_subprocess("--job", "judges", other_choice)
+    done = pytester.runpytest_subprocess("--job", "check", other_choice)
 
     assert "write -m nightly" in done.stderr.str()
 

@@ -47,3 +47,14 @@ def _run_as_cell(source, known):
     names = {"__name__": "__main__", **known}
     exec(compile(source, file, "exec"), names)
     return names
+
+
+def assert_has_the_right_answer(name, report):
+    """Compare the first line of a report of `fuzz` with the label of a change."""
+    change = CHANGES[name]
+    also_gets_stuck = change.get("also_gets_stuck", False)
+    expected = "Undecided" if change.get("is_undecided") else RIGHT_ANSWERS[change["label"]]
+
+    assert str(report).startswith("Gets stuck" if also_gets_stuck else expected), report
+    if change["label"] == "unsafe":
+        assert ("may be unsafe, too" in str(report)) == also_gets_stuck, report

@@ -5,7 +5,7 @@ from dataclasses import asdict, replace
 
 import pytest
 
-from check.changes import CHANGES, changed, edited_page
+from check.changes import CHANGES, assert_has_the_right_answer, changed, edited_page
 from raft_lab import Cluster, HandlerError, Leader, Server, Shop, as_server, explore, fuzz, shrink, with_rules, without
 from raft_lab.check.compare.departures import note_departures
 from raft_lab.check.fuzz.arguments import make_plan
@@ -55,6 +55,7 @@ def test_the_story_of_an_unsafe_change_marks_a_step_that_differs(name):
     marked = marks(report.counterexample.cluster())
     raft = as_server(Raft) if "edits" in CHANGES[name] else Server
 
+    assert_has_the_right_answer(name, report)
     assert marked
     assert not any(is_rafts(step, raft) for step in marked)
     assert all(words in str(report) for words in marked.values())

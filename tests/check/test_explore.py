@@ -673,6 +673,8 @@ def test_code_of_somebody_else_is_not_taken_to_treat_all_servers_alike():
     class Mine(Server):
         pass
 
-    assert explore(Cluster(3, server=Mine), term=1).symmetry == 1
-    assert explore(Cluster(3, server=Mine), term=1, symmetry=True).symmetry == 6
-    assert explore(Cluster(3, server=Mine), term=1).states == explore(Cluster(3), term=1, symmetry=False).states
+    mine = explore(Cluster(3, server=Mine), term=1, commands=0, single_steps=False)
+
+    assert mine.symmetry == 1
+    assert explore(Cluster(3, server=Mine), term=1, states=10, symmetry=True, single_steps=False).symmetry == 6
+    assert mine.states == explore(Cluster(3), term=1, commands=0, symmetry=False).states

@@ -11,8 +11,13 @@ def test_each_reason_belongs_to_a_change():
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("name", MECHANICAL)
-def test_a_change_is_noticed_unless_it_is_safe(name):
-    answer = str(fuzz(mechanically_changed(name), progress=False))
+@pytest.mark.parametrize("name", [name for name in MECHANICAL if name not in SAFE])
+def test_a_change_without_a_reason_gets_no_all_clear(name):
+    assert not str(fuzz(mechanically_changed(name), progress=False)).startswith(("No harm found", "Slower"))
 
-    assert not answer.startswith("Not safe" if name in SAFE else ("No harm found", "Slower"))
+
+@pytest.mark.nightly
+@pytest.mark.at_night(15)
+@pytest.mark.parametrize("name", SAFE)
+def test_a_safe_change_is_not_accused(name):
+    assert not str(fuzz(mechanically_changed(name), progress=False)).startswith("Not safe")

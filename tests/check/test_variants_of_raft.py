@@ -123,7 +123,7 @@ def test_data_that_differs_from_rafts_is_no_harm_by_itself(server, only_directed
     assert not first_line(server, seeds=1, actions=50).startswith("Not safe")
 
 
-def test_to_apply_an_uncommitted_tail_after_a_snapshot_gets_no_all_clear():
+def test_to_apply_an_uncommitted_tail_after_a_snapshot_gets_no_all_clear(only_directed_runs):
     class AppliesItsTail(Server):
         def on_install_snapshot(self, m):
             super().on_install_snapshot(m)
@@ -131,6 +131,7 @@ def test_to_apply_an_uncommitted_tail_after_a_snapshot_gets_no_all_clear():
             self.apply_committed()
             self.commit_index = commit_index
 
+    only_directed_runs(directed.rivals, beyond.snapshot_over_a_stray_tail, beyond.snapshot_over_a_newer_tail)
     assert first_line(AppliesItsTail, seeds=1).startswith(("Not safe", "Undecided"))
 
 
@@ -213,6 +214,7 @@ SEVEN_MISTAKES = (
 )
 
 
+@pytest.mark.at_night(2, per="server")
 @pytest.mark.sample(1, per="server")
 @pytest.mark.parametrize("mistake", SEVEN_MISTAKES)
 @pytest.mark.parametrize("server", [Patient, WatchesTheClock, AsksFirst])
@@ -253,12 +255,13 @@ SERIOUS = {
     for clause in rule.switchable
     if breaks_a_promise(clause) or clause.harm is UsualHarm.CLOSED
 }
-MISSED_BY_1_8 = (
-    "Install a snapshot: old snapshots",
-    "Lease reads: surviving a new term",
-    "Leader stickiness: check-quorum",
-    "Sessions: older numbers",
-)
+FOUND_BY_ONE_RUN = {
+    "Install a snapshot: old snapshots": beyond.snapshot_after_a_newer_one,
+    "Lease reads: surviving a new term": beyond.promise_outlives_its_term,
+    "Leader stickiness: check-quorum": troubles.one_loyal_follower,
+    "Sessions: older numbers": beyond.retries,
+}
+"""Most of these runs are among the last that `fuzz` plays."""
 
 
 def written_by_hand(struck):
@@ -270,21 +273,33 @@ def written_by_hand(struck):
     return names[struck.__name__]
 
 
-def assert_finds_the_harm(server, clause):
+def assert_finds_the_harm(server, clause, **options):
     allowed = "Not safe" if breaks_a_promise(clause) else ("Not safe", "Gets stuck")
-    assert first_line(server).startswith(allowed)
+    assert first_line(server, **options).startswith(allowed)
 
 
-def cases(names):
-    return [pytest.param(name, marks=() if name in MISSED_BY_1_8 else pytest.mark.nightly) for name in names]
+@pytest.mark.parametrize("name", FOUND_BY_ONE_RUN)
+def test_one_directed_run_shows_a_rare_harm_of_a_switch_and_of_its_code(name, only_directed_runs):
+    only_directed_runs(FOUND_BY_ONE_RUN[name])
+    clause = SERIOUS[name]
+
+    assert_finds_the_harm(without(Shop, name), clause, seeds=1, actions=0)
+    if isinstance(clause.struck, type):
+        assert_finds_the_harm(written_by_hand(clause.struck), clause, seeds=1, actions=0)
 
 
-@pytest.mark.parametrize("name", cases(SERIOUS))
+OTHER_SWITCHES = [name for name in SERIOUS if name not in FOUND_BY_ONE_RUN]
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", OTHER_SWITCHES)
 def test_fuzz_finds_the_harm_on_a_switchs_card(name):
     assert_finds_the_harm(without(Shop, name), SERIOUS[name])
 
 
-@pytest.mark.parametrize("name", cases(name for name, clause in SERIOUS.items() if isinstance(clause.struck, type)))
+@pytest.mark.nightly
+@pytest.mark.at_night(12)
+@pytest.mark.parametrize("name", [name for name in OTHER_SWITCHES if isinstance(SERIOUS[name].struck, type)])
 def test_a_variant_that_is_written_by_hand_counts_as_much_as_its_switch(name):
     assert_finds_the_harm(written_by_hand(SERIOUS[name].struck), SERIOUS[name])
 

@@ -8,7 +8,7 @@ import pytest
 
 from bugs.catalogue import CATALOGUE
 from check.broken import VotesTwice
-from check.changes import CHANGES, RIGHT_ANSWERS, changed, edited_page
+from check.changes import CHANGES, assert_has_the_right_answer, changed, edited_page
 from raft_lab import (
     RULES,
     Cluster,
@@ -364,25 +364,18 @@ def test_a_page_without_as_server_is_refused_with_that_advice():
         fuzz(Raft)
 
 
-def expected_answers(name):
-    if CHANGES[name].get("also_gets_stuck"):
-        return "Gets stuck"
-    return "Undecided" if CHANGES[name].get("is_undecided") else RIGHT_ANSWERS[CHANGES[name]["label"]]
-
-
 @pytest.mark.nightly
-@pytest.mark.parametrize("name", [name for name, change in CHANGES.items() if change["label"] == "unsafe"])
-def test_an_unsafe_change_is_not_safe(name):
-    report = fuzz(changed(name), progress=False)
-    assert first_line(report).startswith(expected_answers(name))
-    assert ("may be unsafe, too" in str(report)) == CHANGES[name].get("also_gets_stuck", False)
+@pytest.mark.parametrize("name", [name for name, change in CHANGES.items() if change.get("is_undecided")])
+def test_a_change_without_a_known_run_is_undecided(name):
+    """test_departures.py takes the unsafe changes for which `fuzz` finds a run."""
+    assert_has_the_right_answer(name, fuzz(changed(name), progress=False))
 
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", [name for name, change in CHANGES.items() if change["label"] != "unsafe"][::8])
 def test_another_change_is_not_accused(name):
     report = fuzz(changed(name), progress=False)
-    assert first_line(report).startswith(expected_answers(name))
+    assert_has_the_right_answer(name, report)
     assert words_beside_the_run(replace(report, lead="")) <= 120  # a shortcut's step takes the place of a run
 
 

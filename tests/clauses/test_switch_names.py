@@ -253,7 +253,7 @@ def test_explore_takes_every_clause(name):
         "The commit rule: confirmed copies",
     }
 
-    is_broken = explore(Cluster(3, without=[name]), term=1).counterexample is not None
+    is_broken = explore(Cluster(3, without=[name]), term=1, single_steps=False).counterexample is not None
 
     assert is_broken == (name in needed_in_the_first_term)
 

@@ -63,6 +63,7 @@ def test_situations_have_only_what_the_lesson_has_taught(name):
     assert all(topics_of(drawn.situation) <= GRADED[name].exercise.taught for drawn in drawn_for(name))
 
 
+@pytest.mark.at_night(2, per="subject")
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("seed", [0, *repetitions(*range(1, 10))])
 @pytest.mark.parametrize("subject", [None, Topic.SNAPSHOTS, Topic.MEMBERS, Topic.SESSIONS, Topic.READS])

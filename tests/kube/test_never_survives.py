@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections import Counter
 
 import pytest
@@ -12,6 +13,7 @@ from raft_lab.kube.pods.timeline import CUT, PAUSED
 
 pytestmark = pytest.mark.slow
 
+SETTINGS = int(os.environ.get("RAFT_LAB_RUNS", "100"))
 DURATIONS = ("lease_duration", "renew_deadline", "retry_period")
 
 
@@ -44,13 +46,13 @@ def test_a_few_random_settings(seed: int) -> None:
 
 
 @pytest.mark.nightly
-def test_500_random_settings() -> None:
+def test_many_random_settings() -> None:
     """The random runs must be able to refute a "Never", so they must also find most overlaps."""
-    counts = Counter(check(seed, runs=30) for seed in range(500))
+    counts = Counter(check(seed, runs=30) for seed in range(SETTINGS))
     print(counts)
     assert counts["Yes, found at random"] > counts["Yes"]
-    assert counts["Never"] > 150
-    assert counts["Unknown"] + counts["Unknown, found at random"] < 50
+    assert counts["Never"] > 0.3 * SETTINGS
+    assert counts["Unknown"] + counts["Unknown, found at random"] < 0.1 * SETTINGS
 
 
 @pytest.mark.sample(1)

@@ -73,6 +73,7 @@ def test_a_right_page_carries_keys_leases_watches_and_pods(name):
     assert (list(electors.overlaps()), cluster.violations) == ([], [])
 
 
+@pytest.mark.at_night(7)
 @pytest.mark.parametrize("name", in_ci("figure-2", of=["ours", *DESIGNS, *IN_OTHER_STYLES]))
 @pytest.mark.parametrize("seeds", [[1], pytest.param(range(2, 8), marks=pytest.mark.nightly)])
 def test_under_random_faults_the_clients_see_one_history(name, seeds):

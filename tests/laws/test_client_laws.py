@@ -32,6 +32,7 @@ FACTS_OF_HANDLES = {
 }
 
 
+@pytest.mark.at_night(20)
 @pytest.mark.parametrize("seed", seeds(in_ci=4))
 def test_clients_and_pods_keep_their_laws(seed, tmp_path):
     script = Script(seed)

@@ -64,6 +64,7 @@ def busy_cluster():
 
 
 # Python drops an interrupt that hits a generator while it is being deleted.
+@pytest.mark.at_night(12)
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
 @pytest.mark.slow
 @pytest.mark.parametrize("interrupt", [press_ctrl_c, raise_at_once])

@@ -279,10 +279,11 @@ def test_an_empty_log_is_named_and_the_rest_is_used(tmp_path):
 
 @pytest.mark.parametrize(
     ("other", "lines"),
-    [(LOCK, 1), (json.dumps(LOCK), 1), (30, 1), pytest.param(LOCK, 20_000, marks=pytest.mark.slow)],
+    [(LOCK, 1), (json.dumps(LOCK), 1), (30, 1), (LOCK, 20)],
     ids=["dict", "text", "duration", "too long for a manifest"],
 )
-def test_a_log_without_known_lines_is_named_and_the_rest_is_used(tmp_path, other, lines):
+def test_a_log_without_known_lines_is_named_and_the_rest_is_used(tmp_path, monkeypatch, other, lines):
+    monkeypatch.setattr("raft_lab.tools.lease.sources.MAX_TEXT_CHARS", 2_000)
     log = tmp_path / "old-elector.log"
     log.write_text(OLD_ELECTOR * lines, encoding="utf-8")
     for given in ([log, other], [other, log]):

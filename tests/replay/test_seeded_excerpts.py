@@ -60,6 +60,7 @@ def rules_broken_only_in(report: str, seed: int) -> list[str]:
     return [rule for rule in re.findall("✗ (.*?) is broken", report) if rule not in rules_broken_in(recording)]
 
 
+@pytest.mark.at_night(10)
 @pytest.mark.parametrize("seeds", [ONCE_FALSE, *batches(EXCERPTS, size=len(RECORDINGS), always=0)])
 def test_every_statement_about_an_excerpt_is_true_for_the_whole(seeds, tmp_path):
     for seed in seeds:

@@ -193,6 +193,7 @@ class Counting(Server):
 OPTIONAL = [rule.name for rule in RULES if rule.optional]
 
 
+@pytest.mark.at_night(8)
 @pytest.mark.parametrize(
     "rules",
     [

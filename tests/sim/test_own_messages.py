@@ -10,6 +10,7 @@ from raft_lab.base.errors import HandlerError
 from raft_lab.base.short_errors import _brief_lines
 from raft_lab.check.compare.designs import alike
 from raft_lab.check.compare.differences import differences, is_compared
+from raft_lab.check.directed_runs import beyond, directed, troubles
 from raft_lab.guard.overrides import mistakes_in_overrides
 from raft_lab.one_page import Raft
 from raft_lab.raft.state import Follower, Leader
@@ -116,7 +117,8 @@ def test_its_handler_has_an_effect():
 
 
 @pytest.mark.slow
-def test_searches_accuse_no_harmless_message():
+def test_searches_accuse_no_harmless_message(only_directed_runs):
+    only_directed_runs(directed.rivals, directed.stray_tail, beyond.new_reader, troubles.leader_down)
     report = explore(Cluster(2, server=Ranked), term=1)
     assert not report.failure
     assert report.difference is None
@@ -238,7 +240,8 @@ def test_a_handler_that_never_ran_gets_no_all_clear():
 
 
 @pytest.mark.slow
-def test_an_intercepted_command_is_no_standstill():
+def test_an_intercepted_command_is_no_standstill(only_directed_runs):
+    only_directed_runs(directed.rivals, beyond.retries, troubles.at_work, troubles.leader_down)
     assert is_compared(WithExamples)
     assert str(fuzz(WithExamples, 3, progress=False)).startswith("No harm found")
 
