@@ -12,6 +12,7 @@ from typing import Any
 import nbformat
 
 from lessons.originals import LESSONS
+from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.answer_cells import between
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.graded import GRADED
@@ -54,6 +55,13 @@ def filled_in(graded: Task, written: str) -> str:
 def handed_in(graded: Task, written: str) -> Any:
     """Return the answer that a cell defines once it is filled in."""
     return answer(graded, filled_in(graded, written))
+
+
+@cache
+def verdict_on(name: str, written: str | None = None) -> Verdict:
+    """Return the verdict on an answer to a task, or on its draft. Tests that ask for the same one share it."""
+    task = GRADED[name]
+    return task.exercise.check(answer(task, source(task) if written is None else filled_in(task, written)))
 
 
 def cells(graded: Task) -> list[Any]:

@@ -1,17 +1,21 @@
-"""Hand the answers of one judge's bank to another judge."""
+"""Hand the answers of one judge's bank to another judge, and shorten the capstone's check."""
 
 import inspect
 import tomllib
+from contextlib import AbstractContextManager
 from pathlib import Path
+from unittest.mock import patch
 
 from check.changes import CHANGES
 from course.pages import page_of
 from raft_lab import Server
 from raft_lab.check.directed_runs.directed_run import CRASH, FOLLOWER, LEADER
-from raft_lab.course.capstone.exercise import all_directed_runs
+from raft_lab.course import YOUR_RAFT
+from raft_lab.course.capstone import exercise
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.partner import Partner
-from raft_lab.course.capstone.search import MistakeSearch
+from raft_lab.course.capstone.search import FoundMistake, MistakeSearch
+from raft_lab.course.capstone.verdict import CapstoneVerdict
 from raft_lab.one_page import raft
 
 HERE = Path(__file__).parent
@@ -27,6 +31,34 @@ def our_page_with(edits: list[list[str]]) -> type:
         assert source.count(old) == 1, old
         source = source.replace(old, new)
     return page_of(source)
+
+
+def only_runs(*names: str) -> AbstractContextManager:
+    """Let the capstone's check play only those of its runs whose functions have these names. By default, all play."""
+
+    def search(page, runs):
+        chosen = [run for run in runs if not names or getattr(run.play, "func", run.play).__name__ in names]
+        assert chosen, names
+        return MistakeSearch(page, chosen)
+
+    return patch.object(exercise, "MistakeSearch", search)
+
+
+def verdict_in(page: type, *runs: str) -> CapstoneVerdict:
+    """Check a page in the runs that are known to show its mistake. The whole check takes seconds."""
+    with only_runs(*runs):
+        return YOUR_RAFT.check(page)
+
+
+class _HastySearch(MistakeSearch):
+    def first_mistake(self, written: int) -> FoundMistake | None:
+        return self._any_mistake(written, written) or super().first_mistake(written)
+
+
+def first_verdict(page: type) -> CapstoneVerdict:
+    """Check a page, but do not look behind its first mistake for one in an earlier stage."""
+    with patch.object(exercise, "MistakeSearch", _HastySearch):
+        return YOUR_RAFT.check(page)
 
 
 class _Subclass(PageAnswer):
@@ -47,7 +79,7 @@ class _Subclass(PageAnswer):
 
 def mistake_in_stories(server: type[Server]) -> str:
     """Return the kind of the first mistake that the capstone's runs show in a subclass of `Server`, or ''."""
-    search = MistakeSearch(_Subclass(server), all_directed_runs(0))
+    search = MistakeSearch(_Subclass(server), exercise.all_directed_runs(0))
     if found := search._any_mistake(CRASH, CRASH):
         return found.broken.mistake.name
     # Unlike a page, a subclass keeps a part of its own leader beside the engine's, so that mix may stall.

@@ -38,7 +38,7 @@ def test_a_right_answer_that_looks_different_passes(name: str, title: str) -> No
 @each(ALL_WRONG)
 def test_a_wrong_answer_is_caught_and_told(name: str, title: str) -> None:
     exercise = GRADED[name].exercise
-    verdict = exercise.check(answer_cells.handed_in(GRADED[name], ALL_WRONG[name][title]))
+    verdict = answer_cells.verdict_on(name, ALL_WRONG[name][title])
     assert not verdict.passed
     assert verdict.points == 0 or (name in PARTLY and verdict.points < exercise.points)
     assert len(verdict.summary) > 10

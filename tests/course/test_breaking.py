@@ -116,7 +116,9 @@ def test_ravi_notices_a_rule_that_is_switched_off(methods, result):
     ],
     ids=lambda value: getattr(value, "__name__", ""),
 )
-def test_what_is_no_hidden_bug_is_told_why(answer, said):
+def test_what_is_no_hidden_bug_is_told_why(answer, said, monkeypatch):
+    monkeypatch.setattr(HIDE_A_BUG, "stages", HIDE_A_BUG.stages[:1])  # test_bank.py has the whole vain search
+    monkeypatch.setattr(HIDE_A_BUG, "walks", 2)
     verdict = HIDE_A_BUG.check(answer)
     assert not verdict.passed
     assert said in verdict.summary

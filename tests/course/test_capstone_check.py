@@ -4,7 +4,7 @@ from string import Formatter
 
 import pytest
 
-from course.judges import our_page_with
+from course.judges import first_verdict, our_page_with, verdict_in
 from course.pages import DESIGNS, FINISHED, HABITS, HIDDEN, PLAIN, PRIVATE_HABITS, WRONG, edited, page_of
 from raft_lab.check.directed_runs.promises.mistake import kinds
 from raft_lab.course import YOUR_RAFT
@@ -28,6 +28,7 @@ CAUSED_IN_AN_EARLIER_TERM = {
     "remembers-match",
     "skips-repeated-request",
 }  # their runs begin there
+SHOWN_IN = {"heartbeat-commits-tail": ["missed_order"], "counts-every-reply": ["rivals"]}  # for the cases of CI
 
 
 def sampled(names):
@@ -37,7 +38,7 @@ def sampled(names):
 
 
 def verdict_on(mistake, stages=5):
-    return YOUR_RAFT.check(page_of(edited(WRONG[mistake][1]), stages))
+    return verdict_in(page_of(edited(WRONG[mistake][1]), stages), *SHOWN_IN.get(mistake, ()))
 
 
 @pytest.mark.sample(1)
@@ -56,6 +57,7 @@ def test_a_page_in_another_style_passes(name):
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(1, per="stages")
 @pytest.mark.parametrize("stages", [1, 2, 3, 4])
 @pytest.mark.parametrize("name", DESIGNS)
 def test_a_safe_design_passes_on_the_way(name, stages):
@@ -83,7 +85,7 @@ def test_a_mistake_fails_its_own_stage_with_a_short_run(name):
 @pytest.mark.parametrize("name", sampled(HIDDEN))
 def test_another_role_of_a_finished_page_does_not_hide_a_mistake(name):
     stage, edits = HIDDEN[name]
-    verdict = YOUR_RAFT.check(page_of(edited(edits)))
+    verdict = verdict_in(page_of(edited(edits)), *SHOWN_IN.get(name, ()))
     assert (verdict.failed_stage, verdict.points) == (stage, 4 * (stage - 1)), verdict
     assert len(verdict.counterexample.actions) <= 12
     assert verdict.counterexample.cluster().history
@@ -110,19 +112,19 @@ def test_another_role_of_a_finished_page_does_not_hide_a_mistake(name):
     ],
 )
 def test_a_counter_that_a_restart_resets_cannot_stand_in_for_the_term(stage, edits):
-    assert YOUR_RAFT.check(page_of(edited(edits))).failed_stage == stage
+    assert verdict_in(page_of(edited(edits)), "second_reign", "second_life").failed_stage == stage
 
 
 def test_our_page_fails_if_its_follower_looks_for_a_conflict_only_at_the_first_entry():
     """Three servers that run this page can sell a seat twice."""
     edit = ["if index <= self.last_index and", "if prev + 1 == index <= self.last_index and"]
-    verdict = YOUR_RAFT.check(our_page_with([edit]))
+    verdict = verdict_in(our_page_with([edit]), "old_leader")
     assert (verdict.failed_stage, verdict.points) == (2, 4)
     assert len(verdict.counterexample.actions) <= 12
 
 
 def test_an_unwritten_stage_is_next_and_no_mistake():
-    verdict = YOUR_RAFT.check(page_of(PLAIN, stages=1))
+    verdict = verdict_in(page_of(PLAIN, stages=1), "rivals")
     assert (verdict.passed, verdict.points, verdict.failed_stage) == (False, 4, 0)
     assert verdict.unwritten == ("on_append_entries",)
     assert "✗" not in str(verdict)
@@ -140,7 +142,9 @@ def test_a_verdict_has_the_line_the_harm_and_the_rule():
 def test_a_verdict_threatens_no_harm_that_no_run_has_shown():
     """Two of four servers commit, and three of four elect. That is not Raft, but these quorums overlap."""
     majority = "self.is_majority([self.id, *followers]) and"
-    verdict = YOUR_RAFT.check(our_page_with([(majority, "2 * (1 + len(followers)) >= 1 + len(self.peers) and")]))
+    verdict = verdict_in(
+        our_page_with([(majority, "2 * (1 + len(followers)) >= 1 + len(self.peers) and")]), "too_few_copies"
+    )
     assert not verdict.passed
     assert verdict.harm.startswith("The check has found no run in which this harms a customer")
 
@@ -169,7 +173,7 @@ def test_a_run_does_not_move_an_old_vote_into_the_new_term():
 
 
 def test_a_run_names_only_the_entries_that_were_overwritten():
-    verdict = YOUR_RAFT.check(page_of(edited(["del self.log[index:] => self.log[index] = entry"]), stages=2))
+    verdict = first_verdict(page_of(edited(["del self.log[index:] => self.log[index] = entry"]), stages=2))
     run = verdict.counterexample
     m = run.actions[verdict.wrong_step - 1].message
     facts = run.cluster().history[verdict.wrong_step].sentence.facts
@@ -178,7 +182,7 @@ def test_a_run_names_only_the_entries_that_were_overwritten():
 
 
 def test_an_index_error_names_the_line_that_committed_too_much_and_no_internals():
-    verdict = YOUR_RAFT.check(page_of(edited(["min(m.leader_commit, match) => m.leader_commit"]), stages=2))
+    verdict = first_verdict(page_of(edited(["min(m.leader_commit, match) => m.leader_commit"]), stages=2))
     assert "of on_append_entries: self.commit_index = " in verdict.mistake
     assert "(line" not in content_of(verdict)
     assert "No Handler Fails" not in str(verdict)
@@ -195,8 +199,9 @@ def test_a_change_shows_beside_its_line_even_with_slots():
 
 
 def test_a_field_that_the_engine_does_not_update_costs_a_complete_page_no_stage():
-    page = page_of(edited(["caches-last-term", *WRONG["counts-twice"][1]]))
-    assert YOUR_RAFT.check(page).failed_stage == 4
+    source, runs = edited(["caches-last-term", *WRONG["counts-twice"][1]]), ("missed_order", "second_campaign")
+    assert verdict_in(page_of(source, stages=1), *runs).failed_stage == 1  # the engine confuses it in these runs
+    assert verdict_in(page_of(source), *runs).failed_stage == 4
 
 
 def test_a_stage_that_breaks_every_run_does_not_hide_an_earlier_mistake():
@@ -235,25 +240,25 @@ def test_a_stage_that_breaks_every_run_does_not_hide_an_earlier_mistake():
     ],
 )
 def test_a_verdict_points_to_the_cause(edits, words):
-    verdict = YOUR_RAFT.check(page_of(edited(edits)))
+    verdict = first_verdict(page_of(edited(edits)))
     assert words in verdict.where + verdict.note
 
 
 def test_a_wrong_next_index_fails_the_stage_that_set_it():
     source = edited([", self.match_index = {}, {} =>  = self.match_index = {}"], FINISHED["beginner"])
-    verdict = YOUR_RAFT.check(page_of(source))
+    verdict = verdict_in(page_of(source), "rivals")
     assert verdict.failed_stage == 4
     assert "of won: self.match_index[p] = 0" in verdict.note
 
 
 def test_a_stage_that_fails_only_with_later_ones_says_so():
     source = edited(["self.log[i].term == self.current_term and =>"], FINISHED["beginner"])
-    assert "may have passed before" in YOUR_RAFT.check(page_of(source)).looked
+    assert "may have passed before" in verdict_in(page_of(source), "figure_8").looked
 
 
 def test_a_run_does_not_say_that_a_counted_vote_is_ignored():
     source = edited(['self.role == "candidate" and len => len'], FINISHED["beginner"])
-    verdict = YOUR_RAFT.check(page_of(source))
+    verdict = verdict_in(page_of(source), "ordinary_day")
     assert verdict.failed_stage == 4
     assert "ignores" not in str(verdict.counterexample)
 
@@ -265,7 +270,7 @@ def test_the_card_sets_the_line_of_an_error_as_code():
 
 
 def test_a_run_begins_in_the_term_of_its_cause():
-    start = verdict_on("keeps-match-index").counterexample.start.servers["S1"]
+    start = first_verdict(page_of(edited(WRONG["keeps-match-index"][1]))).counterexample.start.servers["S1"]
     assert (start.is_leader, start.current_term) == (True, 1)
 
 
@@ -303,7 +308,7 @@ def test_the_same_page_gets_the_same_verdict():
 
 def test_the_earliest_stage_with_a_mistake_fails():
     both = edited([*WRONG["own-vote-not-noted"][1], *WRONG["longest-log"][1]])
-    assert YOUR_RAFT.check(page_of(both)).failed_stage == 1
+    assert verdict_in(page_of(both), "rivals", "old_leader").failed_stage == 1
 
 
 @pytest.mark.parametrize(

@@ -52,6 +52,7 @@ def test_after_the_power_cut_no_sentence_doubts_an_entry_that_was_committed():
     assert "majority_of_old_term" not in {fact.kind for step in cluster.history for fact in step.sentence.facts}
 
 
+@pytest.mark.at_night(8)
 @pytest.mark.parametrize("name", in_ci("lazy", of=RIGHT_PAGES))
 def test_both_demos_end_well_on_a_right_page(name):
     colours = run_on(right_page(name), "l14-colour-story")["shown"]

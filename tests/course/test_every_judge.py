@@ -1,7 +1,7 @@
-"""Every known mistake and right answer goes to the other judges, too: the lessons' checks, the capstone, and `fuzz`.
+"""Known mistakes and right answers go to the other judges, too: the lessons' checks, the capstone, and `fuzz`.
 
 A lesson demands Raft's own steps, the capstone its promises, and `fuzz` only that no harm is done. judges.toml lists
-where their verdicts may differ.
+where their verdicts may differ. The slower judges get only a sample, unless you add `--every-case`.
 """
 
 import inspect
@@ -12,7 +12,7 @@ import pytest
 from bugs.catalogue import CATALOGUE
 from check.changes import CHANGES, changed
 from course import answer_cells
-from course.judges import HERE, PAGE_EDITS, mistake_in_stories, our_page_with
+from course.judges import HERE, PAGE_EDITS, first_verdict, mistake_in_stories, our_page_with, verdict_in
 from course.pages import DESIGNS, FINISHED, HABITS, WRONG, edited, page_of
 from course.test_bank import ALL_RIGHT, ALL_WRONG, NEARLY_RIGHT, each
 from raft_lab import Server, as_server, fuzz
@@ -44,6 +44,7 @@ def test_the_stories_catch_a_wrong_answer_to_a_lesson(name, title):
 
 
 @pytest.mark.sample(1)
+@pytest.mark.at_night(1, per="name")
 @each({name: ALL_RIGHT[name] for name in (*FIGURE_2, "back-up")})
 def test_the_stories_pass_a_right_answer_to_a_lesson(name, title):
     assert not mistake_in_stories(answer_to(name, title, ALL_RIGHT))
@@ -58,7 +59,7 @@ def test_the_stories_catch_a_known_bug(bug):
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("name", [name for name, change in PAGE_EDITS.items() if change["label"] != "safe"])
 def test_a_harmful_edit_of_our_page_loses_points(name):
-    verdict = YOUR_RAFT.check(our_page_with(PAGE_EDITS[name]["edits"]))
+    verdict = first_verdict(our_page_with(PAGE_EDITS[name]["edits"]))
     assert verdict.points < YOUR_RAFT.points
     assert verdict.counterexample.cluster().history
 
@@ -72,14 +73,14 @@ def test_a_safe_edit_of_our_page_keeps_its_points(name):
 
 def test_a_voter_that_frees_its_vote_for_a_known_leader_fails_the_first_stage():
     page = our_page_with(PAGE_EDITS["frees its vote once it knows the leader"]["edits"])
-    assert YOUR_RAFT.check(page).failed_stage == 1
+    assert verdict_in(page, "figure_8").failed_stage == 1
 
 
 REPEATS_ITS_VOTE = ("may_vote and is_up_to_date", "may_vote and (is_up_to_date or self.voted_for == candidate)")
 
 
 def test_a_voter_that_repeats_its_vote_without_comparing_the_logs_again_keeps_its_points():
-    assert YOUR_RAFT.check(our_page_with([REPEATS_ITS_VOTE])).passed
+    assert verdict_in(our_page_with([REPEATS_ITS_VOTE]), "rivals", "split_votes", "older_term_wins").passed
 
 
 def test_a_voter_that_repeats_a_vote_which_it_had_refused_fails_the_first_stage():
@@ -88,15 +89,15 @@ def test_a_voter_that_repeats_a_vote_which_it_had_refused_fails_the_first_stage(
 
 
 @pytest.mark.parametrize(
-    "name",
+    ("name", "run"),
     [
-        "a follower keeps early entries for later, even across terms",
-        "a leader clears its matches only if it has followed another leader",
-        "a leader commits by counting any entry as new as the last leader that it heard",
+        ("a follower keeps early entries for later, even across terms", "short_reigns"),
+        ("a leader clears its matches only if it has followed another leader", "_with_second_attempts"),
+        ("a leader commits by counting any entry as new as the last leader that it heard", "_figure_8_with_an_heir"),
     ],
 )
-def test_a_field_that_does_harm_only_terms_later_loses_points(name):
-    verdict = YOUR_RAFT.check(our_page_with(PAGE_EDITS[name]["edits"]))
+def test_a_field_that_does_harm_only_terms_later_loses_points(name, run):
+    verdict = verdict_in(our_page_with(PAGE_EDITS[name]["edits"]), run)
     assert verdict.points < YOUR_RAFT.points
     assert verdict.counterexample.cluster().history
 
@@ -118,18 +119,21 @@ def assert_unsafe_only_as_listed(title, server):
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(2)
 @pytest.mark.parametrize("name", RIGHT_PAGES)
 def test_fuzz_does_not_accuse_a_right_page(name):
     assert_unsafe_only_as_listed(name, as_server(page_of(RIGHT_PAGES[name])))
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(3)
 @each({name: ALL_RIGHT[name] for name in METHODS if name in ALL_RIGHT})
 def test_fuzz_does_not_accuse_a_right_answer(name, title):
     assert_unsafe_only_as_listed(title, answer_to(name, title, ALL_RIGHT))
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(6)
 @pytest.mark.parametrize("name", WRONG)
 def test_fuzz_does_not_clear_a_page_in_which_the_capstone_shows_harm(name):
     page = page_of(edited(WRONG[name][1]))
@@ -151,13 +155,13 @@ def test_fuzz_accuses_a_follower_that_commits_its_whole_log_if_its_leader_can_go
     assert answer_of_fuzz(as_server(page)).startswith("Not safe: servers commit different entries")
 
 
+PASS_THE_STORIES = EXCEPTIONS["pass the stories"].keys() - EXCEPTIONS["beyond a page"]
+
+
 @pytest.mark.nightly
-@each(WRONG_ANSWERS)
+@each({name: sorted(PASS_THE_STORIES.intersection(titles)) for name, titles in WRONG_ANSWERS.items()})
 def test_fuzz_proves_no_answer_unsafe_that_passes_the_stories(name, title):
-    server = answer_to(name, title, WRONG_ANSWERS)
-    if title in EXCEPTIONS["beyond a page"] or mistake_in_stories(server):
-        pytest.skip("No page gets full points with this mistake.")
-    assert_unsafe_only_as_listed(title, server)
+    assert_unsafe_only_as_listed(title, answer_to(name, title, WRONG_ANSWERS))
 
 
 # The lessons

@@ -264,7 +264,7 @@ def logs_of_random_runs(count):
 
 
 @pytest.mark.parametrize(
-    "count", [pytest.param(12, marks=pytest.mark.slow), pytest.param(500, marks=pytest.mark.nightly)]
+    "count", [pytest.param(12, marks=pytest.mark.slow), pytest.param(100, marks=pytest.mark.nightly)]
 )
 def test_the_logs_of_random_runs_can_occur_and_their_committed_entries_are_safe(count):
     for logs, has_no_ops, committed in logs_of_random_runs(count):

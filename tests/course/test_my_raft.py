@@ -27,7 +27,7 @@ PASSED = Verdict(True, "Solved.", points=3)
 
 @pytest.fixture
 def home(tmp_path):
-    return copy_lessons(tmp_path / "lessons")
+    return copy_lessons(tmp_path / "lessons", "01", "07")
 
 
 @pytest.fixture
@@ -215,7 +215,7 @@ def test_an_answer_in_a_saved_notebook_counts_and_then_survives_clearing_the_out
     (home / "07-kubernetes.ipynb").write_text(json.dumps({"cells": [cell]}))
     with new_kernel(home):
         assert ticks() == ["may-write"]
-    copy_lessons(home)
+    copy_lessons(home, "07")
     with new_kernel(home):
         assert my_answer(MAY_WRITE)(2, 1) == (False, 2)
 

@@ -5,6 +5,7 @@ import pytest
 from course import answer_cells
 from course.borrowed import BORROWED, HONEST
 from raft_lab import Configuration, Server
+from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.lessons.graded import GRADED
 
 pytestmark = pytest.mark.slow
@@ -23,7 +24,8 @@ def test_a_borrowed_answer_is_refused(title):
 
 @pytest.mark.parametrize("title", HONEST)
 def test_an_honest_answer_passes(title):
-    verdict = verdict_on(*HONEST[title])
+    with briefly():
+        verdict = verdict_on(*HONEST[title])
     assert verdict.passed, verdict
 
 

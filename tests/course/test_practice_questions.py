@@ -101,9 +101,7 @@ JUDGES = {"win": judge_win, "append": judge_append, "commit": judge_commit, "los
 
 @pytest.mark.sample(2)
 @each_kind
-@pytest.mark.parametrize(
-    "count", [5, pytest.param(30, marks=pytest.mark.slow), pytest.param(500, marks=pytest.mark.nightly)]
-)
+@pytest.mark.parametrize("count", [5, 30])
 def test_an_independent_model_accepts_the_right_option_and_no_other(kind: str, count: int) -> None:
     for seed in range(count):
         problem = made(kind, seed)

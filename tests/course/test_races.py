@@ -1,5 +1,7 @@
 """The races of lessons 01, 05 and 06: each drawing agrees with its run, and only the rule prevents the harm."""
 
+from functools import cache
+
 import pytest
 
 from raft_lab import Cluster, Timing, check_linearizable
@@ -10,6 +12,14 @@ from raft_lab.view.lanes.parts import Band, Bar, Mark, Message, Timer
 
 WITH_A_RULE = [read_index, new_leader, retry, compare_and_swap]
 each_side = pytest.mark.parametrize("has_rule", [False, True])
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _play_each_race_once():
+    with pytest.MonkeyPatch.context() as patch:
+        for script in (*WITH_A_RULE, timeouts):
+            patch.setattr(script, "play", cache(script.play))
+        yield
 
 
 def name_of(script):
@@ -181,8 +191,9 @@ def wins_at_once(seed, spread, delay):
 @pytest.mark.slow
 @pytest.mark.parametrize(("spread", "delay"), [(20, 20), (150, 20), (100, 50)])
 def test_the_stated_odds_agree_with_the_simulators_own_timers(spread, delay):
-    percent = sum(wins_at_once(seed, spread, delay) for seed in range(400)) / 4
     odds = timeouts.odds(spread, delay)
+    runs = 400 if odds else 40
+    percent = 100 * sum(wins_at_once(seed, spread, delay) for seed in range(runs)) / runs
 
     assert percent == pytest.approx(odds, abs=5 if odds else 0)  # two standard errors
     assert (f"about {odds} of 100" if odds else "always fails") in timeouts.draw(spread, delay).ending.reason

@@ -8,13 +8,12 @@ from course import answer_cells
 from course.wrong import WRONG
 from raft_lab import Configuration, Snapshot
 from raft_lab.course import APPLY_IN_SESSION, COMPACT, LEAVE_JOINT
-from raft_lab.course.lessons.graded import GRADED
 
 pytestmark = pytest.mark.slow
 
 
 def verdict_on(name, title):
-    return GRADED[name].exercise.check(answer_cells.handed_in(GRADED[name], WRONG[name][title]))
+    return answer_cells.verdict_on(name, WRONG[name][title])
 
 
 @pytest.mark.parametrize(

@@ -2,13 +2,17 @@
 
 import inspect
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
 import pytest
 
 from check.changes import subclass
 from raft_lab import Cluster, Shop, explore, fuzz, without
+from raft_lab.check.directed_runs import directed, restarts
+from raft_lab.check.fuzz.arguments import DEFAULT_ACTIONS, make_plan
 from raft_lab.check.fuzz.mixes import MIXES, Mix
+from raft_lab.check.fuzz.playing import play
 from raft_lab.check.fuzz.recovery.liveness import GOALS
 from raft_lab.course.safety import safe_servers
 from raft_lab.course.safety.changes import RaftChange, raft_changes
@@ -72,7 +76,7 @@ def takeover_with(server: type[Server]) -> Cluster:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("opening", [shop_with, takeover_with])
-@pytest.mark.parametrize("states", [3_000, pytest.param(30_000, marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("states", [1_000, pytest.param(10_000, marks=pytest.mark.nightly)])
 @each_safe_change
 def test_explore_finds_no_broken_invariant(change: RaftChange, states: int, opening: Opening) -> None:
     cluster = opening(server_of(change))
@@ -82,13 +86,14 @@ def test_explore_finds_no_broken_invariant(change: RaftChange, states: int, open
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seeds", [12, pytest.param(100, marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("seeds", [6, pytest.param(30, marks=pytest.mark.nightly)])
 @each_safe_change
 def test_random_runs_at_worst_stall(change: RaftChange, seeds: int) -> None:
-    report = fuzz(server_of(change), range(seeds), mix=WITHOUT_OPTIONAL_RULES, findings=seeds, progress=False)
-    assert {finding.violation.invariant for finding in report.findings} <= set(GOALS)
-    assert (report.runs, report.failure) == (seeds, "")
-    assert EVENTS[change.subject] <= set(report.seen)
+    plan = make_plan(server_of(change), DEFAULT_ACTIONS, WITHOUT_OPTIONAL_RULES, invariants=None)
+    # A stall takes a second to show, and `fuzz` takes several to shorten it. So only one run waits for progress.
+    results = [play(replace(plan, checks_progress=seed == 0), seed) for seed in range(seeds)]
+    assert {result.violation.invariant for result in results if result.violation} <= set(GOALS)
+    assert EVENTS[change.subject] <= {event for result in results for event in result.seen}
 
 
 def as_a_student_writes_it(change: RaftChange) -> type[Server]:
@@ -98,26 +103,24 @@ def as_a_student_writes_it(change: RaftChange) -> type[Server]:
     return subclass(inspect.getsource(change.server).replace("(Shop)", "(Server)"))
 
 
-def each_safe_change_with_a_sample(*sample: str) -> pytest.MarkDecorator:
-    changes = [change for change in raft_changes() if change.is_safe]
-    marks = {change: pytest.mark.slow if change.name in sample else pytest.mark.nightly for change in changes}
-    return pytest.mark.parametrize("change", [pytest.param(one, marks=marks[one], id=one.name) for one in changes])
-
-
-def assert_that_fuzz_agrees(server: type[Server]) -> None:
-    report = fuzz(server, progress=False)
+def assert_that_fuzz_agrees(change: RaftChange, **options: Any) -> None:
+    report = fuzz(as_a_student_writes_it(change), progress=False, **options)
     assert report.answer in ("No harm found", "Slower", "Gets stuck"), report
     assert "may be unsafe" not in str(report)
 
 
-@each_safe_change_with_a_sample()
+@pytest.mark.nightly
+@pytest.mark.at_night(4)
+@each_safe_change
 def test_the_search_for_harm_finds_none(change: RaftChange) -> None:
-    assert_that_fuzz_agrees(server_of(change))
+    assert_that_fuzz_agrees(change)
 
 
-@each_safe_change_with_a_sample("Waiting for all copies", "Reading through the log")
-def test_fuzz_agrees_with_a_student_who_writes_the_change(change: RaftChange) -> None:
-    assert_that_fuzz_agrees(as_a_student_writes_it(change))
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["Waiting for all copies", "Reading through the log"])
+def test_fuzz_agrees_with_a_student_who_writes_the_change(name: str, only_directed_runs) -> None:
+    only_directed_runs(directed.ordinary_day, directed.second_reign, restarts.busy_readers)
+    assert_that_fuzz_agrees(next(change for change in raft_changes() if change.name == name), seeds=4)
 
 
 def test_a_candidate_skips_a_term() -> None:

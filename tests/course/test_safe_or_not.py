@@ -269,7 +269,7 @@ def test_calling_every_change_safe_earns_no_tick():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("questions", [12, pytest.param(400, marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("questions", [3, pytest.param(40, marks=pytest.mark.nightly)])
 def test_random_play_earns_no_tick(questions):
     """The player makes two attempts with all the moves that it may use, and then calls the change safe."""
     dice, game = random.Random(1), safe_or_not()

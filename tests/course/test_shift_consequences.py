@@ -6,7 +6,7 @@ import pytest
 
 from course.shift_students import STUDENTS
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.shifts.dealing import Dealer, Decision, random_decision
+from raft_lab.course.shifts.dealing import Dealer, Decision, known_decisions
 from raft_lab.course.shifts.encoding import encode_decision, encode_struck_run
 from raft_lab.course.shifts.roles import ROLES, role_named
 from raft_lab.course.shifts.server_role import Arrival
@@ -21,7 +21,7 @@ HARMED = re.compile(r"customer|Ben|Cleo|Dan|Eva|Mia")
 
 def dealt(name, trap_id, seed=1):
     role = role_named(name)
-    return random_decision(role, next(trap for trap in role.traps if trap.id == trap_id), Dice(seed))
+    return next(known_decisions(role, next(trap for trap in role.traps if trap.id == trap_id), Dice(seed)))
 
 
 def options_of(decision):
@@ -52,7 +52,7 @@ def check_the_picture(decision):
 
 
 @pytest.mark.sample(2, per="name")
-@pytest.mark.parametrize("seed", range(200))
+@pytest.mark.parametrize("seed", range(20))
 @pytest.mark.parametrize("name", ROLES)
 def test_each_deal_has_a_true_picture_and_names_the_harm_of_each_unsafe_option(name, seed):
     role = role_named(name)

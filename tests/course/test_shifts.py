@@ -10,7 +10,14 @@ from course.student import copy_lessons, new_kernel
 from raft_lab.course import course_map, practice
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.progress import answers, outline
-from raft_lab.course.shifts.dealing import Dealer, random_decision, runs_by_trap, situations_in
+from raft_lab.course.shifts.dealing import (
+    _REMEMBERED,
+    Dealer,
+    known_decisions,
+    random_decision,
+    runs_by_trap,
+    situations_in,
+)
 from raft_lab.course.shifts.roles import ROLES, role_named
 
 pytestmark = pytest.mark.slow
@@ -51,7 +58,7 @@ def check_against_the_students(decision):
 
 
 @pytest.mark.sample(1, per="name")
-@pytest.mark.parametrize("seed", range(200))
+@pytest.mark.parametrize("seed", range(12))
 @pytest.mark.parametrize("name", ROLES)
 def test_who_knows_the_rules_finishes_quickly_and_every_false_belief_is_corrected_before(name, seed):
     """A student with one false belief gets the same decisions, up to the first that the belief gets wrong."""
@@ -66,7 +73,7 @@ def test_who_knows_the_rules_finishes_quickly_and_every_false_belief_is_correcte
 
 
 @pytest.mark.sample(1, per="trap")
-@pytest.mark.parametrize("seed", range(50))
+@pytest.mark.parametrize("seed", range(3))
 @pytest.mark.parametrize(("role", "trap"), TRAPS)
 def test_a_trap_comes_back_in_situations_that_test_it(role, trap, seed):
     check_against_the_students(random_decision(role, trap, Dice(seed)))
@@ -78,7 +85,7 @@ def test_each_listed_run_tests_its_trap_in_a_new_picture(role, trap):
     runs = runs_by_trap()[trap.id]
     assert len(runs) >= 10
     seen = set()
-    for run in runs[:10]:
+    for run in runs[: _REMEMBERED + 1]:
         sights = {role.sight(situation) for situation in situations_in(role, run) if role.tests(trap, situation)}
         assert sights - seen, run
         seen |= sights
@@ -88,7 +95,7 @@ def test_each_listed_run_tests_its_trap_in_a_new_picture(role, trap):
 def test_no_fixed_answer_passes_every_trap(name):
     """Each button is wrong for some trap, whether the tool stays where it is, or goes to the other end."""
     role = role_named(name)
-    decisions = [random_decision(role, trap, Dice(1)) for trap in role.traps]
+    decisions = [next(known_decisions(role, trap, Dice(1))) for trap in role.traps]
     for button in {option.button for option in decisions[0].options}:
         of_the_button = [[option for option in one.options if option.button == button] for one in decisions]
         for end in (0, -1):

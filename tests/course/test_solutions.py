@@ -27,7 +27,7 @@ def test_the_solution_earns_all_points(graded) -> None:
 @pytest.mark.slow
 @each
 def test_the_draft_earns_nothing_and_is_told_why(graded) -> None:
-    verdict = graded.exercise.check(answer_cells.answer(graded, answer_cells.source(graded)))
+    verdict = answer_cells.verdict_on(graded.name)
     assert not verdict.passed
     assert verdict.points == 0
     assert len(verdict.summary) > 20

@@ -1,5 +1,7 @@
 """The stories of the stack show what their words claim, and a student's own run gets a true summary."""
 
+from functools import cache
+
 import pytest
 
 from lessons.cells import changed, run_alone, source_of
@@ -9,6 +11,15 @@ from raft_lab.course.scenes import etcd, kubernetes, tour
 pytestmark = pytest.mark.slow
 
 RULE_OFF = ("without=[]", 'without=["election restriction"]')
+
+
+@cache
+def story_after(*changes):
+    """Run the lesson's cell with these replacements."""
+    source = source_of("l7-foundation-story")
+    for old, new in changes:
+        source = changed(source, old, new)
+    return run_alone(source)
 
 
 def stops(story):
@@ -101,10 +112,7 @@ def test_the_same_crash_sells_the_seat_twice_only_without_the_rule():
     ],
 )
 def test_the_summary_of_a_students_run_follows_its_facts(changes, seats, of_pods, has_lost_an_entry):
-    source = source_of("l7-foundation-story")
-    for old, new in changes:
-        source = changed(source, old, new)
-    story = run_alone(source)
+    story = story_after(*changes)
 
     assert of_cards(story.frames[-1], "seat") == seats
     assert of_pods in story.ending
@@ -134,7 +142,7 @@ def test_the_captions_say_why_a_pod_stops(actions, told, untrue):
 
 
 def test_the_key_steps_of_a_students_run_name_each_cause_of_the_double_sale():
-    story = run_alone(changed(source_of("l7-foundation-story"), *RULE_OFF))
+    story = story_after(RULE_OFF)
     told = " ".join(" ".join(move["summary"].values()) for move in story.moves)
     causes = [
         "S3 crashes.",
@@ -150,7 +158,7 @@ def test_the_key_steps_of_a_students_run_name_each_cause_of_the_double_sale():
 
 
 def test_an_eventful_action_gets_several_key_steps_and_a_long_wait_gets_one_sentence():
-    story = run_alone(changed(source_of("l7-foundation-story"), "run(2)", 'pause("pod-a", 22); electors.run(35)'))
+    story = story_after(("run(2)", 'pause("pod-a", 22); electors.run(35)'))
     pause = story.moves[6:-1]
     assert [move["label"] for move in pause[:2]] == ["Pause pod-a", "Next"]
     assert sum(move["summary"]["reason"].count("saw no renewal") for move in pause) == 1
@@ -166,7 +174,7 @@ def test_a_run_that_mistakes_seconds_for_milliseconds_is_refused_before_it_begin
 
 
 def test_a_server_that_is_far_behind_makes_no_holes_in_the_other_logs():
-    story = run_alone(changed(source_of("l7-foundation-story"), "run(2)", "run(12)"))
+    story = story_after(("run(2)", "run(12)"))
     of_s1, of_s2, _ = ({entry["index"] for entry in server["entries"]} for server in story.frames[-1]["servers"])
     assert of_s1 < of_s2
 

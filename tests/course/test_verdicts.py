@@ -1,12 +1,12 @@
 """What a student sees of a draft's verdict: the harm at once, and the solution only on request."""
 
 import re
-from functools import cache
 from html import unescape
 
 import pytest
 
 from course import answer_cells
+from course.answer_cells import verdict_on
 from raft_lab import InstallSnapshotReply, Log
 from raft_lab.course import INSTALL_SNAPSHOT, LOG_IS_UP_TO_DATE
 from raft_lab.course.exercises.exercise import Exercise
@@ -21,12 +21,6 @@ from raft_lab.sim.shop.orders import order_of
 HANDLERS = [name for name, task in GRADED.items() if isinstance(task.exercise, Exercise)]
 
 
-@cache
-def on_the_draft(name):
-    task = GRADED[name]
-    return task.exercise.check(answer_cells.answer(task, answer_cells.source(task)))
-
-
 def text_of(html):
     return unescape(re.sub(r"<[^>]*>", "", html))
 
@@ -39,7 +33,7 @@ def unfolded_text(verdict):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", HANDLERS)
 def test_what_raft_does_is_folded_but_plain_text_has_it(name):
-    verdict = on_the_draft(name)
+    verdict = verdict_on(name)
     for solution in (
         (verdict.difference.expected.removesuffix(";"), verdict.difference.rule) if verdict.difference else ()
     ):
@@ -53,7 +47,7 @@ def test_what_raft_does_is_folded_but_plain_text_has_it(name):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", HANDLERS)
 def test_a_verdict_uses_the_names_of_the_code_and_no_invariant_in_its_headline(name):
-    verdict = on_the_draft(name)
+    verdict = verdict_on(name)
 
     assert not re.search(r"[a-z](Index|Applied|Commit|Term|For)\b(?<!ReadIndex)|\[terms? ", str(verdict))
     assert "is broken" not in verdict.summary
@@ -63,7 +57,7 @@ def test_a_verdict_uses_the_names_of_the_code_and_no_invariant_in_its_headline(n
 @pytest.mark.slow
 @pytest.mark.parametrize("name", HANDLERS)
 def test_the_run_of_a_verdict_has_no_commands_without_meaning(name):
-    run = on_the_draft(name).counterexample
+    run = verdict_on(name).counterexample
     worlds = [step.world for step in run.cluster().history] if run else []
     commands = {str(entry.value) for world in worlds for state in world.servers.values() for _, entry in state.log}
 
@@ -85,8 +79,8 @@ def test_a_random_run_has_orders_too(name):
 
 @pytest.mark.slow
 def test_a_lost_order_names_its_customer():
-    assert harms.harm_of(on_the_draft("commit-rule").counterexample.violation).startswith("Ben may already have")
-    assert "Ben's order for seat 14" in on_the_draft("commit-rule").summary
+    assert harms.harm_of(verdict_on("commit-rule").counterexample.violation).startswith("Ben may already have")
+    assert "Ben's order for seat 14" in verdict_on("commit-rule").summary
 
 
 def test_sources_are_links():
@@ -124,7 +118,7 @@ def test_the_grader_finds_exactly_the_praise_in_a_card():
 
 @pytest.mark.slow
 def test_what_the_code_did_is_in_the_open_and_its_lines_follow():
-    verdict = on_the_draft("compact")
+    verdict = verdict_on("compact")
 
     assert verdict.difference.what_the_code_does() in unfolded_text(verdict)
     assert {line.function for line in verdict.code} == {"on_compact"}

@@ -3,18 +3,15 @@
 import pytest
 
 from course import answer_cells
+from course.answer_cells import verdict_on
 from course.wrong import WRONG
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.sim.switches.names import quote
 from sim.told import S1
 
 
-def verdict(name: str, written: str):
-    return GRADED[name].exercise.check(answer_cells.handed_in(GRADED[name], written))
-
-
 def test_a_draft_that_fails_at_a_key_that_is_not_there_first_fails_at_its_revisions():
-    said = verdict("revisions", answer_cells.source(GRADED["revisions"])).summary
+    said = verdict_on("revisions").summary
     assert said.startswith(
         "After put seat14 Ben and put seat15 Ben in one transaction: the store is at revision 2, but yours is at 3."
     )
@@ -22,7 +19,7 @@ def test_a_draft_that_fails_at_a_key_that_is_not_there_first_fails_at_its_revisi
 
 @pytest.mark.slow
 def test_a_leader_that_commits_backwards_is_told_the_rule():
-    found = verdict("commit-rule", WRONG["commit-rule"]["may go back (26)"])
+    found = verdict_on("commit-rule", WRONG["commit-rule"]["may go back (26)"])
     assert found.layer == "small situations"
     assert "commit_index should now be 2; with your code, S1's commit_index is 1." in str(found.difference)
     assert "N > commit_index" in found.difference.rule
@@ -30,7 +27,7 @@ def test_a_leader_that_commits_backwards_is_told_the_rule():
 
 def test_an_answer_that_asks_for_a_missing_entry_is_told_its_own_line():
     written = "committed = self.log.entry(n).term == self.current_term and n > self.commit_index"
-    found = verdict("commit-rule", written)
+    found = verdict_on("commit-rule", written)
     cell = answer_cells.filled_in(GRADED["commit-rule"], written)
     line = cell[: cell.index(written)].count("\n") + 1
     assert f"no entry 0; the first entry of a log has index 1 (line {line} of advance_commit_index" in str(found)
@@ -39,14 +36,14 @@ def test_an_answer_that_asks_for_a_missing_entry_is_told_its_own_line():
 
 @pytest.mark.slow
 def test_a_configuration_that_is_never_left_comes_with_the_reason():
-    found = verdict("leave-joint", WRONG["leave-joint"]["only at that very entry"])
+    found = verdict_on("leave-joint", WRONG["leave-joint"]["only at that very entry"])
     assert found.summary.startswith("With your handler, after a change of leaders, the cluster never leaves joint")
     assert "append C_new" in str(found)
 
 
 @pytest.mark.slow
 def test_forgotten_learners_are_named():
-    found = verdict("leave-joint", WRONG["leave-joint"]["forgets the learners"]).difference
+    found = verdict_on("leave-joint", WRONG["leave-joint"]["forgets the learners"]).difference
     assert (found.expected, found.found) == (
         "Entry 3 should now be {S1, S2}, learners {S4} (term 1);",
         "with your code, entry 3 is {S1, S2} (term 1).",
@@ -55,7 +52,7 @@ def test_forgotten_learners_are_named():
 
 @pytest.mark.slow
 def test_a_command_that_was_sent_again_is_called_so():
-    said = verdict("sessions", WRONG["sessions"]["applies twice (51)"]).summary
+    said = verdict_on("sessions", WRONG["sessions"]["applies twice (51)"]).summary
     assert said == (
         "With your handler, S1 replied with a ticket for seat 15 to the command in entry 4, "
         "but this command was sent before, in entry 3, and returned a ticket for seat 14."
@@ -64,26 +61,26 @@ def test_a_command_that_was_sent_again_is_called_so():
 
 @pytest.mark.slow
 def test_of_a_read_that_nobody_was_asked_for_it_is_not_said_that_the_leader_is_its_own_quorum():
-    [sentence] = verdict("answer-reads", WRONG["answer-reads"]["at once (53)"]).counterexample.sentences()
+    [sentence] = verdict_on("answer-reads", WRONG["answer-reads"]["at once (53)"]).counterexample.sentences()
     assert S1.reads_unasked().text in sentence
 
 
 @pytest.mark.slow
 def test_what_is_lost_in_a_crash_is_told_in_words():
-    found = verdict("persist", WRONG["persist"]["the role"]).difference
+    found = verdict_on("persist", WRONG["persist"]["the role"]).difference
     assert found.found == "with your code, S1 is a candidate with 1 vote (from S1)."
 
 
 @pytest.mark.slow
 def test_a_vote_that_came_late_is_told_with_the_rule_about_old_terms():
-    found = verdict("tally", answer_cells.source(GRADED["tally"])).difference
+    found = verdict_on("tally").difference
     assert found.situation.endswith("S3's reply from term 1 arrives: vote granted.")
     assert found.rule == quote("Older terms are refused")
 
 
 @pytest.mark.slow
 def test_a_wrong_step_without_a_message_is_found_in_the_run():
-    found = verdict("compact", answer_cells.source(GRADED["compact"]))
+    found = verdict_on("compact")
     assert "S1's snapshot ends with entry 3, but its last_applied is 2." in found.summary
     assert found.difference.situation.startswith("Step ")
 
@@ -93,7 +90,7 @@ def test_a_snapshot_with_the_latest_configuration_is_explained_without_the_words
     written = answer_cells.source(GRADED["compact"]).replace(
         "self.log.last_index, self.current_term)", "self.last_applied, self.log.term(self.last_applied), self.machine)"
     )
-    said = str(verdict("compact", written))
+    said = str(verdict_on("compact", written))
     assert "with your code, the snapshot's configuration is {S1, S2}" in said
     assert "joint" not in said
     assert "two lists" not in said
@@ -101,19 +98,19 @@ def test_a_snapshot_with_the_latest_configuration_is_explained_without_the_words
 
 @pytest.mark.slow
 def test_an_old_snapshot_that_erases_an_entry_is_told_by_the_copies_that_are_left():
-    found = verdict("install-snapshot", answer_cells.source(GRADED["install-snapshot"]))
+    found = verdict_on("install-snapshot")
     assert found.summary == "With your handler, S1 committed entry 4 when only 1 of 3 voters had stored it."
 
 
 @pytest.mark.slow
 def test_who_is_elected_by_one_half_is_told_that_it_takes_both():
-    found = verdict("has-quorum", answer_cells.source(GRADED["has-quorum"])).difference
+    found = verdict_on("has-quorum").difference
     assert "needs a majority of each list" in found.rule
 
 
 @pytest.mark.slow
 def test_a_reply_that_is_not_the_first_one_is_told_with_the_rule_about_replies():
-    found = verdict("sessions", "\nif command.seq <= known.seq:\n    return None\n").difference
+    found = verdict_on("sessions", "\nif command.seq <= known.seq:\n    return None\n").difference
     assert (found.expected, found.found) == (
         "In Raft, the client gets a ticket for seat 14 for entry 4;",
         "with your code, the client gets None for entry 4.",
@@ -123,25 +120,25 @@ def test_a_reply_that_is_not_the_first_one_is_told_with_the_rule_about_replies()
 
 @pytest.mark.slow
 def test_a_read_that_is_answered_too_early_is_told_with_the_rule_about_reads():
-    found = verdict("answer-reads", answer_cells.source(GRADED["answer-reads"])).difference
+    found = verdict_on("answer-reads").difference
     assert found.rule == quote("ReadIndex")
 
 
 def test_a_forgotten_return_is_named_instead_of_the_message_that_it_spoiled():
     forgotten = "(last_log_term, last_log_index) >= (self.log.last_term, self.log.last_index)"
-    assert verdict("up-to-date", forgotten).summary == (
+    assert verdict_on("up-to-date", forgotten).summary == (
         'UpToDate failed on S3 while handling RequestVote: log_is_up_to_date returned None. Did you forget "return"?'
     )
 
 
 @pytest.mark.slow
 def test_a_return_that_is_missing_in_one_case_only_counts_as_no():
-    found = verdict("up-to-date", "if last_log_term > self.log.last_term:\n    return True\n")
+    found = verdict_on("up-to-date", "if last_log_term > self.log.last_term:\n    return True\n")
     assert found.difference.what_the_code_does() == "Your code refuses the vote."
 
 
 def test_a_none_that_no_method_of_raft_returned_is_shown_where_it_went():
-    said = verdict("request-vote", "granted = None").summary
+    said = verdict_on("request-vote", "granted = None").summary
     assert said == "Mine sent vote_granted=None in its RequestVoteReply; it must be bool"
 
 
@@ -149,4 +146,4 @@ def test_a_none_that_no_method_of_raft_returned_is_shown_where_it_went():
 def test_none_means_no_where_raft_only_asks_whether_something_is_true():
     halves = "halves = (self.configuration.voters, self.configuration.old)\n"
     enough = "if all(len(half & set(servers)) > len(half) / 2 for half in halves if half):\n    return True"
-    assert verdict("has-quorum", halves + enough).passed
+    assert verdict_on("has-quorum", halves + enough).passed

@@ -30,7 +30,7 @@ def can_happen(start: Cluster, event: Condition, *, passing: Condition, **bounds
         passing: what a search that finds nothing must have reached. A design that never acts also does no harm.
         **bounds: the bounds, as in `explore`.
     """
-    limits = {"commands": 0, "log": 9, "depth": 200, "states": 400_000, **bounds}
+    limits = {"commands": 0, "log": 9, "depth": 200, "states": 400_000, "single_steps": False, **bounds}
     report = explore(start, until=event, reach={"passing": passing}, invariants=["Election Safety"], **limits)
     assert not report.failure, report
     assert report.counterexample is None, report
