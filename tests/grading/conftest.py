@@ -1,11 +1,19 @@
 """What the tests of grading share."""
 
-import itertools
+import os
 
 import pytest
 
+from raft_lab.tools.grading import seeds
+from raft_lab.tools.grading.own import trial
 
-@pytest.fixture(autouse=True)
-def _same_seeds_in_every_test(monkeypatch):
-    """`assign` needs seconds to try our solutions with a new seed, but remembers the seeds that it has tried."""
-    monkeypatch.setattr("raft_lab.tools.grading.seeds._random_seed", itertools.count(738104562001).__next__)
+
+@pytest.fixture(scope="module", autouse=True)
+def _without_slow_precautions():
+    """Spare each command the seconds that it needs to try our solutions, to try mutants, and to wait for the disk."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(seeds, "_random_seed", lambda: 738104562001)
+        patch.setattr(seeds, "_our_solution_passes", lambda *_: True)  # test_secret_seeds.py has the real one
+        patch.setattr(trial, "_MAX_MUTANTS", 1)
+        patch.setattr(os, "fsync", lambda _: None)
+        yield

@@ -71,6 +71,8 @@ def test_with_all_lessons_students_get_those_without_exercises_too_and_no_link_l
     to_other_files = [link for link in links if not link.startswith("#")]
     assert [link for link in to_other_files if not (students / link.partition("#")[0]).is_file()] == []
     assert (students / "skeletons" / "raft.go").is_file()
+    assert not (students / "for-instructors.md").exists()
+    assert not any("for-instructors" in path.read_text(encoding="utf-8") for path in students.glob("[!.]*.*"))
 
 
 def test_the_seed_and_the_solutions_are_in_the_instructors_copies_only(tmp_path):
@@ -198,13 +200,6 @@ def test_grade_knows_its_lessons(empty_handed, tmp_path):
     assert exit_code == 1
     assert "there is no lesson '09' with tasks" in said
     assert not (tmp_path / "hw1/grades.csv").exists()
-
-
-def test_students_get_neither_the_page_for_instructors_nor_a_link_to_it(tmp_path):
-    assert main(["assign", str(tmp_path)]) == 0
-    students = tmp_path / "students"
-    assert not (students / "for-instructors.md").exists()
-    assert not any("for-instructors" in path.read_text(encoding="utf-8") for path in students.glob("[!.]*.*"))
 
 
 def test_students_get_only_the_pages_that_their_lessons_need(tmp_path):

@@ -136,7 +136,8 @@ def test_a_wrong_choice_of_slides_lists_the_right_ones(tmp_path, capsys, words, 
 
 @pytest.mark.slow
 def test_the_slides_are_the_same_in_each_process(tmp_path):
-    for hash_seed in ("1", "2"):
-        command = [sys.executable, "-m", "raft_lab", "slides", tmp_path / hash_seed, "--lessons", "1,2,3,4,5,6,7"]
-        subprocess.run(command, check=True, env={**os.environ, "PYTHONHASHSEED": hash_seed})
-    assert (tmp_path / "1").read_bytes() == (tmp_path / "2").read_bytes()
+    command = ["slides", "--lessons", "1,2,3,4,5,6,7"]
+    assert main([*command, str(tmp_path / "here")]) == 0
+    other_sets = {**os.environ, "PYTHONHASHSEED": "2027"}
+    subprocess.run([sys.executable, "-m", "raft_lab", *command, tmp_path / "there"], check=True, env=other_sets)
+    assert (tmp_path / "here").read_bytes() == (tmp_path / "there").read_bytes()

@@ -10,9 +10,9 @@ import nbformat
 import pytest
 
 from course.answer_cells import solved
+from course.student import new_kernel
 from grading.played import STATE, played
 from grading.term_files import lines_of, raft_lab, succeed
-from lessons.running import run
 from raft_lab.base.page_links import links_in
 from raft_lab.course.exercises.withholding import is_assigned
 from raft_lab.course.lessons.graded import GRADED
@@ -115,11 +115,15 @@ def test_each_part_has_only_its_own_tasks_and_no_way_to_what_is_missing(assigned
 @pytest.mark.parametrize(
     "lesson", [pytest.param(one, marks=[] if one[:2] == "04" else pytest.mark.nightly) for one in FIRST_PARTS]
 )
-def test_part_2_runs_alone(assigned, tmp_path, lesson):
+def test_part_2_runs_alone(assigned, tmp_path, monkeypatch, lesson):
+    monkeypatch.chdir(tmp_path)
     file = shutil.copy(assigned / f"second/students/{lesson}-part-2.ipynb", tmp_path)
-    notebook = nbformat.read(file, 4)
-    run(notebook, tmp_path)
-    assert f"Lesson {lesson[:2]}" in str(notebook.cells[-1].outputs)
+    with new_kernel(tmp_path) as kernel:
+        for cell in nbformat.read(file, 4).cells:
+            if cell.cell_type == "code":
+                last = kernel.run(cell.source)
+                assert kernel.error is None
+    assert f"Lesson {lesson[:2]}" in str(last["outputs"])
 
 
 def test_with_both_parts_in_one_folder_the_map_links_each_task_to_its_file(assigned, tmp_path, monkeypatch):

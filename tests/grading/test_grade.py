@@ -28,7 +28,6 @@ from raft_lab.tools.grading.grader import grade
 from raft_lab.tools.grading.marks.checking import NOT_THE_SAME_VALUE
 from raft_lab.tools.grading.reporting.reports import class_page, student_page
 from raft_lab.tools.grading.results import Mark, Result, Results
-from raft_lab.tools.grading.sandbox import fork_server
 from raft_lab.tools.grading.sandbox.fork_server import JUDGES
 from raft_lab.tools.grading.submissions.submission import submission_of
 
@@ -254,11 +253,11 @@ def _no_network() -> list[str]:
     return ["network"]
 
 
-def test_another_seed_is_another_key_and_the_same_points(handed_in, graded):
-    other = grade([submission_of(handed_in / "bob", "bob")], exercises=THESE, seed=7, progress=False).results[0]
-    bob = graded.results[1]
-    assert other.key != bob.key
-    assert [mark.points for mark in other.marks] == [mark.points for mark in bob.marks]
+def test_another_seed_is_another_key_and_the_same_points(handed_in):
+    bob = [submission_of(handed_in / "bob", "bob")]
+    usual, other = (grade(bob, exercises=["increment"], seed=seed, progress=False).results[0] for seed in (0, 7))
+    assert other.key != usual.key
+    assert other.points == usual.points
 
 
 # --- Kept, and taken up again ------------------------------------------------------------------------
@@ -402,8 +401,8 @@ def test_whoever_stops_it_does_not_wait_for_what_is_being_graded():
 
 def test_a_grader_that_is_killed_leaves_no_folder_behind(tmp_path):
     code = """
-from raft_lab.tools.grading.sandbox.fork_server import ForkServer
-server = ForkServer()
+from raft_lab.tools.grading.sandbox.fork_server import REPEATS, ForkServer
+server = ForkServer(REPEATS)  # this kind starts sooner
 print(server.folder, flush=True)
 input()
 """
@@ -418,15 +417,6 @@ input()
     while folder.exists() and time.monotonic() < until:
         time.sleep(0.05)
     assert not folder.exists()
-
-
-def test_when_all_is_done_no_process_is_left(tmp_path):
-    hand_in(tmp_path, "alice", {"increment": LOSES_COUNTS})
-    grade(tmp_path, exercises=["increment"], progress=False)
-    servers = [server for idle in fork_server._idle.values() for server in idle]
-    assert servers
-    fork_server.close_fork_servers()
-    assert all(server.process.poll() is not None for server in servers)
 
 
 def test_grade_takes_the_arguments_of_earlier_versions(tmp_path):

@@ -10,6 +10,7 @@ from html import unescape
 import pytest
 
 from course import answer_cells, pages
+from course.judges import only_runs
 from course.kernel import Kernel
 from course.student import new_kernel
 from grading.handed_in import cell, notebook
@@ -92,7 +93,8 @@ def _few_runs():
 
 def test_a_plain_file_earns_all_points_and_is_recognised_as_the_published_one():
     demo = "if __name__ == '__main__':\n    server = Raft('S1', [], None)\n    server.on_election_timeout()"
-    mark = mark_of(TASK.solution + demo, "raft.py")
+    with only_runs("rivals", "second_life"):
+        mark = mark_of(TASK.solution + demo, "raft.py")
     assert (mark.passed, mark.points, mark.note) == (True, 20, ""), mark.summary
     assert mark.code == published(TASK.name)
 
@@ -138,7 +140,8 @@ def test_the_student_gets_the_run_and_the_line():
 
 
 def test_the_grader_makes_the_same_remark():
-    verdict, mark = both_verdicts(up_to(1).replace(" or self.voted_for == candidate", ""))
+    with only_runs("rivals"):
+        verdict, mark = both_verdicts(up_to(1).replace(" or self.voted_for == candidate", ""))
     assert "arrived again" in verdict.remark
     assert verdict.remark in mark.summary
     assert mark.points == 4
@@ -175,6 +178,7 @@ def test_own_fields_and_classes_work_in_the_sandbox():
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(1)
 @pytest.mark.parametrize("name", pages.DESIGNS)
 def test_every_safe_design_passes_in_the_grader_too(name):
     _, mark = both_verdicts(pages.edited(pages.DESIGNS[name]))
@@ -182,6 +186,7 @@ def test_every_safe_design_passes_in_the_grader_too(name):
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(5)
 @pytest.mark.parametrize("name", pages.WRONG)
 def test_every_mistake_gets_the_same_run_and_lines_in_the_grader(name):
     _, edits = pages.WRONG[name]

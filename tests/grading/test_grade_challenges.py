@@ -2,6 +2,7 @@
 
 import json
 import os
+from contextlib import nullcontext
 
 import pytest
 
@@ -11,6 +12,7 @@ from grading.handed_in import submission
 from lessons.originals import LESSONS
 from raft_lab import RaftLabError
 from raft_lab.cli import main
+from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.lessons.answer_cells import between
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.grader import known_names
@@ -35,7 +37,7 @@ MISTAKES = {
 def test_the_notebook_and_the_grader_agree(name, is_right):
     task = CHALLENGES[name]
     cell = between(source(task), task.solution if is_right else task.solution.replace(*MISTAKES[name]))
-    with Kernel() as kernel:
+    with Kernel() as kernel, briefly() if is_right else nullcontext():  # test_challenges.py has the whole check
         kernel.run(cell.replace(f"{task.called}.check(", f"verdict = {task.called}.check("))
         verdict = kernel.shell.user_ns["verdict"]
     mark = grade_answer(submission(name, cell), name)

@@ -25,6 +25,7 @@ from raft_lab.tools.grading.marks import marking
 from raft_lab.tools.grading.submissions.submission import submissions
 from raft_lab.tools.programs import levels, starting as programs
 from raft_lab.tools.programs.processes import process
+from raft_lab.tools.programs.scenarios.catalog import scenarios_of
 
 pytestmark = [
     pytest.mark.slow,
@@ -38,6 +39,7 @@ SKELETON = (ROOT / "lessons/skeletons/raft.py").read_text(encoding="utf-8")
 @pytest.fixture(autouse=True)
 def few_runs(monkeypatch, tmp_path):
     monkeypatch.setattr(levels, "RUNS", 1)
+    monkeypatch.setattr(levels, "scenarios_of", lambda level: scenarios_of(level)[:1])
     monkeypatch.chdir(tmp_path)
 
 

@@ -1,6 +1,6 @@
 """Real nbgrader, end to end: the instructors' copies are sources as it wants them, and its grades are right.
 
-generate, release, submit, autograde, feedback: each by nbgrader's own command, in a course directory of its own.
+Each start of nbgrader takes seconds, so the tests of CI ask its API for several steps at once.
 """
 
 from __future__ import annotations
@@ -43,6 +43,18 @@ for name in sys.argv[1:]:
     if not done["success"]:
         sys.exit(str(done))
 """
+GRADE_ADA = """
+import os, sys
+from nbgrader.apps import NbGraderAPI
+from nbgrader.coursedir import CourseDirectory
+
+api, lesson = NbGraderAPI(CourseDirectory(root=os.getcwd())), sys.argv[1]
+for done in (api.autograde(lesson, "ada"), api.generate_feedback(lesson, "ada")):
+    if not done["success"]:
+        sys.exit(str(done))
+with api.gradebook as gradebook:
+    print("Ada has", gradebook.find_submission(lesson, "ada").score)
+"""
 
 
 def nbgrader(course: Path, *words: str) -> str:
@@ -63,11 +75,14 @@ def graded_in(lesson: str) -> list[Any]:
 
 
 @pytest.fixture(scope="module")
-def course(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def course(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest) -> Path:
+    """A course with lesson 04, and with the lessons that the chosen tests are about."""
     needs.package("nbgrader")
+    cases = [test.callspec for test in request.session.items if test.path == request.path and hasattr(test, "callspec")]
+    lessons = sorted({"04-membership-changes", *(case.params["lesson"] for case in cases)})
     folder = tmp_path_factory.mktemp("course")
-    assign(LESSONS, folder, WITH_EXERCISES, seed=4711)
-    run(folder, "-c", GENERATE, *WITH_EXERCISES)  # the command of that name, once for all of them
+    assign(LESSONS, folder, lessons, seed=4711)
+    run(folder, "-c", GENERATE, *lessons)
     return folder
 
 
@@ -97,14 +112,9 @@ def test_a_class_is_graded_from_its_release_to_the_feedback(course: Path) -> Non
     release = course / "release" / lesson / f"{lesson}.ipynb"
     hand_in(course, "ada", lesson, release, ["has-quorum", "move-house"])
 
-    nbgrader(course, "autograde", lesson)
-    nbgrader(course, "generate_feedback", lesson)
-    nbgrader(course, "export")
+    said = run(course, "-c", GRADE_ADA, lesson)
 
-    with (course / "grades.csv").open() as file:
-        rows = [row for row in csv.DictReader(file) if row["assignment"] == lesson]
-    scores = {row["student_id"]: float(row["score"]) for row in rows}
-    assert scores["ada"] == GRADED["has-quorum"].exercise.points + GRADED["move-house"].exercise.points
+    assert f"Ada has {GRADED['has-quorum'].points + GRADED['move-house'].points:.1f}" in said
     feedback = (course / "feedback" / "ada" / lesson / f"{lesson}.html").read_text(encoding="utf-8")
     assert "has-quorum-points" in feedback
     assert "stderr" not in feedback

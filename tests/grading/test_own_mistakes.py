@@ -9,7 +9,7 @@ from grading.own_tasks import EXAMPLE, LESSONS, write_example
 from raft_lab import RaftLabError
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.own.loading import course_of, read_tasks
-from raft_lab.tools.grading.own.trial import try_out
+from raft_lab.tools.grading.own.trial import _MAX_MUTANTS, try_out
 
 pytestmark = pytest.mark.slow
 
@@ -169,7 +169,8 @@ def test_the_page_about_own_tasks_is_never_handed_out(tmp_path):
 
 @pytest.mark.nightly
 @pytest.mark.skipif(os.name != "posix", reason="mutants run in the sandbox")
-def test_assign_names_the_changes_to_a_solution_that_the_check_does_not_notice(tmp_path):
+def test_assign_names_the_changes_to_a_solution_that_the_check_does_not_notice(tmp_path, monkeypatch):
+    monkeypatch.setattr("raft_lab.tools.grading.own.trial._MAX_MUTANTS", _MAX_MUTANTS)
     said = []
     capped = FUNCTION_AND_PUZZLE.replace(SOLUTION, "return min(longest_first[len(lengths) // 2], 5000)")
     own = read_tasks(write_example(tmp_path, capped))

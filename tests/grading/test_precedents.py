@@ -125,6 +125,7 @@ def test_the_precedent_that_was_unused_for_longest_makes_room(monkeypatch):
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(2)
 @pytest.mark.parametrize("name", SHORT_TASKS)
 def test_marks_with_precedents_equal_those_of_whole_checks(name, whole_checks, monkeypatch):
     answers = [SHORT_TASKS[name].solution, *RIGHT.get(name, {}).values(), *WRONG[name].values()]

@@ -1,6 +1,7 @@
 """`raft-lab assign --paper` makes a sheet to print for each student, and one key."""
 
 import re
+from collections.abc import Iterator
 from html import unescape
 from pathlib import Path
 
@@ -9,6 +10,7 @@ import pytest
 from grading.quizzes import SECRET
 from raft_lab.cli import main
 from raft_lab.course.safety.changes import MEANING_OF_SAFE, raft_changes
+from raft_lab.course.shifts.dealing import known_decisions, random_decision
 from raft_lab.course.shifts.roles import ROLES, role_named
 from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.quiz import paper
@@ -16,6 +18,15 @@ from raft_lab.tools.grading.quiz.owners import Owners
 from raft_lab.tools.grading.quiz.secret import FILE_NAME, read_secret
 
 pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _from_known_runs() -> Iterator[None]:
+    """A quiz searches new runs for its decisions, which can take a second for each."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(paper, "random_decision", lambda *arguments: next(known_decisions(*arguments)))
+        yield
+    paper._question.cache_clear()
 
 
 @pytest.fixture
@@ -69,6 +80,8 @@ def test_a_label_changes_only_with_the_questions_and_no_key_is_replaced(
     def label_in(key: Path) -> list[str]:
         return re.findall(r"<th>Ada</th><td>(\w+)", key.read_text(encoding="utf-8"))
 
+    monkeypatch.setattr(paper, "random_decision", random_decision)
+    paper._question.cache_clear()
     first = paper.write_papers(class_of(quiz, "Ada"), quiz, 1)
     paper._question.cache_clear()
     assert paper.write_papers(class_of(quiz, "Ada"), quiz, 1) == first
@@ -77,17 +90,6 @@ def test_a_label_changes_only_with_the_questions_and_no_key_is_replaced(
     later = paper.write_papers(class_of(quiz, "Ada"), quiz, 1)
     assert len({first.key, with_ben.key, later.key}) == 3
     assert label_in(first.key) == label_in(with_ben.key) != label_in(later.key)
-
-
-def test_paper_changes_no_file_of_an_existing_quiz(quiz: Path) -> None:
-    class_of(quiz, "Ada")
-    command = ["assign", str(quiz / "out"), "--roster", str(quiz / "class.csv")]
-    assert main([*command, "--quiz"]) == 0
-    before = {file: file.read_bytes() for file in quiz.glob("out/**/*.*") if file.is_file()}
-    assert not list(quiz.glob("out/paper-*"))
-    assert main([*command, "--quiz", "--paper", "02"]) == 0
-    assert len(list(quiz.glob("out/paper-*"))) == 2
-    assert {file: file.read_bytes() for file in before} == before
 
 
 @pytest.mark.parametrize("options", [["--paper"], ["--paper", "4"], ["--quiz", "--paper", "4"]])
@@ -109,14 +111,20 @@ def test_grading_an_exam_on_paper_says_to_mark_it_by_hand(quiz: Path, capsys: py
     assert not (quiz / "out/assignment.toml").exists()
 
 
-def test_puzzles_can_be_added_to_an_exam_on_paper(quiz: Path) -> None:
+def test_puzzles_and_exams_on_paper_can_be_added_to_each_other(quiz: Path) -> None:
     class_of(quiz, "Ada")
-    command = ["assign", str(quiz / "out"), "--paper", "5"]
-    assert main(command) == 1
-    assert main([*command, "--roster", str(quiz / "class.csv")]) == 0
-    assert main([*command, "--roster", str(quiz / "class.csv"), "--quiz"]) == 0
+    assert main(["assign", str(quiz / "out"), "--paper", "5"]) == 1
+    command = ["assign", str(quiz / "out"), "--roster", str(quiz / "class.csv")]
+    assert main([*command, "--paper", "5"]) == 0
+    assert main([*command, "--paper", "5", "--quiz"]) == 0
+    assert main([*command, "--quiz"]) == 0
     assert len(list(quiz.glob("out/students/*.ipynb"))) == 1
     assert len(list(quiz.glob("out/paper-*"))) == 2
+
+    before = {file: file.read_bytes() for file in quiz.glob("out/**/*.*") if file.is_file()}
+    assert main([*command, "--quiz", "--paper", "02"]) == 0
+    assert len(list(quiz.glob("out/paper-*"))) == 4
+    assert {file: file.read_bytes() for file in before} == before
 
 
 @pytest.mark.parametrize(("lesson", "pages"), [(1, 2), (2, 2), (3, 2), (4, 2), (5, 2), (6, 4), (7, 4)])

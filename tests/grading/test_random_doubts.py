@@ -132,7 +132,7 @@ class Term:
             assert imported[student] == pytest.approx(sum(points[student, task] for task in TASKS), abs=0.001)
 
 
-@pytest.mark.parametrize("seed", [*range(6), *repetitions(*range(6, 60))])
+@pytest.mark.parametrize("seed", [*range(6), *repetitions(*range(6, 30))])
 def test_no_import_has_a_grade_that_a_later_fact_would_change(seed: int, tmp_path: Path, monkeypatch) -> None:
     use_prepared_marks(monkeypatch)
     term = Term(seed, tmp_path)

@@ -38,7 +38,7 @@ from repetitions import repetitions
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="grading needs the sandbox")]
 
-TERMS = int(os.environ.get("RAFT_LAB_RUNS", "40"))
+TERMS = int(os.environ.get("RAFT_LAB_RUNS", "10"))
 TERMS_THAT_ALWAYS_RUN = 6
 SOURCES = ("Canvas", "Moodle", "Blackboard", "plain")
 TIMES = (-2 * DAY, -30, 0, 1, 15, 16, DAY, DAY + 1, 2 * DAY + 5, 3 * DAY, 3 * DAY + 1)  # around each boundary

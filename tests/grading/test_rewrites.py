@@ -1,7 +1,7 @@
 """An answer gets the same verdict in the notebook and from the grader, however it is written.
 
 Each way of writing is tried with one short answer. With every answer: `RAFT_LAB_REWRITES=300 pytest
-tests/grading/test_rewrites.py -n 2`, which takes half a day.
+tests/grading/test_rewrites.py --every-case -n 2`, which takes half a day.
 """
 
 from __future__ import annotations
@@ -182,7 +182,9 @@ def test_raft_itself_may_fail_in_a_state_that_an_answer_has_damaged() -> None:
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("number", range(len([*collection()])))
-def test_every_answer_of_the_collection_gets_the_same_verdict(number: int) -> None:
-    name, answer, is_right = [*collection()][number]
+@pytest.mark.at_night(1, per="name")
+@pytest.mark.parametrize(
+    ("name", "answer", "is_right"), [pytest.param(*one, id=f"{one[0]}-{at}") for at, one in enumerate(collection())]
+)
+def test_every_answer_of_the_collection_gets_the_same_verdict(name: str, answer: str, is_right: bool) -> None:
     assert not difference(written(GRADED[name], answer), is_right)

@@ -10,6 +10,7 @@ if os.name != "posix":
 from course import answer_cells
 from course.borrowed import BORROWED, HONEST
 from course.test_struck_clauses import EDITED
+from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.marks import answers
 from raft_lab.tools.grading.marks.marking import grade_answer
@@ -38,7 +39,8 @@ def test_a_borrowed_answer_earns_nothing_and_is_the_only_answer(title):
 
 @pytest.mark.parametrize("title", HONEST)
 def test_an_honest_answer_passes(title):
-    assert mark_of(*HONEST[title]).passed
+    with briefly():
+        assert mark_of(*HONEST[title]).passed
 
 
 @pytest.mark.parametrize(

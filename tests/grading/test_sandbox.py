@@ -506,12 +506,6 @@ def test_a_starter_that_nobody_touched_earns_nothing():
 
 
 def test_a_process_that_was_ended_from_outside_costs_nobody_their_points(monkeypatch):
-    assert mark(RIGHT["has-quorum"], "has-quorum").passed
-    for server in fork_server._idle[os.getpid(), fork_server.REPEATS]:  # one of the other kind is killed below
-        server.process.kill()
-        server.process.wait()
-    assert mark(RIGHT["has-quorum"], "has-quorum").passed
-
     ask, asked = Sandbox.ask, itertools.count(1)
 
     def ended_once(box, *request):
@@ -538,15 +532,19 @@ def test_an_answer_is_not_blamed_for_what_the_system_ended(how):
     assert _ending(how) == AnswerFailure(LOST, FailureKind.KILLED)
 
 
-def test_no_process_is_left_behind():
+def test_no_process_is_left_behind_and_none_that_has_ended_is_used_again(monkeypatch):
+    monkeypatch.setattr(fork_server, "_idle", {})  # the other tests keep their servers
     server = ForkServer(fork_server.REPEATS)  # this kind starts sooner
-    line = server.begin()
-    server.close()
-    assert server.process.poll() is not None
-    line.settimeout(10)
-    assert line.recv(1) == b""
-    assert isinstance(line, socket.socket)
-    line.close()
+    with server.begin() as line:
+        fork_server.give_back(server)
+        fork_server.close_fork_servers()
+        assert server.process.poll() is not None
+        line.settimeout(10)
+        assert line.recv(1) == b""
+
+    fork_server._idle[os.getpid(), fork_server.REPEATS] = [server]
+    monkeypatch.setattr(fork_server, "ForkServer", lambda _: "a new one")
+    assert fork_server.take(fork_server.REPEATS) == "a new one"
 
 
 # --- The same verdict as in a notebook ---------------------------------------------------------------

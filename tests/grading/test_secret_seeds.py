@@ -10,7 +10,7 @@ from grading.term_files import raft_lab, read_settings, succeed, write_assignmen
 from raft_lab.course import INCREMENT
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.tools.grading import grade, seeds
-from raft_lab.tools.grading.seeds import _random_seed
+from raft_lab.tools.grading.seeds import _our_solution_passes, _random_seed
 
 pytestmark = pytest.mark.slow
 
@@ -41,6 +41,7 @@ def with_an_unfair_check(tmp_path, monkeypatch):
     """Let the check of `increment` refuse everything with one seed. The grader's own processes do not notice that."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr("raft_lab.tools.grading.assign.pages_for_students", lambda *_, **__: {})
+    monkeypatch.setattr(seeds, "_our_solution_passes", _our_solution_passes)
     fair = type(INCREMENT).check
 
     def check(self, answer, *, seed=0):

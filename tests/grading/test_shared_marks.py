@@ -205,6 +205,7 @@ def test_a_timeout_is_not_passed_on(slow_request, start, monkeypatch):
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(6)
 @pytest.mark.parametrize("name", WRONG)
 @needs_a_sandbox
 def test_shared_marks_equal_those_of_each_answer_as_it_was_written(name, monkeypatch):

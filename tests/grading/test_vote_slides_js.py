@@ -33,16 +33,18 @@ FAULTS_OF_THE_SLIDE = """() => {
   }
   return faults.map((fault) => `${slide.ariaLabel}: ${fault}`);
 }"""
+FAULTS_OF_ALL_SLIDES = f"""() => [...document.querySelectorAll(".slide")].flatMap(() => {{
+  const faults = ({FAULTS_OF_THE_SLIDE})();
+  document.body.dispatchEvent(new KeyboardEvent("keydown", {{ key: "PageDown", bubbles: true }}));
+  return faults;
+}})"""
 
 
 @pytest.mark.parametrize("window", [PROJECTOR, {"width": 1024, "height": 768}])
 def test_no_slide_of_any_trap_overflows(browser, window):
     page = browser.new_page(viewport=window)
     page.set_content(slides_page("Raft", [Tally(role, trap, ("",) * 300, 300) for role, trap in TRAPS.values()]))
-    faults = []
-    for _ in range(page.locator(".slide").count()):
-        faults += page.evaluate(FAULTS_OF_THE_SLIDE)
-        page.keyboard.press("PageDown")
+    faults = page.evaluate(FAULTS_OF_ALL_SLIDES)
     expect(page.locator(".slide").last).to_be_visible()
     assert faults == []
 
@@ -73,8 +75,9 @@ def test_the_answer_comes_only_after_the_discussion(browser):
 def test_each_kind_of_slide_is_accessible(browser, theme):
     page = browser.new_page(viewport=PROJECTOR, color_scheme=theme)
     page.set_content(lecture_page(CLASS, "Week 1"))
+    rules = {"runOnly": ["color-contrast"]} if theme == "dark" else {}  # only the colours differ
     for _ in ("vote", "discuss", "answer", "harm"):
-        assert Axe().run(page).response["violations"] == []
+        assert Axe().run(page, options={"resultTypes": ["violations"], **rules}).response["violations"] == []
         page.keyboard.press("PageDown")
 
 
