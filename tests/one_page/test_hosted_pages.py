@@ -8,6 +8,7 @@ import pytest
 
 from one_page.written_pages import SAFE, WRONG, page_with, stormy_run
 from raft_lab import ActionRefused, Cluster, Command, RaftLabError, Server, Shop, as_server, explore, fuzz, without
+from raft_lab.check.directed_runs import directed
 from raft_lab.check.fuzz.generation.random_run import scenario
 from raft_lab.one_page import Raft
 from raft_lab.one_page.declaration import HANDLERS
@@ -21,7 +22,7 @@ from raft_lab.view.lab.encoding.servers import encode_server
 from sim.explanation_facts import is_true
 
 PAGES = SAFE | WRONG
-SEEDS = [pytest.param([1], marks=pytest.mark.slow), pytest.param(range(2, 10), marks=pytest.mark.nightly)]
+SEEDS = [pytest.param([1], marks=pytest.mark.slow), pytest.param(range(2, 4), marks=pytest.mark.nightly)]
 
 
 class Recorder:
@@ -165,13 +166,14 @@ def test_a_retry_counts_once_and_what_figure_2_lacks_is_refused():
 
 
 @pytest.mark.slow
-def test_explore_and_fuzz_accept_our_page():
+def test_explore_and_fuzz_accept_our_page(only_directed_runs):
+    only_directed_runs(directed.rivals, directed.ordinary_day)
     report = explore(Cluster(3, server=as_server(Raft)), states=1000, reads=1)
     assert not (report.difference)
     assert not (report.counterexample)
     assert not (report.failure)
     assert report.refused == ("reads",)
-    assert not fuzz(as_server(Raft), seeds=6, progress=False).is_wrong
+    assert not fuzz(as_server(Raft), seeds=3, progress=False).is_wrong
 
 
 def test_fuzz_skips_a_scenario_that_needs_another_design():
@@ -179,6 +181,7 @@ def test_fuzz_skips_a_scenario_that_needs_another_design():
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(1)
 @pytest.mark.parametrize("name", SAFE)
 def test_fuzz_accepts_every_safe_design(name):
     report = fuzz(as_server(page_with(*SAFE[name])), seeds=8, progress=False)

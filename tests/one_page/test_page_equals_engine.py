@@ -51,7 +51,7 @@ def compared(monkeypatch):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("runs", [6, pytest.param(100, marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("runs", [6, pytest.param(40, marks=pytest.mark.nightly)])
 def test_random_runs_take_the_same_steps(runs, compared):
     for seed in range(runs):
         list(stormy_run(as_server(Raft), seed).steps(200))

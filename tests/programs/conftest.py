@@ -4,6 +4,7 @@ import pytest
 
 from programs.mistakes import built
 from raft_lab import program
+from raft_lab.tools.programs.scenarios.catalog import scenarios_of
 
 
 @pytest.fixture(autouse=True)
@@ -16,6 +17,12 @@ def one_core(monkeypatch):
 def without_scenarios(monkeypatch):
     """Let a level make only its random runs."""
     monkeypatch.setattr("raft_lab.tools.programs.levels.scenarios_of", lambda _level: ())
+
+
+@pytest.fixture
+def one_scenario(monkeypatch):
+    """Let a level play only its first scenario."""
+    monkeypatch.setattr("raft_lab.tools.programs.levels.scenarios_of", lambda level: scenarios_of(level)[:1])
 
 
 @pytest.fixture(scope="session")

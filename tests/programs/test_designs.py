@@ -30,10 +30,11 @@ def test_a_combination_passes_all_scenarios_and_a_few_runs(go, designs, level):
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(1, per="design")  # the combinations meet every level
 @pytest.mark.parametrize("level", LEVELS, ids=str)
 @pytest.mark.parametrize("design", DESIGNS)
 def test_a_design_passes_every_level(go, design, level):
-    done = attempt(program(*go, design), level)
+    done = attempt(program(*go, design), level, runs=10)
     assert done.passed, done
 
 

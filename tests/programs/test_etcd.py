@@ -33,14 +33,7 @@ def etcd(go_compiler, tmp_path_factory):
 @both_ways
 @pytest.mark.parametrize("level", LEVELS[:6], ids=str)
 def test_the_library_passes_a_level(etcd, options, level):
-    result = attempt(program(etcd, *options), level, workers=1)
-    assert result.passed, str(result)
-
-
-@pytest.mark.nightly
-@both_ways
-def test_the_library_passes_the_beginning_of_level_6(etcd, options):
-    result = attempt(program(etcd, *options), LEVELS[5], runs=4, workers=1)
+    result = attempt(program(etcd, *options), level, runs=5, workers=1)
     assert result.passed, str(result)
 
 

@@ -12,7 +12,7 @@ from raft_lab.tools.programs.scenarios.catalog import play, scenarios_of
 pytestmark = pytest.mark.slow
 
 SCENARIOS = {scenario.name: scenario for level in LEVELS for scenario in scenarios_of(level)}
-COMBINATIONS = {  # habits that fit together, with the level at which they always run
+COMBINATIONS = {  # habits that fit together, with the level that is most likely to accuse them
     "vote-is-leader refusal-keeps-old-vote reply-has-earlier-term two-phase-snapshot": 5,
     "loser-clears-own-vote reply-has-earlier-term long-timeouts": 1,
     "no-no-op only-heartbeats applies-later commits-at-heartbeat resets-timer-often vote-has-own-term": 3,
@@ -31,18 +31,19 @@ def violation_in(scenario, server):
     return play(SCENARIOS[scenario], server, shorten=False).counterexample.violation
 
 
-def combinations_and_levels():
-    for habits, usual_level in COMBINATIONS.items():
-        yield pytest.param(habits, usual_level, 1, marks=pytest.mark.slow)
-        for level in LEVELS:
-            yield pytest.param(habits, level.number, 5, marks=pytest.mark.nightly)
+@pytest.mark.nightly
+@pytest.mark.parametrize(("habits", "level"), COMBINATIONS.items())
+def test_safe_habits_pass(habits, level):
+    done = attempt(with_habits(habits), LEVELS[level - 1], runs=3)
+    assert done.passed, str(done)
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize(("habits", "level", "runs"), list(combinations_and_levels()))
-def test_safe_habits_pass(habits, level, runs):
-    done = attempt(with_habits(habits), LEVELS[level - 1], runs=runs)
-    assert done.passed, str(done)
+@pytest.mark.at_night(1, per="habits")
+@pytest.mark.parametrize("level", range(1, len(LEVELS) + 1))
+@pytest.mark.parametrize("habits", COMBINATIONS)
+def test_safe_habits_pass_the_other_levels_too(habits, level):
+    test_safe_habits_pass(habits, level)
 
 
 @pytest.mark.sample(1)

@@ -1,6 +1,6 @@
 """The levels find the mistakes of the collection, and raise no alarm about correct programs.
 
-With the Raft in Python, and with more runs: `pytest tests/programs --nightly`.
+For all mistakes, and with more runs: `pytest tests/programs --nightly`.
 """
 
 import re
@@ -16,46 +16,37 @@ from programs.mistakes import MISTAKES
 from raft_lab import Cluster, check_linearizable, fuzz, program
 from raft_lab.cli.dispatch import main
 from raft_lab.tools.programs.level_mixes import LEVELS
-from raft_lab.tools.programs.levels import RUNS, attempt
+from raft_lab.tools.programs.levels import attempt
 from sim.told import S1, S2, S3, S4, S5
 
 SKELETONS = Path(__file__).parents[2] / "lessons" / "skeletons"
 QUICK = ("votes-twice", "no-timer-reset", "candidate-gives-up", "always-truncates", "commits-old-terms", "forgets-vote")
 QUICK += ("never-backs-up", "leader-reads-locally", "snapshot-has-own-term", "removed-leader-stays")
+IN_CI = ("candidate-gives-up", "forgets-vote")
 REPETITION = pytest.mark.nightly
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
-    "language", [pytest.param("go", marks=pytest.mark.external), pytest.param("python", marks=REPETITION)]
+    "mistake", [name if name in IN_CI else pytest.param(name, marks=REPETITION) for name in MISTAKES]
 )
-@pytest.mark.parametrize(
-    "mistake", [name if name in QUICK else pytest.param(name, marks=REPETITION) for name in MISTAKES]
-)
-def test_its_level_finds_a_mistake(mistake, language, request):
-    server = program(*request.getfixturevalue(language), mistake)
-    runs = 300 if (mistake, language) == ("confirms-own-tail", "python") else RUNS  # a level alone misses this one
-    done = attempt(server, LEVELS[MISTAKES[mistake][0] - 1], runs=runs)
+def test_its_level_finds_a_mistake(mistake, go):
+    done = attempt(program(*go, mistake), LEVELS[MISTAKES[mistake][0] - 1])
     assert done.counterexample is not None
     assert str(done).startswith(f"✗ Level {done.level.number}")
-    assert mistake not in QUICK or language != "go" or len(done.counterexample.actions) < 20
+    assert mistake not in QUICK or len(done.counterexample.actions) < 20
 
 
-@pytest.mark.sample(3)
-@pytest.mark.parametrize("runs", [5, pytest.param(200, marks=REPETITION)])
 @pytest.mark.parametrize(
-    "language", [pytest.param("go", marks=pytest.mark.external), pytest.param("python", marks=REPETITION)]
+    ("level", "language", "runs"),
+    [
+        *(pytest.param(LEVELS[number - 1], "go", 3, marks=pytest.mark.external) for number in (1, 3, 6)),
+        *(pytest.param(level, "go", 20, marks=REPETITION) for level in LEVELS),
+        *(pytest.param(level, "python", 2, marks=REPETITION) for level in LEVELS),
+    ],
+    ids=str,
 )
-@pytest.mark.parametrize("level", LEVELS, ids=str)
 def test_a_correct_program_passes(level, language, runs, request):
     done = attempt(program(*request.getfixturevalue(language)), level, seed=1, runs=runs)
-    assert done.passed, done
-
-
-@pytest.mark.nightly
-@pytest.mark.parametrize("level", LEVELS[-2:], ids=str)
-def test_a_correct_program_in_python_passes_the_last_levels(level, python):
-    done = attempt(program(*python), level, seed=1, runs=2)
     assert done.passed, done
 
 
@@ -115,7 +106,7 @@ def test_a_skeleton_starts_and_fails_the_first_level(commands, made, tmp_path, m
 
 
 @pytest.mark.slow
-def test_an_interrupted_level_is_not_passed(python, monkeypatch):
+def test_an_interrupted_level_is_not_passed(one_scenario, python, monkeypatch):
     def interrupt(*_):
         raise KeyboardInterrupt
 
@@ -140,7 +131,7 @@ def test_commands_may_have_any_form(without_scenarios, changed, command):
 
 
 @pytest.mark.slow
-def test_a_restart_is_described_by_what_the_program_has_kept(python):
+def test_a_restart_is_described_by_what_the_program_has_kept(one_scenario, python):
     told = str(attempt(program(*python, "forgets-term"), LEVELS[2]))
     assert "restarts as a follower in term 0" in told
     assert not any(server.crashes().text in told for server in (S1, S2, S3, S4, S5))

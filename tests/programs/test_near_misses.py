@@ -2,6 +2,7 @@
 
 import pytest
 
+from programs.mistakes import built
 from raft_lab import Cluster, program
 from raft_lab.tools.programs.checks import near_misses, snapshot_data
 
@@ -141,6 +142,11 @@ def test_a_snapshot_must_not_share_its_data_with_the_store(python, changed):
     assert not snapshot_sent_after_another_write(program(*python)).violations
 
 
+@pytest.fixture(scope="module")
+def committed():
+    return snapshot_sent_after_another_write(program(*built("python", None))).world.ghosts.committed
+
+
 @pytest.mark.parametrize(
     ("data", "is_wrong"),
     [
@@ -156,6 +162,5 @@ def test_a_snapshot_must_not_share_its_data_with_the_store(python, changed):
         ("{}", False),  # the last of several chunks
     ],
 )
-def test_only_a_snapshot_that_we_can_read_is_judged(python, data, is_wrong):
-    committed = snapshot_sent_after_another_write(program(*python)).world.ghosts.committed
+def test_only_a_snapshot_that_we_can_read_is_judged(committed, data, is_wrong):
     assert any(snapshot_data.wrong_data("S1", f'{{"data": {data}}}', 2, committed)) == is_wrong

@@ -63,6 +63,7 @@ def test_the_notebook_the_command_and_the_grader_find_the_same_run(python, tmp_p
 
 @pytest.mark.nightly
 @on_linux
+@pytest.mark.usefixtures("one_scenario")
 def test_the_grader_records_the_steps_without_progress(script):
     verdict = judge(program_files.files_to_hand_in(script(ANSWER)), "level-1", seed=0)
     assert verdict.counterexample.actions == ()
@@ -70,6 +71,7 @@ def test_the_grader_records_the_steps_without_progress(script):
 
 
 @pytest.mark.nightly
+@pytest.mark.usefixtures("one_scenario")
 def test_without_a_level_no_server_crashes_before_level_2_is_passed(script):
     report = fuzz(program(script(ANSWER)))
     assert [attempt.level.number for attempt in report.attempts] == [1]
@@ -143,6 +145,7 @@ def test_c_must_be_compiled_first(name, tmp_path):
 
 @on_linux
 @pytest.mark.parametrize("when", ["True", "'election_timeout' in line"], ids=["at the start", "later"])
+@pytest.mark.usefixtures("one_scenario")
 def test_a_file_beside_the_program_fails_the_rehearsal_as_in_grading(when, script, capsys):
     if "files" in confined.unprotected_programs():
         needs.missing("this kernel does not protect files")
@@ -158,6 +161,7 @@ def test_a_file_beside_the_program_fails_the_rehearsal_as_in_grading(when, scrip
 
 
 @on_linux
+@pytest.mark.usefixtures("one_scenario")
 def test_a_right_program_passes_the_rehearsal_with_workers(go, tmp_path, capsys):
     assert rehearse(shutil.copy(go[0], tmp_path / "my-raft"), "--workers", "2") == 0
     assert "✓ Level 1" in capsys.readouterr().out

@@ -128,6 +128,7 @@ def test_a_report_lists_the_scenarios_and_tells_the_story_of_its_run(go):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("one_scenario")
 def test_a_notebook_can_play_the_steps_without_progress(script):
     report = fuzz(program(script("print(done, flush=True)")), level=1)
     assert report.counterexample.actions == ()

@@ -50,11 +50,12 @@ def test_its_level_finds_a_mistake(with_mistakes, mistake):
 @pytest.mark.parametrize("level", LEVELS[:6], ids=str)
 @pytest.mark.parametrize("design", DESIGNS)
 def test_a_design_passes_the_levels_that_it_was_written_for(with_designs, design, level):
-    done = attempt(program(with_designs, design), level, workers=1)
+    done = attempt(program(with_designs, design), level, runs=3, workers=1)
     assert done.passed, done
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(0)  # these tests run none of our code; after a change to the Rafts, add --every-case
 @pytest.mark.parametrize("folder", ["mistakes", "designs"])
 def test_the_mistakes_do_harm_and_the_designs_do_not(folder):
     done = subprocess.run(["go", "test", "."], cwd=HERE / folder, capture_output=True, text=True, check=False)

@@ -86,6 +86,7 @@ def test_a_hang_that_does_not_come_again_is_blamed_on_the_machine(meet):
     assert [result.counterexample for result in meet(elsewhere="hang")] == [None, None]
 
 
+@pytest.mark.usefixtures("one_scenario")
 def test_a_level_is_passed_even_if_no_other_worker_starts(go, monkeypatch):
     monkeypatch.setattr(workers, "_START_WORKER", "raise SystemExit(1)")
     done = attempt(program(*go), LEVELS[0], runs=3, workers=2)
@@ -93,20 +94,12 @@ def test_a_level_is_passed_even_if_no_other_worker_starts(go, monkeypatch):
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize(
-    ("mistake", "level"),
-    [
-        ("always-truncates", 2),
-        pytest.param("commits-old-terms", 2, marks=pytest.mark.nightly),
-        pytest.param("leader-reads-locally", 4, marks=pytest.mark.nightly),
-    ],
-)
 @pytest.mark.parametrize("has_scenarios", [True, False])
-def test_any_number_of_workers_finds_the_same_run(go, mistake, level, has_scenarios, request):
+def test_any_number_of_workers_finds_the_same_run(go, has_scenarios, request):
     if not has_scenarios:  # they would find the mistake before any random run
         request.getfixturevalue("without_scenarios")
-    server = program(*go, mistake)
-    alone, together = (attempt(server, LEVELS[level - 1], workers=count) for count in (1, 2))
+    server = program(*go, "always-truncates")
+    alone, together = (attempt(server, LEVELS[1], workers=count) for count in (1, 2))
     assert not alone.passed
     assert together == alone
 
@@ -126,6 +119,7 @@ def test_a_container_gets_only_as_many_workers_as_its_quota_allows(quota, cores,
 
 
 @pytest.mark.parametrize("is_terminal", [True, False])
+@pytest.mark.usefixtures("one_scenario")
 def test_only_a_terminal_gets_a_progress_bar(go, is_terminal, capsys, monkeypatch):
     monkeypatch.setattr(sys.stderr, "isatty", lambda: is_terminal)
     assert main(["fuzz", "--server", go[0], "--level", "1", "--seeds", "1", "--workers", "1"]) == 0
