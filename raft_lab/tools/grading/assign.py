@@ -309,8 +309,13 @@ def _for_students(
     copies = {}
     for name, notebook in notebooks.items():
         text = text_of(with_nbgrader_cells(notebook, name, course.tasks))
-        copies[f"{name}.ipynb"] = text if page else LINK.sub("", text)
+        copies[f"{name}.ipynb"] = text if page else _without_link_for_instructors(text)
     return {**copies, **pages_for_students(lessons, copies.values(), pages, about_teaching=page)}
+
+
+def _without_link_for_instructors(text: str) -> str:
+    """Search only the lines that name a page, because the pattern is very slow in a notebook's encoded pictures."""
+    return "\n".join(LINK.sub("", line) if ".md" in line else line for line in text.split("\n"))
 
 
 def _differs(path: Path, content: str | bytes) -> bool:
