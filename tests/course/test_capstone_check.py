@@ -142,9 +142,8 @@ def test_a_verdict_has_the_line_the_harm_and_the_rule():
 def test_a_verdict_threatens_no_harm_that_no_run_has_shown():
     """Two of four servers commit, and three of four elect. That is not Raft, but these quorums overlap."""
     majority = "self.is_majority([self.id, *followers]) and"
-    verdict = verdict_in(
-        our_page_with([(majority, "2 * (1 + len(followers)) >= 1 + len(self.peers) and")]), "too_few_copies"
-    )
+    half = "2 * (1 + len(followers)) >= 1 + len(self.peers) and"
+    verdict = verdict_in(our_page_with([(majority, half)]), "too_few_copies")
     assert not verdict.passed
     assert verdict.harm.startswith("The check has found no run in which this harms a customer")
 

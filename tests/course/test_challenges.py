@@ -29,6 +29,9 @@ def each(kind):
     return [(name, label) for name, bank in BANKS.items() for label in bank[kind]]
 
 
+OURS = [(name, "ours") for name in CHALLENGES if len(SEEDS) > 1]  # test_solutions.py has the seed 0
+
+
 def verdict_on(name, code, seed=0):
     task = CHALLENGES[name]
     return task.exercise.check(handed_in(task, code), seed=seed)
@@ -43,7 +46,7 @@ def nearly_right(name, mistake):
     return code
 
 
-@pytest.mark.parametrize(("name", "style"), each("right") + [(name, "ours") for name in CHALLENGES])
+@pytest.mark.parametrize(("name", "style"), each("right") + OURS)
 def test_a_right_answer_passes(name, style):
     code = BANKS[name]["right"].get(style, CHALLENGES[name].solution)
     for seed in SEEDS:

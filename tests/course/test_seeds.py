@@ -12,15 +12,15 @@ from course import answer_cells
 from course.blind import with_blind_answers
 from course.careful import CAREFUL
 from course.right import RIGHT
-from raft_lab import Cluster
+from raft_lab import AppendEntries, Cluster, HandlerError
 from raft_lab.check.compare.situations.situation import Situation
 from raft_lab.check.compare.situations.topics import Topic, topics_of
 from raft_lab.check.fuzz.generation.random_run import RandomRun
-from raft_lab.course import APPEND_ENTRIES, TALLY, Exercise
+from raft_lab.course import APPEND_ENTRIES, TALLY
 from raft_lab.course.exercises.exercise import WALKING
 from raft_lab.course.exercises.topics import EVERYTHING, restricted
 from raft_lab.course.lessons.graded import GRADED, called
-from raft_lab.raft.state import ElectionTimeout
+from raft_lab.raft.state import ElectionTimeout, Receive
 from raft_lab.sim import scenarios
 
 COUNT = int(os.environ.get("RAFT_LAB_SEEDS", "1"))
@@ -70,8 +70,15 @@ for index, entry in enumerate(m.entries, start=m.prev_log_index + 1):
 def test_figure_2_word_for_word_passes_although_it_cannot_handle_snapshots():
     answer = answer_cells.handed_in(GRADED["append-entries"], FIGURE_2_WORD_FOR_WORD)
     assert APPEND_ENTRIES.check(answer, seed=OF_THE_INSTRUCTIONS).passed
-    after_lesson_03 = Exercise(APPEND_ENTRIES.missing, (), (), base=APPEND_ENTRIES.base)
-    assert "IndexError" in after_lesson_03.check(answer, seed=OF_THE_INSTRUCTIONS).summary
+
+    cluster = Cluster(3)
+    cluster.elect("S1")
+    cluster.deliver_all()
+    cluster.heartbeat("S1")
+    cluster.deliver_all()
+    cluster.compact("S2")
+    with pytest.raises(HandlerError, match="IndexError"):
+        answer.step(cluster["S2"], Receive(AppendEntries("S1", "S2", 1, 0, 0, (), 0)))
 
 
 COUNTS_FOR_ITSELF = """

@@ -37,13 +37,18 @@ MISTAKES = {
 def test_the_notebook_and_the_grader_agree(name, is_right):
     task = CHALLENGES[name]
     cell = between(source(task), task.solution if is_right else task.solution.replace(*MISTAKES[name]))
-    with Kernel() as kernel, briefly() if is_right else nullcontext():  # test_challenges.py has the whole check
+    with Kernel() as kernel, briefly() if is_right else nullcontext():  # test_solutions.py has the whole check
         kernel.run(cell.replace(f"{task.called}.check(", f"verdict = {task.called}.check("))
         verdict = kernel.shell.user_ns["verdict"]
-    mark = grade_answer(submission(name, cell), name)
+        mark = grade_answer(submission(name, cell), name)
     assert verdict.points == mark.points == (10 if is_right else 0)
     assert mark.summary.startswith(verdict.summary)
     assert not (verdict.record and verdict.record.warning)
+
+
+@pytest.mark.nightly
+def test_our_elector_stays_within_the_graders_limits_in_all_runs():
+    assert grade_answer(submission("handover", solved(CHALLENGES["handover"])), "handover").passed
 
 
 def test_a_report_shows_the_run_once():

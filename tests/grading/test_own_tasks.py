@@ -22,6 +22,7 @@ from grading.term_files import read_settings, succeed, write_assignment
 from grading.test_nbgrader import GENERATE, nbgrader, run
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
+from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.graded import GRADED
@@ -85,7 +86,8 @@ def term(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("term")
     write_example(folder)
     options = "--tasks my_tasks.py --lessons homework-1 --seed 20260901"
-    command(folder, f"raft-lab assign course/ {options}")
+    with briefly():  # `assign` repeats each check several times, and the notebook and the grader make whole ones
+        command(folder, f"raft-lab assign course/ {options}")
     students, submissions = folder / "course" / "students", folder / "submissions"
     saved = work_through(students)
     hand_in(submissions / "ada" / HOMEWORK, saved)
