@@ -91,17 +91,15 @@ ON_CANCELED = "if response.canceled:"
 
 @in_both_places
 @pytest.mark.parametrize(
-    "change",
+    "changes",
     [
-        (ON_CANCELED, "if response.canceled and not watch.cancel():"),
-        (ON_CANCELED, "revision = watch.revision\n                    if watch.ended:"),
-        (READ, 'found = yield "get seat --prefix"'),
-        READ_IN_A_TXN,
+        [(ON_CANCELED, "if response.canceled and not watch.cancel():"), (READ, 'found = yield "get seat --prefix"')],
+        [(ON_CANCELED, "revision = watch.revision\n                    if watch.ended:"), READ_IN_A_TXN],
     ],
-    ids=["cancel", "attributes", "etcdctl", "transaction"],
+    ids=["cancel and etcdctl", "attributes and a transaction"],
 )
-def test_a_right_page_passes_with_other_instructions(judge, change):
-    verdict = judge("web-page", ours_with("web-page", change))
+def test_a_right_page_passes_with_other_instructions(judge, changes):
+    verdict = judge("web-page", ours_with("web-page", *changes))
     assert verdict.passed, verdict
 
 
