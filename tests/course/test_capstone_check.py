@@ -93,6 +93,13 @@ def test_another_role_of_a_finished_page_does_not_hide_a_mistake(name):
     assert not verdict.caveat
 
 
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", SHOWN_IN)
+def test_the_whole_check_agrees_with_the_runs_that_ci_plays(name):
+    stage, edits = (WRONG | HIDDEN)[name]
+    assert YOUR_RAFT.check(page_of(edited(edits))).failed_stage == stage
+
+
 @pytest.mark.parametrize(
     ("stage", "edits"),
     [

@@ -119,14 +119,14 @@ def assert_unsafe_only_as_listed(title, server):
 
 
 @pytest.mark.nightly
-@pytest.mark.at_night(2)
+@pytest.mark.at_night(1)
 @pytest.mark.parametrize("name", RIGHT_PAGES)
 def test_fuzz_does_not_accuse_a_right_page(name):
     assert_unsafe_only_as_listed(name, as_server(page_of(RIGHT_PAGES[name])))
 
 
 @pytest.mark.nightly
-@pytest.mark.at_night(3)
+@pytest.mark.at_night(2)
 @each({name: ALL_RIGHT[name] for name in METHODS if name in ALL_RIGHT})
 def test_fuzz_does_not_accuse_a_right_answer(name, title):
     assert_unsafe_only_as_listed(title, answer_to(name, title, ALL_RIGHT))

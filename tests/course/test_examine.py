@@ -212,6 +212,8 @@ def test_a_cluster_warns_about_logs_that_its_servers_cannot_get():
 
 # Against a model that shares no code, and against real runs
 
+BY_HAND = [pytest.mark.nightly, pytest.mark.at_night(0)]  # these take minutes, so they need --every-case
+
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
@@ -219,9 +221,9 @@ def test_a_cluster_warns_about_logs_that_its_servers_cannot_get():
     [
         (2, 3, 2),
         pytest.param(3, 3, 2, marks=pytest.mark.slow),
-        pytest.param(3, 4, 3, marks=pytest.mark.nightly),
+        pytest.param(3, 4, 3, marks=BY_HAND),
         pytest.param(4, 3, 2, marks=pytest.mark.nightly),
-        pytest.param(5, 3, 2, marks=pytest.mark.nightly),
+        pytest.param(5, 3, 2, marks=BY_HAND),
     ],
 )
 def test_all_small_sets_agree_with_a_plain_enumeration(servers, terms, longest):

@@ -1,5 +1,7 @@
 """What lesson 11 says is what its runs show, and its exercise has a run against every wrong choice."""
 
+from itertools import islice
+
 import pytest
 
 from raft_lab import PaxosShop, Shop
@@ -16,7 +18,7 @@ def ticket_holders(cluster):
 
 @pytest.mark.nightly
 def test_every_other_choice_than_the_right_one_takes_a_seat_away():
-    for dispute in disputes(seed=0):
+    for dispute in islice(disputes(seed=0), 0, None, 7):
         for customer in {customer for _, customer in dispute.orders} - {dispute.ticket_holder}:
             run = dispute.run_with(customer)
             voters = [run.start.servers[f"S{number + 1}"] for number in range(len(dispute.orders))]

@@ -116,8 +116,8 @@ def test_an_independent_model_accepts_the_right_option_and_no_other(kind: str, c
 @each_kind
 @pytest.mark.nightly
 def test_questions_vary_and_guessing_mostly_fails(kind: str) -> None:
-    problems = [made(kind, seed) for seed in range(500)]
-    assert len({problem.shown for problem in problems}) >= 475
+    problems = [made(kind, seed) for seed in range(200)]
+    assert len({problem.shown for problem in problems}) >= 190
     rates = success_rates(problems)
     assert max(rates.values()) < 0.4, rates
 

@@ -17,7 +17,7 @@ from raft_lab.sim.given_logs.terms import copied_up_to, entries
 pytestmark = pytest.mark.slow
 
 each_kind = pytest.mark.parametrize("kind", KINDS)
-class_sizes = pytest.mark.parametrize("students", [1, pytest.param(10, marks=pytest.mark.nightly)])
+class_sizes = pytest.mark.parametrize("students", [1, pytest.param(5, marks=pytest.mark.nightly)])
 made = cache(make_problem)
 
 

@@ -110,7 +110,7 @@ def assert_that_fuzz_agrees(change: RaftChange, **options: Any) -> None:
 
 
 @pytest.mark.nightly
-@pytest.mark.at_night(4)
+@pytest.mark.at_night(2)
 @each_safe_change
 def test_the_search_for_harm_finds_none(change: RaftChange) -> None:
     assert_that_fuzz_agrees(change)

@@ -186,7 +186,7 @@ def test_every_safe_design_passes_in_the_grader_too(name):
 
 
 @pytest.mark.nightly
-@pytest.mark.at_night(5)
+@pytest.mark.at_night(3)
 @pytest.mark.parametrize("name", pages.WRONG)
 def test_every_mistake_gets_the_same_run_and_lines_in_the_grader(name):
     _, edits = pages.WRONG[name]

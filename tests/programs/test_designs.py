@@ -23,6 +23,7 @@ def combinations_and_levels():
 
 
 @pytest.mark.sample(2)
+@pytest.mark.at_night(2, per="designs")  # test_scenarios.py plays the scenarios of all levels
 @pytest.mark.parametrize(("designs", "level"), list(combinations_and_levels()))
 def test_a_combination_passes_all_scenarios_and_a_few_runs(go, designs, level):
     done = attempt(program(*go, *designs), level, runs=3, workers=1)
@@ -30,7 +31,7 @@ def test_a_combination_passes_all_scenarios_and_a_few_runs(go, designs, level):
 
 
 @pytest.mark.nightly
-@pytest.mark.at_night(1, per="design")  # the combinations meet every level
+@pytest.mark.at_night(1, per="design")
 @pytest.mark.parametrize("level", LEVELS, ids=str)
 @pytest.mark.parametrize("design", DESIGNS)
 def test_a_design_passes_every_level(go, design, level):

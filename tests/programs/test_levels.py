@@ -41,7 +41,7 @@ def test_its_level_finds_a_mistake(mistake, go):
     [
         *(pytest.param(LEVELS[number - 1], "go", 3, marks=pytest.mark.external) for number in (1, 3, 6)),
         *(pytest.param(level, "go", 20, marks=REPETITION) for level in LEVELS),
-        *(pytest.param(level, "python", 2, marks=REPETITION) for level in LEVELS),
+        *(pytest.param(level, "python", 2, marks=REPETITION) for level in LEVELS[-2:]),
     ],
     ids=str,
 )

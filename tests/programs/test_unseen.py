@@ -41,7 +41,8 @@ def test_a_scenario_tells_a_mistake_from_the_right_program(with_mistakes, mistak
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("mistake", MISTAKES)
-def test_its_level_finds_a_mistake(with_mistakes, mistake):
+def test_its_level_finds_a_mistake(with_mistakes, mistake, monkeypatch):
+    monkeypatch.setattr("raft_lab.tools.programs.levels.shortened", lambda run: run)  # test_levels.py shortens its runs
     level = LEVELS[MISTAKES[mistake]["level"] - 1]
     assert attempt(program(with_mistakes, mistake), level, workers=1).counterexample
 
