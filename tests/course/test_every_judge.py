@@ -80,7 +80,7 @@ REPEATS_ITS_VOTE = ("may_vote and is_up_to_date", "may_vote and (is_up_to_date o
 
 
 def test_a_voter_that_repeats_its_vote_without_comparing_the_logs_again_keeps_its_points():
-    assert verdict_in(our_page_with([REPEATS_ITS_VOTE]), "rivals", "split_votes", "older_term_wins").passed
+    assert verdict_in(our_page_with([REPEATS_ITS_VOTE]), "_wander").passed
 
 
 def test_a_voter_that_repeats_a_vote_which_it_had_refused_fails_the_first_stage():
