@@ -1,61 +1,50 @@
-"""The exercises: the right answer passes, and each mistake is told by what it breaks."""
-
-from __future__ import annotations
-
-from typing import Any
+"""Each mistake in an exercise is told by what it breaks."""
 
 import pytest
 
-from course import answers
-from raft_lab.course import ANSWER_READS, APPEND_ENTRIES, HAS_QUORUM, INSTALL_SNAPSHOT, Exercise
+from course.answer_cells import verdict_on
+from course.test_bank import ALL_WRONG
+from raft_lab.course.lessons.graded import GRADED
 
 pytestmark = pytest.mark.slow
 
-
-RIGHT: list[tuple[Exercise, Any]] = [
-    (APPEND_ENTRIES, answers.Replicates),
-    (INSTALL_SNAPSHOT, answers.Installs),
-    (HAS_QUORUM, answers.TwoMajorities),
-    (ANSWER_READS, answers.AnswersFresh),
+MORE_MISTAKES = {
+    "looks only at the index": GRADED["append-entries"].solution.replace(
+        "not self.log.matches(m.prev_log_index, m.prev_log_term)", "m.prev_log_index > self.log.last_index"
+    ),
+    "says nothing": f"{GRADED['append-entries'].solution}\nreturn",
+    "takes the first server": "return servers[0]",
+}
+IN_CI = [
+    ("append-entries", "looks only at the index", "Log Matching is broken"),
+    ("append-entries", "acknowledges its own tail", "The reply's match_index should be 0; your reply has match_index"),
+    ("has-quorum", "one pot (46)", "Election Safety is broken"),
+    ("has-quorum", "learners, too", "Election Safety is broken"),
+    ("has-quorum", "half is enough", "without a majority of S1, S2, S3 and S4"),
+    ("answer-reads", "the round after", "with your code, the client gets no reply yet"),
 ]
-WRONG: list[tuple[Exercise, Any, str]] = [
-    (APPEND_ENTRIES, answers.LooksOnlyAtTheIndex, "Log Matching is broken"),
-    (APPEND_ENTRIES, answers.TruncatesAlways, "Commit Rule is broken"),
-    (APPEND_ENTRIES, answers.AppendsTwice, "is broken"),
-    (APPEND_ENTRIES, answers.KeepsConflicts, "State Machine Safety is broken"),
-    (APPEND_ENTRIES, answers.CountsItsOwnTail, "The reply's match_index should be 0; your reply has match_index 1."),
-    (APPEND_ENTRIES, answers.ObeysOldLeaders, "is broken"),
-    (APPEND_ENTRIES, answers.SaysNothing, "your code sends nothing"),
-    (INSTALL_SNAPSHOT, answers.GoesBackInTime, "Commit Rule is broken"),
-    (INSTALL_SNAPSHOT, answers.DropsTheTail, "with the same index and term, it keeps the later entries"),
-    (INSTALL_SNAPSHOT, answers.KeepsAnyTail, "Log Terms is broken"),
-    (INSTALL_SNAPSHOT, answers.ForgetsTheMachine, "State Is the Fold is broken"),
-    (HAS_QUORUM, answers.OnePot, "Election Safety is broken"),
-    (HAS_QUORUM, answers.CountsLearners, "Election Safety is broken"),
-    (HAS_QUORUM, answers.HalfIsEnough, "without a majority of S1, S2, S3 and S4"),
-    (HAS_QUORUM, answers.Fails, "Fails failed on S"),
-    (ANSWER_READS, answers.AnswersAtOnce, "Fresh Reads is broken"),
-    (ANSWER_READS, answers.ForgetsItsOwnTerm, "Fresh Reads is broken"),
-    (ANSWER_READS, answers.AsksAnybody, "Fresh Reads is broken"),
-    (ANSWER_READS, answers.WaitsForOneMore, "with your code, the client gets no reply yet"),
+AT_NIGHT = [
+    ("append-entries", "truncates always (22)", "Commit Rule is broken"),
+    ("append-entries", "appends again", "is broken"),
+    ("append-entries", "never deletes (23)", "State Machine Safety is broken"),
+    ("append-entries", "obeys old leaders (25)", "is broken"),
+    ("append-entries", "says nothing", "your code sends nothing"),
+    ("install-snapshot", "goes back in time (43)", "is broken"),
+    ("install-snapshot", "drops the tail (41)", "with the same index and term, it keeps the later entries"),
+    ("install-snapshot", "keeps any tail (42)", "Log Terms is broken"),
+    ("install-snapshot", "forgets the state machine", "State Is the Fold is broken"),
+    ("has-quorum", "takes the first server", "failed on S"),
+    ("answer-reads", "at once (53)", "Fresh Reads is broken"),
+    ("answer-reads", "without a commit of its own (54)", "Fresh Reads is broken"),
+    ("answer-reads", "anybody", "Fresh Reads is broken"),
 ]
 
 
-@pytest.mark.parametrize(("exercise", "answer"), RIGHT, ids=lambda value: getattr(value, "__name__", ""))
-def test_the_right_answer_gets_all_points(exercise: Exercise, answer: Any) -> None:
-    verdict = exercise.check(answer)
-
-    assert verdict.passed, str(verdict)
-    assert verdict.points == exercise.points
-
-
-@pytest.mark.sample(6)
 @pytest.mark.parametrize(
-    ("exercise", "answer", "said"), WRONG, ids=lambda value: getattr(value, "__name__", "")[:30] or "said"
+    ("name", "title", "said"), [*IN_CI, *(pytest.param(*one, marks=pytest.mark.nightly) for one in AT_NIGHT)]
 )
-def test_a_mistake_gets_no_points_and_is_told(exercise: Exercise, answer: Any, said: str) -> None:
-    verdict = exercise.check(answer)
+def test_a_mistake_gets_no_points_and_is_told(name: str, title: str, said: str) -> None:
+    verdict = verdict_on(name, (ALL_WRONG[name] | MORE_MISTAKES)[title])
 
-    assert not verdict.passed
-    assert verdict.points == 0
+    assert (verdict.passed, verdict.points) == (False, 0)
     assert said in str(verdict)

@@ -4,9 +4,10 @@ import ast
 
 import pytest
 
-from course import answer_cells, answers
+from course import answer_cells
+from course.wrong import WRONG
 from raft_lab import RequestVoteReply
-from raft_lab.course import APPEND_ENTRIES, INCREMENT, REQUEST_VOTE
+from raft_lab.course import INCREMENT, REQUEST_VOTE
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS
 from raft_lab.course.lessons.graded import GRADED
@@ -27,7 +28,7 @@ def test_the_answer_is_asked_for_where_the_register_says(graded):
 
 
 def test_a_mistake_in_one_step_is_caught_by_the_small_situations():
-    verdict = APPEND_ENTRIES.check(answers.CountsItsOwnTail)
+    verdict = answer_cells.verdict_on("append-entries", WRONG["append-entries"]["acknowledges its own tail"])
     assert verdict.layer == SITUATIONS
     assert 0 < verdict.states < 100_000
 

@@ -1,15 +1,11 @@
 """What the tests of grading share."""
 
 import os
-from functools import cache
 
 import pytest
 
 from raft_lab.tools.grading import seeds
 from raft_lab.tools.grading.own import trial
-from raft_lab.tools.grading.quiz import handing_out
-
-the_same_maker = cache(handing_out.PuzzleMaker)  # it finds its later puzzles sooner
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -20,5 +16,4 @@ def _without_slow_precautions():
         patch.setattr(seeds, "_our_solution_passes", lambda *_: True)  # test_secret_seeds.py has the real one
         patch.setattr(trial, "_MAX_MUTANTS", 1)
         patch.setattr(os, "fsync", lambda _: None)
-        patch.setattr(handing_out, "PuzzleMaker", the_same_maker)
         yield
