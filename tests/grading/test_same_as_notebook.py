@@ -10,6 +10,7 @@ if os.name != "posix":
 from course import answer_cells
 from course.borrowed import BORROWED, HONEST
 from course.test_struck_clauses import EDITED
+from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.marks import answers
 from raft_lab.tools.grading.marks.marking import grade_answer
@@ -18,6 +19,8 @@ from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
 pytestmark = pytest.mark.slow
+
+SOME = ("up-to-date", "append-entries", "has-quorum")
 
 
 def mark_of(name: str, written: str):
@@ -29,7 +32,8 @@ def mark_of(name: str, written: str):
     return grade_answer(Submission("ada", (Notebook(f"{task.lesson}.ipynb", cells),)), name)
 
 
-@pytest.mark.parametrize("title", BORROWED)
+# All tasks lose their methods in the same way, and course/test_our_answers.py tries each.
+@pytest.mark.parametrize("title", [one for one in BORROWED if "from Server" not in one or BORROWED[one][0] in SOME])
 def test_a_borrowed_answer_earns_nothing_and_is_the_only_answer(title):
     mark = mark_of(*BORROWED[title])
     assert (mark.points, mark.note) == (0, "")
@@ -38,7 +42,8 @@ def test_a_borrowed_answer_earns_nothing_and_is_the_only_answer(title):
 
 @pytest.mark.parametrize("title", HONEST)
 def test_an_honest_answer_passes(title):
-    assert mark_of(*HONEST[title]).passed
+    with briefly():
+        assert mark_of(*HONEST[title]).passed
 
 
 @pytest.mark.parametrize(

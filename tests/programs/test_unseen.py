@@ -41,7 +41,8 @@ def test_a_scenario_tells_a_mistake_from_the_right_program(with_mistakes, mistak
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("mistake", MISTAKES)
-def test_its_level_finds_a_mistake(with_mistakes, mistake):
+def test_its_level_finds_a_mistake(with_mistakes, mistake, monkeypatch):
+    monkeypatch.setattr("raft_lab.tools.programs.levels.shortened", lambda run: run)  # test_levels.py shortens its runs
     level = LEVELS[MISTAKES[mistake]["level"] - 1]
     assert attempt(program(with_mistakes, mistake), level, workers=1).counterexample
 
@@ -50,11 +51,12 @@ def test_its_level_finds_a_mistake(with_mistakes, mistake):
 @pytest.mark.parametrize("level", LEVELS[:6], ids=str)
 @pytest.mark.parametrize("design", DESIGNS)
 def test_a_design_passes_the_levels_that_it_was_written_for(with_designs, design, level):
-    done = attempt(program(with_designs, design), level, workers=1)
+    done = attempt(program(with_designs, design), level, runs=3, workers=1)
     assert done.passed, done
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(0)  # these tests run none of our code; after a change to the Rafts, add --every-case
 @pytest.mark.parametrize("folder", ["mistakes", "designs"])
 def test_the_mistakes_do_harm_and_the_designs_do_not(folder):
     done = subprocess.run(["go", "test", "."], cwd=HERE / folder, capture_output=True, text=True, check=False)
