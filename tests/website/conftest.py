@@ -2,17 +2,40 @@
 
 from contextlib import ExitStack
 
+import nbformat
 import pytest
 
 import needs
+from browser.fast_forward import fast_forward
+from browser.practising import PRACTICES
+from lessons.using import editing
 from website import live
+
+
+def for_tests(files):
+    """Leave out the slow experiments of lessons 06 and 07. Put each kind of practice on the short page of lesson 12."""
+    for file in files.glob("0[67]-*.ipynb"):
+        with editing(file) as lesson:
+            lesson["cells"] = [
+                one for one in lesson["cells"] if "needs-notebook" not in one["metadata"].get("tags", [])
+            ]
+    with editing(files / "12-sell-seat-14-twice.ipynb") as lesson:
+        for name in ("shift", "drill"):
+            lesson["cells"].insert(-1, nbformat.v4.new_code_cell(f"course.{PRACTICES[name].call}", id=name))
 
 
 @pytest.fixture(scope="session")
 def live_site(tmp_path_factory):
     """The folder of a site with some lessons, but without JupyterLite."""
     needs.package("deno")
-    return live.build(tmp_path_factory.mktemp("live"), ["00", "01", "06", "07", "12"])
+    return live.build(tmp_path_factory.mktemp("live"), ["00", "01", "06", "07", "12"], edit=for_tests)
+
+
+@pytest.fixture(scope="session")
+def whole_site(tmp_path_factory):
+    """The folder of a site with all lessons, for nightly tests."""
+    needs.package("deno")
+    return live.build(tmp_path_factory.mktemp("whole"))
 
 
 @pytest.fixture
@@ -29,7 +52,7 @@ def open_page(browser, server):
 
         def opened(name="", **settings):
             settings = {"reduced_motion": "reduce", "service_workers": "block", **settings}
-            page = stack.enter_context(browser.new_context(**settings)).new_page()
+            page = fast_forward(stack.enter_context(browser.new_context(**settings))).new_page()
             page.set_default_timeout(90_000)
             page.on("pageerror", lambda error: errors.append(str(error)))
             page.goto(server.address + name)

@@ -27,12 +27,14 @@ COMPRESSED = {".html", ".js", ".mjs", ".css", ".json", ".svg", ".wasm"}
 """What GitHub Pages compresses."""
 
 
-def build(folder: Path, numbers=(), lessons: Path = LESSONS, repository: str = "ada/course") -> Path:
-    """Write a site with some lessons, or with all, into a folder."""
+def build(folder: Path, numbers=(), lessons: Path = LESSONS, repository: str = "ada/course", edit=None) -> Path:
+    """Write a site with some lessons, or with all, into a folder. `edit` may first change its copies of them."""
     folder.mkdir(parents=True, exist_ok=True)
     shutil.rmtree(folder / "files", ignore_errors=True)
     notebooks = publishing._chosen_notebooks(lessons, numbers)
     publishing._copy_lessons(lessons, notebooks, folder / "files", repository, offer_answers=True)
+    if edit:
+        edit(folder / "files")
     publishing.write_live_pages(folder, folder / "files", pyodide.core(), repository, CACHE)
     return folder
 
@@ -119,7 +121,7 @@ class _Handler(BaseHTTPRequestHandler):
 @contextlib.contextmanager
 def serving(site: Path, port: int = 0) -> Iterator[Server]:
     with Server(site, port) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
         try:
             yield server
         finally:

@@ -2,7 +2,6 @@
 
 import pytest
 
-import needs
 from browser.driver import expect
 from course.pages import PLAIN
 from lessons.cells import code_cells
@@ -11,10 +10,9 @@ from website import live
 from website.reader import Bench, expect_to_see, points_shown
 
 
-@pytest.fixture(scope="module")
-def live_site(tmp_path_factory):
-    needs.package("deno")
-    return live.build(tmp_path_factory.mktemp("capstone"), ["14"])
+@pytest.fixture
+def live_site(whole_site):
+    return whole_site
 
 
 def test_the_later_labs_follow_the_readers_page():

@@ -86,10 +86,9 @@ def test_a_lesson_links_to_its_notebook_and_its_experiment_and_its_pictures_do_n
 
 
 @pytest.mark.nightly
-def test_the_same_is_true_of_the_whole_course(tmp_path):
-    site = live.build(tmp_path)
-    assert broken_links(site) == []
-    check_lessons(site)
+def test_the_same_is_true_of_the_whole_course(whole_site):
+    assert broken_links(whole_site) == []
+    check_lessons(whole_site)
 
 
 @pytest.mark.nightly

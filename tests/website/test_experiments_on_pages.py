@@ -35,31 +35,6 @@ def test_an_experiment_shows_its_table_and_its_chart_without_python(open_page, s
     expect(page.locator("#l1-experiment-chart .rl-chart-note")).to_contain_text("✓ Right.")
 
 
-@pytest.mark.nightly
-def test_each_editor_of_the_tour_runs_on_a_phone(open_page):
-    page = open_page("00-start-here.html", viewport={"width": 390, "height": 660})
-    changes = [
-        ("tour-drive-cluster", "crashes = 1", "crashes = 3", "2000"),
-        ("tour-rule-lab", "return True", "return leaders_term >= my_term", "Your new line is in place."),
-    ]
-    for cell, old, new, result in changes:
-        bench = Bench(page, cell)
-        bench.field.fill(bench.field.input_value().replace(old, new))
-        bench.run()
-        expect(bench.outputs).to_contain_text(result, timeout=30_000)
-
-
-@pytest.mark.nightly
-def test_a_reader_takes_the_foundation_away_on_a_phone(open_page):
-    bench = Bench(open_page("07-kubernetes.html", viewport={"width": 390, "height": 660}), "l7-foundation-story")
-    bench.field.fill(bench.field.input_value().replace("without=[]", 'without=["election restriction"]'))
-    bench.run()
-    expect(bench.outputs).to_contain_text("without election restriction", timeout=30_000)
-    for move in ("Crash S3", "Start pod-a", "Crash S1", "Restart S3", "Let S3 ask", "Start pod-b", "Open the sale"):
-        bench.outputs.get_by_role("button", name=move).click()
-    expect(bench.outputs).to_contain_text("SOLD TWICE")
-
-
 def test_the_tours_pods_play_without_python(open_page, server):
     server.refused.append("python/")
     story = open_page("00-start-here.html").locator("#tour-frozen-story")

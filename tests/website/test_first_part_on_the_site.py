@@ -4,9 +4,10 @@ import pytest
 
 import needs
 from browser.notebook import LAPTOP
+from browser.practising import decide
 from grading.term_files import lines_of, succeed
 from website import live
-from website.test_progress_journey import PRACTICES, PageTab, decide
+from website.test_progress_journey import Tab
 
 pytestmark = [pytest.mark.browser, pytest.mark.nightly]
 
@@ -20,10 +21,11 @@ def test_a_download_gets_its_points_once_the_shift_is_finished(browser, tmp_path
         browser.new_context(viewport=LAPTOP, reduced_motion="reduce", service_workers="block") as context,
     ):
         context.set_default_timeout(90_000)
-        tab = PageTab(context, server, PRACTICES["shift"])
+        tab = Tab(context, f"{server.address}01-leader-election.html")
+        shift = tab.scroll_to("shift", "l1-shift-voter")
         for student, decisions in (("halfway", 3), ("finished", 5)):
             for _ in range(decisions):
-                decide(tab.root, tab.data, is_right=True)
+                decide(shift, tab.shift_data, is_right=True)
             tab.download(tmp_path / "in" / f"{student}.ipynb")
 
     assert "wait" not in succeed("grade", tmp_path / "prep", tmp_path / "in")

@@ -1,6 +1,7 @@
 """A lesson's page draws its labs at once, and they come alive when the reader turns to them."""
 
 import re
+import shutil
 import sys
 
 import pytest
@@ -8,6 +9,7 @@ import pytest
 import needs
 from browser.driver import expect
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.website.offline import write_service_worker
 from website import live
 from website.reader import Bench, expect_to_see, solve
 
@@ -25,9 +27,8 @@ def kilobytes(server):
     return sum(size for _, size in server.sent) / 1000
 
 
-def test_an_early_click_waits_for_python_and_is_then_answered_in_the_same_picture(open_page, server):
-    server.gate.clear()
-    page = open_page("01-leader-election.html")
+def click_before_python_is_there(page, server):
+    """The click waits, and is then answered in the same picture."""
     page.locator("html[data-drawn]").wait_for()
     assert not any(path.startswith("python/") for path, _ in server.sent)
     assert page.locator("html").get_attribute("data-python") is None
@@ -44,6 +45,36 @@ def test_an_early_click_waits_for_python_and_is_then_answered_in_the_same_pictur
     expect(lab).to_have_attribute("data-is-the-recorded-one", "true")
     assert kilobytes(server) <= 6050  # with the 250 of the first picture
     assert [path.split(".")[0] for path, _ in server.sent if path.endswith(".pack")] == ["python/boot"]
+
+
+def open_a_cards_lab(page):
+    card = page.locator(".strip-card").first
+    card.locator(".strip-clause").first.click()
+    card.get_by_role("button", name="Open in the lab").click()
+    card.locator(".raft-lab[data-step]").wait_for()
+
+
+def check_an_answer(page):
+    bench = solve(page, "up-to-date")
+    expect(bench.outputs).to_contain_text("✓")
+    expect_to_see(page, "l1-map", "2 of 12 points")
+    return bench
+
+
+def test_a_click_a_card_and_a_check_need_only_their_packs_and_a_missing_pack_gives_no_verdict(open_page, server):
+    server.gate.clear()
+    server.refused += ["python/rest", "python/second"]
+    page = open_page("01-leader-election.html")
+    click_before_python_is_there(page, server)
+    open_a_cards_lab(page)
+    server.refused.remove("python/second")
+    bench = check_an_answer(page)
+
+    bench.write(f"import xml.dom\n{GRADED['up-to-date'].solution}")
+    bench.run()
+    expect(page.locator("html")).to_have_attribute("data-python", "failed")
+    expect(bench.root).to_contain_text("Its files did not arrive", use_inner_text=True)
+    expect(bench.root).not_to_contain_text("✗")
 
 
 @pytest.mark.skipif(sys.version_info >= (3, 15), reason="minify-html has no wheel for this Python")
@@ -78,10 +109,11 @@ def test_without_python_the_page_says_so_and_plays_its_recording(open_page, serv
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(1)
 @pytest.mark.parametrize("lesson", sorted(path.stem for path in live.LESSONS.glob("*.ipynb")))
-def test_the_page_s_python_makes_the_widgets_that_were_recorded(browser, tmp_path, lesson):
+def test_the_page_s_python_makes_the_widgets_that_were_recorded(browser, whole_site, lesson):
     """Otherwise a widget is redrawn, and the reader's early clicks are lost."""
-    with live.serving(live.build(tmp_path, [lesson[:2]])) as server, browser.new_context() as context:
+    with live.serving(whole_site) as server, browser.new_context() as context:
         page = context.new_page()
         page.set_default_timeout(300_000)
         page.goto(f"{server.address}{lesson}.html")
@@ -98,11 +130,10 @@ def test_the_page_s_python_makes_the_widgets_that_were_recorded(browser, tmp_pat
 
 
 def test_a_picture_that_does_not_arrive_says_so_and_the_others_are_drawn(open_page, server, live_site):
-    html = (live_site / "01-leader-election.html").read_text(encoding="utf-8")
-    server.refused.append(re.search(r'id="l1-first-lab".*?data-recorded="(.*?)"', html)[1])
-    page = open_page("01-leader-election.html")
-    page.locator("html[data-drawn]").wait_for()
-    expect(page.locator("#l1-first-lab")).to_contain_text("This picture could not be loaded.")
+    html = (live_site / "00-start-here.html").read_text(encoding="utf-8")
+    server.refused.append(re.search(r'id="start-backup-lab".*?data-recorded="(.*?)"', html)[1])
+    page = open_page("00-start-here.html")
+    expect(page.locator("#start-backup-lab")).to_contain_text("This picture could not be loaded.")
     expect(page.locator(".raft-lab[data-step]").first).to_be_visible()
 
 
@@ -123,20 +154,6 @@ def test_a_reader_who_returns_finds_the_same_picture_at_the_top(open_page, serve
         assert picture.bounding_box()["y"] == pytest.approx(-150, abs=3)
 
 
-def test_a_check_needs_no_third_pack_and_a_missing_pack_gives_no_verdict(open_page, server):
-    server.refused.append("python/rest")
-    page = open_page("01-leader-election.html")
-    bench = solve(page, "up-to-date")
-    expect(bench.outputs).to_contain_text("✓")
-    expect_to_see(page, "l1-map", "2 of 12 points")
-
-    bench.write(f"import xml.dom\n{GRADED['up-to-date'].solution}")
-    bench.run()
-    expect(page.locator("html")).to_have_attribute("data-python", "failed")
-    expect(bench.root).to_contain_text("Its files did not arrive", use_inner_text=True)
-    expect(bench.root).not_to_contain_text("✗")
-
-
 @pytest.mark.nightly
 def test_a_reader_pastes_a_lease_in_yaml_and_gets_a_report_without_the_third_pack(open_page, server):
     server.refused.append("python/rest")
@@ -148,22 +165,18 @@ def test_a_reader_pastes_a_lease_in_yaml_and_gets_a_report_without_the_third_pac
     expect(bench.outputs).to_contain_text("The holder of the lease is pod-a")
 
 
-def test_the_end_of_part_1_leads_to_part_2(open_page):
-    page = open_page("01-leader-election.html#l1-part-1-map")
-
-    page.get_by_role("link", name="Go on to part 2").click()
-
-    expect(page).to_have_url(re.compile("#part-2$"))
-    expect(page.get_by_role("heading", name="Part 2")).to_be_in_viewport()
-
-
-def test_the_end_of_part_1_offers_the_download(open_page):
+def test_the_end_of_part_1_offers_the_download_and_leads_to_part_2(open_page):
     page = open_page("01-leader-election.html#l1-part-1-map")
 
     with page.expect_download() as begun:
         page.locator("#l1-part-1-map + .stop-here").get_by_role("button", name="Download").click()
 
     assert begun.value.suggested_filename == "01-leader-election.ipynb"
+
+    page.get_by_role("link", name="Go on to part 2").click()
+
+    expect(page).to_have_url(re.compile("#part-2$"))
+    expect(page.get_by_role("heading", name="Part 2")).to_be_in_viewport()
 
 
 @pytest.mark.parametrize("name", ["index.html", "game.html"])
@@ -175,6 +188,14 @@ def test_the_pages_of_the_game_lead_to_safe_or_not(open_page, name):
     expect(page.get_by_role("heading", name="Safe or not?")).to_be_in_viewport()
 
 
-def test_the_footer_says_when_the_pages_work_offline(open_page):
+def test_the_footer_says_when_the_pages_work_offline(open_page, server, live_site, tmp_path):
+    """This site has only one page, because the whole one takes long to keep."""
+    (tmp_path / "assets").mkdir()
+    html = (live_site / "manual.html").read_text(encoding="utf-8")
+    for file in ("manual.html", *re.findall(r'(?:src|href)="(assets/.*?)"', html)):
+        shutil.copy(live_site / file, tmp_path / file)
+    write_service_worker(tmp_path)
+    server.sites[live.PREFIX] = tmp_path
+
     expect(open_page("manual.html").get_by_text("now work offline")).to_be_hidden()
     expect(open_page("manual.html", service_workers="allow").get_by_text("now work offline")).to_be_visible(**SLOWLY)

@@ -123,19 +123,6 @@ def test_a_pasted_error_message_is_found_and_a_repeated_word_counts_once(open_pa
     assert links.all_inner_texts() == twice
 
 
-@pytest.mark.nightly
-def test_the_manual_and_its_search_work_offline(open_page, server):
-    page = open_page("manual.html", service_workers="allow")
-    page.locator("html[data-kept-pages]").wait_for()
-    server.dropped.append("")
-
-    page.get_by_role("button", name="Search").click()
-    page.get_by_role("searchbox").fill("teach on binder")
-    page.get_by_role("dialog").get_by_role("link").first.click()
-
-    expect(page.get_by_role("heading", name="Teach on Binder")).to_be_in_viewport()
-
-
 def test_on_a_phone_the_bar_leads_to_pages_and_headings_and_the_reference_fits(open_page, server):
     page = open_page("manual.html", viewport=PHONE, color_scheme="dark")
     page.get_by_role("button", name="Pages").click()
@@ -153,10 +140,11 @@ def test_on_a_phone_the_bar_leads_to_pages_and_headings_and_the_reference_fits(o
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(2, per="width")
+@pytest.mark.parametrize("file", sorted(public_pages()))
 @pytest.mark.parametrize(("width", "scheme"), [(1280, "dark"), (390, "light")])
-def test_each_page_fits_the_screen_and_axe_finds_nothing(open_page, server, live_site, width, scheme):
-    page = open_page("manual.html", viewport={"width": width, "height": 800}, color_scheme=scheme)
-    for path in live_site.glob("manual-*.html"):
-        page.goto(server.address + path.name)
-        assert Axe().run(page).response["violations"] == [], path.name
-        assert page.evaluate("document.documentElement.scrollWidth") <= width, path.name
+def test_each_page_fits_the_screen_and_axe_finds_nothing(open_page, live_site, file, width, scheme):
+    address = addresses_in(live_site / "files")[file]
+    page = open_page(address, viewport={"width": width, "height": 800}, color_scheme=scheme)
+    assert Axe().run(page).response["violations"] == []
+    assert page.evaluate("document.documentElement.scrollWidth") <= width

@@ -45,8 +45,8 @@ Cluster(3).tables.servers"""
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory, pytestconfig: pytest.Config) -> Path:
-    """A whole site. Except at night, it reuses the Python that was compiled for other sites."""
-    cache = None if pytestconfig.getoption("--nightly") else CACHE
+    """A whole site. Except with `--every-case`, it reuses the Python that was compiled for other sites."""
+    cache = None if pytestconfig.getoption("--every-case") else CACHE
     folder = tmp_path_factory.mktemp("site")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(publishing, "write_live_pages", partial(publishing.write_live_pages, cache=cache))

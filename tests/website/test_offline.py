@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from browser.driver import expect
+from raft_lab.sim.clauses.catalogue import course_rules
 from raft_lab.tools.website.offline import write_service_worker
 from raft_lab.tools.website.static_files import SITE_STATIC
 from raft_lab.view.assets import bundle
@@ -183,7 +184,7 @@ def test_a_reader_with_only_jupyterlites_worker_gets_the_new_site(profile, host,
 
 
 @pytest.mark.nightly
-def test_the_real_labs_are_live_offline(browser, server):
+def test_the_real_labs_the_cards_and_the_manuals_search_work_offline(browser, server):
     with browser.new_context(base_url=server.address, reduced_motion="reduce") as profile:
         profile.set_default_timeout(180_000)
         page = profile.new_page()
@@ -201,8 +202,17 @@ def test_the_real_labs_are_live_offline(browser, server):
         outputs.dispatch_event("pointermove")
         expect(outputs).to_have_attribute("data-run", "ok", timeout=180_000)
 
+        page.goto("manual-course-rules.html")
+        page.locator("html[data-drawn]").wait_for()
+        expect(page.locator(".strip-card")).to_have_count(len(course_rules()))
+        page.get_by_role("button", name="Search").click()
+        page.get_by_role("searchbox").fill("teach on binder")
+        page.get_by_role("dialog").get_by_role("link").first.click()
+        expect(page.get_by_role("heading", name="Teach on Binder")).to_be_in_viewport()
+
 
 @pytest.mark.nightly
+@pytest.mark.at_night(1)
 @pytest.mark.parametrize("name", ["index", "game", "play", "glossary", "06-etcd"])
 def test_a_visit_to_any_kind_of_page_keeps_the_site(open_page, name):
     open_page(f"{name}.html", service_workers="allow").locator("html[data-kept-pages]").wait_for()

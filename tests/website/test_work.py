@@ -176,8 +176,8 @@ def test_without_storage_the_page_says_so_and_the_download_has_the_work(open_pag
 
 
 @pytest.mark.nightly
-def test_a_result_that_the_reader_should_guess_comes_only_after_run(open_page, server, tmp_path):
-    server.sites[live.PREFIX] = live.build(tmp_path, ["08"])
+def test_a_result_that_the_reader_should_guess_comes_only_after_run(open_page, server, whole_site):
+    server.sites[live.PREFIX] = whole_site
     page = open_page("08-break-it.html")
     search, patch = Bench(page, "l8-room-ravi"), Bench(page, "l8-majority-ask")
     search.outputs.evaluate("(outputs) => outputs.scrollIntoView()")
@@ -191,27 +191,15 @@ def test_a_result_that_the_reader_should_guess_comes_only_after_run(open_page, s
 
 
 @pytest.mark.usefixtures("without_python")
-def test_a_guess_keeps_its_meaning_when_the_answers_change_places(open_page):
+def test_a_guess_outlives_a_new_order_of_its_answers_and_code_outlives_its_cell(open_page, tmp_path):
+    page = open_page("glossary.html")
     earlier_order = [
         "The resourceVersion at which it took the lease",
         "renewTime, which grows with every renewal of the lease",
         "leaseTransitions, which counts the changes of leader",
     ]
-    stored = {KEY.format("guess", f"l7-token-ask {'|'.join(earlier_order)}"): json.dumps({"chosen": earlier_order[:1]})}
-    page = open_page("glossary.html")
-    page.evaluate("(stored) => Object.assign(localStorage, stored)", stored)
-    page.goto(page.url.replace("glossary.html", LESSON))
-
-    expect_to_see(page, "l7-token-ask", "You guessed it")
-    quiz = page.locator("#l7-token-ask")
-    expect(quiz.get_by_role("radio", name=earlier_order[0])).to_be_checked()
-    expect(quiz.get_by_role("radio").first).not_to_be_checked()
-
-
-@pytest.mark.usefixtures("without_python")
-def test_code_from_a_removed_cell_is_shown_and_downloaded(open_page, tmp_path):
-    page = open_page("glossary.html")
     stored = {
+        KEY.format("guess", f"l7-token-ask {'|'.join(earlier_order)}"): json.dumps({"chosen": earlier_order[:1]}),
         KEY.format("draft", "l7-own-run"): '{"source": "pods = 5\\npods < 7", "original": "pods = 3"}',
         KEY.format("guess", "l7-retired-ask Yes|No"): '{"chosen": ["Yes"]}',
         KEY.format("guess", "l7-experiment-guess Yes|No"): '{"chosen": ["Yes"]}',
@@ -219,6 +207,10 @@ def test_code_from_a_removed_cell_is_shown_and_downloaded(open_page, tmp_path):
     page.evaluate("(stored) => Object.assign(localStorage, stored)", stored)
     page.goto(page.url.replace("glossary.html", LESSON))
 
+    expect_to_see(page, "l7-token-ask", "You guessed it")
+    quiz = page.locator("#l7-token-ask")
+    expect(quiz.get_by_role("radio", name=earlier_order[0])).to_be_checked()
+    expect(quiz.get_by_role("radio").first).not_to_be_checked()
     expect_to_see(page, "l7-experiment-guess", "?")
     expect(page.locator("#l7-experiment-guess input:checked")).to_have_count(0)
     expect(page.locator("#my-work pre")).to_have_text("pods = 5\npods < 7")

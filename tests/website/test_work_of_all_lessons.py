@@ -24,12 +24,17 @@ LESSONS = sorted({task.lesson for task in GRADED.values()})
 SEED = 20260901
 
 
-@pytest.fixture(scope="module")
-def live_site(tmp_path_factory):
-    """A site with the students' copies of `raft-lab assign`."""
-    folder = tmp_path_factory.mktemp("assigned")
-    assign(live.LESSONS, folder / "course", seed=SEED, challenges=CHALLENGES)
-    return live.build(folder / "site", [lesson[:2] for lesson in LESSONS], folder / "course" / "students")
+@pytest.fixture
+def live_site(whole_site):
+    return whole_site
+
+
+@pytest.fixture
+def assigned_site(lesson, server, tmp_path):
+    """Serve a site with the students' copy of one lesson, as `raft-lab assign` makes it."""
+    assign(live.LESSONS, tmp_path / "course", seed=SEED, challenges=CHALLENGES)
+    server.sites[live.PREFIX] = live.build(tmp_path / "site", [lesson[:2]], tmp_path / "course" / "students")
+    return tmp_path / "site"
 
 
 @pytest.fixture
@@ -52,8 +57,11 @@ def verdict_on_page(page, task):
     return next(output["data"]["text/plain"] for output in json.loads(saved)["outputs"] if "data" in output)
 
 
+@pytest.mark.at_night(1)
 @pytest.mark.parametrize("lesson", LESSONS)
-def test_drafts_and_solutions_get_the_same_verdicts_everywhere(open_page, live_site, verdict_here, tmp_path, lesson):
+def test_drafts_and_solutions_get_the_same_verdicts_everywhere(
+    open_page, assigned_site, verdict_here, tmp_path, lesson
+):
     page = open_page(f"{lesson}.html")
     tasks = [task for task in GRADED.values() if task.lesson == lesson]
     shown = {}
@@ -80,7 +88,7 @@ def test_drafts_and_solutions_get_the_same_verdicts_everywhere(open_page, live_s
     page.reload()  # a new Python must find all that the other cells need
     page.wait_for_selector("html[data-drawn]")
     page.keyboard.press("Shift")  # until the reader does something, the page returns to its last place
-    cells = nbformat.read(live_site / "files" / f"{lesson}.ipynb", as_version=4).cells
+    cells = nbformat.read(assigned_site / "files" / f"{lesson}.ipynb", as_version=4).cells
     runnable = [cell for cell in cells if cell.cell_type == "code" and CANNOT_RUN not in cell.metadata.get("tags", [])]
     for cell in (cell_on_page(cell, cells) for cell in runnable):
         root = page.locator(f"#{cell.id}")
