@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -12,6 +13,7 @@ from browser.driver import Browser, ConsoleMessage, Page
 from browser.fast_forward import fast_forward
 from browser.jupyter import Jupyter, running_jupyter
 from browser.notebook import Notebook, close_notebooks, write_notebook
+from browser.plain_page import PlainPage
 
 _TALL_WINDOW = {"width": 1400, "height": 1600}
 _LOOPBACK = {"127.0.0.1", "localhost", "::1", None}
@@ -71,7 +73,8 @@ def page(request: pytest.FixtureRequest, jupyter: Jupyter) -> Iterator[Page]:
         page.evaluate("localStorage.removeItem('raft-lab-game-1')")
     for event, listener in hear.items():
         page.remove_listener(event, listener)
-    jupyter.stop_kernels()
+    jupyter.reset_kernels()
+    shutil.rmtree(jupyter.root / "my_raft", ignore_errors=True)
     assert [trouble for trouble in troubles if _NO_JUPYTERLITE not in trouble] == []
 
 
@@ -87,12 +90,25 @@ def _leaves_the_machine(url: str) -> list[str]:
 
 
 @pytest.fixture
-def open_notebook(page: Page, jupyter: Jupyter, request: pytest.FixtureRequest) -> Callable[..., Notebook]:
+def open_notebook(page: Page, jupyter: Jupyter) -> Callable[..., Notebook]:
     """Open a notebook with the given code cells and run it."""
 
     def opened(*cells: str) -> Notebook:
-        notebook = Notebook(page, jupyter, write_notebook(jupyter.root / f"{request.node.originalname}.ipynb", *cells))
+        notebook = Notebook(page, jupyter, write_notebook(jupyter.scratch, *cells))
         notebook.run_all()
         return notebook
 
     return opened
+
+
+@pytest.fixture(scope="module")
+def shared_plain_page(browser: Browser) -> PlainPage:
+    return PlainPage(browser.new_page(viewport={"width": 1040, "height": 900}, reduced_motion="reduce"))
+
+
+@pytest.fixture
+def plain(shared_plain_page: PlainPage) -> Iterator[PlainPage]:
+    """A page without JupyterLab, for tests of what widgets and their kernel do together."""
+    shared_plain_page.errors.clear()
+    yield shared_plain_page
+    assert shared_plain_page.errors == []

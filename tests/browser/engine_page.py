@@ -1,9 +1,10 @@
-"""Use the lessons in JupyterLab through WebDriver, with a real pointer."""
+"""Use a notebook in JupyterLab through WebDriver, with a real pointer."""
 
 from __future__ import annotations
 
 import time
 from collections.abc import Callable
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from browser.jupyter import Jupyter
@@ -18,7 +19,6 @@ _HEAR_ERRORS = """() => {
 }"""
 _OPEN = """async (path) => {
   await jupyterapp.restored;
-  window.panel?.dispose();
   window.panel = await jupyterapp.commands.execute("docmanager:open", { path });
   await panel.revealed;
   await panel.sessionContext.ready;
@@ -46,16 +46,13 @@ _MIDDLE_AT_REST = """async (widget, [selector, words]) => {
 class EnginePage:
     """JupyterLab in WebKit or Firefox. Selectors apply to the widget of the cell that ran last."""
 
-    def __init__(self, driver: WebDriver, jupyter: Jupyter) -> None:
+    def __init__(self, driver: WebDriver, jupyter: Jupyter, notebook: Path) -> None:
         self.driver = driver
         self._widget = None
         driver.get(f"{jupyter.url}/lab?reset")
         _await(lambda: driver.execute_script("return Boolean(window.jupyterapp)"), "JupyterLab")
         self._call(_HEAR_ERRORS)
-
-    def open_lesson(self, name: str) -> None:
-        """Open a lesson, and wait for its kernel."""
-        self._call(_OPEN, f"lessons/{name}.ipynb")
+        self._call(_OPEN, notebook.name)
         _await(lambda: self._call("() => panel.sessionContext.session?.kernel?.status === 'idle'"), "the kernel")
 
     def run(self, cell: str) -> None:

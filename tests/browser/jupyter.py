@@ -19,12 +19,21 @@ from pathlib import Path
 from typing import Any
 
 import nbformat
+from jupyter_client import BlockingKernelClient
 from nbformat.sign import NotebookNotary
 
 from lessons.originals import LESSONS
 from raft_lab.cli.jupyterlab import jupyterlab_environment
 
 _OWN_PORTS = range(20_000, 32_000)
+_FORGET_EVERYTHING = """
+import sys
+if widgets := sys.modules.get("ipywidgets"):
+    widgets.Widget.close_all()
+if answers := sys.modules.get("raft_lab.course.progress.answers"):
+    answers.memory.clear()
+get_ipython().reset()
+"""
 _NBGRADER = ("assignment_list", "course_list", "formgrader", "validate_assignment")
 _SETTINGS = {
     "settings/@jupyterlab/apputils-extension/notification.jupyterlab-settings": {
@@ -52,6 +61,11 @@ class Jupyter:
     url: str
     root: Path
 
+    @property
+    def scratch(self) -> Path:
+        """The notebook whose kernel serves one test after another. A test that patches a module needs another one."""
+        return self.root / "scratch.ipynb"
+
     def ask(self, path: str, method: str = "GET") -> Any:
         """Return an answer of the server's REST API."""
         with urllib.request.urlopen(urllib.request.Request(f"{self.url}{path}", method=method), timeout=30) as answer:
@@ -65,9 +79,28 @@ class Jupyter:
         notary.store.close()
 
     def stop_kernels(self) -> None:
-        """End every kernel, as between two tests."""
+        """End every kernel."""
         for session in self.ask("/api/sessions"):
             self.ask(f"/api/sessions/{session['id']}", "DELETE")
+
+    def reset_kernels(self) -> None:
+        """Empty the kernel of `scratch`, and end the others. To start one takes longer than most tests."""
+        for session in self.ask("/api/sessions"):
+            if session["path"] != self.scratch.name or not self._empty(session["kernel"]["id"]):
+                self.ask(f"/api/sessions/{session['id']}", "DELETE")
+
+    def _empty(self, kernel: str) -> bool:
+        """Let a kernel forget its widgets, answers and variables, and return whether it did."""
+        client = BlockingKernelClient()
+        client.load_connection_file(f"{own_env(self.root.parent)['JUPYTER_RUNTIME_DIR']}/kernel-{kernel}.json")
+        client.start_channels(iopub=False, stdin=False, hb=False, control=False)
+        try:
+            reply = client.execute(_FORGET_EVERYTHING, silent=True, reply=True, timeout=10)
+        except TimeoutError:  # a failed test has left a cell running
+            return False
+        finally:
+            client.stop_channels()
+        return reply["content"]["status"] == "ok"
 
 
 @contextlib.contextmanager

@@ -116,6 +116,7 @@ class Notebook:
 
     def __init__(self, page: Page, jupyter: Jupyter, path: Path, app: str = "lab/tree") -> None:
         self.page = page
+        self.jupyter = jupyter
         self.path = path
         place = path.relative_to(jupyter.root).as_posix()
         if app == "lab/tree" and page.url.startswith(f"{jupyter.url}/lab"):
@@ -222,6 +223,12 @@ class Notebook:
         """Load the page again. The kernel goes on."""
         self.page.reload()
         self.await_session()
+
+    def reopen(self) -> Notebook:
+        """Close the notebook without saving, and open its file with a kernel that knows nothing."""
+        close_notebooks(self.page)
+        self.jupyter.reset_kernels()
+        return Notebook(self.page, self.jupyter, self.path)
 
     def errors(self) -> list[str]:
         """Return every output that is an error or was written to stderr."""

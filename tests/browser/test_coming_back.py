@@ -8,6 +8,7 @@ import pytest
 from browser.driver import expect
 from browser.key_steps import follow_key_steps
 from browser.notebook import LAPTOP, Notebook, write_notebook
+from browser.practising import decide
 from lessons.cells import LESSONS, TOUR
 from lessons.using import cell_in, editing
 from view.fit import await_output_at_lower_edge
@@ -15,21 +16,31 @@ from view.fit import await_output_at_lower_edge
 pytestmark = pytest.mark.browser
 
 IMPORTS = "from raft_lab.course.scenes import incident, kubernetes, start"
+SHIFT = "from raft_lab import course\n(shift := course.practice('joint'))"
 
 
-def test_guesses_outlive_a_reload(open_notebook):
-    notebook = open_notebook(IMPORTS, "start.two_servers_vote()", "incident.the_mailer_reconnects()")
+def test_guesses_a_run_and_a_shift_outlive_a_reload(open_notebook):
+    notebook = open_notebook(IMPORTS, "(lab := start.two_servers_vote())", "incident.the_mailer_reconnects()", SHIFT)
     notebook.cell("cell-1").get_by_role("radio", name="As soon as").check()
     notebook.cell("cell-2").get_by_role("radio").first.check()
     notebook.cell("cell-1").get_by_role("button", name="Find out").click()
     follow_key_steps(notebook.cell("cell-1"))
     expect(notebook.cell("cell-1")).to_contain_text("Not quite.")
+    last = notebook.lab().step
+    shift = notebook.cell("cell-3").locator(".shift")
+    decide(shift, lambda: notebook.value("shift.data"), is_right=True)
     notebook.save()
 
     notebook.reload()
 
     expect(notebook.cell("cell-1")).to_contain_text("Not quite.")
+    notebook.lab().expect_step(last)
+    notebook.lab().root.press("Home")
+    notebook.await_in_kernel(f"lab.cluster.now.id < {last}")
     expect(notebook.cell("cell-2").get_by_role("radio").first).to_be_checked()
+    shift = notebook.cell("cell-3").locator(".shift")
+    decide(shift, lambda: notebook.value("shift.data"), is_right=True)
+    expect(shift).to_contain_text("2 of 6 traps passed")
 
 
 SAVE_DURING_A_SAVE = """() => {
@@ -65,7 +76,7 @@ NEW_VIEW_DURING_A_SAVE = """() => {
 
 @pytest.mark.nightly
 def test_a_save_during_another_one_is_no_conflict(page, jupyter):
-    file = write_notebook(jupyter.root / "twice.ipynb", IMPORTS)
+    file = write_notebook(jupyter.scratch, IMPORTS)
     Notebook(page, jupyter, file)
 
     page.evaluate(SAVE_DURING_A_SAVE)
@@ -77,7 +88,7 @@ def test_a_save_during_another_one_is_no_conflict(page, jupyter):
 
 @pytest.mark.nightly
 def test_saving_goes_on_if_a_second_view_opens_during_a_save(page, jupyter):
-    file = write_notebook(jupyter.root / "views.ipynb", IMPORTS)
+    file = write_notebook(jupyter.scratch, IMPORTS)
     Notebook(page, jupyter, file)
 
     page.evaluate(NEW_VIEW_DURING_A_SAVE)
@@ -88,7 +99,7 @@ def test_saving_goes_on_if_a_second_view_opens_during_a_save(page, jupyter):
 
 @pytest.mark.nightly
 def test_a_real_conflict_is_asked_about_again_after_cancel(page, jupyter):
-    file = write_notebook(jupyter.root / "conflict.ipynb", IMPORTS)
+    file = write_notebook(jupyter.scratch, IMPORTS)
     notebook = Notebook(page, jupyter, file)
     notebook.save()
     write_notebook(file, IMPORTS, "'from another window'")
@@ -105,7 +116,7 @@ def test_a_real_conflict_is_asked_about_again_after_cancel(page, jupyter):
 def test_a_cell_that_ran_before_any_lab_was_drawn_comes_into_view(page, jupyter):
     """In a reopened lesson, a quick reader runs a cell while the saved labs are still loading."""
     place_for_a_lab = f"{IMPORTS}\nimport ipywidgets\nbox = ipywidgets.VBox(layout=dict(height='700px'))\nbox"
-    file = write_notebook(jupyter.root / "quick.ipynb", place_for_a_lab, "print(*range(15), sep='\\n')", "pass")
+    file = write_notebook(jupyter.scratch, place_for_a_lab, "print(*range(15), sep='\\n')", "pass")
     notebook = Notebook(page, jupyter, file)
     page.set_viewport_size(LAPTOP)
     notebook.run_cell("cell-0")
@@ -119,7 +130,7 @@ def test_a_cell_that_ran_before_any_lab_was_drawn_comes_into_view(page, jupyter)
 
 
 def test_running_all_below_goes_on_after_it_has_fetched_a_variable(page, jupyter):
-    file = write_notebook(jupyter.root / "below.ipynb", IMPORTS, "seat = 14", "seat + 1", "seat + 2")
+    file = write_notebook(jupyter.scratch, IMPORTS, "seat = 14", "seat + 1", "seat + 2")
     with editing(file) as lesson:
         lesson["cells"][1]["id"] = "l1-seat"
     notebook = Notebook(page, jupyter, file)
@@ -129,17 +140,17 @@ def test_running_all_below_goes_on_after_it_has_fetched_a_variable(page, jupyter
 
 
 def test_a_link_to_a_heading_wins_over_the_place_where_the_reader_stopped(page, jupyter):
-    with editing(shutil.copy(LESSONS[1], jupyter.root / "half-done.ipynb")) as lesson:
-        lesson["metadata"]["raft_lab_place"] = "l1-first-lab"
+    with editing(write_notebook(jupyter.root / "half-done.ipynb", IMPORTS, *["pass\n" * 60] * 4)) as lesson:
+        lesson["metadata"]["raft_lab_place"] = "cell-1"
         lesson["cells"].append(nbformat.v4.new_markdown_cell("## Far down"))
     link = "from IPython.display import Markdown\nMarkdown('[Go on](half-done.ipynb#Far-down)')"
-    Notebook(page, jupyter, write_notebook(jupyter.root / "map.ipynb", link)).run_all()
+    Notebook(page, jupyter, write_notebook(jupyter.scratch, link)).run_all()
     page.get_by_role("link", name="Go on").click()
     expect(page.get_by_role("heading", name="Far down")).to_be_in_viewport()
 
 
 def test_typing_on_does_not_overwrite_what_another_window_has_saved(page, jupyter):
-    notebook = Notebook(page, jupyter, write_notebook(jupyter.root / "twice.ipynb", IMPORTS))
+    notebook = Notebook(page, jupyter, write_notebook(jupyter.scratch, IMPORTS))
     notebook.cell("cell-0").locator(".cm-content").click()
     write_notebook(notebook.path, IMPORTS, "from_the_other_window = True")
     page.evaluate("() => { window.saving = jupyterapp.shell.currentWidget.context.save().catch(() => {}); }")
@@ -151,16 +162,19 @@ def test_typing_on_does_not_overwrite_what_another_window_has_saved(page, jupyte
     assert "from_the_other_window" in notebook.path.read_text(encoding="utf-8")
 
 
-def test_other_notebooks_are_left_alone(page, jupyter):
-    notebook = Notebook(page, jupyter, write_notebook(jupyter.root / "other.ipynb", "import math", "math.pi"))
+def test_other_notebooks_are_left_alone_and_their_errors_and_warnings_are_noticed(page, jupyter):
+    cells = "import math", "import sys\nprint('careful', file=sys.stderr)\nmath.pi"
+    notebook = Notebook(page, jupyter, write_notebook(jupyter.scratch, *cells))
     notebook.run_cell("cell-1")
-    assert "NameError" in notebook.errors()[0]
+    warning, error = notebook.errors()
+    assert warning == "careful\n"
+    assert "NameError" in error
     assert set(notebook.save()["metadata"]) == {"kernelspec", "language_info"}
 
 
 @pytest.mark.parametrize(("added", "is_trusted"), [({}, True), ({"text/html": "<script>0</script>"}, False)])
 def test_jupyter_signs_a_tour_only_if_its_stills_are_plain_pictures(page, jupyter, added, is_trusted):
-    file = shutil.copy(TOUR, jupyter.root / f"tour-{is_trusted}.ipynb")
+    file = shutil.copy(TOUR, jupyter.scratch)
     with editing(file) as tour:
         cell_in(tour, "tour-game-run")["outputs"][0]["data"].update(added)
     notebook = Notebook(page, jupyter, file)
@@ -173,6 +187,7 @@ def test_jupyter_signs_a_tour_only_if_its_stills_are_plain_pictures(page, jupyte
 
 
 @pytest.mark.nightly
+@pytest.mark.at_night(1)
 @pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.stem)
 def test_every_cell_can_be_the_first(page, jupyter, lesson):
     (jupyter.root / lesson.stem).mkdir()

@@ -1,4 +1,4 @@
-"""The lessons in Safari's engine and in Firefox. All other browser tests use Chromium."""
+"""The widgets in Safari's engine and in Firefox. All other browser tests use Chromium."""
 
 from pathlib import Path
 
@@ -6,13 +6,21 @@ import pytest
 
 from browser.engine_page import EnginePage
 from browser.engines import running_browser
-from browser.jupyter import running_jupyter
+from browser.jupyter import Jupyter
+from browser.notebook import write_notebook
 
 pytestmark = pytest.mark.browser
 
+CELLS = (
+    "from raft_lab import course\nfrom raft_lab.course.scenes import kubernetes, membership\n"
+    "membership.jonas_switches_directly()",
+    "course.rule('Joint consensus: waiting for the commit')",
+    "kubernetes.three_pods_and_a_printer()",
+)
+
 
 def sell_a_seat_twice(page: EnginePage) -> None:
-    page.run("l4-first-lab")
+    page.run("cell-0")
     page.click(".pic-server", "S5")
     page.enter_full_screen()
     page.drag(page.find(".pic-server", "S2"), page.find(".pic-server", "S3"))
@@ -21,15 +29,14 @@ def sell_a_seat_twice(page: EnginePage) -> None:
 
 
 def strike_a_clause(page: EnginePage) -> None:
-    page.run("l4-joint-rule")
+    page.run("cell-1")
     page.click(".strip-clause[aria-pressed=false]")
     page.find(".strip-clause[aria-pressed=true]")
     page.find(".strip-panels")
 
 
 def look_back_in_full_screen(page: EnginePage) -> None:
-    page.run("l7-demo-page")
-    page.run("l7-first-lab")
+    page.run("cell-2")
     page.click("[aria-label='pod-a'] button", "Crash")
     page.find(".rl-caption", "Nobody works.")
     page.click("button", "Next leader")
@@ -43,12 +50,11 @@ def look_back_in_full_screen(page: EnginePage) -> None:
 
 
 @pytest.mark.parametrize("engine", ["webkit", pytest.param("firefox", marks=pytest.mark.nightly)])
-def test_a_lecturer_clicks_drags_and_strikes_a_clause(engine: str, tmp_path: Path) -> None:
-    with running_browser(engine, tmp_path) as driver, running_jupyter(tmp_path) as jupyter:
-        page = EnginePage(driver, jupyter)
-        page.open_lesson("04-membership-changes")
+def test_a_lecturer_clicks_drags_and_strikes_a_clause(engine: str, jupyter: Jupyter, tmp_path: Path) -> None:
+    with running_browser(engine, tmp_path) as driver:
+        page = EnginePage(driver, jupyter, write_notebook(jupyter.scratch, *CELLS))
         sell_a_seat_twice(page)
         strike_a_clause(page)
-        page.open_lesson("07-kubernetes")
         look_back_in_full_screen(page)
         assert page.errors() == []
+    jupyter.reset_kernels()

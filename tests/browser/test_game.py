@@ -7,14 +7,13 @@ from collections.abc import Callable
 import pytest
 
 from browser.driver import Page, expect
-from browser.jupyter import Jupyter
 from browser.notebook import Notebook
 
 pytestmark = pytest.mark.browser
 
 
 def test_a_level_is_played_with_mouse_and_keyboard_and_stays_in_the_saved_notebook(
-    open_notebook: Callable[..., Notebook], page: Page, jupyter: Jupyter
+    open_notebook: Callable[..., Notebook], page: Page
 ) -> None:
     notebook = open_notebook("import raft_lab\ngame = raft_lab.play(1)\ngame")
     moves = page.locator(".rl-game-line li")
@@ -36,8 +35,7 @@ def test_a_level_is_played_with_mouse_and_keyboard_and_stays_in_the_saved_notebo
     assert notebook.value("game.play.line") == "tear S1, Ben to S1, join, Ben to S1"
 
     notebook.save()
-    jupyter.stop_kernels()
-    notebook.reload()
+    notebook.reopen()
     expect(page.locator(".rl-game[data-won]")).to_contain_text("One order. Two payments.")
     page.locator(".rl-game .rl-more").click()
     page.get_by_role("button", name="Start again").click()

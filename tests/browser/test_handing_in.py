@@ -45,14 +45,6 @@ Out[max(Out)].cluster.follow_way(beginning)
 """
 
 
-@pytest.fixture
-def new_student(jupyter):
-    """Leave no progress for other tests, and find none."""
-    shutil.rmtree(jupyter.root / "my_raft", ignore_errors=True)
-    yield
-    shutil.rmtree(jupyter.root / "my_raft", ignore_errors=True)
-
-
 def solve_by_clicks(notebook):
     lab = notebook.lab()
     for _ in range(60):
@@ -73,7 +65,6 @@ def restart(notebook):
 
 
 @pytest.mark.nightly
-@pytest.mark.usefixtures("new_student")
 def test_a_puzzle_that_is_solved_in_its_lab_counts_whatever_happens_next(open_notebook, jupyter, tmp_path):
     notebook = open_notebook(PUZZLE)
     assert not mark_of(notebook, tmp_path).started
@@ -97,7 +88,6 @@ def test_a_puzzle_that_is_solved_in_its_lab_counts_whatever_happens_next(open_no
 
 
 @pytest.mark.nightly
-@pytest.mark.usefixtures("new_student")
 def test_a_puzzle_that_is_solved_after_a_reload_counts_too(open_notebook, tmp_path):
     notebook = open_notebook(PUZZLE, EMPTY_LINE)
     notebook.kernel(ALL_BUT_THE_LAST_STEPS.replace("max(Out)", "min(Out)"))

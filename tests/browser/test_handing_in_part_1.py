@@ -17,10 +17,15 @@ SHIFT = 'next(one for one in __import__("gc").get_objects() if type(one).__name_
 RIGHT_KEY = f'next(option["button"] + 1 for option in {SHIFT}.data["decision"]["options"] if option["is_right"])'
 
 
+def cells_in(notebook):
+    return [(cell["cell_type"], "".join(cell["source"])) for cell in notebook["cells"]]
+
+
 def test_a_played_and_saved_first_part_gets_its_points(page, jupyter, tmp_path):
     succeed("assign", tmp_path / "prep", "--lessons", "01", "--part", 1)
     folder = shutil.copytree(tmp_path / "prep" / "students", jupyter.root / tmp_path.name)
     notebook = Notebook(page, jupyter, folder / LESSON)
+    cells = cells_in(json.loads(notebook.path.read_bytes()))
     for cell in ("l1-first-lab", "l1-heal-ask"):
         notebook.run_cell(cell)
     question = notebook.cell("l1-heal-ask")
@@ -33,11 +38,13 @@ def test_a_played_and_saved_first_part_gets_its_points(page, jupyter, tmp_path):
     for passed in range(8):
         expect(shift).to_contain_text(f"{passed} of 8 traps passed", timeout=60_000)
         expect(shift.locator("button.shift-option").first).to_be_visible()
-        shift.press(str(notebook.value(RIGHT_KEY)))
+        for key in ("ArrowDown", str(notebook.value(RIGHT_KEY))):  # JupyterLab has shortcuts on the same keys
+            shift.press(key)
         expect(shift).to_contain_text(f"{passed + 1} of 8 traps passed")
         page.keyboard.press("Enter")
     expect(shift).to_contain_text("You have earned its tick")
-    notebook.save()
+    assert (folder / "my_raft" / "ticks" / "lesson_01_shift_voter.json").is_file()
+    assert cells_in(notebook.save()) == cells
 
     (tmp_path / "in").mkdir()
     shutil.copy(notebook.path, tmp_path / "in" / f"ada_{LESSON}")

@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 import needs
-from browser.driver import Browser, expect
+from browser.driver import Browser, Page, expect
 from browser.jupyter import Jupyter, running_jupyter
-from browser.notebook import LAPTOP, Notebook, write_notebook
+from browser.notebook import LAPTOP, Notebook, close_notebooks, write_notebook
 from lessons.cells import COURSE, code_cells
 from sim.told import opens
 
@@ -49,13 +49,18 @@ def test_without_anywidget_each_widget_says_where_to_find_help(browser: Browser,
     jupyter.stop_kernels()
 
 
-def test_the_lab_opens_if_jupyterlab_has_another_version_of_anywidget(open_notebook: Callable[..., Notebook]) -> None:
+def test_the_lab_opens_if_jupyterlab_has_another_version_of_anywidget(
+    open_notebook: Callable[..., Notebook], page: Page, jupyter: Jupyter
+) -> None:
+    jupyter.stop_kernels()  # the change must come before our imports, and must not reach the next test
     kernel_has_a_newer_one = (
         "from anywidget import AnyWidget\n"
         "AnyWidget._model_module_version.default_value = '~0.99.*'\n"
         "AnyWidget._view_module_version.default_value = '~0.99.*'\n"
     )
     assert open_notebook(kernel_has_a_newer_one + CELLS[0]).lab().press_step() == 1
+    close_notebooks(page)
+    jupyter.stop_kernels()
 
 
 @pytest.fixture
@@ -66,7 +71,9 @@ def notebook_7(tmp_path: Path) -> Iterator[Jupyter]:
         yield running
 
 
-def test_notebook_7_answers_clicks_and_keeps_the_lab(browser: Browser, notebook_7: Jupyter) -> None:
+def test_notebook_7_answers_clicks_keeps_the_lab_and_sets_a_lesson_like_a_book(
+    browser: Browser, notebook_7: Jupyter
+) -> None:
     page = browser.new_page(reduced_motion="reduce")
     path = write_notebook(notebook_7.root / "notebook-7.ipynb", CELLS[0])
     notebook = Notebook(page, notebook_7, path, "notebooks")
@@ -80,11 +87,8 @@ def test_notebook_7_answers_clicks_and_keeps_the_lab(browser: Browser, notebook_
     page.goto("about:blank")
     notebook_7.stop_kernels()
     Notebook(page, notebook_7, path, "notebooks").lab().press("Back")
-    page.close()
 
-
-def test_notebook_7_sets_a_lesson_like_a_book(browser: Browser, notebook_7: Jupyter) -> None:
-    page = browser.new_page(viewport=LAPTOP, reduced_motion="reduce")
+    page.set_viewport_size(LAPTOP)
     notebook = Notebook(page, notebook_7, shutil.copy(COURSE[0], notebook_7.root / COURSE[0].name), "notebooks")
     notebook.run_cell(code_cells(COURSE[0])[0].id)
 

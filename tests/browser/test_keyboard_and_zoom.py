@@ -23,8 +23,8 @@ MAIN_CONTROLS = {
 }
 
 
-def open_with_text_after_first_cell(page, jupyter, name, *cells):
-    file = write_notebook(jupyter.root / f"{name}.ipynb", *cells)
+def open_with_text_after_first_cell(page, jupyter, *cells):
+    file = write_notebook(jupyter.scratch, *cells)
     with editing(file) as book:
         book["cells"].insert(1, {"cell_type": "markdown", "id": "text", "metadata": {}, "source": "[Go on](#)"})
     return Notebook(page, jupyter, file)
@@ -43,7 +43,7 @@ def run_by_keyboard(notebook, cell_id):
 def test_after_shift_enter_tab_leads_to_the_main_control_once(page, jupyter):
     page.set_viewport_size(LAPTOP)
     cells = [IMPORTS + code for code in MAIN_CONTROLS]
-    notebook = open_with_text_after_first_cell(page, jupyter, "tab", *cells, "pass")
+    notebook = open_with_text_after_first_cell(page, jupyter, *cells, "pass")
     cursor = page.locator(".jp-Cell.jp-mod-active")
     for number, selector in enumerate(MAIN_CONTROLS.values()):
         widget = run_by_keyboard(notebook, f"cell-{number}")
@@ -54,15 +54,16 @@ def test_after_shift_enter_tab_leads_to_the_main_control_once(page, jupyter):
         control = widget.locator(f"{selector}:visible").first
         expect(control).to_be_focused()
         expect(control).to_be_in_viewport()
-        page.keyboard.press("Shift+Enter")
+        page.keyboard.press("Shift+Enter")  # inside a widget, this goes on, and does not run its cell again
         expect(cursor).to_be_focused()
         page.keyboard.press("Tab")
         expect(widget.locator(":focus")).to_have_count(0)
+    assert notebook.value("len(Out)") == len(cells)
 
 
 @pytest.mark.nightly
 def test_in_an_editor_tab_still_indents(page, jupyter):
-    notebook = Notebook(page, jupyter, write_notebook(jupyter.root / "indent.ipynb", IMPORTS + "start.shop()", ""))
+    notebook = Notebook(page, jupyter, write_notebook(jupyter.scratch, IMPORTS + "start.shop()", ""))
     run_by_keyboard(notebook, "cell-0")
     page.keyboard.press("Enter")
     page.keyboard.type("if True:\n")
@@ -74,7 +75,7 @@ def test_in_an_editor_tab_still_indents(page, jupyter):
 @pytest.mark.nightly
 def test_at_double_zoom_the_keyboard_alone_sells_the_seat_twice_in_plain_view(shared_browser, jupyter):
     with shared_browser.new_page(viewport=ZOOMED_WINDOW, device_scale_factor=2, reduced_motion="reduce") as page:
-        notebook = open_with_text_after_first_cell(page, jupyter, "zoomed", IMPORTS + "start.shop()")
+        notebook = open_with_text_after_first_cell(page, jupyter, IMPORTS + "start.shop()")
         lab = run_by_keyboard(notebook, "cell-0")
         full_screen = lab.get_by_role("button", name="Full screen")
         expect(full_screen).to_be_in_viewport(ratio=0.9)
@@ -96,7 +97,7 @@ def test_at_double_zoom_the_keyboard_alone_sells_the_seat_twice_in_plain_view(sh
 
 @pytest.mark.nightly
 def test_screen_readers_hear_what_a_still_shows_and_how_to_wake_it(page, jupyter):
-    notebook = Notebook(page, jupyter, shutil.copy(TOUR, jupyter.root / "spoken-tour.ipynb"))
+    notebook = Notebook(page, jupyter, shutil.copy(TOUR, jupyter.scratch))
     for cell, words in {
         "start-backup-lab": "S2, backup, no orders.",
         "start-two-lab": "The choices are: Not until S1",
@@ -116,7 +117,7 @@ def test_screen_readers_hear_the_picture_of_a_cluster(open_notebook):
 @pytest.mark.nightly
 def test_screen_readers_hear_a_preview_in_a_notebook_that_is_not_trusted(page, jupyter):
     data, _ = Cluster(3).lab()._repr_mimebundle_()
-    file = write_notebook(jupyter.root / "preview.ipynb", "lab")
+    file = write_notebook(jupyter.scratch, "lab")
     with editing(file) as book:
         book["cells"][0]["outputs"] = [{"output_type": "display_data", "data": data, "metadata": {}}]
     preview = Notebook(page, jupyter, file).cell("cell-0")

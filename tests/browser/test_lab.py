@@ -21,7 +21,7 @@ CLUSTER = "from raft_lab import Cluster\ncluster = Cluster(5, seed=7)"
 LAB = "cluster.lab()"
 CLOSE_FIGURES_AFTER_EACH_MESSAGE = """
 figures = []
-get_ipython().events.register("post_execute", lambda: figures.clear())
+get_ipython().events.register("post_execute", figures.clear)
 """
 """This is what matplotlib does with the figures that are open."""
 SLOW_SCRIPTS = """
@@ -39,6 +39,13 @@ def lose(content):
     lab.send = answer
 lab.send = lose
 """
+SWAP_A_HANDLER = """
+from raft_lab import Server
+class Mine(Server):
+    def on_request_vote(self, m):
+        pass
+cluster.swap(Mine)
+"""
 
 OpenNotebook = Callable[..., Notebook]
 
@@ -55,23 +62,16 @@ def test_a_leader_is_elected_by_clicks_and_the_kernel_agrees_with_the_picture(op
     terms = {name: notebook.value(f"cluster[{name!r}].current_term") for name in notebook.value("cluster.servers")}
     for name, term in terms.items():
         expect(lab.server(name)).to_have_attribute("data-term", str(term))
-    assert notebook.errors() == []
 
-
-def test_stepping_back_changes_the_picture_and_the_kernel_follows(open_notebook: OpenNotebook) -> None:
-    notebook = open_notebook(CLUSTER, "cluster.run_until(leader=True)", LAB)
-    lab = notebook.lab()
     last = lab.step
-
-    lab.press("Back")
-    lab.expect_step(last - 1)
-    lab.press("Back")
-    lab.expect_step(last - 2)
-
+    for step in (last - 1, last - 2):
+        lab.press("Back")
+        lab.expect_step(step)
     notebook.await_in_kernel(f"cluster.now.id == {last - 2}")
     lab.press("Forward")
     lab.expect_step(last - 1)
     notebook.await_in_kernel(f"cluster.now.id == {last - 1}")
+    assert notebook.errors() == []
 
 
 @pytest.mark.nightly
@@ -92,7 +92,7 @@ def test_acting_in_the_past_opens_a_branch_and_loses_nothing(open_notebook: Open
     ]
 
 
-def test_code_in_a_cell_moves_the_picture(open_notebook: OpenNotebook) -> None:
+def test_code_in_a_cell_moves_the_picture_and_swaps_a_handler(open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, LAB)
     lab = notebook.lab()
 
@@ -104,6 +104,13 @@ def test_code_in_a_cell_moves_the_picture(open_notebook: OpenNotebook) -> None:
     notebook.kernel("cluster.goto(1)")
     lab.expect_step(1)
     expect(lab.server("S4")).not_to_have_attribute("data-crashed", "true")
+
+    notebook.kernel(SWAP_A_HANDLER)
+    lab.expect_step(5)
+    expect(lab.root.locator(".rl-modified")).to_have_text("running your code")
+    lab.press("More")
+    expect(lab.root.locator(".rl-sentence")).to_have_text(About("").new_handlers(handlers="Mine").text)
+    assert lab.press_step() == 6
 
 
 @pytest.mark.nightly
@@ -189,35 +196,7 @@ def test_a_click_waits_for_a_running_cell_and_leaves_its_figure_open(
     expect(lab.root.locator(".rl-silent")).to_be_empty()
 
 
-def test_a_lab_that_is_closed_right_after_a_step_asks_for_no_picture(open_notebook: OpenNotebook, page: Page) -> None:
-    assert open_notebook(CLUSTER, LAB).lab().press_step() == 1
-    close_notebooks(page)
-    # This timer ends after the lab's own. If the lab still sends its request, the fixture `page` reports the error.
-    page.evaluate("new Promise((resolve) => setTimeout(resolve, 1000))")
-
-
-@pytest.mark.nightly
-def test_a_reloaded_page_gets_the_whole_lab_back_from_the_living_kernel(open_notebook: OpenNotebook) -> None:
-    notebook = open_notebook(CLUSTER, LAB)
-    lab = notebook.lab()
-    leader = lab.press_step_until_a_leader_shows()
-    last = lab.step
-    notebook.save()
-
-    notebook.reload()
-
-    lab = notebook.lab()
-    lab.expect_step(last)
-    assert lab.leaders() == [leader]
-    lab.press("Start")
-    lab.expect_step(0)
-    lab.press("End")
-    lab.expect_step(last)
-    assert lab.press_step() == last + 1
-    assert notebook.value("cluster.now.id") == last + 1
-
-
-def test_a_saved_notebook_holds_every_step(open_notebook: OpenNotebook) -> None:
+def test_a_saved_notebook_has_every_step_and_a_closed_lab_asks_for_no_picture(open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, LAB)
     lab = notebook.lab()
     for _ in range(5):
@@ -228,6 +207,11 @@ def test_a_saved_notebook_holds_every_step(open_notebook: OpenNotebook) -> None:
         return ([step["id"] for step in steps], cursor) == ([0, 1, 2, 3, 4, 5], 5)
 
     notebook.await_in_file(holds_all)
+
+    lab.press_step()
+    close_notebooks(notebook.page)
+    # This timer ends after the lab's own. If the lab still sends its request, the fixture `page` reports the error.
+    notebook.page.evaluate("new Promise((resolve) => setTimeout(resolve, 1000))")
 
 
 @pytest.mark.nightly
@@ -256,26 +240,6 @@ def test_the_code_so_far_becomes_a_cell_that_leads_here_again(open_notebook: Ope
     notebook.await_in_file(lambda saved: code in ["".join(cell["source"]) for cell in saved["cells"]])
 
 
-def test_a_handler_written_in_a_cell_takes_over_in_the_running_cluster(open_notebook: OpenNotebook) -> None:
-    notebook = open_notebook(CLUSTER, "cluster.run_until(leader=True)", LAB)
-    lab = notebook.lab()
-    before = lab.step
-
-    notebook.kernel(
-        "from raft_lab import Server\n"
-        "class Mine(Server):\n"
-        "    def on_request_vote(self, m):\n"
-        "        pass\n"
-        "cluster.swap(Mine)"
-    )
-
-    lab.expect_step(before + 1)
-    expect(lab.root.locator(".rl-modified")).to_have_text("running your code")
-    lab.press("More")
-    expect(lab.root.locator(".rl-sentence")).to_have_text(About("").new_handlers(handlers="Mine").text)
-    assert lab.press_step() == before + 2
-
-
 @pytest.mark.nightly
 def test_quick_steps_are_shown_ahead_and_the_kernel_arrives_at_the_same(open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, LAB)
@@ -288,14 +252,6 @@ def test_quick_steps_are_shown_ahead_and_the_kernel_arrives_at_the_same(open_not
     assert lab.root.locator(".rl-headline").inner_text() == notebook.value("cluster.now.sentence.headline")
     lab.press("More")
     assert lab.root.locator(".rl-sentence").inner_text() == notebook.value("cluster.now.sentence.text")
-
-
-def test_errors_and_warnings_of_cells_are_noticed(open_notebook: OpenNotebook) -> None:
-    """The tests of all lessons rely on this."""
-    notebook = open_notebook("print('fine')", "import sys\nprint('careful', file=sys.stderr)", "1 / 0")
-    warning, error = notebook.errors()
-    assert warning == "careful\n"
-    assert "ZeroDivisionError" in error
 
 
 def tape_in(saved: dict[str, Any]) -> tuple[list[dict[str, Any]], int]:

@@ -35,7 +35,7 @@ def old_notebook() -> dict[str, Any]:
 
 def opened(page: Page, jupyter: Jupyter, content: dict[str, Any]) -> Notebook:
     """Open a notebook without running it. It is trusted, as on its author's machine: otherwise, labs are previews."""
-    path = jupyter.root / "old.ipynb"
+    path = jupyter.scratch
     path.write_text(json.dumps(content), encoding="utf-8")
     jupyter.trust(path)
     return Notebook(page, jupyter, path)

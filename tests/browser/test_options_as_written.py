@@ -23,8 +23,8 @@ def test_neither_markdown_nor_mathjax_changes_an_option(page, jupyter):
     content = nbformat.reads(odd_notebook(), as_version=4)
     texts = [cell for cell in content.cells if cell.cell_type == "markdown"]
     content.cells = [*texts, nbformat.v4.new_code_cell(ANSWERED_AND_ASKED)]
-    nbformat.write(content, jupyter.root / "odd.ipynb")
-    notebook = Notebook(page, jupyter, jupyter.root / "odd.ipynb")
+    nbformat.write(content, jupyter.scratch)
+    notebook = Notebook(page, jupyter, jupyter.scratch)
 
     question = notebook.cell("own-words-text")
     expect(question.locator("mjx-container")).to_have_count(1)  # the formula in the question's text

@@ -1,13 +1,10 @@
 """A lesson is set like a page of a book, and every other notebook is left alone."""
 
-import shutil
-
 import nbformat
 import pytest
 
 from browser.driver import expect
 from browser.notebook import LAPTOP, Notebook
-from lessons.cells import COURSE
 
 pytestmark = pytest.mark.browser
 
@@ -15,19 +12,19 @@ PROSE = "Raft keeps the copies of a log identical. " * 12
 LESSON = "import time\nfrom raft_lab import Cluster, course\n\nCluster(3).lab()"
 
 
-def opened(page, jupyter, name, code):
+def opened(page, jupyter, code):
     cells = [
         nbformat.v4.new_markdown_cell(f"## A heading\n\n{PROSE}", id="text"),
         nbformat.v4.new_code_cell(code, id="code"),
     ]
     kernel = {"kernelspec": {"name": "python3", "display_name": "Python 3"}}
-    nbformat.write(nbformat.v4.new_notebook(cells=cells, metadata=kernel), jupyter.root / name)
+    nbformat.write(nbformat.v4.new_notebook(cells=cells, metadata=kernel), jupyter.scratch)
     page.set_viewport_size(LAPTOP)
-    return Notebook(page, jupyter, jupyter.root / name)
+    return Notebook(page, jupyter, jupyter.scratch)
 
 
-def test_prose_is_narrow_and_begins_where_the_picture_does(page, jupyter):
-    notebook = opened(page, jupyter, "page.ipynb", LESSON)
+def test_prose_is_narrow_and_begins_where_the_picture_does_and_its_heading_folds(page, jupyter):
+    notebook = opened(page, jupyter, LESSON)
     page.set_viewport_size({"width": 1900, "height": 1000})
     notebook.run_all()
 
@@ -38,29 +35,12 @@ def test_prose_is_narrow_and_begins_where_the_picture_does(page, jupyter):
     assert (picture["x"], picture["width"]) == pytest.approx((prose["x"], 998), abs=2)
     expect(notebook.cell("code").locator(".jp-InputPrompt")).to_have_text("[1]:", use_inner_text=True)
 
-
-def test_a_heading_can_be_folded(page, jupyter):
-    notebook = opened(page, jupyter, "folded.ipynb", LESSON)
-    code, text = notebook.cell("code"), notebook.cell("text")
-
-    text.locator(".jp-collapseHeadingButton").click()
-
+    code = notebook.cell("code")
+    notebook.cell("text").locator(".jp-collapseHeadingButton").click()
     expect(code).to_be_hidden()
 
 
 def test_another_notebook_keeps_its_look(page, jupyter):
-    notebook = opened(page, jupyter, "other.ipynb", "import raft_lab")
+    notebook = opened(page, jupyter, "import raft_lab")
 
     assert notebook.cell("text").locator("p").bounding_box()["width"] > 800
-
-
-@pytest.mark.sample(2)
-@pytest.mark.parametrize("lesson", COURSE, ids=lambda lesson: lesson.stem)
-def test_a_lesson_opens_with_a_picture_on_the_first_screen(page, jupyter, lesson):
-    page.set_viewport_size(LAPTOP)
-    Notebook(page, jupyter, shutil.copy(lesson, jupyter.root / f"opening-{lesson.name}"))
-    picture = page.locator(".jp-RenderedMarkdown img:visible").first
-
-    expect(picture).to_be_in_viewport(ratio=1)
-    expect(picture).to_have_js_property("naturalWidth", 570)
-    assert len(picture.get_attribute("alt").split()) > 10

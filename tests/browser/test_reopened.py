@@ -27,7 +27,7 @@ window.setTimeout = (then, ms, ...more) => {
 
 
 def test_labs_and_a_slider_reopen_from_a_small_file_in_the_format_of_ipywidgets(
-    open_notebook: Callable[..., Notebook], jupyter: Jupyter
+    open_notebook: Callable[..., Notebook],
 ) -> None:
     notebook = open_notebook(
         "from raft_lab import Cluster\none, two = Cluster(5, seed=7), Cluster(3, seed=1)",
@@ -44,7 +44,7 @@ def test_labs_and_a_slider_reopen_from_a_small_file_in_the_format_of_ipywidgets(
     page, _ = without_widgets.from_filename(str(notebook.path))
     assert page.count('src="data:image/svg+xml;base64,') == 2  # a picture of each lab
 
-    notebook = reopened(notebook, jupyter)
+    notebook = notebook.reopen()
     for number, last in enumerate((20, 1)):
         lab = notebook.lab(number)
         lab.expect_step(last)
@@ -59,19 +59,13 @@ def test_labs_and_a_slider_reopen_from_a_small_file_in_the_format_of_ipywidgets(
     notebook.rewrite("cell-1", "")  # this lab had the only copy of the script
     notebook.await_in_file(holds_step_1)  # a lab stores its position after a delay
 
-    notebook = reopened(notebook, jupyter)
+    notebook.page.goto("about:blank")  # a new page has no copy either
+    notebook = notebook.reopen()
     notebook.lab(0).expect_step(1)
     expect(notebook.cell("cell-3").get_by_role("slider")).to_be_visible()
     expect(notebook.cell("cell-3")).to_contain_text("majority: 2")
     box = notebook.cell("cell-3").locator(".widget-interact")
     assert box.evaluate("(box) => getComputedStyle(box, '::after').content") == '"To use the slider, run this cell."'
-
-
-def reopened(notebook: Notebook, jupyter: Jupyter) -> Notebook:
-    """Open a notebook again, on a new page and with a new kernel."""
-    notebook.page.goto("about:blank")
-    jupyter.stop_kernels()
-    return Notebook(notebook.page, jupyter, notebook.path)
 
 
 @pytest.mark.nightly

@@ -4,7 +4,7 @@ import pytest
 
 from browser.driver import expect
 from browser.key_steps import under_more
-from browser.notebook import Notebook, close_notebooks, write_notebook
+from browser.notebook import write_notebook
 from raft_lab.course.copies.notebook_files import source_of
 from raft_lab.course.copies.shipped import shipped_code
 from raft_lab.course.lessons.answer_cells import between
@@ -64,7 +64,7 @@ def test_a_reached_goal_is_saved(lesson_with):
     await_saved(notebook, '"solved": true')
 
 
-def test_solved_histories_and_sliders_outlive_a_shutdown(lesson_with, page, jupyter):
+def test_solved_histories_and_sliders_outlive_a_shutdown(lesson_with, page):
     notebook = lesson_with("clients.monday()", "clients.mias_evening()", "clients.noor_attacks_the_lease()")
     for cell in ("cell-1", "cell-2"):
         notebook.cell(cell).get_by_role("button", name="impossible").click()
@@ -73,9 +73,7 @@ def test_solved_histories_and_sliders_outlive_a_shutdown(lesson_with, page, jupy
     await_saved(notebook, '"is_solved": true', times=3)
 
     page.evaluate(FINISH_SAVING)
-    close_notebooks(page)
-    jupyter.stop_kernels()
-    notebook = Notebook(page, jupyter, notebook.path)
+    notebook = notebook.reopen()
 
     for cell, headline in (("cell-1", "✓"), ("cell-2", "✗"), ("cell-3", "stale read")):
         expect(notebook.cell(cell).locator(".rl-headline")).to_contain_text(headline, timeout=60_000)

@@ -13,12 +13,12 @@ LAB = 'import raft_lab\nraft_lab.Cluster(3).lab(show="everything")'
 GAME = "import raft_lab\nraft_lab.play(0)"
 
 
-def with_first_cell_run(page, jupyter, path, code):
+def with_first_cell_run(page, jupyter, code):
     """Run some code with Shift+Enter. That leaves the focus on a hint, which a digit would turn into a heading."""
-    book = nbformat.read(write_notebook(jupyter.root / path, code, "x = "), as_version=4)
+    book = nbformat.read(write_notebook(jupyter.scratch, code, "x = "), as_version=4)
     book.cells.insert(1, nbformat.v4.new_markdown_cell("A hint", id="hint"))
-    nbformat.write(book, jupyter.root / path)
-    notebook = Notebook(page, jupyter, jupyter.root / path)
+    nbformat.write(book, jupyter.scratch)
+    notebook = Notebook(page, jupyter, jupyter.scratch)
     notebook.cell("cell-0").locator(".cm-content").click()
     page.keyboard.press("Shift+Enter")
     notebook.await_idle()
@@ -26,46 +26,38 @@ def with_first_cell_run(page, jupyter, path, code):
     return notebook
 
 
-def test_a_shifts_digit_decides_after_shift_enter(page, jupyter, tmp_path):
-    notebook = with_first_cell_run(page, jupyter, f"{tmp_path.name}/keys.ipynb", SHIFT)
-    expect(page.locator(".shift [aria-keyshortcuts='1']")).to_be_in_viewport(ratio=1, timeout=60_000)
-
+def test_a_shift_takes_a_digit_after_shift_enter_but_none_that_is_typed_into_a_cell(page, jupyter):
+    notebook = with_first_cell_run(page, jupyter, SHIFT)
+    button = page.locator(".shift [aria-keyshortcuts='1']")
+    expect(button).to_be_in_viewport(ratio=1, timeout=60_000)
     page.keyboard.type("11")
-
     expect(page.locator(".shift")).to_contain_text("You:")
     assert notebook.source("hint") == "A hint"
 
-
-def test_a_shift_takes_no_digit_that_the_reader_types_into_a_cell(page, jupyter, tmp_path):
-    notebook = with_first_cell_run(page, jupyter, f"{tmp_path.name}/keys.ipynb", SHIFT)
-    button = page.locator(".shift [aria-keyshortcuts='1']")
-    button.wait_for(timeout=60_000)
+    page.locator(".shift").get_by_role("button", name="Next decision").click()
     notebook.cell("cell-1").locator(".cm-content").click()
     button.evaluate("button => button.scrollIntoView({ block: 'center' })")
     expect(button).to_be_in_viewport(ratio=1)
-
     page.keyboard.type("1")
-
     assert notebook.source("cell-1") == "x = 1"
     expect(button).to_be_visible()
 
 
 @pytest.mark.parametrize(("code", "hint"), [("from raft_lab import course", "A hint"), ("pass", "## A hint")])
-def test_a_digit_makes_a_heading_only_outside_the_lessons(page, jupyter, tmp_path, code, hint):
-    notebook = with_first_cell_run(page, jupyter, f"{tmp_path.name}/keys.ipynb", code)
+def test_a_digit_makes_a_heading_only_outside_the_lessons(page, jupyter, code, hint):
+    notebook = with_first_cell_run(page, jupyter, code)
 
     page.keyboard.press("2")
 
     assert "".join(notebook.save()["cells"][1]["source"]) == hint
 
 
-@pytest.mark.parametrize(
-    ("code", "control"), [(SHIFT, "button"), (GAME, "button"), (LAB, "input[type=text]")], ids=["shift", "game", "lab"]
-)
-def test_escape_leaves_a_widget_for_its_cell(page, jupyter, tmp_path, code, control):
-    notebook = with_first_cell_run(page, jupyter, f"{tmp_path.name}/keys.ipynb", code)
-    page.locator(f".raft-lab {control}:visible:enabled").first.focus(timeout=60_000)
+def test_escape_leaves_a_widget_for_its_cell(open_notebook):
+    notebook = open_notebook(SHIFT, GAME, LAB)
+    for number, control in enumerate(("button", "button", "input[type=text]")):
+        cell = notebook.cell(f"cell-{number}")
+        cell.locator(f".raft-lab {control}:visible:enabled").first.focus()
 
-    page.keyboard.press("Escape")
+        notebook.page.keyboard.press("Escape")
 
-    expect(notebook.cell("cell-0")).to_be_focused()
+        expect(cell).to_be_focused()

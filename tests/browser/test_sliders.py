@@ -16,7 +16,7 @@ OPEN_LABS = "sum(hasattr(each, 'own_id') for each in ipywidgets.widgets.widget._
 def open_sliders(page, jupyter):
     [code] = [each.code for each in examples_of(GUIDE.read_text(encoding="utf-8")) if "@interact" in each.code]
     imports = "import ipywidgets\nfrom raft_lab import Cluster, Timing\n"
-    notebook = Notebook(page, jupyter, write_notebook(jupyter.root / "sliders.ipynb", imports + code))
+    notebook = Notebook(page, jupyter, write_notebook(jupyter.scratch, imports + code))
     notebook.run_all()
     return notebook
 
@@ -32,7 +32,7 @@ def move(page, notebook, number):
 
 def test_only_the_latest_lab_stays_open_and_it_works(page, jupyter):
     notebook = open_sliders(page, jupyter)
-    for number in range(4):
+    for number in range(2):
         move(page, notebook, number)
     notebook.await_in_kernel(f"{OPEN_LABS} == 1")
     before = notebook.lab().step

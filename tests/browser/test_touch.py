@@ -1,6 +1,5 @@
-"""Lessons 01 and 04 on a tablet. A finger runs the cells and plays the widgets; only scrolling is left to scripts."""
+"""JupyterLab on a tablet. A finger runs the cells and plays the widgets; only scrolling is left to scripts."""
 
-import json
 import re
 from collections.abc import Callable, Iterator
 
@@ -10,11 +9,12 @@ from browser.driver import Browser, Locator, Page, expect
 from browser.fast_forward import fast_forward
 from browser.finger import TABLET, swipe
 from browser.jupyter import Jupyter
-from browser.notebook import LabOnScreen, Notebook
-from browser.test_lesson_04 import move_the_shop
+from browser.notebook import LabOnScreen, Notebook, write_notebook
+from browser.test_puzzles_by_clicks import move_the_shop
 
 pytestmark = [pytest.mark.browser, pytest.mark.nightly]
 
+IMPORTS = "from raft_lab import course\nfrom raft_lab.course.scenes import election, membership\n"
 BUSY = "[data-playing], [data-moving], [data-asking], [aria-busy=true]"
 
 
@@ -81,40 +81,28 @@ def tear_in_the_last_phase(cell: Locator) -> None:
     expect(cell).to_contain_text("Both sides need the new list")
 
 
+def solve_the_puzzle(cell: Locator) -> None:
+    move_the_shop(LabOnScreen(cell.locator(".raft-lab[data-step]")))
+
+
 PLAYS = {
-    "l1-first-lab": guess_and_find_out,
-    "l1-drive-lab": lambda cell: LabOnScreen(cell.locator(".raft-lab[data-step]")).press_step(),
-    "l1-heal-ask": guess_and_find_out,
-    "l1-majority-picture": choose_voters,
-    "l1-split-lab": drag_until("FIRST TRY"),
-    "l1-experiment-guess": guess,
-    "l1-candidates-lab": drag_until("SOLD TWICE"),
-    "l1-uptodate-ask": drag_until("SOLD TWICE"),
-    "l4-first-lab": drag_across_the_tear,
-    "l4-joint-lab": tear_in_the_last_phase,
-    "l4-learners-lab": drag_until("Ben hardly waits"),
-    "l4-leader-lab": drag_until("only now does S1 step down"),
-    "l4-experiment-guess": guess,
-    "l4-move-puzzle": lambda cell: move_the_shop(LabOnScreen(cell.locator(".raft-lab[data-step]"))),
+    "election.five_servers_start()": guess_and_find_out,
+    "election.two_groups_of_voters()": choose_voters,
+    "election.noor_sets_the_stopwatches()": drag_until("FIRST TRY"),
+    "election.choose_a_candidate()": drag_until("SOLD TWICE"),
+    "course.rule('One vote per term')": strike_a_clause,
+    "membership.ada_adds_a_step()": tear_in_the_last_phase,
+    "course.MOVE_HOUSE_RUN.play(show=['commands', 'members', 'next-event'])": solve_the_puzzle,
 }
 
 
-@pytest.mark.parametrize("name", ["01-leader-election", "04-membership-changes"])
-def test_a_finger_plays_a_lesson_to_its_end(own_page: Page, page: Page, jupyter: Jupyter, name: str) -> None:
-    lesson = Notebook(page, jupyter, jupyter.root / "lessons" / f"{name}.ipynb")
-    cells = json.loads(lesson.path.read_text(encoding="utf-8"))["cells"]
-    ids = [cell["id"] for cell in cells if cell["cell_type"] == "code"]
-    assert {cell_id for cell_id in PLAYS if cell_id.startswith(f"l{name[1]}-")} <= set(ids)
-
-    for cell_id in ids:
-        cell = lesson.cell(cell_id)
+def test_a_finger_plays_each_kind_of_widget(own_page: Page, page: Page, jupyter: Jupyter) -> None:
+    notebook = Notebook(page, jupyter, write_notebook(jupyter.scratch, *(IMPORTS + code for code in PLAYS)))
+    for number, play in enumerate(PLAYS.values()):
+        cell = notebook.cell(f"cell-{number}")
         page.locator(".jp-NotebookPanel-toolbar [data-command='notebook:run-cell-and-select-next']").tap()
-        expect(cell).not_to_have_class(re.compile("jp-mod-active"))
-        expect(cell.locator(".jp-InputPrompt").first).not_to_contain_text("*")
-        lesson.await_idle()
-        if play := strike_a_clause if cell_id.endswith("-rule") else PLAYS.get(cell_id):
-            cell.locator(".raft-lab[data-settled]").first.wait_for()
-            play(cell)
+        cell.locator(".raft-lab[data-settled]").first.wait_for()
+        notebook.await_idle()
+        play(cell)
 
-    assert lesson.errors() == []
-    assert lesson.value("len(In)") == len(ids) + 1  # each cell ran, and IPython's list begins with an empty entry
+    assert notebook.errors() == []

@@ -27,10 +27,10 @@ MEASURE = """async (questionEndsAt) => {
     const isText = cell.model.type === "markdown";
     const [still] = cell.model.outputs?.toJSON() ?? [];
     const selector = isText ? ".jp-RenderedMarkdown > *" : still ? ".jp-RenderedImage > img" : ".cm-line";
-    do { // JupyterLab draws only the cells that are in view
+    while (!isDrawn(cell.node.querySelector(selector))) { // JupyterLab draws only the cells that are in view
       await notebook.scrollToItem(number, "start").catch(() => {});
       await painted();
-    } while (!isDrawn(cell.node.querySelector(selector)));
+    }
 
     const parts = [...cell.node.querySelectorAll(selector)];
     const [whole, first, last] = [cell.node, parts[0], parts.at(-1)].map((part) => part.getBoundingClientRect());
@@ -52,12 +52,17 @@ MEASURE = """async (questionEndsAt) => {
 
 def opened(lesson, page, jupyter):
     page.set_viewport_size(LAPTOP)
-    return Notebook(page, jupyter, shutil.copy(lesson, jupyter.root / f"unrun-{lesson.name}"))
+    return Notebook(page, jupyter, shutil.copy(lesson, jupyter.scratch))
 
 
 @pytest.mark.parametrize("lesson", [TOUR, *COURSE], ids=lambda lesson: lesson.stem)
-def test_each_answer_is_a_screen_away_from_its_question(page, jupyter, lesson):
+def test_a_lesson_opens_with_a_picture_and_each_answer_is_a_screen_away_from_its_question(page, jupyter, lesson):
     opened(lesson, page, jupyter)
+    if lesson != TOUR:
+        picture = page.locator(".jp-RenderedMarkdown img:visible").first
+        expect(picture).to_be_in_viewport(ratio=1)
+        expect(picture).to_have_js_property("naturalWidth", 570)
+        assert len(picture.get_attribute("alt").split()) > 10
 
     screen, distances = page.evaluate(MEASURE, QUESTION_ENDS_AT)
 
@@ -65,7 +70,7 @@ def test_each_answer_is_a_screen_away_from_its_question(page, jupyter, lesson):
     assert {text: distance for text, distance in distances.items() if distance < screen} == {}
 
 
-def test_a_click_brings_a_picture_to_life_and_keeps_what_follows_out_of_sight(page, jupyter):
+def test_a_click_wakes_a_picture_and_keeps_what_follows_out_of_sight_or_checks_a_task(page, jupyter):
     notebook = opened(COURSE[0], page, jupyter)
     low_picture = notebook.cell("l1-experiment-guess")
 
@@ -74,9 +79,6 @@ def test_a_click_brings_a_picture_to_life_and_keeps_what_follows_out_of_sight(pa
     expect(low_picture.get_by_role("radio").first).to_be_visible(timeout=60_000)
     await_output_at_lower_edge(low_picture)
 
-
-def test_a_click_on_its_cover_checks_a_task(page, jupyter):
-    notebook = opened(COURSE[0], page, jupyter)
     task = notebook.cell(next(cell.id for cell in code_cells(COURSE[0]) if "nbgrader" in cell.metadata))
 
     task.get_by_role("img", name="A still picture").click()

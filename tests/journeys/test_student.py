@@ -1,18 +1,31 @@
-"""A student begins on one day, pulls an update, and finishes on the next."""
+"""A student begins on one day, pulls an update, and finishes on the next. An instructor assigns and grades a lesson.
 
+They share a clone, because its installation takes long. The student comes first, and finds it fresh.
+"""
+
+import json
+import shutil
 import sys
 
 import pytest
 
 from browser.driver import expect
+from compatibility.coursework import rows_in
 from journeys.checkouts import Checkout, command_in_the_readme, commit, git
 from journeys.visits import STORY_OF_THE_SHOP, visiting
-from lessons.using import reword
+from lessons.using import reword, solve
+from raft_lab.course.copies.notebook_files import is_still
+from raft_lab.course.lessons.graded import GRADED
 
 pytestmark = [pytest.mark.external, pytest.mark.skipif(sys.platform == "win32", reason="it types python3")]
 
 TOUR, ELECTION, REPLICATION = "00-start-here.ipynb", "01-leader-election.ipynb", "02-log-replication.ipynb"
 NEW = "This sentence is new."
+
+
+@pytest.fixture(scope="module")
+def checkout(tmp_path_factory):
+    return Checkout(tmp_path_factory.mktemp("clone"))
 
 
 def play_five_minutes_of_the_tour(visit):
@@ -61,15 +74,19 @@ def finish(visit):
     expect(visit.cell("l1-drive-step").locator(".jp-OutputArea")).to_contain_text("S3", timeout=60_000)
     visit.cell("l1-first-lab").get_by_role("button", name="Run this cell").click()
     expect(visit.cell("l1-first-lab")).not_to_contain_text("saved earlier")
+    visit.run_cell("l1-part-1-map")
+    visit.cell("l1-part-1-map").get_by_role("link", name="Go on to part 2").click()
+    expect(visit.page.locator(".jp-mod-active").get_by_role("heading", name="Part 2")).to_be_in_viewport()
     visit.solve("up-to-date")
     visit.solve("request-vote")
+    visit.run_cell("l1-build-lab")
+    expect(visit.lab_in("l1-build-lab").root).to_contain_text("sold out")  # with the student's own rule
     visit.run_cell("l1-map")
     expect(visit.cell("l1-map")).to_contain_text("12 of 12 points")
     assert visit.map().splitlines()[0].endswith("✓✓")
 
 
-def test_the_second_day_is_as_good_as_the_first(browser, tmp_path):
-    checkout = Checkout(tmp_path)
+def test_the_second_day_is_as_good_as_the_first(browser, checkout):
     first_command = command_in_the_readme("first command")
     with checkout.sitting(first_command) as jupyter, visiting(browser, jupyter) as visit:
         play_five_minutes_of_the_tour(visit)
@@ -93,3 +110,48 @@ def test_the_second_day_is_as_good_as_the_first(browser, tmp_path):
         finish(visit)
     assert NEW in (jupyter.root / REPLICATION).read_text(encoding="utf-8")
     assert git(checkout.folder, "status", "--porcelain") == ""
+
+
+def test_an_instructors_answers_reach_no_student_and_change_no_grade(checkout, tmp_path):
+    task = GRADED["up-to-date"]
+    if not (checkout.folder / "my-lessons").exists():  # this test runs alone
+        with checkout.sitting(command_in_the_readme("first command")):
+            pass
+    reword(checkout.folder / "lessons" / ELECTION, "Welcome to CS 425.")
+    for folder in ("my-lessons", "lessons"):
+        solve(checkout.folder / folder / ELECTION, task.name)
+
+    checkout.type("python3 raft_lab assign hw1 --lessons 01")
+
+    handout = checkout.folder / "hw1" / "students" / ELECTION
+    text = handout.read_text(encoding="utf-8")
+    assert "Welcome to CS 425." in text
+    assert all(is_still(output) for cell in json.loads(text)["cells"] for output in cell.get("outputs", []))
+    assert task.solution.strip().splitlines()[-1] not in text
+
+    for student in ("ada", "ben"):
+        (tmp_path / "class" / student).mkdir(parents=True)
+        shutil.copy(handout, tmp_path / "class" / student)
+    solve(tmp_path / "class" / "ada" / ELECTION, task.name, run=False)
+    shutil.make_archive(checkout.folder / "submissions", "zip", tmp_path / "class")
+
+    checkout.type("python3 raft_lab grade hw1 submissions.zip")
+
+    ada, ben = rows_in(checkout.folder / "hw1" / "grades.csv")
+    assert (float(ada["points"]), ben["points"]) == (task.points, "0")
+    assert ben["remarks"].count("not started") == ada["remarks"].count("not started") + 1
+
+
+@pytest.mark.at_night(0)
+@pytest.mark.parametrize(
+    "chosen",
+    [
+        pytest.param(
+            "-n0 tests/lessons/test_notebooks.py tests/grading/test_assign.py -k 'not runs_without'", id="some"
+        ),
+        pytest.param("", id="all", marks=pytest.mark.nightly),
+    ],
+)
+def test_the_quick_tests_pass_with_used_originals(checkout, chosen):
+    solve(checkout.folder / "lessons" / ELECTION, "up-to-date")
+    assert " passed" in checkout.type(f"{command_in_the_readme('tests')} {chosen}")

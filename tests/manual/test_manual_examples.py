@@ -17,7 +17,7 @@ MAX_LINE_CHARS = 88
 
 
 def in_ci_unless_costly(page: Path):
-    """One page takes as long as all others. In CI, `journeys/test_instructor.py` types its main commands."""
+    """One page takes as long as all others. In CI, `journeys/test_student.py` types its main commands."""
     return pytest.param(page, marks=[pytest.mark.nightly] if page.name == "grading.md" else [])
 
 

@@ -1,6 +1,6 @@
 """Real Kubernetes starts only if it can, says what is wrong, and leaves nothing behind.
 
-`browser/test_lesson_14.py` plays its panel on a student's page, with both failures.
+`browser/test_panel_of_kubernetes.py` plays its panel, with both failures.
 """
 
 import contextlib

@@ -1,6 +1,6 @@
 """The story of real Kubernetes ends as its Raft deserves, and says what is true in any order.
 
-Most tests replace Kubernetes with its requests to etcd. `browser/test_lesson_14.py` plays the real good ending.
+Most tests replace Kubernetes with its requests to etcd. `browser/test_panel_of_kubernetes.py` plays the real one.
 """
 
 import contextlib

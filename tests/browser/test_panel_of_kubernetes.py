@@ -1,50 +1,36 @@
-"""Lesson 14 in a real JupyterLab, as a student works through it."""
+"""Real Kubernetes runs on Raft on one page, behind its panel in JupyterLab, and ends with the kernel."""
 
 import psutil
 import pytest
 
 import needs
-from browser.driver import Page, expect
-from browser.jupyter import Jupyter
-from browser.walking import Lesson
-from course.pages import PLAIN
-from raft_lab.course.lessons.answer_cells import between
+from browser.driver import expect
+from browser.notebook import Notebook
 from serve.clusters import wait_until
 from view.fit import await_fit
 
 pytestmark = pytest.mark.browser
 
-ANSWER = "l14-raft-answer"
-REAL = "l14-real-panel"
 TAKEOVER_MS = 120_000  # the Lease lasts 15 s
+START = """\
+from raft_lab import as_server, one_page
+from raft_lab.kv import KVServer
+from raft_lab.tools import serve
+
+k8s = serve.real_kubernetes(as_server(one_page.Raft, KVServer))
+k8s"""
 
 
-def test_a_student_writes_raft_and_runs_kubernetes_on_it(page: Page, jupyter: Jupyter) -> None:
+def test_a_student_plays_the_panel_and_then_kills_the_kernel(open_notebook) -> None:
     needs.program("kube-apiserver")
-    lesson = Lesson(page, jupyter, "14-your-raft")
-    draft = lesson.source(ANSWER)
-    expect(lesson.lab_in(ANSWER).root.get_by_role("img", name="Stage 1, the voter: failed")).to_be_visible()
-    expect(lesson.cell("l14-compare-pages")).to_contain_text("stays closed")
-    expect(lesson.cell(REAL)).to_contain_text("Finish all five stages")
-
-    lesson.rewrite(ANSWER, between(draft, f"{PLAIN}\ndel Raft.on_client_request"))
-    expect(lesson.cell(ANSWER)).to_contain_text("Next is stage 3, the leader.")
-
-    lesson.rewrite(ANSWER, between(draft, PLAIN))
-    lesson.run_cell("l14-night-lab")
-    expect(lesson.lab_in("l14-night-lab").root).to_contain_text("on your code alone")
-    lesson.run_cell("l14-compare-pages")
-    for title in ("Your page", "Our page"):
-        listing = lesson.cell("l14-compare-pages").get_by_role("region", name=title, exact=True)
-        expect(listing).to_contain_text("class Raft")
-    play_real_kubernetes(lesson)
-    assert lesson.errors() == []
-    kill_the_kernel(lesson)
+    notebook = open_notebook(START)
+    play_real_kubernetes(notebook)
+    assert notebook.errors() == []
+    kill_the_kernel(notebook)
 
 
-def play_real_kubernetes(lesson: Lesson) -> None:
-    lesson.run_cell(REAL)
-    panel = lesson.cell(REAL).locator(".rl-control-plane")
+def play_real_kubernetes(notebook: Notebook) -> None:
+    panel = notebook.cell("cell-0").locator(".rl-control-plane")
 
     def press(label: str) -> None:
         panel.locator(".rl-main", has_text=label).click(timeout=TAKEOVER_MS)
@@ -60,7 +46,7 @@ def play_real_kubernetes(lesson: Lesson) -> None:
     expect(schedulers.filter(has_text="killed")).to_have_count(1)
     press("Ask kubectl")
     expect(panel).to_contain_text("The owner is Ben.", timeout=TAKEOVER_MS)
-    await_fit(panel, REAL)
+    await_fit(panel)
 
     panel.get_by_role("textbox", name="kubectl").fill("get configmaps --watch")
     panel.get_by_role("textbox", name="kubectl").press("Enter")
@@ -71,11 +57,11 @@ def play_real_kubernetes(lesson: Lesson) -> None:
     press("Play again")  # it comes when the other scheduler has taken over
     expect(schedulers.filter(has_text="leads")).to_have_count(1)
     expect(panel.locator(".rl-ticket")).to_have_count(0)
-    assert lesson.value("len(k8s.cluster.violations)") == 0
+    assert notebook.value("len(k8s.cluster.violations)") == 0
 
 
-def kill_the_kernel(lesson: Lesson) -> None:
-    kernel = psutil.Process(lesson.value("__import__('os').getpid()"))
+def kill_the_kernel(notebook: Notebook) -> None:
+    kernel = psutil.Process(notebook.value("__import__('os').getpid()"))
     programs = [child for child in kernel.children(recursive=True) if child.name().startswith("kube-")]
     names = sorted(program.name() for program in programs)
     assert names == ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
@@ -83,6 +69,6 @@ def kill_the_kernel(lesson: Lesson) -> None:
     wait_until(lambda: not any(program.is_running() for program in programs), "the end of Kubernetes")
 
     # JupyterLab reports an error if a notebook is closed while it connects to the new kernel.
-    dialog = lesson.page.get_by_role("dialog").filter(has_text="Kernel Restarting")
+    dialog = notebook.page.get_by_role("dialog").filter(has_text="Kernel Restarting")
     dialog.get_by_role("button").last.click()
-    assert lesson.value("1 + 1") == 2
+    assert notebook.value("1 + 1") == 2
