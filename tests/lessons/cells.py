@@ -13,6 +13,7 @@ import pytest
 
 from lessons import originals
 from raft_lab.course import scenes
+from repetitions import repetitions
 
 LESSONS = sorted(originals.LESSONS.glob("*.ipynb"))
 TOUR = LESSONS[0]
@@ -101,6 +102,15 @@ def experiment(number, first_seed=0, change=()):
     names = {"__name__": "__main__", "display": lambda table: names.update(table=table)}
     names["chart"] = _run(source, names)
     return names
+
+
+FIRST_SEEDS = [0, *repetitions(100, 200)]
+
+
+@functools.cache
+def unchanged_experiment(number, first_seed):
+    """Like `experiment`, but tests share the result."""
+    return experiment(number, first_seed)
 
 
 def marks_of(lesson: Path) -> list[pytest.MarkDecorator]:

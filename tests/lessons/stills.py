@@ -10,13 +10,16 @@ import contextlib
 import hashlib
 import io
 import json
+import re
 import tempfile
 from collections.abc import Iterator
+from contextlib import redirect_stderr, redirect_stdout
 from dataclasses import dataclass, field
 from itertools import pairwise
+from typing import Self
 
 from course.kernel import Kernel
-from lessons.cells import CARD
+from lessons.cells import CARD, PART_2
 from raft_lab.course.copies.notebook_files import Json, source_of
 from raft_lab.course.missing_cells import EarlierCellNeeded
 from raft_lab.course.progress import answers
@@ -29,6 +32,9 @@ MOST_BYTES = 700_000
 QUESTION_ENDS_AT = "raft_lab_question_ends_at"
 """In the metadata of a still that has a question or a task, this is how many pixels below its top that ends."""
 _VIEW = "application/vnd.jupyter.widget-view+json"
+
+type Part = list[tuple[Json, Json]]
+"""The code cells of a lesson's part, each with the cell below it."""
 
 
 @dataclass
@@ -65,41 +71,82 @@ class Subject:
         return hashlib.sha256(json.dumps(facts).encode()).hexdigest()[:12]
 
 
+class Sitting:
+    """A new reader's kernel and folder, for one part of a lesson. So each part must work by itself."""
+
+    def __enter__(self) -> Self:
+        self._made: dict[str, Widget] = {}
+        self.shown: dict[str, list[Widget]] = {}  # by the ids of the cells that have run without an error
+        answers.memory.clear()
+        self._closing = contextlib.ExitStack()
+        self._folder = self._closing.enter_context(tempfile.TemporaryDirectory())
+        self._kernel = self._closing.enter_context(Kernel())
+        self._kernel.shell.display_formatter.ipython_display_formatter.enabled = True
+        self._kernel.shell.showtraceback = lambda *_, **__: None
+        Widget.on_widget_constructed(lambda widget: self._made.update({getattr(widget, "own_id", ""): widget}))
+        self._closing.callback(Widget.on_widget_constructed, None)
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._closing.close()
+
+    def run(self, cell: Json) -> list[Json]:
+        """Run a cell, and return the data of its outputs. It must not write to stderr."""
+        complaints = io.StringIO()
+        with contextlib.chdir(self._folder), redirect_stdout(io.StringIO()), redirect_stderr(complaints):
+            outputs = [output["data"] for output in self._kernel.run(source_of(cell))["outputs"]]
+        if self._kernel.error:
+            self._kernel.error.add_note(f"in the cell {cell['id']}")
+            raise self._kernel.error
+        without_progress_bars = re.sub(r"\r[^\r\n]*", "", complaints.getvalue())  # a notebook shows them as widgets
+        assert without_progress_bars.strip() == "", f"{cell['id']}: {without_progress_bars}"
+        models = [output[_VIEW]["model_id"] for output in outputs if _VIEW in output]
+        self.shown[cell["id"]] = [self._made[model] for model in models if model in self._made]
+        return outputs
+
+    def subjects(self, part: Part) -> Iterator[Subject]:
+        """Run the cells that have a picture, and yield each subject before a later cell can change it."""
+        for cell, below in part:
+            if "course_map(" not in source_of(cell):
+                cover, outputs = self._cover_or_outputs(cell)
+                is_above_text = below.get("cell_type") == "markdown" and not CARD.fullmatch(source_of(cell))
+                widgets = self.shown[cell["id"]] if outputs else []
+                yield Subject(cell, is_above_text, cover, outputs, next(iter(widgets), None))
+
+    def _cover_or_outputs(self, cell: Json) -> tuple[str, list[Json]]:
+        """Tasks and experiments take seconds, and need not run."""
+        if "nbgrader" in cell["metadata"]:
+            return "The verdict on your code will appear here.", []
+        if cell["id"].endswith("-experiment-chart"):
+            return "Make your guess first. The chart will appear here.", []
+        if cell["id"].endswith("-safe-or-not"):
+            return "A random history and a change to Raft will appear here.", []
+        try:
+            outputs = self.run(cell)
+        except (EarlierCellNeeded, NameError):
+            return "This cell uses your code from above. The result will appear here.", []
+        if "guess-first" in cell["metadata"].get("tags", []):
+            return "Make your guess first. The result will appear here.", []
+        if all(output.keys() == {"text/plain"} for output in outputs):
+            return "This cell has not run yet.", []
+        return "", outputs
+
+
+def parts_in(notebook: Json) -> list[Part]:
+    parts: list[Part] = [[]]
+    for cell, below in pairwise([*notebook["cells"], {}]):
+        if cell["cell_type"] == "code":
+            parts[-1].append((cell, below))
+        elif PART_2.search(source_of(cell)):
+            parts.append([])
+    return parts
+
+
 def subjects_of(notebook: Json) -> Iterator[Subject]:
     """Run a lesson as a new reader, and yield each subject before a later cell can change it."""
-    widgets: dict[str, Widget] = {}
-    answers.memory.clear()
-    with tempfile.TemporaryDirectory() as folder, Kernel() as kernel, contextlib.ExitStack() as cleaning:
-        Widget.on_widget_constructed(lambda widget: widgets.update({getattr(widget, "own_id", ""): widget}))
-        cleaning.callback(Widget.on_widget_constructed, None)
-        kernel.shell.display_formatter.ipython_display_formatter.enabled = True
-        kernel.shell.showtraceback = lambda *_, **__: None
-        for cell, below in pairwise([*notebook["cells"], {}]):
-            if cell["cell_type"] == "code" and "course_map(" not in source_of(cell):
-                with contextlib.chdir(folder), contextlib.redirect_stdout(io.StringIO()):
-                    cover, outputs = _cover_or_outputs(cell, kernel)
-                shown = (widgets.get(output[_VIEW]["model_id"]) for output in outputs if _VIEW in output)
-                is_above_text = below.get("cell_type") == "markdown" and not CARD.fullmatch(source_of(cell))
-                yield Subject(cell, is_above_text, cover, outputs, next(shown, None))
-
-
-def _cover_or_outputs(cell: Json, kernel: Kernel) -> tuple[str, list[Json]]:
-    """Tasks and experiments take seconds, and need not run."""
-    if "nbgrader" in cell["metadata"]:
-        return "The verdict on your code will appear here.", []
-    if cell["id"].endswith("-experiment-chart"):
-        return "Make your guess first. The chart will appear here.", []
-    if cell["id"].endswith("-safe-or-not"):
-        return "A random history and a change to Raft will appear here.", []
-    outputs = [output["data"] for output in kernel.run(source_of(cell))["outputs"]]
-    if isinstance(kernel.error, EarlierCellNeeded | NameError):
-        return "This cell uses your code from above. The result will appear here.", []
-    assert kernel.error is None, f"{cell['id']}: {kernel.error!r}"
-    if "guess-first" in cell["metadata"].get("tags", []):
-        return "Make your guess first. The result will appear here.", []
-    if all(output.keys() == {"text/plain"} for output in outputs):
-        return "This cell has not run yet.", []
-    return "", outputs
+    for part in parts_in(notebook):
+        with Sitting() as sitting:
+            yield from sitting.subjects(part)
 
 
 def _caption_of(lab: Lab) -> list[str]:

@@ -8,15 +8,15 @@ import nbformat
 import pytest
 
 from lessons import originals, shipping
-from lessons.cells import LESSONS, marks_of, parts_of
+from lessons.cells import LESSONS, code_cells, marks_of
 from lessons.running import run
-from lessons.stills import ILLUSTRATED
+from lessons.stills import ILLUSTRATED, Sitting
 from raft_lab.course.copies import shipped
 from raft_lab.course.lessons.graded import GRADED as TASKS
 from raft_lab.course.lessons.nbgrader_cells import plays
 from systems import REQUIRE_PORTABLE_CODE, WARN_OF_DEFAULT_ENCODING
 
-FURTHER = [pytest.mark.nightly]  # CI runs the lessons from 08 on in a browser
+FURTHER = [pytest.mark.nightly]  # CI runs the lessons from 08 on in view/test_lessons_fit.py
 LESSONS_TO_RUN = [
     pytest.param(path, id=path.stem, marks=marks_of(path) + (FURTHER if path.name >= "08" else [])) for path in LESSONS
 ]
@@ -65,27 +65,18 @@ def test_a_lesson_runs_without_errors(path: Path, tmp_path: Path, monkeypatch: p
     for name, value in WARN_OF_DEFAULT_ENCODING.items():
         monkeypatch.setenv(name, value)
     book = nbformat.read(path, as_version=4)
-    if path.name >= "02":  # each takes seconds, and CI runs it twice anyway: in `experiments/`, and in a browser
+    if path.name >= "02":  # each takes seconds, and CI runs it in `experiments/`
         book.cells = [cell for cell in book.cells if not cell.id.endswith("-experiment-chart")]
     book.cells.insert(0, nbformat.v4.new_code_cell(REQUIRE_PORTABLE_CODE))
 
     run(book, tmp_path)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("path", [lesson for lesson in LESSONS_TO_RUN if len(parts_of(*lesson.values)) == 2])
-def test_a_second_part_runs_by_itself_in_a_new_kernel(path: Path, tmp_path: Path) -> None:
-    book = nbformat.read(path, as_version=4)
-    del book.cells[: len(parts_of(path)[0])]
-
-    run(book, tmp_path)
-
-
 @pytest.mark.nightly
 @pytest.mark.parametrize("path", LESSONS_TO_RUN)
-def test_nor_does_it_fail_if_each_cell_runs_twice(path: Path, tmp_path: Path) -> None:
-    book = nbformat.read(path, as_version=4)
-    again = [{**cell, "id": f"{cell.id}-again"} for cell in book.cells]
-    book.cells = [nbformat.from_dict(cell) for pair in zip(book.cells, again, strict=True) for cell in pair]
-
-    run(book, tmp_path)
+def test_nor_does_it_fail_if_each_cell_runs_twice(path: Path) -> None:
+    with Sitting() as sitting:
+        for cell in code_cells(path):
+            if not cell.id.endswith("-experiment-chart") and "needs-installation" not in cell.metadata.get("tags", []):
+                sitting.run(cell)
+                sitting.run(cell)

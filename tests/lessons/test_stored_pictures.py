@@ -1,10 +1,10 @@
-"""Lessons 00 to 07 are stored with current pictures, which show no answer and count as nobody's work."""
+"""Lessons 00 to 07 are stored with pictures, which show no answer and count as nobody's work."""
 
 import json
 
 import pytest
 
-from lessons.cells import COURSE, TOUR, marks_of
+from lessons.cells import COURSE, TOUR, code_cells
 from lessons.stills import MOST_BYTES, subjects_of
 from lessons.using import editing, reword
 from raft_lab import Cluster
@@ -31,15 +31,13 @@ def first_lab(notebook):
     return next(cell for cell in notebook["cells"] if cell["cell_type"] == "code")
 
 
-@pytest.mark.parametrize("lesson", [pytest.param(path, id=path.stem, marks=marks_of(path)) for path in [TOUR, *COURSE]])
-def test_the_pictures_are_current_and_small_and_have_words(lesson):
-    notebook = json.loads(lesson.read_bytes())
-    stored = {cell["id"]: still["metadata"] for cell in notebook["cells"] for still in stills_of(cell)}
-    current = {subject.cell["id"]: subject.fingerprint() for subject in subjects_of(notebook)}
+@pytest.mark.parametrize("lesson", [TOUR, *COURSE], ids=lambda path: path.stem)
+def test_the_pictures_are_small_and_have_words(lesson):
+    """`view/test_lessons_fit.py` runs the lessons, and checks that the pictures are current."""
+    stills = [still for cell in code_cells(lesson) for still in stills_of(cell)]
 
-    advice = "run `python -m browser.stills` in the folder tests"
-    assert {cell: metadata[STILL] for cell, metadata in stored.items()} == current, advice
-    assert all(metadata["image/png"]["alt"] for metadata in stored.values())
+    assert stills
+    assert all(still["metadata"]["image/png"]["alt"] for still in stills)
     assert lesson.stat().st_size < MOST_BYTES
 
 

@@ -7,9 +7,8 @@ from pathlib import Path
 from typing import Any
 
 from raft_lab import Cluster
-from raft_lab.view import assets
 from raft_lab.view.lab.encoding import frames
-from view.lab_page import LIGHT, lab_styles
+from view.lab_page import LIGHT, bundle, lab_styles
 
 READERS = Path(__file__).with_name("picture_readers.js").read_text(encoding="utf-8")
 
@@ -22,7 +21,7 @@ class ClusterPicturePage:
         self._encoded: dict[object, str] = {}  # by the present step, because tests show a run at many widths
         page.goto("about:blank")
         page.set_content(f"<!doctype html><style>{lab_styles()}{LIGHT}</style><script>{READERS}</script>")
-        page.evaluate("load", [assets.bundle("cluster_picture/cluster_picture.js"), assets.bundle("run/tape.js")])
+        page.evaluate("load", [bundle("cluster_picture/cluster_picture.js"), bundle("run/tape.js")])
 
     def read(self, reader: str, cluster: Cluster, width: int = 1100, every: int = 1) -> dict[int, Any]:
         """Show the steps that lead to the present one, and return what the reader finds in each, by step number."""

@@ -8,11 +8,14 @@
     Math.round(Math.max(bounds.top - box.top, box.bottom - bounds.bottom, bounds.left - box.left, box.right - bounds.right));
   const isShown = (element) => element.checkVisibility({ opacityProperty: true, visibilityProperty: true });
   const clips = (element) => getComputedStyle(element).overflow !== "visible";
+  const knownClippers = new Map([[widget, [widget]]]);
 
   /** Return the elements around this one, and itself, that cut off what sticks out of them. */
   function clippersOf(element) {
-    if (element === widget) return [widget];
-    return [...(clips(element) ? [element] : []), ...clippersOf(element.parentElement)];
+    if (!knownClippers.has(element)) {
+      knownClippers.set(element, [...(clips(element) ? [element] : []), ...clippersOf(element.parentElement)]);
+    }
+    return knownClippers.get(element);
   }
 
   function sizeOfText(element) {

@@ -7,24 +7,26 @@ from browser.driver import Locator
 
 _PROBLEMS = Path(__file__).with_suffix(".js").read_text(encoding="utf-8")
 _SMALLEST_TEXT = 11.95
-_PAINTINGS = 4  # a layout needs these to come to rest
 _LEAST_ZOOM = 0.7  # at 200 %, text is then still 1.4 times as large as at 100 %
-_MEASURE = f"""async (widget, [smallestText, paintings]) => {{
+FIT_PROBLEMS = f"""async (widget, smallestText) => {{
   const problemsOf = {_PROBLEMS}
-  for (let painted = 0; painted < paintings; painted++) await new Promise(requestAnimationFrame);
+  if (window.clock) await clock.paint();
+  else for (let paintings = 0; paintings < 4; paintings++) await new Promise(requestAnimationFrame);
   const notebook = document.fullscreenElement ? null : widget.closest(".jp-WindowedPanel-outer");
   const view = notebook?.getBoundingClientRect() ?? new DOMRect(0, 0, innerWidth, innerHeight);
-  return problemsOf(widget, view, smallestText);
+  return problemsOf(widget, view, smallestText ?? {_SMALLEST_TEXT});
 }}"""
 
-_HEIGHT_IN_PLAY = """(widget) => {
+PHONE_PROBLEMS = f"""async (widget) => {{
+  const others = (await ({FIT_PROBLEMS})(widget)).filter((problem) => !problem.endsWith("px are out of view"));
   widget.dataset.inUse = ""; // as after the first press
   const task = ".rl-tasks:not(:has(.rl-verdict), .rl-practice :has([data-marked]))"; // these are only to be read
-  const parts = `.rl-head, ${task}, .rl-picture, .rl-band, .rl-faults > :not(.rl-enlarge)`;
+  const parts = `.rl-head, ${{task}}, .rl-picture, .rl-band, .rl-faults > :not(.rl-enlarge)`;
   const shown = [...widget.querySelectorAll(parts)].filter((part) => part.offsetHeight);
-  const edges = shown.map((part) => part.getBoundingClientRect()).flatMap(({ top, bottom }) => [top, bottom]);
-  return Math.round(Math.max(...edges) - Math.min(...edges) - innerHeight);
-}"""
+  const edges = shown.map((part) => part.getBoundingClientRect()).flatMap(({{ top, bottom }}) => [top, bottom]);
+  const excess = Math.round(Math.max(...edges) - Math.min(...edges) - innerHeight);
+  return excess > 0 ? [`a press and its effect are ${{excess}} px too far apart`, ...others] : others;
+}}"""
 
 _PLACEMENT = """async (cell) => {
   for (let paintings = 0; paintings < 4; paintings++) await new Promise(requestAnimationFrame);
@@ -44,21 +46,19 @@ _PLACEMENT = """async (cell) => {
 }"""
 
 
-def phone_problems(widget: Locator, *, paintings: int = _PAINTINGS) -> list[str]:
+def phone_problems(widget: Locator) -> list[str]:
     """Like `fit_problems`, but only the task, the picture, the caption and the buttons must share one screen."""
-    others = [problem for problem in fit_problems(widget, paintings=paintings) if "px are out of view" not in problem]
-    excess = widget.evaluate(_HEIGHT_IN_PLAY)
-    return [f"a press and its effect are {excess} px too far apart", *others] if excess > 0 else others
+    return widget.evaluate(PHONE_PROBLEMS)
 
 
-def fit_problems(widget: Locator, *, paintings: int = _PAINTINGS) -> list[str]:
-    """Return what is out of view, cut off, behind a scroll bar or smaller than 12 px, after some more paintings."""
-    return widget.evaluate(_MEASURE, [_SMALLEST_TEXT, paintings])
+def fit_problems(widget: Locator) -> list[str]:
+    """Return what is out of view, cut off, behind a scroll bar or smaller than 12 px, once the layout is at rest."""
+    return widget.evaluate(FIT_PROBLEMS)
 
 
 def zoomed_problems(widget: Locator) -> list[str]:
     """Like `fit_problems`, but for full screen at 200 % zoom, where a widget may shrink."""
-    return widget.evaluate(_MEASURE, [_SMALLEST_TEXT * _LEAST_ZOOM, _PAINTINGS])
+    return widget.evaluate(FIT_PROBLEMS, _SMALLEST_TEXT * _LEAST_ZOOM)
 
 
 def await_zoomed_fit(widget: Locator) -> None:

@@ -6,23 +6,21 @@ To look at widgets, run this in the folder `tests`. It prints what does not fit,
 """
 
 import argparse
-import contextlib
-import io
 import json
 import re
-import tempfile
+import time
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import Locator, Page
-from browser.fast_forward import fast_forward
-from browser.key_steps import press_next
-from course.kernel import Kernel
 from lessons.originals import LESSONS
+from lessons.stills import Sitting, parts_in
+from raft_lab.view.assets import entry_of
 from raft_lab.view.widget import Widget
 from view.fit import fit_problems, phone_problems
-from view.lab_page import DARK, LIGHT, PAGE
+from view.lab_page import DARK, LIGHT, PAGE, load_script
 
 NOTEBOOK_ON_A_LAPTOP = {"width": 998, "height": 529}
 """What JupyterLab leaves of a window of 1366 x 650, with the file browser open."""
@@ -32,41 +30,32 @@ ZOOMED_SCREEN = {"width": 683, "height": 384}
 """A laptop's window and its whole screen at 200 % zoom. Both need `device_scale_factor=2`."""
 _MOST_MOVES = 12
 _MOST_KEY_STEPS = 30
-_VIEW = "application/vnd.jupyter.widget-view+json"
-_SHOW = """async ([code, css, state]) => {
-  document.body.style.margin = "4px 0";
-  await start(await importCode(code), css, JSON.parse(state), "");
-  model.save_changes = () => {};
-}"""
-_EXCHANGE = """async (news) => {
-  for (const { method, content, state } of JSON.parse(news)) {
-    if (method === "custom") kernel(content);
-    else for (const [name, value] of Object.entries(state)) model.set(name, value);
-  }
-  for (let paintings = 0; paintings < 3; paintings++) await new Promise(requestAnimationFrame);
-  const busy = "[data-playing], .rl-stack [data-moving], [data-asking], [aria-busy=true]";
-  return [model.sent.splice(0), document.querySelector(busy) !== null];
-}"""
+_BUSY = "[data-playing], .rl-stack [data-moving], [data-asking], [aria-busy=true]"
+_PATIENCE_S = 60
+_SCRIPT = Path(__file__).with_suffix(".js").read_text(encoding="utf-8")
 
 
-def widgets_of(lesson: str) -> Iterator[tuple[str, Widget]]:
-    """Run a lesson, such as "02", and yield each widget that it shows, with the id of its cell."""
+def widgets_of(lesson: str, fingerprints: dict[str, str] | None = None) -> Iterator[tuple[str, Widget]]:
+    """Run a lesson, such as "02", and yield each widget that it shows, with the id of its cell.
+
+    Args:
+        lesson: its number.
+        fingerprints: gets those that the stored pictures must have, by the ids of their cells.
+    """
     [path] = LESSONS.glob(f"{lesson}-*.ipynb")
-    made = {}
-    with tempfile.TemporaryDirectory() as folder, Kernel() as kernel, contextlib.ExitStack() as cleaning:
-        Widget.on_widget_constructed(lambda widget: made.update({getattr(widget, "own_id", None): widget}))
-        cleaning.callback(Widget.on_widget_constructed, None)
-        kernel.shell.display_formatter.ipython_display_formatter.enabled = True
-        for cell in json.loads(path.read_text(encoding="utf-8"))["cells"]:
-            if cell["cell_type"] != "code" or "needs-installation" in cell["metadata"].get("tags", []):
-                continue
-            if cell["id"].endswith("-experiment-chart"):  # it takes seconds, and shows only a table and a chart
-                continue
-            with contextlib.chdir(folder), contextlib.redirect_stdout(io.StringIO()):
-                outputs = kernel.run("".join(cell["source"]))["outputs"]
-            assert kernel.error is None, f"{cell['id']}: {kernel.error!r}"
-            shown = [output["data"][_VIEW]["model_id"] for output in outputs if _VIEW in output["data"]]
-            yield from ((cell["id"], made[model]) for model in shown if model in made)
+    for part in parts_in(json.loads(path.read_bytes())):
+        with Sitting() as sitting:
+            if fingerprints is not None:  # the pictures show a lesson before any of its tasks has run
+                fingerprints |= {subject.cell["id"]: subject.fingerprint() for subject in sitting.subjects(part)}
+            for cell, _ in part:
+                if cell["id"] not in sitting.shown and not _is_tested_elsewhere(cell):
+                    sitting.run(cell)
+                yield from ((cell["id"], widget) for widget in sitting.shown.get(cell["id"], ()))
+
+
+def _is_tested_elsewhere(cell: dict[str, Any]) -> bool:
+    """An experiment takes seconds, and shows only a table and a chart."""
+    return cell["id"].endswith("-experiment-chart") or "needs-installation" in cell["metadata"].get("tags", [])
 
 
 class Shown:
@@ -79,89 +68,107 @@ class Shown:
         self._news = []
         widget._send = lambda message, buffers=None: self._news.append(message)
         state = widget.get_state()
-        page.evaluate("window.views?.forEach((view) => view.close?.())")
-        page.set_content(PAGE)
-        css = DARK if is_dark else LIGHT
-        page.evaluate(_SHOW, [state.pop("_esm"), css, json.dumps(state)])
+        code = state.pop("_esm")
+        script = f"packed {entry_of(code) or code}"
+        page.evaluate(f"(window.modules ??= {{}}).gallery ??= {_SCRIPT}; undefined")
+        self._call("clear", PAGE)
+        load_script(page, script, code)
+        self._call("show", script, DARK if is_dark else LIGHT, json.dumps(state))
         self.settle()
 
-    def settle(self) -> None:
-        """Pass messages in both directions, until there are none and nothing plays."""
-        for _ in range(600):
-            news, self._news = self._news, []
-            requests, is_busy = self.page.evaluate(_EXCHANGE, json.dumps(news))
-            for request in requests:
-                self.widget._handle_custom_msg(request, [])
-            if not (requests or is_busy):
-                return
-        raise AssertionError("the widget does not come to rest")
+    def settle(self, unfinished: str = _BUSY) -> None:
+        """Pass messages in both directions, until there are none, and a selector finds nothing that still plays."""
+        deadline_s = time.monotonic() + _PATIENCE_S
+        while self._exchange("hurry", unfinished):
+            assert time.monotonic() < deadline_s, f"the widget does not come to rest: {unfinished}"
 
     def click(self, control: Locator) -> None:
         control.click()
         self.settle()
 
+    def press(self, name: str, *, exact: bool = False) -> None:
+        """Click the button whose name has these words. Without a mouse, that is much faster than `click`."""
+        pattern = f"^{re.escape(name)}$" if exact else re.escape(name)
+        assert self._press("button, [role=button]", pattern), f"there is no button {name!r}"
+
+    def pretend_size(self, size: dict[str, int]) -> None:
+        """Give the widget the room of another window. Media queries still see the real one."""
+        self._call("pretendSize", size)
+        self.settle()
+
+    def read(self, *readers: str) -> list[Any]:
+        """Call functions of JavaScript with the widget, and join their lists. That is faster than `root.evaluate`."""
+        lists = ", ".join(f"...await ({reader})(modules.gallery.root())" for reader in readers)
+        return self.page.evaluate(f"async () => [{lists}]")
+
+    def text(self, selector: str = ".rl-sheet") -> str:
+        """Return the text of the widget's first element with this selector, without the layout's line breaks."""
+        [text] = self.read(f"(root) => [root.querySelector({selector!r}).textContent]")
+        return re.sub(r"[ \n]+", " ", text).strip()
+
     def moments(self) -> Iterator[str]:
         """Use the widget as a hasty student does, and yield a name for each state on the way."""
         yield "opened"
         yield from self._past()
-        answers = self.root.get_by_role("radio")
-        if answers.count():
-            answers.first.check()
-            self.settle()
+        if self._press("[type=radio], [role=radio]"):
             yield "guessed"
-            reveal = self.root.get_by_role("button", name=re.compile("^(Find out|Check)$"), disabled=False)
-            if reveal.count():
-                self.click(reveal.first)
+            if self._press("button", "^(Find out|Check)$"):
                 yield from self._key_steps("answer")
-                self._await(".rl-question:not([data-marked]):visible", "the guess gets no mark")
+                self.settle(f"{_BUSY}, .rl-question:not([data-marked], [hidden], [hidden] *)")
                 yield "marked"
-        moves = self.root.locator(".rl-tour:not([data-ended], [data-moving]) .rl-strip-button")
+        moves = ".rl-tour:not([data-ended], [data-moving]) .rl-strip-button"
         for number in range(1, _MOST_MOVES):
-            if moves.count() != 1:  # the end, or a choice
+            if self._call("count", moves, "") != 1:  # the end, or a choice
                 break
-            self.click(moves)
+            self._press(moves)
             yield from self._key_steps(f"move-{number}")
             yield f"move-{number}"
-        if self.root.get_attribute("data-step") is not None:
-            for key, moment in (("Home", "first-step"), ("End", "last-step")):
-                self.root.press(key)
+        for key, moment in (("Home", "first-step"), ("End", "last-step")):
+            if self._call("focus"):
+                self.page.keyboard.press(key)
                 self.settle()
                 yield moment
 
     def _past(self) -> Iterator[str]:
         """Ask how the opening situation arose, if the lab offers that. `root` is the prologue while one is open."""
-        offer = self.root.get_by_role("button", name=re.compile("^(How did this happen|Show how it happens)"))
-        if not offer.count():
+        if not self._press("button", "^(How did this happen|Show how it happens)"):
             return
         lab = self.root
-        self.click(offer)
-        self._await(".rl-prologue[hidden]", "the prologue does not open")
+        self.settle(f"{_BUSY}, .rl-prologue[hidden]")
         self.root = self.page.locator(".raft-lab:visible").first
-        self.settle()
         yield from self._key_steps("past")
         yield "past-told"
         if self.page.locator(".rl-prologue").count():
-            self.click(self.root.get_by_role("button", name="Back to the lab"))
+            self.press("Back to the lab")
         self.root = lab
 
     def _key_steps(self, name: str) -> Iterator[str]:
         """Follow a run to its last key step, and yield a name for each of the others."""
         for number in range(1, _MOST_KEY_STEPS):
-            self._await(".rl-tour[data-moving]", "the move does not end")
-            if not self.root.get_by_role("button", name="Next", exact=True).count():
+            self.settle(f"{_BUSY}, [data-moving]")
+            if not self._call("count", ".rl-strip-button", "^Next$"):
                 return
             yield f"{name}-step-{number}"
-            press_next(self.root)
-            self.settle()
+            self._press(".rl-strip-button", "^Next$")
         raise AssertionError("the key steps do not end")
 
-    def _await(self, unfinished: str, complaint: str) -> None:
-        """Wait until a selector finds nothing. A mark or the next move comes a moment after the end of a run."""
-        for _ in range(600):
-            if not self.page.locator(unfinished).count():
-                return
+    def _press(self, selector: str, name: str = "") -> bool:
+        """Click the first control whose name fits a pattern, and return whether there is one."""
+        if is_offered := self._call("click", selector, name):
             self.settle()
-        raise AssertionError(complaint)
+        return is_offered
+
+    def _exchange(self, function: str, busy: str, *times_ms: float) -> bool:
+        """Pass messages in both directions, and return whether the widget is busy."""
+        news, self._news = self._news, []
+        requests, is_busy = self._call(function, json.dumps(news), busy, *times_ms)
+        for request in requests:
+            self.widget._handle_custom_msg(request, [])
+        return bool(requests or is_busy)
+
+    def _call(self, function: str, *arguments: object) -> Any:
+        """Call a function of `gallery.js`."""
+        return self.page.evaluate(f"(values) => modules.gallery.{function}(values)", list(arguments))
 
 
 def main() -> None:
@@ -177,8 +184,7 @@ def main() -> None:
     problems_of = phone_problems if width <= PHONE["width"] else fit_problems
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=find_chromium(), args=ARGUMENTS)
-        page = fast_forward(browser.new_page(viewport={"width": width, "height": height}, reduced_motion="reduce"))
-        page.reload()
+        page = browser.new_page(viewport={"width": width, "height": height}, reduced_motion="reduce")
         page.on("pageerror", lambda error: print(error.stack))
         for cell, widget in _chosen(options.wanted):
             shown = Shown(page, widget, is_dark=options.dark)

@@ -10,12 +10,12 @@ from raft_lab.game import Level
 from raft_lab.game.moves import Move, names_in
 from raft_lab.view.game.session import GameSession
 from raft_lab.view.game.widget import Game
-from view.lab_page import DARK, LIGHT
+from view.lab_page import CLOCK, DARK, LIGHT, WRITE_DOCUMENT
 
 _ADDRESS = "http://localhost/game"  # only a page with an address has a storage. No request leaves the browser
 _DATA_OF_SITE = {"game": "course/game.html", "noPython": "Python could not start."}
 _PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<style>{style}</style><body style="margin: 0"><div id="game"></div><script>
+<style>{style}</style><body style="margin: 0"><div id="game"></div><script>{clock}
 async function start(code, shown) {{
   const listeners = [];
   window.waiting = 0;
@@ -35,16 +35,26 @@ async function start(code, shown) {{
 }}
 </script>"""
 
+_SETTLE = """async () => {
+  for (let tries = 0; waiting || document.querySelector("[data-phase=moving]"); tries++) {
+    if (tries > 10_000) throw new Error("the game does not come to rest");
+    await (waiting ? new Promise((done) => setTimeout(done, 2)) : clock.run(500));
+  }
+}"""
+
 
 class GamePage:
-    """A page on which tests play like a person."""
+    """A page on which tests play like a person. With `keeps_scripts`, it opens each game without loading them again."""
 
-    def __init__(self, page: Any, *, is_dark: bool = False, has_touch: bool = False) -> None:
+    def __init__(
+        self, page: Any, *, is_dark: bool = False, has_touch: bool = False, keeps_scripts: bool = False
+    ) -> None:
         self.page = page
+        self._keeps_scripts = keeps_scripts
         self.has_touch = has_touch
         self.troubles: list[str] = []
         self.session = GameSession()
-        html = _PAGE.format(style=DARK if is_dark else LIGHT)
+        self._html = html = _PAGE.format(style=DARK if is_dark else LIGHT, clock=CLOCK)
         page.on("pageerror", lambda error: self.troubles.append(str(error)))
         page.route(_ADDRESS, lambda route: route.fulfill(content_type="text/html", body=html))
         page.expose_function("answer", lambda request: json.dumps(self.session.answer(request)))
@@ -52,16 +62,22 @@ class GamePage:
     def open(self, level: int | Level | None = None, line: str = "") -> None:
         """Load the page with a new session, as after a restart of the kernel."""
         self.session = GameSession(level, line)
-        self.page.goto(_ADDRESS)
+        self._load()
         self._show()
 
     def follow(self, link: str) -> None:
         """Load the page as a page of the site, to which a link of the game has led."""
         self.session = GameSession()
         self.session.follow(link)
-        self.page.goto(_ADDRESS)
+        self._load()
         self.page.evaluate("(data) => void Object.assign(document.body.dataset, data)", _DATA_OF_SITE)
         self._show()
+
+    def _load(self) -> None:
+        if self._keeps_scripts and self.page.url == _ADDRESS:
+            self.page.evaluate(WRITE_DOCUMENT, self._html)
+        else:
+            self.page.goto(_ADDRESS)
 
     def _show(self) -> None:
         arguments = [str(Game._esm), json.dumps(self.session.state())]
@@ -69,7 +85,7 @@ class GamePage:
 
     def settle(self) -> None:
         """Wait until all requests are answered, and the film has ended."""
-        self.page.wait_for_function("waiting === 0 && !document.querySelector('[data-phase=moving]')")
+        self.page.evaluate(_SETTLE)
 
     def tap(self, selector: str) -> None:
         """Tap or click an element, and wait for the result."""

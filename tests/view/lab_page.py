@@ -16,8 +16,29 @@ from view import sample_tapes
 DARK = ":root{--jp-layout-color1:#212121;--jp-ui-font-color1:rgba(255,255,255,.87)} body{background:#111}"
 LIGHT = ":root{--jp-layout-color1:white;--jp-ui-font-color1:rgba(0,0,0,.87)}"
 
+CLOCK = Path(__file__).with_name("clock.js").read_text(encoding="utf-8")
 _SCRIPT = Path(__file__).with_suffix(".js").read_text(encoding="utf-8")
-PAGE = f'<!doctype html><meta charset="utf-8"><body style="margin:20px"><script>{_SCRIPT}</script>'
+PAGE = f'<!doctype html><meta charset="utf-8"><body style="margin:20px"><script>{CLOCK}{_SCRIPT}</script>'
+
+WRITE_DOCUMENT = "(html) => { document.open(); document.write(html); document.close(); }"
+"""This does the same as Playwright's `set_content`, in one call."""
+
+bundle = cache(assets.bundle)
+
+
+def clear(page: Any) -> None:
+    """Give a page a new, empty `PAGE`."""
+    if page.url != "about:blank":
+        page.goto("about:blank")
+    page.evaluate(WRITE_DOCUMENT, PAGE)
+
+
+def draw_no_pixels(page: Any) -> None:
+    """Make a page all but transparent, also after `clear`. It is laid out and takes clicks, in a fifth less time."""
+    page.evaluate("""() => {
+      document.adoptedStyleSheets = [new CSSStyleSheet()];
+      document.adoptedStyleSheets[0].replaceSync("html { opacity: 0.0001 }");
+    }""")
 
 
 @cache
@@ -26,11 +47,11 @@ def lab_styles() -> str:
     return joined_styles(assets.STATIC / "lab/lab.css")
 
 
-def load_script(page: Any, script: str) -> None:
-    """Make a script, such as "lab/lab.js", available to a `PAGE` as `modules[script]`."""
+def load_script(page: Any, script: str, code: str = "") -> None:
+    """Make a script, such as "lab/lab.js", available to a `PAGE` as `modules[script]`. `code` replaces its file."""
     if not page.evaluate("(script) => script in modules", script):
         load = "async ([script, code]) => void (modules[script] = await importCode(code))"
-        page.evaluate(load, [script, assets.bundle(script)])
+        page.evaluate(load, [script, code or bundle(script)])
 
 
 class Recorded:
@@ -57,9 +78,7 @@ class LabPage:
         }
         for event, listener in self.listeners.items():
             page.on(event, listener)
-        if page.url != "about:blank":
-            page.goto("about:blank")
-        page.set_content(PAGE)
+        clear(page)
 
     def _note_complaint(self, line: Any) -> None:
         if line.type in ("error", "warning"):
@@ -97,9 +116,13 @@ class LabPage:
             [script, css, json.dumps(state), width],  # Playwright passes text much faster than objects
         )
 
+    def wait(self, ms: int) -> None:
+        """Let time pass on the page, without waiting for it."""
+        self.page.evaluate("(ms) => clock.run(ms)", ms)
+
     @property
     def step(self) -> int:
-        return int(self.page.get_attribute(".raft-lab", "data-step"))
+        return int(self.page.evaluate("document.querySelector('.raft-lab').dataset.step"))
 
     def sent(self, *kinds: str) -> list[dict[str, Any]]:
         """Return the messages to the kernel, without their numbers."""
@@ -110,7 +133,8 @@ class LabPage:
 
     def kernel_says(self, **content: Any) -> None:
         """Send a message from a kernel that has read all messages of the lab."""
-        self.page.evaluate("kernel", {"heard": self.page.evaluate("model.sent.at(-1).n"), **content})
+        say = "(content) => kernel({ heard: model.sent.at(-1).n, ...JSON.parse(content) })"
+        self.page.evaluate(say, json.dumps(content))
 
     def buttons(self) -> list[str]:
         """Return the labels of the lab's visible controls, apart from the picture, the answers and full screen."""

@@ -1,7 +1,7 @@
 // Drag a picture with lanes through all positions of one side, and return what is wrong at each.
 ((widget, expected) => {
   const slider = widget.querySelector("input");
-  const boxOf = (element) => element.getBoundingClientRect();
+  const boxOf = (element) => element.getBoundingClientRect().toJSON();
   /** A text's box is higher than its letters. */
   const lettersOf = (text) => {
     const { left, right, top, bottom, height } = boxOf(text);
@@ -10,10 +10,15 @@
   const overlap = (a, b) =>
     a.left + 1 < b.right && b.left + 1 < a.right && a.top + 1 < b.bottom && b.top + 1 < a.bottom;
   const pairsOf = (list) => list.flatMap((one, index) => list.slice(index + 1).map((other) => [one, other]));
-  const pointsOf = (line) =>
-    Array.from({ length: Math.ceil(line.getTotalLength() / 3) }, (_, step) => {
-      return DOMPoint.fromPoint(line.getPointAtLength(step * 3)).matrixTransform(line.getScreenCTM());
-    });
+  const knownLines = new Map(); // most arrows are the same at the next position
+  const pointsOf = (line) => {
+    const toScreen = line.getScreenCTM();
+    if (!knownLines.has(line.outerHTML)) {
+      const length = Math.ceil(line.getTotalLength() / 3);
+      knownLines.set(line.outerHTML, Array.from({ length }, (_, step) => line.getPointAtLength(step * 3)));
+    }
+    return knownLines.get(line.outerHTML).map((point) => point.matrixTransform(toScreen)).map(({ x, y }) => ({ x, y }));
+  };
 
   return expected.flatMap(({ words, headline, arrows }, position) => {
     slider.value = position;

@@ -1,6 +1,5 @@
 """Record how long each text of a widget stays. The browser's clock is simulated, so a slow machine changes nothing."""
 
-import json
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -9,6 +8,7 @@ from pathlib import Path
 from browser.driver import Browser, Locator, Page
 from raft_lab.view.widget import Widget
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
+from view.lab_page import clear, draw_no_pixels
 
 MOST_WORDS_A_MINUTE = 250
 BAR_AND_BAND = ".rl-instruction [role=status], .rl-caption [aria-live]"
@@ -17,18 +17,8 @@ _RECORDER = Path(__file__).with_suffix(".js").read_text(encoding="utf-8")
 _BUSY = "[data-playing], [data-moving], [data-asking], [aria-busy=true]"
 _TICK_MS = 250
 _AFTERMATH_MS = 2000  # an alarm or a mark may follow the last step
-_LONGEST_MS = 300_000
-_PAINT_RARELY = """() => {
-  window.requestAnimationFrame = (draw) => setTimeout(() => draw(performance.now()), 80);
-  window.cancelAnimationFrame = (id) => clearTimeout(id);
-}"""
-_EXCHANGE = """([news, busy]) => {
-  for (const { method, content, state } of JSON.parse(news)) {
-    if (method === "custom") kernel(content);
-    else for (const [name, value] of Object.entries(state)) model.set(name, value);
-  }
-  return [model.sent.splice(0), document.querySelector(busy) !== null];
-}"""
+_MOST_EXCHANGES = 1200
+_PAINT_EVERY_MS = 125
 
 
 @dataclass(frozen=True)
@@ -58,9 +48,9 @@ def page_with_stopped_clock(browser: Browser, reduced_motion: str = "no-preferen
         page = context.new_page()
         errors = []
         page.on("pageerror", lambda error: errors.append(error.stack))
-        page.clock.install(time=0)
-        page.clock.pause_at(3600)
-        page.evaluate(_PAINT_RARELY)
+        clear(page)
+        draw_no_pixels(page)
+        page.evaluate("clock.speed = 0")
         yield page
         assert errors == []
 
@@ -78,24 +68,22 @@ class Timed(Shown):
         control.dispatch_event("click")
         self.settle()
 
-    def settle(self) -> None:
+    def settle(self, unfinished: str = _BUSY) -> None:
         """Let time pass until nothing plays."""
         if not self._is_recording:
-            self.page.locator(".rl-sheet").first.wait_for()
+            self.page.evaluate("clock.paint()")
             self.page.evaluate(_RECORDER, self._texts)
             self._is_recording = True
-        for _ in range(_LONGEST_MS // _TICK_MS):
-            is_busy = self._exchange()
-            self.page.clock.run_for(_TICK_MS if is_busy else _AFTERMATH_MS)
-            if not is_busy and not self._exchange():
+        for _ in range(_MOST_EXCHANGES):
+            is_busy = self._exchange("hurry", unfinished, _TICK_MS, _PAINT_EVERY_MS)
+            if not is_busy and not self._exchange("wait", unfinished, _AFTERMATH_MS, _PAINT_EVERY_MS):
                 return
         raise AssertionError("the widget does not come to rest")
 
     def wait(self, ms: int) -> None:
         """Let some time pass, for a run that does not end by itself."""
         for _ in range(ms // _TICK_MS):
-            self._exchange()
-            self.page.clock.run_for(_TICK_MS)
+            self._exchange("wait", _BUSY, _TICK_MS, _PAINT_EVERY_MS)
 
     def stays(self) -> list[Stay]:
         """Return all texts so far, in the order in which they appeared."""
@@ -105,11 +93,3 @@ class Timed(Shown):
     def too_fast(self) -> list[Stay]:
         """Return the texts that went away by themselves before they could be read."""
         return [stay for stay in self.stays() if stay.words_a_minute > MOST_WORDS_A_MINUTE]
-
-    def _exchange(self) -> bool:
-        """Pass messages in both directions, and return whether the widget is busy."""
-        news, self._news = self._news, []
-        requests, is_busy = self.page.evaluate(_EXCHANGE, [json.dumps(news), _BUSY])
-        for request in requests:
-            self.widget._handle_custom_msg(request, [])
-        return bool(requests or is_busy)

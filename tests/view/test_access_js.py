@@ -5,14 +5,15 @@ from __future__ import annotations
 import pytest
 
 from browser import moments
-from browser.driver import Axe
 from repetitions import pairs
 from view import sample_tapes
+from view.access import serious_violations
 from view.lab_page import LabPage, Recorded
 
 pytestmark = pytest.mark.browser
 
 
+@pytest.mark.at_night(6)
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(("name", "theme"), pairs(moments.MOMENTS, moments.THEMES))
 def test_axe_finds_nothing_serious_in_any_moment(lab: LabPage, name: str, theme: str) -> None:
@@ -22,9 +23,7 @@ def test_axe_finds_nothing_serious_in_any_moment(lab: LabPage, name: str, theme:
         page.locator(".raft-lab").press("ArrowRight")
     tabs = page.get_by_role("tab")
     tabs.nth((list(moments.MOMENTS).index(name) // 2 + list(moments.THEMES).index(theme)) % tabs.count()).click()
-    results = Axe().run(page, context=".raft-lab").response
-    serious = [broken for broken in results["violations"] if broken["impact"] in ("serious", "critical")]
-    assert [(broken["id"], node["html"][:160]) for broken in serious for node in broken["nodes"]] == []
+    assert serious_violations(page) == []
 
 
 def test_every_control_is_reached_by_keyboard_and_shows_it(lab: LabPage) -> None:
@@ -52,3 +51,8 @@ FOCUSED = """() => { const one = document.activeElement;
   const beside = one.closest(".rl-scrubber")?.querySelector(".rl-track");
   const seen = (it) => it && (getComputedStyle(it).outlineStyle !== "none" || getComputedStyle(it).stroke !== "none");
   return [one.id, style.outlineStyle !== "none" || Boolean(seen(inner)) || Boolean(seen(beside))]; }"""
+
+
+def test_axe_notices_faint_text_on_the_shared_page(lab: LabPage) -> None:
+    lab.page.set_content('<main style="color: #ccc">Ben has a ticket.</main>')
+    assert [rule for _, rule, _ in serious_violations(lab.page, "main")] == ["color-contrast"]

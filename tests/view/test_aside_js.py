@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from browser.driver import Axe, expect
+from browser.driver import expect
 from course import answer_cells
 from course.wrong import WRONG
 from raft_lab import Cluster
@@ -12,6 +12,7 @@ from raft_lab.course.exercises.feedback.card import card_for_lab, card_of
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.questions import questions
+from view.access import violations
 from view.lab_page import DARK, LIGHT, LabPage, Recorded, load_script
 
 pytestmark = pytest.mark.browser
@@ -31,7 +32,6 @@ QUESTIONS_TOO_LARGE = """(questions) => questions.flatMap((question) => {
     const asked = new SimpleQuestion(question, { onFindOut() {}, onRun() {} });
     aside.replaceChildren(asked.element);
     if (!aside.hasAttribute("data-tightest")) fit(0); // it is enough that the last resort fits
-    aside.querySelector(".rl-question-action").style.display = "none"; // a lab has this button in its band
     for (const hint of aside.querySelectorAll("details")) hint.open = true;
     asked.choose(number);
     measure();
@@ -99,7 +99,7 @@ def test_a_lab_takes_the_place_of_its_own_plain_verdict(lab: LabPage, verdict: V
     expect(lab.page.get_by_role("region", name="Verdict")).to_contain_text(verdict.summary)
     expect(its_own).to_be_hidden()
     expect(of_another_cell).to_be_visible()
-    assert Axe().run(lab.page, context=".rl-verdict").response["violations"] == []
+    assert violations(lab.page, ".rl-verdict") == []
 
     lab.page.evaluate("views.pop().close()")
     expect(its_own).to_be_visible()

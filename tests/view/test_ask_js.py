@@ -8,7 +8,7 @@ from unittest.mock import ANY
 
 import pytest
 
-from browser.driver import Axe, expect
+from browser.driver import expect
 from browser.key_steps import press_next
 from raft_lab import ActionRefused, Cluster, Server
 from raft_lab.course import question
@@ -19,6 +19,7 @@ from raft_lab.view.lab.session import LabSession
 from raft_lab.view.payload import Json
 from raft_lab.view.questions import Decision, Option, Question
 from raft_lab.view.quiz import Quiz
+from view.access import violations
 from view.gallery import Shown
 from view.lab_page import DARK, LIGHT, LabPage, Recorded
 
@@ -59,13 +60,13 @@ class Asking:
                 self.read += 1
                 self.session.receive(message)
             while self.answers:
-                self.page.evaluate("kernel", self.answers.pop(0))
+                self.lab.kernel_says(**self.answers.pop(0))
             if self.page.evaluate(f"Boolean({condition})"):
                 return
-            if presses_next:
+            if presses_next and not self.page.evaluate("Boolean(document.querySelector('[data-playing]'))"):
                 press_next(self.page.locator(".raft-lab"))
             assert time.monotonic() < deadline_s, condition
-            self.page.wait_for_timeout(20)
+            self.lab.wait(400)
 
     def choose(self, answer: str) -> None:
         self.panel.get_by_label(answer).click(force=True)  # a locked answer takes clicks, too
@@ -267,16 +268,16 @@ def test_the_keyboard_chooses_and_finds_out(lab: LabPage) -> None:
 def test_the_question_and_its_mark_are_accessible(lab: LabPage, css: str) -> None:
     asking = about_ben(lab, css=css)
     asking.choose(WRONG)
-    assert Axe().run(lab.page, context=".rl-prediction").response["violations"] == []
+    assert violations(lab.page, ".rl-prediction") == []
 
     asking.find_out()
-    assert Axe().run(lab.page, context=".rl-prediction").response["violations"] == []
+    assert violations(lab.page, ".rl-prediction") == []
 
 
-def test_with_motion_the_decisive_step_is_on_screen_before_the_mark(lab_apart: LabPage) -> None:
-    asking = about_ben(lab_apart)
+def test_with_motion_the_decisive_step_is_on_screen_before_the_mark(lab_in_motion: LabPage) -> None:
+    asking = about_ben(lab_in_motion)
     asking.choose(WRONG)
-    lab_apart.page.evaluate("""() => {
+    lab_in_motion.page.evaluate("""() => {
       window.stepsBeforeMark = new Set();
       new MutationObserver(() => {
         const isMarked = document.querySelector(".rl-ask-verdict").textContent;
@@ -286,7 +287,7 @@ def test_with_motion_the_decisive_step_is_on_screen_before_the_mark(lab_apart: L
 
     asking.find_out()
 
-    assert lab_apart.page.evaluate("Math.max(...stepsBeforeMark)") == lab_apart.step == asking.start + 7
+    assert lab_in_motion.page.evaluate("Math.max(...stepsBeforeMark)") == lab_in_motion.step == asking.start + 7
 
 
 def test_a_failure_to_save_the_run_does_not_stop_later_saves(lab: LabPage) -> None:
@@ -576,14 +577,14 @@ def test_a_quiz_takes_no_second_guess_but_explains_and_shows_every_answer(lab: L
     cluster = Cluster(3)
     crash = Option("Perhaps", False, "S1 may crash.", lambda cluster: cluster.crash("S1"))
     quiz = Quiz(Question("Will it?", (*yes_or_no().options, crash)), cluster)
-    with lab.page.context.new_page() as page:
-        shown = Shown(page, quiz)
-        page.get_by_text("No", exact=True).click()
-        page.get_by_role("radio", name="Yes").click(force=True)
-        assert page.locator(".rl-ask-verdict b").text_content() == "✗ Not quite."
-        assert page.get_by_role("radio", name="No").is_checked()
+    page = lab.page
+    shown = Shown(page, quiz)
+    page.get_by_text("No", exact=True).click()
+    page.get_by_role("radio", name="Yes").click(force=True)
+    assert page.locator(".rl-ask-verdict b").text_content() == "✗ Not quite."
+    assert page.get_by_role("radio", name="No").is_checked()
 
-        page.get_by_role("button", name="Why not?").click()
-        shown.click(page.get_by_role("button", name="See it happen"))
-        expect(page.get_by_text("Look at the lab above.")).to_be_visible()
-        assert "S1" in cluster.world.crashed
+    page.get_by_role("button", name="Why not?").click()
+    shown.click(page.get_by_role("button", name="See it happen"))
+    expect(page.get_by_text("Look at the lab above.")).to_be_visible()
+    assert "S1" in cluster.world.crashed

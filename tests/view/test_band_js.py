@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from browser.driver import expect
-from browser.key_steps import follow_key_steps
+from browser.key_steps import press_next
 from raft_lab import Cluster
 from raft_lab.sim import scenarios
 from raft_lab.view.lab.ask import asked
@@ -75,7 +75,7 @@ def test_the_python_line_of_the_readers_own_click_is_on_the_desk(lab: LabPage) -
 def test_every_caption_of_a_story_is_whole_and_the_band_keeps_its_height(lab: LabPage, width: int) -> None:
     cluster = scenarios.figure_8_with_orders()
     lab.show(Recorded(cluster), width=width, options=STAGE_ONLY)
-    lab.page.wait_for_timeout(100)  # the caption learns its size
+    lab.wait(100)  # the caption learns its size
     seen = lab.page.evaluate("""() => {
       const band = document.querySelector(".rl-band"), seen = [];
       const caption = band.querySelector(".rl-caption"), back = band.querySelector(".rl-back");
@@ -123,7 +123,7 @@ def test_the_marks_of_a_crowded_run_neither_overlap_nor_leave_the_timeline(lab: 
         cluster.restart(leader)
     lab.show(Recorded(cluster), width=width, options=STAGE_ONLY)
     lab.button("More").click()
-    lab.page.wait_for_timeout(100)  # the timeline learns its width
+    lab.wait(100)  # the timeline learns its width
     [(start, end)] = lab.page.locator(".rl-scrubber").evaluate_all(EDGES)
     marks = lab.page.locator(".rl-track-mark").evaluate_all(EDGES)
     edges = [start, *(edge for mark in marks for edge in mark), end]
@@ -138,7 +138,9 @@ def test_flags_say_where_the_reader_guessed_and_where_it_was_decided(lab: LabPag
     lab.show(Recorded(cluster), cursor=0, options={"ask": question, "speed": 8, **STAGE_ONLY})
     lab.server("S1").click()
     lab.button("Find out").click()
-    follow_key_steps(lab.page.locator(".raft-lab"))
+    for _ in range(10):  # more than the key steps
+        lab.wait(3000)
+        press_next(lab.page.locator(".raft-lab"))
     flags = lab.page.locator('.rl-track-mark[data-mark="flag"]')
     expect(flags).to_have_text(["you guessed", "decided"])
 

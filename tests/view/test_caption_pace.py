@@ -53,6 +53,7 @@ def watch_everything(timed: Timed) -> None:
         press_on(timed)
 
 
+@pytest.mark.at_night(1)
 @pytest.mark.sample(1)
 @pytest.mark.parametrize("lesson", ["00", "01", "02", "03", "04", "05"])
 def test_stories_predictions_and_failed_drafts_can_be_read(stopped_page: Page, lesson: str) -> None:

@@ -224,8 +224,8 @@ def test_the_colours_of_the_system_are_followed_where_no_theme_sets_others(lab_a
         lab_apart.page.wait_for_selector(f'.raft-lab[data-theme="{scheme}"]')
 
 
-def test_a_lab_that_is_put_on_the_page_later_has_its_colours(lab_apart: LabPage) -> None:
-    lab_apart.show(sample_tapes.elected(), css=DARK)
-    lab_apart.page.evaluate("""async () => { const el = document.createElement("div"); el.id = "late";
+def test_a_lab_that_is_put_on_the_page_later_has_its_colours(lab: LabPage) -> None:
+    lab.show(sample_tapes.elected(), css=DARK)
+    lab.page.evaluate("""async () => { const el = document.createElement("div"); el.id = "late";
       await module.default.render({ model, el }); document.body.append(el); }""")
-    lab_apart.page.wait_for_selector('#late .raft-lab[data-theme="dark"]')
+    lab.page.wait_for_selector('#late .raft-lab[data-theme="dark"]')

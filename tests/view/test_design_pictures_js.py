@@ -6,8 +6,9 @@ from typing import Any
 
 import pytest
 
-from browser.driver import Axe, expect
+from browser.driver import expect
 from raft_lab.course.scenes import design
+from view.access import violations
 from view.picture_page import show
 
 pytestmark = pytest.mark.browser
@@ -46,4 +47,4 @@ def test_the_keyboard_moves_a_server_to_another_city(blank_page: Any) -> None:
 
     expect(page.locator(".rl-caption")).to_contain_text("Any one city can fail")
     expect(page.get_by_label("Server 1 in Dublin")).to_be_focused()
-    assert Axe().run(page, ".raft-lab").violations_count == 0
+    assert violations(page) == []

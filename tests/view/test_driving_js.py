@@ -286,12 +286,10 @@ def test_a_foretold_step_is_shown_before_the_kernel_has_answered(lab: LabPage) -
     assert lab.step == 2
 
 
-def test_a_greeting_answered_late_does_not_take_back_a_step(lab_apart: LabPage) -> None:
-    lab = lab_apart
-    lab.page.emulate_media(reduced_motion="reduce")
+def test_a_greeting_answered_late_does_not_take_back_a_step(lab: LabPage) -> None:
     lab.page.mouse.move(0, 0)
     cluster, likely = foretold(lab)
-    lab.page.evaluate("const now = performance.now.bind(performance); performance.now = () => now() + 5000")
+    lab.wait(5000)
     lab.button("Step").click()  # whoever comes back to the lab greets the kernel first
     greeting, step = lab.page.evaluate("model.sent.slice(-2)")
     assert (greeting["do"], step["do"]) == ("hello", "step")
@@ -312,15 +310,12 @@ def test_a_lab_that_missed_steps_stays_where_it_is_and_asks_for_them(lab: LabPag
     assert lab.sent()[-1]["do"] == "hello"
 
 
-def test_every_click_counts_while_the_kernel_is_busy(lab_apart: LabPage) -> None:
-    lab = lab_apart
-    lab.page.emulate_media(reduced_motion="reduce")
-    lab.page.clock.install()
+def test_every_click_counts_while_the_kernel_is_busy(lab: LabPage) -> None:
     cluster, _ = foretold(lab)
     read = len(lab.page.evaluate("model.sent"))
     for _ in range(5):
         lab.button("Step").click()
-    lab.page.clock.fast_forward(4500)  # the lab asks what has happened, behind its first request
+    lab.wait(4500)  # the lab asks what has happened, behind its first request
 
     kernel = Lab(cluster)
     kernel.send = lambda content, buffers=None: lab.kernel_says(**content)  # type: ignore[method-assign]
@@ -347,16 +342,14 @@ def test_a_refusal_takes_back_what_was_foretold(lab: LabPage) -> None:
     assert lab.page.get_by_role("alert").inner_text() == "A handler failed."
 
 
-def test_a_foretold_step_that_the_kernel_was_never_asked_for_is_taken_back(lab_apart: LabPage) -> None:
-    lab_apart.page.emulate_media(reduced_motion="reduce")
-    lab_apart.page.clock.install()
-    cluster, _ = foretold(lab_apart)
-    lab_apart.button("Step").click()
-    lab_apart.page.clock.fast_forward(4500)
-    answer(lab_apart, cluster, steps=[])
-    assert lab_apart.step == 0
-    lab_apart.button("Step").click()
-    assert lab_apart.sent("step")[1:] == [{"do": "step", "count": 1, "at": 0}]
+def test_a_foretold_step_that_the_kernel_was_never_asked_for_is_taken_back(lab: LabPage) -> None:
+    cluster, _ = foretold(lab)
+    lab.button("Step").click()
+    lab.wait(4500)
+    answer(lab, cluster, steps=[])
+    assert lab.step == 0
+    lab.button("Step").click()
+    assert lab.sent("step")[1:] == [{"do": "step", "count": 1, "at": 0}]
 
 
 def test_an_act_on_a_foretold_step_that_did_not_happen_is_done_at_the_present_step(lab: LabPage) -> None:

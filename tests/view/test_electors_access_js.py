@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from browser.driver import Axe
 from raft_lab.kube import scenarios
 from raft_lab.view.demo import Demo
+from view.access import violations
 from view.lab_page import DARK, LIGHT, LabPage
 from view.test_demo import shown
 from view.test_electors_lab_js import Picture, paused
@@ -15,27 +15,22 @@ from view.test_electors_layout_js import much_at_once
 pytestmark = pytest.mark.browser
 
 
-def problems(lab: LabPage, context: str) -> list[tuple[str, str, str]]:
-    results = Axe().run(lab.page, context=context, options={"resultTypes": ["violations"]}).response
-    return [(bad["impact"], bad["id"], node["html"][:160]) for bad in results["violations"] for node in bad["nodes"]]
-
-
 @pytest.mark.sample(1)
 @pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
 def test_axe_finds_nothing_in_the_picture(lab: LabPage, css: str) -> None:
     Picture(lab, much_at_once(), css)
-    assert problems(lab, ".rl-electors") == []
+    assert violations(lab.page, ".rl-electors") == []
     lab.button("More").click()
     for summary in lab.page.locator(".re-foot summary").all():
         summary.click()
-    assert problems(lab, ".rl-electors") == []
+    assert violations(lab.page, ".rl-electors") == []
 
 
 @pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
 def test_axe_finds_nothing_while_two_pods_work(lab: LabPage, css: str) -> None:
     Picture(lab, paused()[0], css)
     lab.button("More").click()
-    assert problems(lab, ".rl-electors") == []
+    assert violations(lab.page, ".rl-electors") == []
 
 
 @pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
@@ -45,6 +40,6 @@ def test_axe_finds_nothing_in_the_demo(lab: LabPage, css: str) -> None:
         demo.get()
         demo.electors.crash("pod-b")
         shown(lab, demo, css)
-        assert problems(lab, ".rl-demo") == []
+        assert violations(lab.page, ".rl-demo") == []
     finally:
         demo.close()

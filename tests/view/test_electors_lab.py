@@ -158,6 +158,7 @@ def test_each_attempt_to_write_the_record_knows_how_far_it_got() -> None:
     assert {tuple(mark["way"]) for mark in attempts if mark["at"] > renewed} == {()}
 
 
+@pytest.mark.at_night(3)
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("wish", "code"),

@@ -275,7 +275,7 @@ def test_whoever_looks_back_is_left_there_until_time_goes_on(lab: LabPage) -> No
     assert str(lab.text(".re-lately")).endswith("A change here begins a new branch.")
 
     lab.kernel_says(type="news", news=picture.recording.news())  # the answer to its greeting, late
-    picture.page.evaluate("() => new Promise((next) => setTimeout(next, 400))")
+    lab.wait(400)
     assert picture.sentence == past
     electors.run(1)
     picture.told()
@@ -325,25 +325,23 @@ def test_a_button_says_what_it_undoes(lab: LabPage) -> None:
     assert lab.sent()[-1] == {"do": "restart_servers"}
 
 
-def test_a_lost_answer_is_asked_for_again(lab_apart: LabPage) -> None:
-    lab_apart.page.clock.install()
-    Picture(lab_apart, elected())
-    lab_apart.button("Run 10 s").click()
-    lab_apart.page.clock.fast_forward(4500)
-    assert lab_apart.sent()[-1] == {"do": "all"}
-    assert lab_apart.text(".rl-silent").startswith("The kernel has not answered yet.")
-    lab_apart.button("Run 1 s").click()
-    assert lab_apart.sent()[-1] == {"do": "run", "seconds": 1}
+def test_a_lost_answer_is_asked_for_again(lab: LabPage) -> None:
+    Picture(lab, elected())
+    lab.button("Run 10 s").click()
+    lab.wait(4500)
+    assert lab.sent()[-1] == {"do": "all"}
+    assert lab.text(".rl-silent").startswith("The kernel has not answered yet.")
+    lab.button("Run 1 s").click()
+    assert lab.sent()[-1] == {"do": "run", "seconds": 1}
 
 
-def test_a_patient_host_gets_no_complaint_and_no_second_request(lab_apart: LabPage) -> None:
-    lab_apart.page.clock.install()
-    Picture(lab_apart, elected())
-    lab_apart.page.evaluate("model.is_patient = true")
-    lab_apart.button("Run 10 s").click()
-    lab_apart.page.clock.fast_forward(60_000)
-    assert lab_apart.sent()[-1] == {"do": "run", "seconds": 10}
-    assert lab_apart.text(".rl-notice") == ""
+def test_a_patient_host_gets_no_complaint_and_no_second_request(lab: LabPage) -> None:
+    Picture(lab, elected())
+    lab.page.evaluate("model.is_patient = true")
+    lab.button("Run 10 s").click()
+    lab.wait(60_000)
+    assert lab.sent()[-1] == {"do": "run", "seconds": 10}
+    assert lab.text(".rl-notice") == ""
 
 
 def test_what_is_new_runs_in(lab: LabPage) -> None:
@@ -373,7 +371,7 @@ def test_play_asks_for_one_piece_after_another_until_it_is_stopped(lab: LabPage)
     asked = len(lab.sent("run"))
     electors.run(0.5)
     picture.told()
-    lab.page.wait_for_timeout(100)
+    lab.wait(1000)
     assert len(lab.sent("run")) == asked
 
 
@@ -431,13 +429,12 @@ def test_other_pods_are_another_picture(lab: LabPage) -> None:
     assert lab.page.locator(".rl-electors").count() == 1
 
 
-def test_one_who_wants_stillness_sees_the_end_at_once(lab_apart: LabPage) -> None:
-    lab_apart.page.emulate_media(reduced_motion="reduce")
+def test_one_who_wants_stillness_sees_the_end_at_once(lab: LabPage) -> None:
     electors = elected()
-    picture = Picture(lab_apart, electors)
+    picture = Picture(lab, electors)
     electors.run(10)
-    lab_apart.kernel_says(type="news", news=picture.recording.news())
-    assert int(lab_apart.page.locator(".rl-electors").get_attribute("data-shown")) == electors.now_us
+    lab.kernel_says(type="news", news=picture.recording.news())
+    assert int(lab.page.locator(".rl-electors").get_attribute("data-shown")) == electors.now_us
 
 
 def test_the_chart_says_what_it_shows(lab: LabPage) -> None:

@@ -64,6 +64,7 @@ def much_at_once() -> Electors:
     return electors
 
 
+@pytest.mark.at_night(3)
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(("width", "theme"), pairs([390, 600, 700, 850, 1100, 1180], THEMES))
 def test_nothing_overlaps_or_is_cut_off_and_it_knows_its_theme(lab: LabPage, width: int, theme: str) -> None:

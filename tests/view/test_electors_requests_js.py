@@ -14,42 +14,44 @@ from view.test_electors_lab_js import Picture
 
 pytestmark = pytest.mark.browser
 
-WATCH = """() => { // let the picture move at once, 50 ms a frame, and note what is on screen
-  let now = 0;
-  window.seen = [];
-  window.cancelAnimationFrame = (timer) => clearTimeout(timer);
-  window.requestAnimationFrame = (call) => setTimeout(() => {
-    call(now += 50);
-    const all = (selector) => [...document.querySelectorAll(selector)];
+WATCH = """async () => { // let the picture move, 50 ms a frame, and note what is on screen until its requests are gone
+  const all = (selector) => [...document.querySelectorAll(selector)];
+  const seen = [];
+  for (let frames = 0; frames < 2000; frames++) {
+    await clock.run(50);
     const moment = {
       words: all(".re-lately")[0].textContent,
       isNew: all(".re-record tr").some((row) => row.textContent === "renewTime0.0 s ago"),
       packets: all(".re-packet").length,
       lost: all("[data-label=lost]").length,
     };
-    if (JSON.stringify(moment) !== JSON.stringify(window.seen.at(-1))) window.seen.push(moment);
-  });
+    if (JSON.stringify(moment) !== JSON.stringify(seen.at(-1))) seen.push(moment);
+    if (moment.packets === 0 && seen.some(({ packets }) => packets)) return seen;
+  }
+  throw new Error("no request has come and gone");
 }"""
+
+
+@pytest.fixture(autouse=True)
+def _stopped_clock(blank_page: Any) -> None:
+    blank_page.evaluate("clock.speed = 0")
 
 
 def follow(lab: LabPage, picture: Picture, button: str = "Next request") -> list[dict[str, Any]]:
     """Press a button, and return what was on screen until nothing moved any more."""
-    lab.page.evaluate(WATCH)
     lab.button(button).click()
     perform(picture.electors, lab.sent()[-1])
     lab.kernel_says(type="news", news=picture.recording.news())
-    lab.page.wait_for_function("seen.some((moment) => moment.packets) && seen.at(-1).packets === 0")
-    seen: list[dict[str, Any]] = lab.page.evaluate("window.seen")
-    return seen
+    return lab.page.evaluate(WATCH)
 
 
-def test_a_renewal_is_followed_to_the_followers_and_back(lab_apart: LabPage) -> None:
+def test_a_renewal_is_followed_to_the_followers_and_back(lab_in_motion: LabPage) -> None:
     electors = elected()
-    picture = Picture(lab_apart, electors)
+    picture = Picture(lab_in_motion, electors)
     pod, leader = electors.leader, electors.cluster.leader
     first, second = (server for server in electors.cluster.servers if server != leader)
 
-    moving = [moment for moment in follow(lab_apart, picture) if moment["packets"]]
+    moving = [moment for moment in follow(lab_in_motion, picture) if moment["packets"]]
 
     assert [(moment["words"], moment["packets"], moment["isNew"]) for moment in moving] == [
         (f"{pod} asks the API server to write a new renewTime, unless someone else has written since.", 1, False),
@@ -61,46 +63,43 @@ def test_a_renewal_is_followed_to_the_followers_and_back(lab_apart: LabPage) -> 
     ]
 
 
-def test_a_request_that_does_not_get_through_ends_on_its_way(lab_apart: LabPage) -> None:
+def test_a_request_that_does_not_get_through_ends_on_its_way(lab_in_motion: LabPage) -> None:
     electors = elected()
     electors.cut(str(electors.leader))
-    seen = follow(lab_apart, Picture(lab_apart, electors))
+    seen = follow(lab_in_motion, Picture(lab_in_motion, electors))
 
     assert [(moment["packets"], moment["lost"]) for moment in seen if moment["packets"]] == [(1, 0), (1, 1)]
     assert seen[-1]["words"] == f"{electors.leader}'s update does not get through."
     assert not any(moment["isNew"] for moment in seen)
 
 
-def test_a_request_is_shown_in_passing_whenever_time_runs(lab_apart: LabPage) -> None:
+def test_a_request_is_shown_in_passing_whenever_time_runs(lab_in_motion: LabPage) -> None:
     electors = elected()
-    seen = follow(lab_apart, Picture(lab_apart, electors), "Run 10 s")
+    seen = follow(lab_in_motion, Picture(lab_in_motion, electors), "Run 10 s")
     assert [moment["packets"] for moment in seen if moment["packets"]].count(2) >= 1
     assert not any("asks the API server" in moment["words"] for moment in seen)  # too quick to read
 
 
-def test_a_click_on_a_mark_shows_its_request_once_more(lab_apart: LabPage) -> None:
+def test_a_click_on_a_mark_shows_its_request_once_more(lab_in_motion: LabPage) -> None:
     electors = elected()
     electors.ask(Patch("leases", electors.namespace, electors.election, {"spec": {"holderIdentity": "intruder"}}))
     electors.run(1)
-    Picture(lab_apart, electors)
-    lab_apart.page.evaluate(WATCH)
-    lab_apart.page.locator('.re-lanes .re-mark[data-what="other"]').click()
-    lab_apart.page.wait_for_function("window.seen.at(-1)?.packets === 0")
-    words = [moment["words"] for moment in lab_apart.page.evaluate("window.seen")]
+    Picture(lab_in_motion, electors)
+    lab_in_motion.page.locator('.re-lanes .re-mark[data-what="other"]').click()
+    words = [moment["words"] for moment in lab_in_motion.page.evaluate(WATCH)]
     assert words[0] == "kubectl asks the API server to change the record, unless someone else has written since."
     assert "kubectl writes intruder into the record" in words[-1]
 
 
-def test_who_wants_stillness_reads_the_way_and_nothing_moves(lab_apart: LabPage) -> None:
-    lab_apart.page.emulate_media(reduced_motion="reduce")
-    picture = Picture(lab_apart, elected())
-    lab_apart.page.evaluate("""() => { // note every place of every request
+def test_who_wants_stillness_reads_the_way_and_nothing_moves(lab: LabPage) -> None:
+    picture = Picture(lab, elected())
+    lab.page.evaluate("""() => { // note every place of every request
       window.places = new Set();
       const note = (packet) => places.add(packet.getAttribute("transform"));
       const changes = { subtree: true, childList: true, attributeFilter: ["transform"] };
       new MutationObserver(() => document.querySelectorAll(".re-packet").forEach(note))
         .observe(document.querySelector(".re-wires"), changes);
     }""")
-    moving = [moment for moment in follow(lab_apart, picture) if moment["packets"]]
+    moving = [moment for moment in follow(lab, picture) if moment["packets"]]
     assert len({moment["words"] for moment in moving}) == 6
-    assert lab_apart.page.evaluate("places.size") == 4  # one on each line
+    assert lab.page.evaluate("places.size") == 4  # one on each line

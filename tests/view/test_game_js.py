@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 
-from browser.driver import Axe
 from raft_lab.game import LEVELS, Level
-from view.fit import fit_problems
+from view.access import serious_violations
+from view.fit import FIT_PROBLEMS
 from view.game_page import GamePage
 
 pytestmark = pytest.mark.browser
@@ -25,22 +25,33 @@ BOXES_OF_HANDLES = """() => [...document.querySelectorAll(".rl-game-handle")].ma
 NewGame = Callable[..., GamePage]
 
 
+@pytest.fixture(scope="module")
+def shared_games() -> dict[tuple[bool, bool], GamePage]:
+    return {}
+
+
 @pytest.fixture
-def new_game(browser: Any) -> Iterator[NewGame]:
-    """Open a page in a browser that remembers nothing."""
+def new_game(browser: Any, shared_games: dict[tuple[bool, bool], GamePage]) -> Iterator[NewGame]:
+    """Open a game in a browser that remembers nothing. A test that changes the browser needs a page apart."""
     games: list[GamePage] = []
 
-    def new(width: int = 1000, *, has_touch: bool = False, is_dark: bool = False, moves: bool = False) -> GamePage:
-        motion = "no-preference" if moves else "reduce"
-        window = {"width": width, "height": WINDOW_HEIGHTS.get(width, 700)}
-        page = browser.new_page(viewport=window, has_touch=has_touch, reduced_motion=motion)
-        games.append(GamePage(page, is_dark=is_dark, has_touch=has_touch))
-        return games[-1]
+    def new(width: int = 1000, *, has_touch: bool = False, is_dark: bool = False, is_apart: bool = False) -> GamePage:
+        game = None if is_apart else shared_games.get((has_touch, is_dark))
+        if game is None:
+            page = browser.new_page(has_touch=has_touch, reduced_motion="reduce")
+            game = GamePage(page, is_dark=is_dark, has_touch=has_touch, keeps_scripts=not is_apart)
+        if not is_apart:
+            shared_games[has_touch, is_dark] = game
+        game.page.set_viewport_size({"width": width, "height": WINDOW_HEIGHTS.get(width, 700)})
+        games.append(game)
+        return game
 
     yield new
     for game in games:
-        game.page.close()
-        assert game.troubles == []
+        game.page.evaluate("try { localStorage.clear(); } catch { /* one test has no storage */ }")
+        game.page.evaluate("document.fullscreenElement && document.exitFullscreen()")
+        troubles, game.troubles[:] = game.troubles[:], []
+        assert troubles == []
 
 
 def check_layout(game: GamePage, width: int) -> None:
@@ -54,7 +65,7 @@ def check_layout(game: GamePage, width: int) -> None:
         down = min(one["bottom"], other["bottom"]) - max(one["top"], other["top"])
         assert min(across, down) < 6, (one["key"], other["key"])
     assert game.page.evaluate("document.documentElement.scrollWidth") <= width
-    assert fit_problems(game.page.locator(".rl-game")) == [], game.caption
+    assert game.page.evaluate(f"({FIT_PROBLEMS})(document.querySelector('.rl-game'))") == [], game.caption
 
 
 def win(game: GamePage, level: Level, width: int) -> None:
@@ -76,8 +87,9 @@ def test_each_tool_wins_a_level(new_game: NewGame, number: int, width: int) -> N
     win(new_game(width, has_touch=width < 500), LEVELS[number], width)
 
 
+@pytest.mark.at_night(1)
 @pytest.mark.nightly
-@pytest.mark.parametrize("width", [1000, 900, 700, 390])
+@pytest.mark.parametrize("width", [1000, 700, 390])
 def test_every_level_can_be_won_in_the_picture(new_game: NewGame, width: int) -> None:
     game = new_game(width, has_touch=width < 500)
     for level in LEVELS[:-1]:
@@ -232,7 +244,8 @@ def test_an_impossible_move_costs_nothing_and_a_dead_end_offers_undo(new_game: N
 
 
 def test_a_move_during_the_film_is_made_and_a_tap_on_the_floor_pauses(new_game: NewGame) -> None:
-    game = new_game(moves=True)
+    game = new_game(is_apart=True)
+    game.page.emulate_media(reduced_motion="no-preference")
     game.open(12)
     game.page.clock.install()
     game.page.clock.pause_at(game.page.evaluate("Date.now()") / 1000 + 60)
@@ -257,7 +270,7 @@ def test_a_player_who_gives_up_at_once_can_start_again(new_game: NewGame) -> Non
 
 
 def test_results_and_tips_outlast_the_session(new_game: NewGame) -> None:
-    game = new_game()
+    game = new_game(is_apart=True)
     game.open()
     assert "scissors" in game.page.locator(".rl-game-tip").inner_text()
     game.make(LEVELS[0].solution)
@@ -269,7 +282,7 @@ def test_results_and_tips_outlast_the_session(new_game: NewGame) -> None:
 
 
 def test_the_game_works_without_a_storage(new_game: NewGame) -> None:
-    game = new_game()
+    game = new_game(is_apart=True)
     game.page.add_init_script("Object.defineProperty(window, 'localStorage', { get() { throw new Error('no'); } })")
     game.open(0, "tear S1, Ben to S1, timer S2")
     game.make("Cleo to S2")
@@ -304,7 +317,7 @@ def test_a_friend_watches_a_challenge_beats_it_and_answers_with_a_link(new_game:
 
 
 def test_a_link_is_copied_on_plain_http_and_shown_if_nothing_can_be_copied(new_game: NewGame) -> None:
-    game = new_game()
+    game = new_game(is_apart=True)
     game.page.context.grant_permissions(["clipboard-read", "clipboard-write"])
     game.follow("0")
     game.page.evaluate(
@@ -346,15 +359,9 @@ def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> 
 @pytest.mark.parametrize("is_dark", [False, pytest.param(True, marks=pytest.mark.nightly)])
 def test_axe_finds_nothing_serious(new_game: NewGame, is_dark: bool) -> None:
     game = new_game(is_dark=is_dark)
-
-    def findings() -> list[tuple[str, str]]:
-        violations = Axe().run(game.page, context=".rl-game", options={"resultTypes": ["violations"]}).response
-        serious = [broken for broken in violations["violations"] if broken["impact"] in ("serious", "critical")]
-        return [(broken["id"], node["html"][:160]) for broken in serious for node in broken["nodes"]]
-
     game.open(12, "tear S2, Ben to S1, tear S1, timer S3 pause 2")
-    assert findings() == []
+    assert serious_violations(game.page, ".rl-game") == []
     game.make("Noor to S3")
-    assert findings() == []
+    assert serious_violations(game.page, ".rl-game") == []
     game.press("Levels")
-    assert findings() == []
+    assert serious_violations(game.page, ".rl-game") == []

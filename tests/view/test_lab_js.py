@@ -58,7 +58,7 @@ def test_a_candidate_counts_its_votes(lab: LabPage) -> None:
 
 def test_forty_messages_can_each_be_hit(lab: LabPage) -> None:
     lab.show(sample_tapes.busy())
-    lab.page.wait_for_timeout(350)
+    lab.wait(350)
     hit = lab.page.evaluate("""() => [...document.querySelectorAll("[data-message]")].map((dot) => {
       const box = dot.querySelector(".rl-halo").getBoundingClientRect();
       const top = document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2);
@@ -306,13 +306,10 @@ def test_what_was_learned_is_kept_with_the_notebook(lab: LabPage) -> None:
     assert json.loads(zlib.decompress(base64.b64decode(packed))) == toy.steps
 
 
-def test_without_a_kernel_the_lab_says_so_quietly(lab_apart: LabPage) -> None:
-    lab = lab_apart
-    lab.page.emulate_media(reduced_motion="reduce")
-    lab.page.clock.install()
+def test_without_a_kernel_the_lab_says_so_quietly(lab: LabPage) -> None:
     lab.show(sample_tapes.election())
     lab.button("Step").click()
-    lab.page.clock.fast_forward(4500)
+    lab.wait(4500)
     assert "If a cell is running, the lab goes on when it ends." in lab.text(".rl-silent")
     lab.button("Back").click()
     assert lab.step == 3
@@ -320,15 +317,12 @@ def test_without_a_kernel_the_lab_says_so_quietly(lab_apart: LabPage) -> None:
     assert lab.step == 4
 
 
-def test_after_a_lost_answer_the_lab_asks_what_happened_and_repeats_no_action(lab_apart: LabPage) -> None:
-    lab = lab_apart
-    lab.page.emulate_media(reduced_motion="reduce")
-    lab.page.clock.install()
+def test_after_a_lost_answer_the_lab_asks_what_happened_and_repeats_no_action(lab: LabPage) -> None:
     toy = sample_tapes.election()
     lab.show(toy)
     lab.button("Step").click()
     toy.deliver("m1")  # the kernel has done it, but its answer is lost
-    lab.page.clock.fast_forward(4500)
+    lab.wait(4500)
     assert lab.sent()[-1] == {"do": "hello", "have": 5}
     lab.kernel_says(type="steps", steps=toy.steps[5:], cursor=5, total=6)
     assert (lab.step, len(lab.sent("step"))) == (5, 1)
@@ -655,12 +649,10 @@ def test_a_closed_view_leaves_nothing_behind(lab: LabPage) -> None:
     ) == [0, 0]
 
 
-def test_who_wants_stillness_gets_it(lab_apart: LabPage) -> None:
-    lab = lab_apart
+def test_who_wants_stillness_gets_it(lab: LabPage) -> None:
     toy = sample_tapes.election()
-    lab.page.emulate_media(reduced_motion="reduce")
     lab.show(toy, cursor=3)
-    lab.page.wait_for_timeout(300)
+    lab.wait(300)
     moving = lab.page.evaluate("""() => {
       document.querySelector("[aria-label=Forward]").click();
       const dots = () => [...document.querySelectorAll("[data-message]")];

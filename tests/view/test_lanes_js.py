@@ -9,9 +9,9 @@ from raft_lab.course.scenes.races import compare_and_swap, new_leader, read_inde
 from raft_lab.course.scenes.stack.fence import fence_scene
 from raft_lab.view.lanes.parts import Band, Fence, Mark, Message, Tear
 from raft_lab.view.lanes.scene import lanes_picture
+from view.access import violations
 from view.fit import fit_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
-from view.test_electors_access_js import problems
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("fast_animations")]
 
@@ -52,7 +52,7 @@ def test_every_position_shows_its_run_and_no_words_are_covered(lab, name, size):
     without_rule, with_rule = ([expected_of(scene, run) for run in side.runs] for side in scene.sides)
 
     found = [shown.root.evaluate(PROBLEMS, without_rule)]
-    shown.click(shown.root.get_by_role("button", name=scene.invitation))
+    shown.press(scene.invitation)
     found.append(shown.root.evaluate(PROBLEMS, with_rule))
 
     assert found == [[], []], "; ".join(found[0] + found[1])
@@ -68,13 +68,13 @@ def test_the_keyboard_finds_the_harm_and_only_then_gets_the_rule(lab, is_dark):
 
     slider.press("End")
     expect(shown.root.get_by_role("img", name="printer: Cleo, seat 14.")).to_be_visible()
-    assert problems(lab, ".raft-lab") == []
+    assert violations(lab.page) == []
     invitation.press("Enter")
 
     expect(slider).to_be_focused()
     expect(shown.root.get_by_role("button", name="Fence", exact=True)).to_have_attribute("aria-pressed", "true")
     expect(shown.root.get_by_role("img", name="printer: Cleo, seat 15.")).to_be_visible()
-    assert problems(lab, ".raft-lab") == []
+    assert violations(lab.page) == []
 
 
 def test_a_drag_is_remembered_only_when_the_reader_lets_go(new_page):

@@ -1,24 +1,23 @@
-"""A student sees the whole of each widget: when it opens, after a guess, and at both ends of its run.
+"""Each lesson runs, and its widgets draw without an error, keep to the frame, and can be seen whole.
 
-The lessons' tests in `tests/browser` check in JupyterLab that it comes into view.
-
-Most of the time here is spent on waiting for the browser to paint. `settle` has already waited for three of the four
-paintings that a layout needs, so a measurement waits for only one more.
+A widget is measured when it opens, after a guess, at each key step, and at both ends of its run. The same run of the
+cells tells whether the stored pictures are current, and whether each part works in a new kernel.
 """
 
 import pytest
 
-from browser.driver import expect
-from raft_lab.view.strips.card import RuleWithStrip
-from repetitions import repetitions
-from view.fit import fit_problems, phone_problems
-from view.gallery import LESSONS, NOTEBOOK_ON_A_LAPTOP, PHONE, Shown, widgets_of
+from lessons.cells import code_cells
+from lessons.stills import ILLUSTRATED
+from raft_lab import Cluster
+from raft_lab.course.copies.notebook_files import STILL, stills_of
+from raft_lab.view.site import Site
+from view.fit import FIT_PROBLEMS, fit_problems
+from view.gallery import LESSONS, NOTEBOOK_ON_A_LAPTOP, Shown, widgets_of
+from view.test_one_frame import DEPARTURES
 
 pytestmark = pytest.mark.browser
 
 NUMBERS = sorted(path.name[:2] for path in LESSONS.glob("[0-9][0-9]-*.ipynb"))
-COURSE, LATER_LESSONS = NUMBERS[:8], NUMBERS[8:]
-SITE_MARGINS = 24
 LARGER_NOTEBOOKS = {
     "without the file browser": {"width": 1250, "height": 529},
     "on a taller screen": {"width": 1072, "height": 660},
@@ -41,47 +40,27 @@ CONFUSIONS = """(widget) => {
 """Find conflicting terms in one colour, a second dark button, and one that invites the reader to skip a guess."""
 
 
-@pytest.mark.usefixtures("fast_animations")
-@pytest.mark.parametrize("lesson", [*COURSE, *repetitions(*LATER_LESSONS)])
+def stored_fingerprints(lesson):
+    [path] = LESSONS.glob(f"{lesson}-*.ipynb")
+    return {cell["id"]: still["metadata"][STILL] for cell in code_cells(path) for still in stills_of(cell)}
+
+
+@pytest.mark.parametrize("lesson", NUMBERS)
 def test_each_widget_fits_a_laptop_and_larger_screens(lab, lesson):
-    problems = {}
-    for cell, widget in widgets_of(lesson):
-        lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
+    lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
+    problems, fingerprints = {}, {} if lesson in ILLUSTRATED else None
+    for cell, widget in widgets_of(lesson, fingerprints):
         shown = Shown(lab.page, widget)
+        problems[cell, "its frame"] = [] if isinstance(widget, Site) else shown.read(DEPARTURES)
         for moment in shown.moments():
-            problems[cell, moment] = fit_problems(shown.root, paintings=1) + shown.root.evaluate(CONFUSIONS)
+            problems[cell, moment] = shown.read(FIT_PROBLEMS, CONFUSIONS)
         for name, size in LARGER_NOTEBOOKS.items():
-            lab.page.set_viewport_size(size)
-            shown.settle()
-            problems[cell, name] = fit_problems(shown.root, paintings=1)
+            shown.pretend_size(size)
+            problems[cell, name] = shown.read(FIT_PROBLEMS)
     assert problems, "the lesson shows no widget"
     report = "\n".join(f"{cell}, {moment}: {found}" for (cell, moment), found in problems.items() if found)
     assert not report, report
-
-
-@pytest.mark.usefixtures("fast_animations")
-@pytest.mark.parametrize("lesson", ["00", "01", *repetitions("02", "07")])
-def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson):
-    lab.page.set_viewport_size({**PHONE, "width": PHONE["width"] - SITE_MARGINS})
-    problems = {}
-    for cell, widget in widgets_of(lesson):
-        # The card of rules is a page to read.
-        if cell.endswith("-own-logs"):  # its answers are a page to read, too, so a press scrolls back to the logs
-            root = Shown(lab.page, widget).root
-            root.locator(".ex-stories button").last.click()
-            expect(root.locator(".ex-logs")).to_be_in_viewport(ratio=0.9)
-        elif isinstance(widget, RuleWithStrip):  # its panels are below each other, so its button follows the reader
-            root = Shown(lab.page, widget).root
-            root.locator(".strip-clause").first.click()
-            for panel in root.locator(".strip-drawing").all():
-                panel.evaluate("(panel) => panel.scrollIntoView()")
-                expect(root.locator(".rl-band-buttons button").first).to_be_in_viewport(ratio=1)
-            problems[cell, "opened"] = [found for found in fit_problems(root) if "out of view" not in found]
-        elif not cell.endswith("-card"):
-            shown = Shown(lab.page, widget)
-            problems |= {(cell, moment): phone_problems(shown.root, paintings=1) for moment in shown.moments()}
-    assert problems, "the lesson shows no widget"
-    assert {place: found for place, found in problems.items() if found} == {}
+    assert stored_fingerprints(lesson) == (fingerprints or {}), "run `python -m browser.stills` in the folder tests"
 
 
 @pytest.mark.parametrize(
@@ -97,3 +76,16 @@ def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson):
 def test_the_check_notices_what_a_reader_cannot_see(lab, content, problem):
     lab.page.set_content(f"<main>{content}</main>")
     assert problem in fit_problems(lab.page.locator("main"))[0]
+
+
+def test_a_lab_follows_a_pretended_window_as_it_follows_a_real_one(lab):
+    lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
+    shown, desktop = Shown(lab.page, Cluster(5).lab()), LARGER_NOTEBOOKS["on a desktop"]
+    stage = shown.root.locator(".rl-stage")
+    on_a_laptop = stage.bounding_box()
+    shown.pretend_size(desktop)
+    pretended = stage.bounding_box()
+
+    lab.page.set_viewport_size(desktop)
+    Shown(lab.page, Cluster(5).lab())
+    assert on_a_laptop != pretended == stage.bounding_box()

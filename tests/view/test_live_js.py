@@ -122,16 +122,14 @@ def test_it_says_why_the_cluster_stands_still_though_nobody_here_has_asked(live)
     assert live.lab.button("Play").is_enabled()
 
 
-def test_it_says_that_it_waits_while_a_running_cell_holds_up_its_steps(lab_apart):
-    lab_apart.page.emulate_media(reduced_motion="reduce")
-    lab_apart.page.clock.install()
-    live = Live(lab_apart)
+def test_it_says_that_it_waits_while_a_running_cell_holds_up_its_steps(lab):
+    live = Live(lab)
     live.cluster.step(20)
     live.tell()
     live.shows(20)
-    lab_apart.page.clock.run_for(7000)
-    assert "the lab goes on when it ends" in lab_apart.text(".rl-silent")
+    lab.wait(7000)
+    assert "the lab goes on when it ends" in lab.text(".rl-silent")
     live.cluster.step(5)
     live.tell()
     live.shows(25)
-    assert lab_apart.page.locator(".rl-silent").text_content() == ""
+    assert lab.page.locator(".rl-silent").text_content() == ""

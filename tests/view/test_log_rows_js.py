@@ -4,9 +4,9 @@ import pytest
 
 from browser.driver import expect
 from raft_lab.course.scenes import election, membership, replication
+from view.access import violations
 from view.fit import fit_problems, phone_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
-from view.test_electors_access_js import problems
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("fast_animations")]
 
@@ -47,10 +47,6 @@ def expected_of(shot):
     }
 
 
-def press(shown, label):
-    shown.click(shown.root.get_by_role("button", name=label, exact=True))
-
-
 @pytest.mark.parametrize("is_phone", [False, True], ids=["laptop", "dark phone"])
 @pytest.mark.parametrize("scene", SCENES)
 def test_every_position_shows_its_run(lab, scene, is_phone):
@@ -58,14 +54,14 @@ def test_every_position_shows_its_run(lab, scene, is_phone):
     lab.page.set_viewport_size(PHONE if is_phone else NOTEBOOK_ON_A_LAPTOP)
     shown = Shown(lab.page, picture, is_dark=is_phone)
     for page in picture.story:
-        press(shown, page["then"])
+        shown.press(page["then"], exact=True)
 
     for side, shots in enumerate(picture.shots):
         if side:
-            press(shown, picture.invitation)
+            shown.press(picture.invitation, exact=True)
         assert shown.root.evaluate(EVERY_POSITION) == list(map(expected_of, shots))
     assert (phone_problems if is_phone else fit_problems)(shown.root) == []
-    assert problems(lab, ".raft-lab") == []
+    assert violations(lab.page) == []
 
 
 def test_the_keyboard_leads_through_figure_8_and_back_into_its_story(lab):
@@ -80,7 +76,7 @@ def test_the_keyboard_leads_through_figure_8_and_back_into_its_story(lab):
     shown.root.get_by_role("slider").press("End")
     expect(shown.root.get_by_role("img", name="S4, term 4, votes no")).to_be_visible()
 
-    press(shown, "Back")
+    shown.press("Back", exact=True)
     expect(shown.root).to_contain_text("S2 and S3 have Ben’s order, but still vote for S5.")
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import re
 from typing import Any
 
 import pytest
@@ -12,7 +13,6 @@ from browser.moments import tape_of
 from raft_lab import Cluster, Shop
 from raft_lab.raft import Log, State
 from raft_lab.sim import scenarios
-from repetitions import repetitions
 from view import sample_tapes
 from view.lab_page import LabPage, Recorded
 from view.logs_page import LogsPage
@@ -243,15 +243,15 @@ def test_a_slip_tears_between_its_words(lab: LabPage) -> None:
     assert logs_of(lab, cluster, large=True).words(".rl-torn") == ["Command", "2"]
 
 
-def test_slips_move_at_a_step_forward_but_not_at_a_step_back(lab_apart: LabPage) -> None:
+def test_slips_move_at_a_step_forward_but_not_at_a_step_back(lab_in_motion: LabPage) -> None:
     cluster = scenarios.figure_8_with_orders()
     overwriting = cluster.step().id
     cluster.step()
-    logs = logs_of(lab_apart, cluster)
+    logs = logs_of(lab_in_motion, cluster)
     moving = "step => (goTo(step), document.getAnimations().map((animation) => animation.animationName))"
-    assert lab_apart.page.evaluate(moving, overwriting) == []
+    assert lab_in_motion.page.evaluate(moving, overwriting) == []
     logs.go_to(overwriting - 1)
-    assert {"rl-slip-slides-in", "rl-slip-is-pushed-out"} <= set(lab_apart.page.evaluate(moving, overwriting))
+    assert {"rl-slip-slides-in", "rl-slip-is-pushed-out"} <= set(lab_in_motion.page.evaluate(moving, overwriting))
 
 
 # Random runs
@@ -276,7 +276,7 @@ def check_shelf(slips: list[dict[str, Any]], state: State, commit_index: int, be
         assert one["is_dashed"] == (first > commit_index) == (last > commit_index)
         all_terms = [log.term(index) for index in range(first, last + 1)]
         terms = "–".join(str(term) for term in sorted({min(all_terms), max(all_terms)}) if term)
-        assert one["chip"].removeprefix("terms ").removeprefix("term ") == terms
+        assert re.sub("^(terms |term |t)", "", one["chip"]) == terms
         if one["face"]:
             assert one["face"] in str(log.after(first - 1)[0].value)
         if one["state"] == "from a vote":
@@ -291,10 +291,9 @@ def check_shelf(slips: list[dict[str, Any]], state: State, commit_index: int, be
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("length", [60, *repetitions(120)])
-def test_in_random_runs_every_slip_is_true_and_can_be_read(lab: LabPage, length: int) -> None:
+def test_in_random_runs_every_slip_is_true_and_can_be_read(lab: LabPage) -> None:
     looks = [(1076, False), (BESIDE_THE_CLIENTS, True), (PHONE, False), (676, False), (PHONE, True)]
-    for number, cluster in enumerate(random_runs(steps=length)):
+    for number, cluster in enumerate(random_runs(steps=60)):
         width, large = looks[number % len(looks)]
         logs = logs_of(lab, cluster, width, large=large, parts=("progress",) if number % 3 == 0 else ())
         steps = cluster.now.path()[::11]

@@ -3,9 +3,8 @@
 import pytest
 
 from raft_lab.view.site import Site
-from repetitions import repetitions
 from view.every_widget import every_widget
-from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown, widgets_of
+from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 
 pytestmark = pytest.mark.browser
 
@@ -30,25 +29,12 @@ DEPARTURES = """(widget) => {
 }"""
 
 
-def departures_of(page, widgets):
-    """Open each of the named widgets on a laptop, and return how those that leave the frame do so."""
-    page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
-    found = {name: Shown(page, widget).root.evaluate(DEPARTURES) for name, widget in widgets}
-    assert found, "there is no widget"
-    return {name: departures for name, departures in found.items() if departures}
-
-
-@pytest.mark.usefixtures("fast_animations")
 def test_each_kind_of_widget_keeps_to_the_frame(lab):
-    widgets = [one for one in every_widget() if not isinstance(one, Site)]  # that is a web page, with nothing to do
-    names = [f"{number}: {getattr(one, 'script', type(one).__name__)}" for number, one in enumerate(widgets)]
-    assert departures_of(lab.page, zip(names, widgets, strict=True)) == {}
-
-
-@pytest.mark.usefixtures("fast_animations")
-@pytest.mark.parametrize("lesson", ["00", "01", *repetitions("02", "03", "04", "05", "06", "07")])
-def test_the_widgets_of_a_lesson_keep_to_the_frame(lab, lesson):
-    assert departures_of(lab.page, widgets_of(lesson)) == {}
+    """`test_lessons_fit.py` checks the same for each widget of the lessons."""
+    lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
+    for widget in every_widget():
+        if not isinstance(widget, Site):  # that is a web page, with nothing to do
+            assert Shown(lab.page, widget).read(DEPARTURES) == [], getattr(widget, "script", type(widget))
 
 
 def test_the_check_notices_a_main_button_outside_the_strip(lab):

@@ -143,6 +143,7 @@ def test_a_goal_says_in_the_lab_how_much_of_it_is_done(lab: LabPage) -> None:
     assert lab.page.get_by_text("To hand it in").is_visible()
 
 
+@pytest.mark.at_night(4)
 @pytest.mark.sample(3)
 @pytest.mark.parametrize("theme", [LIGHT, DARK], ids=["light", "dark"])
 @pytest.mark.parametrize("width", [1180, 900, 620, 360])

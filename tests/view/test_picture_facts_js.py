@@ -38,7 +38,7 @@ def runs() -> list[Cluster]:
     return list(random_runs(steps=100))
 
 
-@pytest.mark.parametrize("every", [24, *repetitions(1)])
+@pytest.mark.parametrize("every", [24, *repetitions(7)])
 def test_every_drawn_fact_is_a_fact_of_the_run(picture: ClusterPicturePage, runs: list[Cluster], every: int) -> None:
     seen: Counter[str] = Counter()
     for cluster, width in zip(runs, itertools.cycle(WIDTHS)):
@@ -171,11 +171,10 @@ def check_copies(counts: list[dict[str, Any]], world: World, visits: Any) -> Non
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("every", [20, *repetitions(5)])
-def test_in_random_runs_every_label_can_be_read(picture: ClusterPicturePage, runs: list[Cluster], every: int) -> None:
+def test_in_random_runs_every_label_can_be_read(picture: ClusterPicturePage, runs: list[Cluster]) -> None:
     found = {}
     for number, (cluster, width) in enumerate(zip(runs, itertools.cycle(WIDTHS[1:] + WIDTHS[:2]))):
-        for step, flaws in picture.read("flaws", cluster, width, every).items():
+        for step, flaws in picture.read("flaws", cluster, width, every=20).items():
             if flaws:
                 found.setdefault(flaws[0], f"run {number} at {width} px, step {step}")
     assert not found, "\n".join(f"{place}: {flaw}" for flaw, place in found.items())
@@ -199,6 +198,7 @@ def crowded_run(size: int) -> Cluster:
     return cluster
 
 
+@pytest.mark.at_night(3)
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("size", [1, 2, 3, 4, 5, 6, 9, 25, *repetitions(7, 8, 12, 17)])
 def test_any_number_of_servers_fits_any_width(picture: ClusterPicturePage, size: int) -> None:

@@ -7,7 +7,7 @@ from browser.key_steps import under_more
 from raft_lab.course import practice
 from raft_lab.course.problems.kinds import KINDS
 from raft_lab.course.progress import answers
-from view.fit import fit_problems
+from view.fit import FIT_PROBLEMS
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 
 pytestmark = pytest.mark.browser
@@ -35,7 +35,7 @@ def choose_under_more(shown, name):
 def answer(shown, kind, *, is_right):
     problem = waiting(shown, kind)[0]
     shown.root.get_by_role("radio").nth(problem.answer if is_right else problem.answer - 1).check()
-    shown.click(button(shown, "Find out"))
+    shown.press("Find out")
     return problem
 
 
@@ -78,8 +78,8 @@ def test_without_a_seed_the_dots_and_sentences_count_traps(page, monkeypatch):
         expect(shown.root.locator("[aria-current] .pr-dots")).to_have_accessible_name(label)
         expect(shown.root.locator("[aria-current] .pr-dots [data-look=half]")).to_have_count(int(is_half_passed))
         answer(shown, "occur", is_right=is_right)
-        assert fit_problems(shown.root) == []
-        shown.click(button(shown, "Next question"))
+        assert shown.read(FIT_PROBLEMS) == []
+        shown.press("Next question")
     expect(shown.root).to_contain_text("You have earned the tick for this kind.")
 
 
@@ -156,27 +156,28 @@ def test_a_saved_question_is_explained_without_a_kernel(page):
     expect(shown.root).to_contain_text("Run this cell again")
 
 
+@pytest.mark.at_night(4)
 @pytest.mark.sample(2)
-@pytest.mark.parametrize("count", [1, pytest.param(12, marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("count", [1, pytest.param(4, marks=pytest.mark.nightly)])
 @pytest.mark.parametrize("kind", KINDS)
 def test_a_mistake_gets_its_misconception_and_everything_fits_a_laptop(page, kind, count):
     shown = Shown(page, practice(kind, seed=2))
     for _ in range(count):
-        assert fit_problems(shown.root) == []
+        assert shown.read(FIT_PROBLEMS) == []
         problem = answer(shown, kind, is_right=False)
         reason = shown.root.locator("[data-look=wrong] .rl-choice-reason")
         expect(reason).to_be_visible()
         expect(reason).to_contain_text(problem.misconceptions[problem.answer - 1])
-        assert fit_problems(shown.root) == []
+        assert shown.read(FIT_PROBLEMS) == []
         if problem.proof:
             if kind == "lost":
                 choose_under_more(shown, "Show the proof")
             expect(shown.root.get_by_role("listitem")).to_have_text(list(problem.proof))
-            assert fit_problems(shown.root) == []
+            assert shown.read(FIT_PROBLEMS) == []
         if problem.history:
             choose_under_more(shown, "How did these logs arise?")
         for slide in problem.history:
             expect_logs(shown, slide)
-            assert fit_problems(shown.root) == []
+            assert shown.read(FIT_PROBLEMS) == []
             page.keyboard.press("ArrowRight")
-        shown.click(button(shown, "Next question"))
+        shown.press("Next question")

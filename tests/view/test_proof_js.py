@@ -11,7 +11,7 @@ from raft_lab.course.progress import answers, folder
 from raft_lab.course.proof.contents import contents
 from raft_lab.course.scenes import proof, replication
 from raft_lab.view.assets import STATIC
-from view.fit import fit_problems, phone_problems
+from view.fit import FIT_PROBLEMS, fit_problems, phone_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 
 pytestmark = pytest.mark.browser
@@ -43,12 +43,12 @@ def test_every_trick_is_named_stopped_and_let_through_and_fits_a_laptop(page):
         wrong, reason = max(trick.others.items(), key=lambda other: len(other[1]))
         press(page, NAMES[int(wrong)])
         expect(page.locator(".proof-miss")).to_contain_text(reason)
-        assert fit_problems(shown.root) == [], trick.name
+        assert shown.read(FIT_PROBLEMS) == [], trick.name
         press(page, NAMES[trick.rule])
         for caption, tickets in ((trick.stopped["reason"], 1), (trick.harm, 2)):
             expect_caption(page, caption)
             assert page.locator(".rl-ticket").count() == tickets
-            assert fit_problems(shown.root) == [], trick.name
+            assert shown.read(FIT_PROBLEMS) == [], trick.name
             page.keyboard.press("Enter")  # the focus is on the button that leads on
     shown.settle()
 
@@ -123,7 +123,7 @@ def test_exactly_the_orders_that_prove_it_are_accepted(page):
 
 def test_the_proof_is_built_by_keyboard_and_its_tick_survives_a_restart(page):
     shown = Shown(page, proof.five_lines())
-    assert fit_problems(shown.root) == []
+    assert shown.read(FIT_PROBLEMS) == []
     press(page, "Check")
     expect_caption(page, "Line 1 comes too early.")
     for move, times in (("Move down: So the winner", 3), ("Move down: The winner’s log", 2), ("Move up: Suppose", 1)):
@@ -139,7 +139,7 @@ def test_the_proof_is_built_by_keyboard_and_its_tick_survives_a_restart(page):
     expect_caption(page, LINES[0].needs["14"])
     for rules in ([14], [6, 14], [2, 4, 10], [2, 8], [7, 9, 12]):
         shown.settle()
-        assert (fit_problems(shown.root), answers.memory.achievements) == ([], {})
+        assert (shown.read(FIT_PROBLEMS), answers.memory.achievements) == ([], {})
         press(page, *(f"Rule {rule}" for rule in rules), "Check")
     shown.settle()
     answers.memory.clear()

@@ -8,8 +8,8 @@ from browser.driver import expect
 from raft_lab.course.scenes import etcd, incident, tour
 from raft_lab.view.elections.widget import ElectorsLab
 from raft_lab.view.widget import Picture
+from view.access import violations
 from view.lab_page import DARK, LIGHT, LabPage
-from view.test_electors_access_js import problems
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("fast_animations")]
 
@@ -41,17 +41,17 @@ def press_with_the_keyboard(lab: LabPage, *labels: str) -> None:
 @in_both_themes
 def test_the_keyboard_beats_the_lock_and_axe_finds_nothing_on_the_way(lab: LabPage, css: str) -> None:
     show(lab, etcd.the_last_rehearsal(), css)
-    assert problems(lab, ".raft-lab") == []
+    assert violations(lab.page) == []
 
     press_with_the_keyboard(lab, "grant", "put lock", "free?", "get lock", "Freeze")
-    assert problems(lab, ".raft-lab") == []
+    assert violations(lab.page) == []
 
     press_with_the_keyboard(lab, "Let 5 s pass")
     expect(lab.page.get_by_role("button", name="grant")).to_be_focused()  # the pressed button is gone
     press_with_the_keyboard(lab, "grant", "put lock", "free?", "get lock", "print Cleo")
     press_with_the_keyboard(lab, "Wake up", "print Ben")
     expect(lab.page.locator(".rl-caption")).to_contain_text("Ben's worker lost the lock while it was frozen")
-    assert problems(lab, ".raft-lab") == []
+    assert violations(lab.page) == []
 
 
 @pytest.mark.sample(1)
@@ -61,7 +61,7 @@ def test_the_keyboard_races_two_pods_and_axe_finds_nothing_on_the_way(lab: LabPa
     for label in ("Let both read", "Let both write", "Commit them", "Send the answers"):
         press_with_the_keyboard(lab, label)
         expect(lab.page.locator("[data-moving]")).to_have_count(0)
-        assert problems(lab, ".raft-lab") == []
+        assert violations(lab.page) == []
     expect(lab.page.locator(".rl-headline")).to_have_text("pod-a prints seat 14 for Ben.")
 
 
@@ -72,12 +72,12 @@ def test_a_log_hides_its_fault_and_its_question_until_the_keyboard_finds_the_clu
 
     press_with_the_keyboard(lab, "peer etcd-2 became inactive")
     expect(revealed).to_have_count(0)
-    assert problems(lab, ".raft-lab") == []
+    assert violations(lab.page) == []
 
     press_with_the_keyboard(lab, "More", "Show the answer")
     expect(lab.page.locator(".pic-lane", has_text="silent")).to_have_count(2)
     expect(lab.page.get_by_role("radio")).to_have_count(3)
-    assert problems(lab, ".raft-lab") == []
+    assert violations(lab.page) == []
 
 
 @in_both_themes
@@ -86,7 +86,7 @@ def test_the_mailer_misses_three_sales_until_the_keyboard_bumps_the_revision(lab
     press_with_the_keyboard(lab, "Find out", "Next", "Next")
     expect(lab.button("Restore with --bump-revision")).to_be_visible(timeout=60_000)
     expect(lab.page.get_by_text("no email")).to_have_count(3)
-    assert problems(lab, ".raft-lab") == []
+    assert violations(lab.page) == []
 
     press_with_the_keyboard(lab, "--bump-revision", "Next")
     expect(lab.page.get_by_text("revision 1006")).to_be_visible(timeout=60_000)

@@ -63,6 +63,7 @@ def projector(blank_page: Page) -> Iterator[Page]:
     blank_page.evaluate("document.fullscreenElement && document.exitFullscreen()")
 
 
+@pytest.mark.at_night(4)
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("scene", "ending"),
@@ -89,6 +90,7 @@ def test_each_press_tells_something_new_and_can_be_taken_back(projector: Page, s
     assert talk.captions("PageDown") == story
 
 
+@pytest.mark.at_night(5)
 @pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "scene",

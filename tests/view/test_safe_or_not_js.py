@@ -25,6 +25,7 @@ def longest_question_about(change):
     return max(starts, key=lambda one: len(one.history))._replace(change=change)
 
 
+@pytest.mark.at_night(16)
 @pytest.mark.parametrize(("size", "problems"), [(NOTEBOOK_ON_A_LAPTOP, fit_problems), (PHONE, phone_problems)])
 @pytest.mark.parametrize("change", CHANGES)
 def test_a_reader_who_is_stuck_gets_to_the_next_question_and_every_view_fits(lab, monkeypatch, change, size, problems):
@@ -34,7 +35,7 @@ def test_a_reader_who_is_stuck_gets_to_the_next_question_and_every_view_fits(lab
     caption = shown.root.locator(".rl-caption")
 
     def press(name):
-        shown.click(shown.root.get_by_role("button", name=name))
+        shown.press(name)
         if (skip := shown.root.get_by_role("button", name="Skip")).count():
             shown.click(skip)
         is_strip_on_a_phone = size == PHONE and shown.root.locator(".strip-panels").count()  # its panels need scrolling

@@ -5,7 +5,7 @@ import pytest
 from browser.driver import expect
 from raft_lab.course import practice
 from raft_lab.course.shifts.roles import ROLES, role_named
-from view.fit import fit_problems, phone_problems
+from view.fit import FIT_PROBLEMS, PHONE_PROBLEMS
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 
 pytestmark = pytest.mark.browser
@@ -48,17 +48,17 @@ def test_the_keyboard_alone_finishes_a_shift_and_every_view_fits(page, name):
     for passed in range(traps):
         expect(shown.root.get_by_text(f"{passed} of {traps} traps passed")).to_be_visible()
         decision = shown.widget.data["decision"]
-        expect(shown.root.locator(".shift-floor").get_by_role("status")).to_have_text(decision["description"])
+        assert shown.text(".shift-floor [role=status]") == decision["description"]
         page.keyboard.press("Enter")  # this decides nothing
-        assert fit_problems(shown.root) == []
+        assert shown.read(FIT_PROBLEMS) == []
         press_keys_for(shown, "is_right")
-        expect(shown.root.locator(".rl-caption")).to_contain_text(f"Right.{decision['reason']}")
-        assert fit_problems(shown.root) == []
+        assert f"Right.{decision['reason']}" in shown.text(".rl-caption")
+        assert shown.read(FIT_PROBLEMS) == []
         page.keyboard.press("Enter")
     expect(shown.root).to_contain_text("Your shift is over.")
-    assert fit_problems(shown.root) == []
+    assert shown.read(FIT_PROBLEMS) == []
 
-    shown.click(button(shown, "Start again"))
+    shown.press("Start again")
     expect(shown.root.get_by_text(f"0 of {traps} traps passed")).to_be_visible()
     expect(shown.root.locator(".shift-floor")).to_be_visible()
 
@@ -67,20 +67,20 @@ def test_the_keyboard_alone_finishes_a_shift_and_every_view_fits(page, name):
 def test_a_wrong_decision_names_the_belief_and_fits_a_laptop_and_a_phone(page, name, trap):
     shown = Shown(page, at_trap(name, trap), is_dark=True)
     decision = shown.widget.data["decision"]
-    shown.root.focus()
+    page.evaluate("document.querySelector('.raft-lab').focus()")
     press_keys_for(shown, "is_trapped")
-    expect(shown.root).to_contain_text(decision["belief"])
+    assert decision["belief"] in shown.text()
     mistake = next(option for option in decision["options"] if option["is_trapped"])
     if strip := decision["strips"].get(mistake["clause"]):
-        expect(shown.root.locator(".rl-headline")).to_have_text(strip["blame"])
-        assert fit_problems(shown.root) == []
-        shown.click(button(shown, "See the right decision"))
-    expect(shown.root.locator(".rl-caption")).to_contain_text(mistake["consequence"] + decision["reason"])
-    assert fit_problems(shown.root) == []
+        assert shown.text(".rl-headline") == strip["blame"]
+        assert shown.read(FIT_PROBLEMS) == []
+        shown.press("See the right decision")
+    assert mistake["consequence"] + decision["reason"] in shown.text(".rl-caption")
+    assert shown.read(FIT_PROBLEMS) == []
 
-    page.set_viewport_size(PHONE)
-    shown.click(button(shown, "Next decision"))
-    assert phone_problems(shown.root) == []
+    shown.pretend_size(PHONE)
+    shown.press("Next decision")
+    assert shown.read(PHONE_PROBLEMS) == []
 
 
 def test_one_wrong_click_sells_the_seat_twice(page):
@@ -99,12 +99,12 @@ def test_a_right_decision_offers_the_strip_and_blames_nobody(page):
 
 def test_a_mistake_that_no_trap_expects_shows_its_harm_too(page):
     shown = Shown(page, at_trap("follower", "a conflict"))
-    shown.click(button(shown, "Cut before entry 1"))
-    shown.click(button(shown, "Delete entries 1 to 4, and accept"))
+    shown.press("Cut before entry 1")
+    shown.press("Delete entries 1 to 4, and accept")
     expect(shown.root).to_have_attribute("data-disaster", "true")
     expect(shown.root.locator(".rl-caption")).to_contain_text("may rest on a copy that you deleted")
     expect(shown.root).not_to_contain_text("False belief")
-    assert fit_problems(shown.root) == []
+    assert shown.read(FIT_PROBLEMS) == []
 
 
 def test_a_cautious_decision_claims_no_harm(page):

@@ -2,8 +2,9 @@
 
 import pytest
 
-from browser.driver import Axe, expect
+from browser.driver import expect
 from raft_lab.course.scenes import membership, tour
+from view.access import violations
 from view.fit import fit_problems, phone_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 from view.picture_page import show
@@ -24,7 +25,7 @@ def test_the_keyboard_sells_a_seat_twice_until_the_joint_step_is_added(blank_pag
     server(page, "S2").press("Space")
     expect(server(page, "S2")).to_be_focused()
     expect(page.locator(".rl-stamp")).to_have_text("SOLD TWICE")
-    assert Axe().run(page, ".raft-lab").violations_count == 0
+    assert violations(page) == []
 
     for button, shared, loser in (("Add the joint step", "old list", "Ben"), ("Tear it later", "new list", "Cleo")):
         page.get_by_role("button", name=button).press("Enter")
@@ -49,7 +50,7 @@ def test_the_keyboard_takes_one_split_through_the_phases_in_any_order(blank_page
         assert server(root, "S2").locator("> title").text_content().endswith(f"Cleo’s side, uses {s2_uses}")
         expect(root.get_by_label("has a ticket")).to_have_count(buyers)
         assert problems_of(root) == []
-    assert Axe().run(blank_page, ".raft-lab").violations_count == 0
+    assert violations(blank_page) == []
 
 
 def test_dragging_moves_a_server_and_a_double_click_skips_no_stage(blank_page):

@@ -4,7 +4,7 @@ import pytest
 
 from browser.driver import expect
 from raft_lab.course.scenes import tour
-from view.fit import fit_problems
+from view.fit import FIT_PROBLEMS
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("fast_animations")]
@@ -18,7 +18,7 @@ def test_each_layer_appears_when_the_race_reaches_it(lab, size, is_dark):
     seen = []
     for _ in shown.moments():
         seen.append([shown.root.locator(part).count() for part in (".st-api", ".st-log", ".st-slip", ".rl-ticket")])
-        assert fit_problems(shown.root) == []
+        assert shown.read(FIT_PROBLEMS) == []
 
     assert seen == [[0, 0, 0, 0], [1, 0, 0, 0], [1, 3, 2, 0], [1, 3, 6, 0], [1, 3, 6, 1]]
     expect(shown.root.get_by_role("img", name="pod-b, committed, but its check failed")).to_be_visible()

@@ -217,11 +217,13 @@ def judged_reads(seeds: range, has_round: bool) -> Counter[tuple[str, bool, bool
     return endings
 
 
+@pytest.mark.at_night(1)
 @pytest.mark.parametrize("seeds", batches(300, size=60))  # only one run in fifteen has a stale read
 def test_without_the_round_exactly_the_stale_reads_get_the_stamp(seeds):
     assert any(is_stale for _, _, is_stale in judged_reads(seeds, has_round=False))
 
 
+@pytest.mark.at_night(2)
 @pytest.mark.parametrize("seeds", batches(300, size=20))
 def test_local_reads_never_get_the_stamp(seeds):
     assert {stamp for stamp, _, _ in judged_reads(seeds, has_round=True)} == {""}
@@ -255,6 +257,7 @@ def judged_stores(seeds: range) -> Counter[tuple[str, bool]]:
     return endings
 
 
+@pytest.mark.at_night(2)
 @pytest.mark.parametrize("seeds", batches(300, size=15))
 def test_in_a_store_only_stale_reads_get_the_stamp(seeds):
     judged_stores(seeds)

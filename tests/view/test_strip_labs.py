@@ -88,10 +88,9 @@ def test_a_run_that_has_gone_another_way_gets_a_usual_lab():
 
 
 @pytest.fixture
-def page(browser):
-    page = browser.new_page(viewport=NOTEBOOK_ON_A_LAPTOP, reduced_motion="reduce")
-    yield page
-    page.close()
+def page(lab):
+    lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
+    return lab.page
 
 
 @pytest.mark.parametrize(

@@ -96,20 +96,17 @@ def test_a_name_without_strips_leads_to_those_with_some(name, message):
 
 # In a browser
 
+BOXES = """(root) => [root, ...root.querySelectorAll(".strip-drawing")]
+  .map((element) => element.getBoundingClientRect().toJSON())"""
+
 
 @pytest.fixture
-def show(browser):
-    pages = []
-
+def show(lab_in_motion):
     def show(name, viewport=NOTEBOOK_ON_A_LAPTOP):
-        pages.append(browser.new_page(viewport=viewport))
-        shown = Shown(pages[-1], course.rule(name))
-        shown.settle()
-        return shown
+        lab_in_motion.page.set_viewport_size(viewport)
+        return Shown(lab_in_motion.page, course.rule(name))
 
-    yield show
-    for page in pages:
-        page.close()
+    return show
 
 
 def headline_of(shown):
@@ -129,17 +126,18 @@ def test_the_keyboard_strikes_out_a_clause_and_puts_it_back(show):
     assert (clause.get_attribute("aria-pressed"), "only once" in headline_of(shown)) == ("false", True)
 
 
-@each_rule
-def test_every_strip_fits_a_laptop_and_stays_in_its_place(show, rule):
-    shown = show(rule.name)
-    for clause in rule.clauses:
-        shown.page.get_by_role("button", name=clause.words, exact=True).click()
-        struck = [panel.bounding_box() for panel in shown.root.locator(".strip-drawing").all()]
-        assert shown.root.bounding_box()["height"] <= NOTEBOOK_ON_A_LAPTOP["height"] - 8
-        assert len({box["y"] for box in struck}) == 1
+def test_every_strip_fits_a_laptop_and_stays_in_its_place(lab):
+    lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
+    for rule in course_rules():
+        shown = Shown(lab.page, course.rule(rule.name))
+        for clause in rule.clauses:
+            shown.press(clause.words, exact=True)
+            widget, *struck = shown.read(BOXES)
+            assert widget["height"] <= NOTEBOOK_ON_A_LAPTOP["height"] - 8, clause.words
+            assert len({box["y"] for box in struck}) == 1, clause.words
 
-        shown.page.get_by_role("button", name="Put it back").click()
-        assert [panel.bounding_box() for panel in shown.root.locator(".strip-drawing").all()] == struck
+            shown.press("Put it back")
+            assert shown.read(BOXES)[1:] == struck, clause.words
 
 
 def test_a_clients_clause_shows_its_line_of_code_and_offers_no_lab(show):

@@ -4,12 +4,13 @@ from collections.abc import Iterator
 
 import pytest
 
-from browser.driver import Axe, Browser, Locator, Page, expect
+from browser.driver import Browser, Locator, Page, expect
 from raft_lab import Cluster, course
 from raft_lab.course.scenes import replication, tour
 from raft_lab.view.lab.widget import Lab
 from raft_lab.view.questions import Decision, Option, Question
 from raft_lab.view.tours import Move, Tour
+from view.access import violations
 from view.gallery import Shown
 from view.pace import Timed, page_with_stopped_clock
 
@@ -225,4 +226,4 @@ def test_the_strip_and_the_band_of_a_key_step_are_accessible(blank_page: Page) -
     shown = Shown(blank_page, replication.mos_plan(), is_dark=True)
     shown.click(shown.root.get_by_role("button", name="How did this happen?"))
 
-    assert Axe().run(blank_page, context=".rl-strip, .rl-band").response["violations"] == []
+    assert violations(blank_page, ".rl-strip, .rl-band") == []

@@ -5,12 +5,13 @@ from dataclasses import replace
 
 import pytest
 
-from browser.driver import Axe, expect
+from browser.driver import expect
 from raft_lab import ActionRefused
 from raft_lab.course.scenes.outcomes import seat_is_sold_twice
 from raft_lab.sim import scenarios
 from raft_lab.view.lab.session import LabSession
 from raft_lab.view.tours import SCISSORS, Detour, Move, Tour
+from view.access import violations
 from view.lab_page import DARK, LIGHT, Recorded
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("fast_animations")]
@@ -43,11 +44,11 @@ class Touring:
                 self.read += 1
                 self.session.receive(message)
             while self.answers:
-                self.page.evaluate("kernel", self.answers.pop(0))
-            if words in self.strip.inner_text():
+                self.lab.kernel_says(**self.answers.pop(0))
+            if words in self.page.evaluate("document.querySelector('.rl-tour').innerText"):
                 return
             assert time.monotonic() < deadline_s, self.strip.inner_text()
-            self.page.wait_for_timeout(20)
+            self.lab.wait(800)
 
     def click_the_marked_thing(self):
         self.page.locator(".rl-invited .rl-halo").click(force=True)
@@ -193,7 +194,7 @@ def test_a_menu_has_only_the_actions_of_a_story(lab):
 def test_the_strip_is_accessible(lab, theme):
     Touring(lab, css=theme)
 
-    assert Axe().run(lab.page, context=".rl-tour").response["violations"] == []
+    assert violations(lab.page, ".rl-tour") == []
 
 
 def test_a_tour_that_cannot_be_played_is_refused_when_the_lab_is_made():

@@ -49,18 +49,18 @@ def asking() -> tuple[Cluster, str, str]:
     return cluster, f"m{soonest.serial}", soonest.message.dst
 
 
-def test_the_message_arrives_the_server_changes_the_step_is_explained_and_the_answer_leaves(lab_apart: LabPage) -> None:
+def test_the_message_arrives_the_server_changes_it_is_explained_and_the_answer_leaves(lab_in_motion: LabPage) -> None:
     cluster, message, receiver = asking()
-    lab_apart.show(Recorded(cluster), cursor=cluster.now.id)
-    lab_apart.page.wait_for_timeout(300)
-    seen: dict[str, Any] = lab_apart.page.evaluate(WATCHED, [message, receiver])
+    lab_in_motion.show(Recorded(cluster), cursor=cluster.now.id)
+    lab_in_motion.wait(300)
+    seen: dict[str, Any] = lab_in_motion.page.evaluate(WATCHED, [message, receiver])
     assert sorted(seen, key=seen.__getitem__) == ["arrives", "changes", "is explained", "answers"]
 
 
-def test_a_second_click_shows_the_end_of_the_step_and_does_not_take_another(lab_apart: LabPage) -> None:
+def test_a_second_click_shows_the_end_of_the_step_and_does_not_take_another(lab_in_motion: LabPage) -> None:
     cluster, _, _ = asking()
-    lab_apart.show(Recorded(cluster), cursor=cluster.now.id)
-    shown = lab_apart.page.evaluate("""() => {
+    lab_in_motion.show(Recorded(cluster), cursor=cluster.now.id)
+    shown = lab_in_motion.page.evaluate("""() => {
       const root = document.querySelector(".raft-lab"), seen = [];
       const step = [...root.querySelectorAll("button")].find((one) => one.textContent === "Step");
       for (let n = 0; n < 2; n += 1) { step.click(); seen.push([root.dataset.cursor, root.dataset.step]); }
@@ -68,14 +68,14 @@ def test_a_second_click_shows_the_end_of_the_step_and_does_not_take_another(lab_
     assert shown == [["2", "1"], ["2", "2"]]
 
 
-def test_back_in_the_middle_of_a_step_shows_the_step_before_it(lab_apart: LabPage) -> None:
+def test_back_in_the_middle_of_a_step_shows_the_step_before_it(lab_in_motion: LabPage) -> None:
     cluster, message, _ = asking()
-    lab_apart.show(Recorded(cluster), cursor=cluster.now.id)
-    before = lab_apart.text(".rl-sentence")
-    lab_apart.page.evaluate("""() => { for (const name of ["Step", "Back"])
+    lab_in_motion.show(Recorded(cluster), cursor=cluster.now.id)
+    before = lab_in_motion.text(".rl-sentence")
+    lab_in_motion.page.evaluate("""() => { for (const name of ["Step", "Back"])
       [...document.querySelectorAll("button")].find((one) => (one.ariaLabel ?? one.textContent) === name).click(); }""")
-    assert (lab_apart.step, lab_apart.text(".rl-sentence")) == (1, before)
-    assert lab_apart.page.locator(f'[data-message="{message}"]').count() == 1
+    assert (lab_in_motion.step, lab_in_motion.text(".rl-sentence")) == (1, before)
+    assert lab_in_motion.page.locator(f'[data-message="{message}"]').count() == 1
 
 
 def test_next_event_goes_to_the_next_recorded_election_commit_or_crash(lab: LabPage) -> None:
@@ -107,13 +107,12 @@ def test_a_run_may_begin_by_itself_leaves_time_to_read_and_stops_when_somebody_l
     elected = next(step.id for step in cluster.history if "leader" in marks(step))
     cluster.step(10)
     cluster.goto(0)
-    lab_apart.page.clock.install(time=0)
-    lab_apart.page.clock.pause_at(1000)  # otherwise, real time counts, too
+    lab_apart.page.evaluate("clock.speed = 0")  # otherwise, real time counts, too
     lab_apart.show(Recorded(cluster), cursor=0, options={"play": 0})
     lab_apart.kernel_says(type="steps", steps=[], cursor=0, total=elected + 11)
     shown = []
     for _ in range(300):  # tenths of a second
-        lab_apart.page.clock.run_for(100)
+        lab_apart.wait(100)
         shown.append(lab_apart.step)
     assert shown[-1] == elected
     assert min(Counter(shown).values()) >= 10

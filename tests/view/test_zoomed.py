@@ -3,7 +3,6 @@
 import pytest
 
 from browser.driver import expect
-from browser.fast_forward import fast_forward
 from raft_lab.course.scenes import kubernetes, start, tour
 from repetitions import repetitions
 from view.fit import zoomed_problems
@@ -15,7 +14,6 @@ pytestmark = pytest.mark.browser
 @pytest.fixture
 def zoomed_page(browser):
     with browser.new_page(viewport=ZOOMED_SCREEN, device_scale_factor=2, reduced_motion="reduce") as page:
-        fast_forward(page).reload()
         yield page
 
 
@@ -36,6 +34,7 @@ def test_full_screen_is_offered_first_and_shows_the_whole_widget(zoomed_page, sc
     assert zoomed_problems(in_full_screen(zoomed_page, scene()).root) == []
 
 
+@pytest.mark.at_night(1)
 @pytest.mark.nightly
 @pytest.mark.parametrize("lesson", ["00", "01", "02", "03", "04", "05", "06", "07"])
 def test_each_widget_fits_at_each_moment(zoomed_page, lesson):

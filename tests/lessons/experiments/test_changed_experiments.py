@@ -223,6 +223,7 @@ def test_a_change_that_used_to_mislead_gives_a_true_chart(change, check):
     check_chart(change, check)
 
 
+@pytest.mark.at_night(8)
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(("change", "check"), cases(CHARTS))
 def test_a_change_gives_a_true_chart_with_a_dot_for_each_trial(change, check):

@@ -4,12 +4,11 @@ from math import inf
 
 import pytest
 
-from lessons.cells import changed, experiment, run_alone, source_of
+from lessons.cells import FIRST_SEEDS, changed, experiment, run_alone, source_of, unchanged_experiment
 
 pytestmark = pytest.mark.slow
 
 NARROW, PAPERS, WIDE = "150 to 160 ms", "150 to 300 ms", "150 to 1000 ms"
-OTHER_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100))]
 
 
 def median_seconds(results):
@@ -17,7 +16,7 @@ def median_seconds(results):
 
 
 def test_the_figures_of_the_lesson() -> None:
-    results = experiment("01")["results"]
+    results = unchanged_experiment("01", 0)["results"]
 
     assert median_seconds(results) == {NARROW: 0.8, "150 to 200 ms": 0.2, PAPERS: 0.2, WIDE: 0.4}
     assert results[results.takeover_ms == inf].timeout.tolist() == [NARROW] * 4
@@ -36,9 +35,9 @@ def test_the_readers_own_logs_can_make_the_longest_log_win() -> None:
     assert "S1" in run_alone(changed(source, "1 1 1 1 /", "1 1 1 3 /")).winners
 
 
-@pytest.mark.parametrize("first_seed", OTHER_SEEDS)
+@pytest.mark.parametrize("first_seed", FIRST_SEEDS)
 def test_the_narrowest_range_is_slowest_and_the_papers_beats_the_widest(first_seed: int) -> None:
-    median_ms = experiment("01", first_seed)["results"].groupby("timeout").takeover_ms.median()
+    median_ms = unchanged_experiment("01", first_seed)["results"].groupby("timeout").takeover_ms.median()
 
     assert median_ms.idxmax() == NARROW
     assert median_ms[PAPERS] < median_ms[WIDE]

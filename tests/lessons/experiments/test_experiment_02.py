@@ -2,25 +2,23 @@
 
 import pytest
 
-from lessons.cells import changed, experiment, run_alone, source_of
+from lessons.cells import FIRST_SEEDS, changed, experiment, run_alone, source_of, unchanged_experiment
 
 pytestmark = pytest.mark.slow
-
-OTHER_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100))]
 
 
 @pytest.fixture(scope="module")
 def lesson():
-    return experiment("02")
+    return unchanged_experiment("02", 0)
 
 
 def test_the_figures_of_the_lesson(lesson):
     assert lesson["results"].groupby("slow").wait_ms.median().round()[[2, 3]].tolist() == [24, 108]
 
 
-@pytest.mark.parametrize("first_seed", OTHER_SEEDS)
+@pytest.mark.parametrize("first_seed", FIRST_SEEDS)
 def test_only_a_third_slow_follower_makes_ben_wait(first_seed):
-    results = experiment("02", first_seed)["results"]
+    results = unchanged_experiment("02", first_seed)["results"]
 
     assert results[results.slow <= 2].wait_ms.between(10, 30).all()
     assert results[results.slow >= 3].wait_ms.between(105, 115).all()

@@ -4,11 +4,9 @@ from math import inf
 
 import pytest
 
-from lessons.cells import experiment
+from lessons.cells import FIRST_SEEDS, experiment, unchanged_experiment
 
 pytestmark = pytest.mark.slow
-
-MORE_SEEDS = [pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100)]
 
 
 def stopped_and_others(results):
@@ -19,15 +17,15 @@ def stopped_and_others(results):
 
 
 def test_the_figures_of_the_lesson():
-    stopped, others = stopped_and_others(experiment("04")["results"])
+    stopped, others = stopped_and_others(unchanged_experiment("04", 0)["results"])
 
     assert round(stopped.median(), -1) == 260
     assert others.between(20, 50).all()
 
 
-@pytest.mark.parametrize("first_seed", [100, *MORE_SEEDS])
+@pytest.mark.parametrize("first_seed", FIRST_SEEDS)
 def test_sales_stop_only_with_three_or_more_empty_voters(first_seed):
-    variables = experiment("04", first_seed)
+    variables = unchanged_experiment("04", first_seed)
     stopped, others = stopped_and_others(variables["results"])
 
     assert stopped.min() > 3 * others.max()

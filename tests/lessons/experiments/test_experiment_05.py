@@ -2,11 +2,10 @@
 
 import pytest
 
-from lessons.cells import experiment
+from lessons.cells import FIRST_SEEDS, experiment, unchanged_experiment
 
 pytestmark = pytest.mark.slow
 
-MORE_SEEDS = [pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100)]
 OUTCOMES = {
     ("healthy", "local at S2"): {"fresh", "stale"},
     ("healthy", "local at S1"): {"fresh"},
@@ -22,7 +21,7 @@ OUTCOMES = {
 @pytest.fixture(scope="module")
 def lesson():
     """The variables of the experiment, with the lesson's own seeds."""
-    return experiment("05")
+    return unchanged_experiment("05", 0)
 
 
 def outcomes(results):
@@ -48,9 +47,9 @@ def test_only_the_slower_clock_of_your_turn_shows_stale_lease_reads(speed, stale
     assert len(results.query("read == 'lease at S1' and outcome == 'stale'")) == stale_reads
 
 
-@pytest.mark.parametrize("first_seed", [100, *MORE_SEEDS])
-def test_each_kind_of_read_has_the_same_outcomes_with_other_seeds(first_seed):
-    results = experiment("05", first_seed)["results"]
+@pytest.mark.parametrize("first_seed", FIRST_SEEDS)
+def test_each_kind_of_read_has_the_same_outcomes_with_any_seeds(first_seed):
+    results = unchanged_experiment("05", first_seed)["results"]
 
     assert (results.after_ms > 0).all()
     assert outcomes(results) == OUTCOMES

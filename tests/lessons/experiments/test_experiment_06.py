@@ -2,16 +2,15 @@
 
 import pytest
 
-from lessons.cells import experiment
+from lessons.cells import FIRST_SEEDS, experiment, unchanged_experiment
 from raft_lab import Cluster
 from raft_lab.kv import KV, KVServer
 
 pytestmark = pytest.mark.slow
-FIRST_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100))]
 
 
 def test_the_text_has_the_measured_retries():
-    cells = experiment("06")
+    cells = unchanged_experiment("06", 0)
     retries = cells["results"].groupby("buyers").retries
 
     assert retries.mean().round()[[4, 16]].tolist() == [6, 86]
@@ -25,7 +24,7 @@ def test_the_text_has_the_measured_retries():
 
 @pytest.mark.parametrize("first_seed", FIRST_SEEDS)
 def test_four_times_the_buyers_need_about_ten_times_the_retries_or_more(first_seed):
-    results = experiment("06", first_seed)["results"]
+    results = unchanged_experiment("06", first_seed)["results"]
     means = results.groupby("buyers").retries.mean()
 
     assert means[16] > max(50, 9 * means[4])

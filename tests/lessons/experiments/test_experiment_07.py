@@ -1,14 +1,16 @@
 """Lesson 07: a shorter lease is lost in shorter outages, and gives a faster takeover."""
 
+from functools import cache
+
 import pytest
 
-from lessons.cells import changed, experiment, source_of
+from lessons.cells import FIRST_SEEDS, changed, experiment, source_of
 
 pytestmark = pytest.mark.slow
-FIRST_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100))]
 FATAL_OUTAGES_BY_LEASE = {6: set(range(3, 13)), 15: set(range(9, 13))}
 
 
+@cache
 def both_tests(*change, first_seed=0):
     """Run both cells, with a change in the first. Return the tables of the outages and of the crashes."""
     names = experiment("07", change=("seed=0", f"seed={first_seed}", *change))
@@ -22,7 +24,7 @@ def fatal_outages(results):
 
 
 def test_the_text_has_the_measured_takeovers_and_outages():
-    outages, crashes = both_tests()
+    outages, crashes = both_tests(first_seed=0)
 
     assert fatal_outages(outages) == FATAL_OUTAGES_BY_LEASE
     assert crashes.groupby("lease").takeover_s.mean().round().tolist() == [8, 17, 32]
