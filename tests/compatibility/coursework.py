@@ -8,9 +8,9 @@ import tempfile
 from pathlib import Path
 
 import tomlkit
-from nbformat.v4 import new_code_cell, new_notebook
 
-from lessons.running import run
+from course.student import new_kernel
+from raft_lab import course
 from raft_lab.cli import main
 from raft_lab.tools.grading.stamps import stamps_in
 
@@ -65,13 +65,7 @@ def mark_written(assignment: Path, student: str, points: str, comment: str = "")
 
 def progress_in(folder: Path, exercises: list[str]) -> dict:
     """Return what a new kernel finds in `folder/my_raft`: the ticks, and the answers to these exercises."""
-    cell = new_code_cell(f"""
-import json
-from raft_lab import course
-
-ticks = sorted(item.name for card in course.course_map().cards for item in card.done)
-answers = {{name: course.my_answer(getattr(course, name)) for name in {exercises!r}}}
-print(json.dumps({{"ticks": ticks, "answers": answers}}, default=lambda answer: answer.__name__))
-""")
-    run(new_notebook(cells=[cell]), folder)
-    return json.loads("".join(output.text for output in cell.outputs))
+    with new_kernel(folder):
+        ticks = sorted(item.name for card in course.course_map().cards for item in card.done)
+        answers = {name: course.my_answer(getattr(course, name)) for name in exercises}
+    return json.loads(json.dumps({"ticks": ticks, "answers": answers}, default=lambda answer: answer.__name__))

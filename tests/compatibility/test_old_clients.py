@@ -17,13 +17,15 @@ SAVED = release("1a327280") / "saved"
 
 
 def each_run_in(kind: str) -> pytest.MarkDecorator:
-    runs = [
-        pytest.param(folder, id=f"{name}-{folder.name}")
-        for name in releases_with(f"saved/{kind}/*")
-        for folder in sorted(release(name).glob(f"saved/{kind}/*"))
-    ]
-    assert runs
-    return pytest.mark.parametrize("run", runs)
+    """Repeat a test for each file and each line, unless an earlier release has saved the same bytes and facts."""
+    cases = {}
+    for name in releases_with(f"saved/{kind}/*"):
+        for run in sorted(release(name).glob(f"saved/{kind}/*")):
+            for form, file, marks in (("file", "run.json", ()), ("line", "line.txt", pytest.mark.slow)):
+                case = pytest.param(run, form, id=f"{form}-{name}-{run.name}", marks=marks)
+                cases.setdefault(((run / file).read_bytes(), *recorded(run)), case)
+    assert cases
+    return pytest.mark.parametrize(("run", "opened"), cases.values(), indirect=["opened"])
 
 
 def recorded(run: Path) -> list[str]:

@@ -52,17 +52,13 @@ def test_the_ledger_still_tells_used_files_from_untouched_ones(old):
 
 
 @pytest.mark.slow
-def test_an_update_renews_untouched_lessons_and_keeps_all_work(copy, old):
+def test_an_update_renews_only_untouched_lessons_and_starting_over_keeps_all_work(copy, old):
     news = copy.update()
 
     assert (news.renewed, news.outdated, news.damaged) == (UNTOUCHED, USED, [])
     assert all(NEW.encode() in (copy.folder / name).read_bytes() for name in UNTOUCHED)
     assert work_in(copy.folder) == work_in(old)
 
-
-@pytest.mark.slow
-def test_starting_over_keeps_the_old_notebooks_and_the_progress(copy, old):
-    copy.update()
     for name in USED:
         kept_as = copy.start_over(name)
         assert (copy.folder / kept_as).read_bytes() == (old / name).read_bytes()

@@ -1,5 +1,6 @@
 """Progress, records, quizzes and own tasks of earlier releases still count. `make_coursework.py` made the files."""
 
+import ast
 import json
 import os
 import re
@@ -21,10 +22,12 @@ SHEET = "students/Ada_raft-quiz.ipynb"
 runs_answers = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 
 
-@pytest.fixture(params=releases_with("saved/progress/*"))
-def saved(request, tmp_path) -> Path:
-    """A copy of what a release has saved."""
-    return shutil.copytree(release(request.param) / "saved", tmp_path / "saved")
+RELEASES = releases_with("saved/progress/*")
+
+
+def saved_by(name: str, folder: str, place: Path) -> Path:
+    """Return a copy of a folder that a release has saved."""
+    return shutil.copytree(release(name) / "saved" / folder, place / folder)
 
 
 def points_in(table: Path, tasks: str) -> dict[tuple[str, str], float]:
@@ -33,8 +36,18 @@ def points_in(table: Path, tasks: str) -> dict[tuple[str, str], float]:
 
 
 def assert_same_grades(folder: Path, tasks: str) -> None:
-    today = grade(folder, "today.csv", "--exercises", tasks)
-    assert points_in(today, tasks) == points_in(folder / "grades.csv", tasks)
+    """Grade the students of all releases as one class, because handing out the tasks takes seconds."""
+    shutil.rmtree(folder / "submissions")
+    then = {}
+    for name in RELEASES:
+        saved = release(name) / "saved" / folder.name
+        for student in (saved / "submissions").iterdir():
+            shutil.copytree(student, folder / "submissions" / f"{student.name}-{name}")
+        for handout in saved.glob("students/*.ipynb"):
+            shutil.copy(handout, folder / "students" / f"{name}.ipynb")
+        for (student, task), points in points_in(saved / "grades.csv", tasks).items():
+            then[f"{student}-{name}", task] = points
+    assert points_in(grade(folder, "today.csv", "--exercises", tasks), tasks) == then
 
 
 def codes_on(sheet: Path) -> list[str]:
@@ -42,53 +55,56 @@ def codes_on(sheet: Path) -> list[str]:
     return re.findall(r"quiz1-[\w=-]+", "\n".join(cell.source for cell in cells))
 
 
-def test_a_student_keeps_every_tick_and_every_answer(saved, tmp_path):
-    shutil.copytree(saved / "progress", tmp_path / "my_raft")
-    then = json.loads((saved / "progress.json").read_text(encoding="utf-8"))
+@pytest.mark.parametrize("name", RELEASES)
+def test_a_student_keeps_every_tick_and_every_answer(name, tmp_path):
+    saved_by(name, "progress", tmp_path).rename(tmp_path / "my_raft")
+    then = json.loads((release(name) / "saved/progress.json").read_text(encoding="utf-8"))
     assert progress_in(tmp_path, list(then["answers"])) == then
 
 
 @runs_answers
-@pytest.mark.parametrize("tasks", ["stale-read,may-write", "up-to-date"])
-def test_recorded_answers_earn_the_same_points(tasks, saved):
-    assert_same_grades(saved / "records", tasks)
+def test_recorded_answers_earn_the_same_points(tmp_path):
+    assert_same_grades(saved_by(RELEASES[0], "records", tmp_path), "up-to-date,stale-read,may-write")
 
 
-def test_a_quiz_gets_the_same_grades(saved):
-    folder, tasks = saved / "quiz", "quiz-puzzle-1,quiz-puzzle-2,quiz-puzzle-3"
+@pytest.mark.parametrize("name", RELEASES)
+def test_a_quiz_gets_the_same_grades_and_its_key_still_solves_its_sheet(name, tmp_path):
+    folder, tasks = saved_by(name, "quiz", tmp_path), "quiz-puzzle-1,quiz-puzzle-2,quiz-puzzle-3"
     assert points_in(grade(folder, "today.csv"), tasks) == points_in(folder / "grades.csv", tasks)
-
-
-def test_the_key_of_a_quiz_still_solves_its_sheet(saved):
-    for code, row in zip(codes_on(saved / "quiz" / SHEET), rows_in(saved / "quiz/key.csv"), strict=True):
+    for code, row in zip(codes_on(folder / SHEET), rows_in(folder / "key.csv"), strict=True):
         assert quiz_puzzle(code=code, moves=row["a solution"]).play.won
 
 
-def test_the_secret_of_a_quiz_gives_the_same_puzzles(saved, tmp_path):
-    for name in ("secret.txt", "class.csv"):
-        shutil.copy(saved / "quiz" / name, tmp_path)
+@pytest.mark.parametrize("name", [RELEASES[0], "e51caf33", RELEASES[-1]])  # the others differ only in their secrets
+def test_the_secret_of_a_quiz_gives_the_same_puzzles(name, tmp_path):
+    quiz = release(name) / "saved/quiz"
+    for file in ("secret.txt", "class.csv"):
+        shutil.copy(quiz / file, tmp_path)
     command(tmp_path, "assign", ".", "--quiz", "--roster", "class.csv")
-    assert codes_on(tmp_path / SHEET) == codes_on(saved / "quiz" / SHEET) != []
+    assert codes_on(tmp_path / SHEET) == codes_on(quiz / SHEET) != []
+
+
+def test_all_releases_have_the_same_own_tasks_and_the_same_module_of_checks():
+    """So the next two tests need only one of each. If a release differs, give it cases of its own."""
+    for file in ("my_tasks.py", "students/checks_homework_1.py"):
+        assert (
+            len({ast.dump(ast.parse((release(name) / "saved/own-tasks" / file).read_bytes())) for name in RELEASES})
+            == 1
+        )
 
 
 @runs_answers
-@pytest.mark.sample(2)  # all releases have the same tasks, and handing them out takes seconds
-def test_own_tasks_get_the_same_grades_even_if_options_have_moved(saved):
-    folder = saved / "own-tasks"
+def test_own_tasks_get_the_same_grades_even_if_options_have_moved(tmp_path):
+    folder = saved_by(RELEASES[0], "own-tasks", tmp_path)
     file = folder / "my_tasks.py"
     before, after = file.read_text(encoding="utf-8").split('["None", "One", "Two"]')
     file.write_text(f'{before}["None", "Two", "One"]{after}', encoding="utf-8")  # Ben's letter would now be right
-    assert_same_grades(folder, "majority,rivals,four-servers,on-disk")
+    assert_same_grades(folder, "majority,campaign,rivals,four-servers,on-disk")
 
 
-@runs_answers
-@pytest.mark.sample(1)  # each release has this task, and its search takes seconds
-def test_an_own_task_about_a_method_gets_the_same_grades(saved):
-    assert_same_grades(saved / "own-tasks", "campaign")
-
-
-def test_a_module_of_checks_still_accepts_and_records_a_right_answer(saved):
-    folder = saved / "own-tasks"
+@pytest.mark.parametrize("name", [RELEASES[0], RELEASES[-1]])
+def test_a_module_of_checks_still_accepts_and_records_a_right_answer(name, tmp_path):
+    folder = saved_by(name, "own-tasks", tmp_path)
     book = nbformat.read(folder / "submissions/ada/homework-1.ipynb", as_version=4)
     with kernel_in(folder / "students") as kernel:
         for cell in book.cells:

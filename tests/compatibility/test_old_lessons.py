@@ -2,37 +2,57 @@
 
 from __future__ import annotations
 
+import ast
 import json
 import os
 from pathlib import Path
 
-import nbformat
 import pytest
 
-from compatibility.releases import RELEASES, release, releases_since
-from lessons.running import run
+from compatibility.releases import RELEASES, release, releases_since, releases_with
+from course import answer_cells
+from course.kernel import Kernel
+from lessons.originals import LESSONS
+from lessons.stills import Sitting
+from raft_lab.course.copies.notebook_files import source_of
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading import grade
 from raft_lab.tools.grading.marks.drafts import begun, handed_out
 from raft_lab.tools.grading.submissions.forms import Cell, code_cells
 from raft_lab.tools.grading.submissions.notebooks import Notebook
+from repetitions import repetitions
+
+LATEST = release(RELEASES[-1])
+
+
+def code_in(path: Path) -> list[dict]:
+    return [cell for cell in json.loads(path.read_bytes())["cells"] if cell["cell_type"] == "code"]
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("path", sorted(release(RELEASES[-1]).glob("lessons/*.ipynb")), ids=lambda path: path.stem)
-def test_every_cell_of_the_latest_release_runs_and_its_answers_earn_their_points(path: Path, tmp_path: Path) -> None:
-    book = nbformat.read(path, as_version=4)
+@pytest.mark.parametrize("path", sorted(LATEST.glob("originals/*.ipynb")), ids=lambda path: path.stem)
+def test_the_cells_of_the_latest_release_that_we_have_changed_since_still_run(path: Path) -> None:
+    """The cells above them run, too, because they may define their names."""
+    todays = {source_of(cell) for lesson in LESSONS.glob(path.name) for cell in code_in(lesson)}
+    cells = [cell for cell in code_in(path) if "needs-installation" not in cell["metadata"].get("tags", [])]
+    while cells and source_of(cells[-1]) in todays:
+        cells.pop()
+    with Sitting() as sitting:
+        for cell in cells:
+            sitting.run(cell)
 
-    run(book, tmp_path)
 
-    graded = [cell for cell in book.cells if "points" in cell.metadata.get("nbgrader", {})]
-    assert {cell.id: value_of(cell) for cell in graded} == {cell.id: cell.metadata.nbgrader.points for cell in graded}
-
-
-def value_of(cell: nbformat.NotebookNode) -> float:
-    """Return the value of a cell's last line. A check may display other things before it."""
-    (result,) = (output for output in cell.outputs if output.output_type == "execute_result")
-    return float(result.data["text/plain"])
+@pytest.mark.slow
+def test_the_cells_for_nbgrader_of_the_latest_release_give_their_points() -> None:
+    """All lessons have the same three cells for each task. Lesson 03 has a puzzle, methods and a challenge."""
+    with Kernel() as kernel:
+        for cell in code_in(LATEST / "lessons/03-log-compaction.ipynb"):
+            if cell["id"].endswith(("-setup", "-answer", "-points")):
+                outputs = kernel.run(source_of(cell))["outputs"]
+                assert kernel.error is None
+            if points := cell["metadata"].get("nbgrader", {}).get("points"):
+                assert str(float(points)) in [output["data"].get("text/plain") for output in outputs]
 
 
 @pytest.mark.parametrize("version", releases_since("d5bcf69a"))
@@ -54,33 +74,59 @@ def test_no_draft_of_an_old_lesson_counts_as_an_attempt(version: str) -> None:
             assert not begun(name, Notebook(file.name, tuple(code_cells(file.name, file.read_bytes())))), name
 
 
-def solved_lessons() -> list:
-    """Return each lesson with points, unless a later release has the same code. All but the latest run at night."""
-    cases = {}
-    for version in RELEASES:
-        marks = pytest.mark.slow if version == RELEASES[-1] else pytest.mark.nightly
-        for file in sorted(release(version).glob("lessons/*.ipynb")):
-            cells = [cell for cell in json.loads(file.read_bytes())["cells"] if cell["cell_type"] == "code"]
-            if any("points" in cell["metadata"].get("nbgrader", {}) for cell in cells):
-                code = json.dumps([cell["source"] for cell in cells])
-                cases[code] = pytest.param(file, id=f"{version}-{file.stem}", marks=marks)
-    return list(cases.values())
+def solved(path: Path) -> dict[str, str]:
+    """Return the code of a solved lesson, by the ids of its cells."""
+    answers_file = path.with_name("answers.json")  # only the first release has its answers outside the notebooks
+    answers = json.loads(answers_file.read_bytes()) if answers_file.exists() else {}
+    code = {cell["id"]: source_of(cell) for cell in code_in(path)}
+    return code | {cell: "\n".join(lines) for cell, lines in answers.items() if cell in code}
+
+
+def points_in(path: Path) -> float:
+    return sum(cell["metadata"].get("nbgrader", {}).get("points", 0) for cell in code_in(path))
+
+
+def tasks_in(path: Path) -> list[Task]:
+    """Return the tasks of a lesson, unless its release gave no points for it."""
+    cells = solved(path) if points_in(path) else {}
+    return [task for task in GRADED.values() if task.lesson == path.stem and task.cell in cells]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("version", RELEASES)
+def test_the_tasks_of_an_old_lesson_are_worth_the_same_points(version: str) -> None:
+    for path in release(version).glob("lessons/*.ipynb"):
+        assert sum(task.exercise.points for task in tasks_in(path)) == points_in(path), path.name
+
+
+def statements_in(code: str) -> set[str]:
+    return {ast.unparse(statement) for statement in ast.parse(code).body}
 
 
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
-@pytest.mark.parametrize("path", solved_lessons())
-def test_a_solved_lesson_earns_all_its_points(path: Path, tmp_path: Path) -> None:
-    book = nbformat.read(path, as_version=4)
-    answers_file = path.with_name("answers.json")  # only the first release has its answers outside the notebooks
-    answers = json.loads(answers_file.read_text(encoding="utf-8")) if answers_file.exists() else {}
-    for cell in book.cells:
-        if cell.id in answers:
-            cell.source = "\n".join(answers[cell.id])
-    nbformat.write(book, tmp_path / path.name)
-    cell_ids = {cell.id for cell in book.cells}
-    tasks = [name for name, task in GRADED.items() if task.lesson == path.stem and task.cell in cell_ids]
+@pytest.mark.parametrize(
+    "version",
+    [*repetitions(*releases_with("lessons/*.ipynb")[:-1]), pytest.param(RELEASES[-1], marks=pytest.mark.slow)],
+)
+def test_a_solved_lesson_earns_all_its_points(version: str, tmp_path: Path) -> None:
+    """Grade the first task, and each answer that is new. Other tests grade today's solutions."""
+    known = [statements_in(answer_cells.solved(task)) for task in GRADED.values() if version == RELEASES[-1]]
+    for later in releases_since(version)[1:-1]:
+        for path in release(later).glob("lessons/*.ipynb"):
+            known += [statements_in(solved(path)[task.cell]) for task in tasks_in(path)]
+    tasks = []
+    for path in sorted(release(version).glob("lessons/*.ipynb")):
+        code, book = solved(path), json.loads(path.read_bytes())
+        for task in tasks_in(path):
+            answer = statements_in(code[task.cell])
+            if not tasks or not any(solution <= answer for solution in known):
+                tasks.append(task)
+        for cell in book["cells"]:
+            cell["source"] = code.get(cell["id"], cell["source"])
+        if any(task.lesson == path.stem for task in tasks):
+            (tmp_path / path.name).write_text(json.dumps(book), encoding="utf-8")
 
-    (result,) = grade(tmp_path, exercises=tasks, student="ada", progress=False).results
+    (result,) = grade(tmp_path, exercises=[task.name for task in tasks], student="ada", progress=False).results
 
     assert [(mark.exercise, mark.summary) for mark in result.marks if not mark.passed] == []
-    assert result.points == sum(cell.metadata.get("nbgrader", {}).get("points", 0) for cell in book.cells)
+    assert result.points == sum(task.exercise.points for task in tasks)
