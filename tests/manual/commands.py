@@ -6,11 +6,11 @@ import contextlib
 import glob
 import io
 import shlex
-import subprocess
 import sys
 from dataclasses import dataclass
 from itertools import groupby
 from pathlib import Path
+from unittest import mock
 
 from manual.examples import Example
 
@@ -93,19 +93,23 @@ def needs_its_own_test(command: Command) -> bool:
 
 
 def run_command(command: Command) -> tuple[int, str]:
-    """Run a command in the current folder. Return its exit code, and what a terminal would show."""
+    """Run a command in the current folder. Return its exit code, and what a terminal would show.
+
+    It runs in the page's process, because a new one would import and work out much of the same again.
+    """
+    from raft_lab.cli import main
+
     words = [name for word in command.words for name in _expanded(word)]
-    done = subprocess.run(
-        [sys.executable, "-m", "raft_lab", *words],
-        input=Path(command.reads).read_bytes() if command.reads else b"",
-        stdout=subprocess.PIPE,
-        stderr=subprocess.PIPE if command.writes else subprocess.STDOUT,
-        check=False,
-    )
+    terminal, file = (io.TextIOWrapper(io.BytesIO(), encoding="utf-8", write_through=True) for _ in range(2))
+    typed = io.TextIOWrapper(io.BytesIO(Path(command.reads).read_bytes() if command.reads else b""), encoding="utf-8")
+    with mock.patch.multiple(sys, stdin=typed, stdout=file if command.writes else terminal, stderr=terminal):
+        try:
+            code = main(words)
+        except SystemExit as end:
+            code = end.code or 0
     if command.writes:
-        Path(command.writes).write_bytes(done.stdout)
-        return done.returncode, done.stderr.decode()
-    return done.returncode, done.stdout.decode()
+        Path(command.writes).write_bytes(file.buffer.getvalue())
+    return code, terminal.buffer.getvalue().decode()
 
 
 def _expanded(word: str) -> list[str]:

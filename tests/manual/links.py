@@ -132,7 +132,7 @@ def exists_exactly(path: Path, root: Path) -> bool:
     """Return whether a path exists with these very capitals. Windows and macOS would accept others, but Linux not."""
     folder = root
     for name in path.relative_to(root).parts:
-        if not folder.is_dir() or name not in [child.name for child in folder.iterdir()]:
+        if not folder.is_dir() or name not in os.listdir(folder):  # noqa: PTH208  paths would take longer
             return False
         folder /= name
     return True

@@ -1,7 +1,4 @@
-"""The instructors' pages work for a small class, and list the real settings.
-
-A grader needs seconds just to start its sandboxes. So `test_manual_examples.py` runs only grading.md, with Canvas.
-"""
+"""The instructors' pages work for a small class, and list the real settings."""
 
 import json
 import re

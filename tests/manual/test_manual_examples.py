@@ -21,6 +21,7 @@ def in_ci_unless_costly(page: Path):
     return pytest.param(page, marks=[pytest.mark.nightly] if page.name == "grading.md" else [])
 
 
+@pytest.mark.at_night(0)  # test_grading_examples.py follows grading.md at night, with a download from Moodle
 @pytest.mark.parametrize("page", [in_ci_unless_costly(page) for page in PAGES], ids=lambda page: page.name)
 def test_the_examples_of_a_page_work(page: Path, tmp_path: Path) -> None:
     check_page(page, tmp_path)

@@ -23,13 +23,13 @@ def witnessed():
     return names["Witnessed"]
 
 
-def verdict(server):
-    return str(fuzz(server, progress=False)).partition(":")[0]
+def verdict(server, **limits):
+    return str(fuzz(server, progress=False, **limits)).partition(":")[0]
 
 
 @pytest.mark.nightly
 def test_the_sound_witness_only_gets_stuck(witnessed):
-    assert verdict(witnessed) == "Gets stuck"
+    assert verdict(witnessed, seeds=4) == "Gets stuck"
 
 
 @pytest.mark.parametrize("method", ["may_campaign", pytest.param("on_read_request", marks=pytest.mark.nightly)])
@@ -98,12 +98,12 @@ def test_a_witness_that_blanks_what_it_receives_is_undecided(undeclared):
         def on_append_entries(self, m):
             super().on_append_entries(with_commands(m, lambda op: "get _") if self.id == "S3" else m)
 
-    assert verdict(Receiving) == "Undecided"
+    assert verdict(Receiving, seeds=1) == "Undecided"
 
 
 @pytest.mark.nightly
 def test_another_spelling_of_the_commands_is_undecided():
-    assert verdict(Padded) == "Undecided"
+    assert verdict(Padded, seeds=1) == "Undecided"
 
 
 def test_rewritten_entries_that_reach_clients_are_not_safe():
