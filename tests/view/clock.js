@@ -22,7 +22,8 @@ window.clock ??= (() => {
   const timersNow = () => skippedMs + (clock.speed ? real.now() : 0);
 
   function startTimer(id, timer) {
-    timers.set(id, { ...timer, dueMs: timersNow() + timer.ms, handle: clock.speed && real.setTimeout(fire, timer.ms, id) });
+    const handle = clock.speed && real.setTimeout(fire, timer.ms, id);
+    timers.set(id, { ...timer, dueMs: timersNow() + timer.ms, handle });
     return id;
   }
 
@@ -151,7 +152,7 @@ window.clock ??= (() => {
   });
 
   return {
-    /** How fast animations play by themselves. At 0, they and all timers wait for `run`. Set it before a widget starts. */
+    /** How fast animations play by themselves. At 0, they and all timers wait for `run`. Set it before they start. */
     speed: 1,
     paint,
     /** Let time pass, and paint at intervals. */

@@ -55,7 +55,8 @@
   /** Return the visible, enabled controls that fit a selector, and whose names fit a pattern. */
   controls([selector, pattern]) {
     const isOffered = (control) => control.checkVisibility({ visibilityProperty: true }) && !control.disabled;
-    const hasName = (control) => new RegExp(pattern).test(control.ariaLabel ?? control.textContent.replace(/\s+/g, " ").trim());
+    const nameOf = (control) => control.ariaLabel ?? control.textContent.replace(/\s+/g, " ").trim();
+    const hasName = (control) => new RegExp(pattern).test(nameOf(control));
     const controls = [...this.root().querySelectorAll(selector)];
     return controls.filter((control) => isOffered(control) && control.ariaDisabled !== "true" && hasName(control));
   },
