@@ -11,16 +11,17 @@ import pytest
 from xdist.scheduler import LoadFileScheduling, LoadScheduling
 
 SLOWEST_FILES = 10
-SITE = "tests/website/"
-LONGEST = ("tests/test_quality.py", SITE, "tests/journeys/", "tests/view/test_lessons_fit.py")
+TOGETHER = ("tests/website/", "tests/browser/")
+"""The files of each of these folders share a built site, or a JupyterLab."""
+LONGEST = ("tests/test_quality.py", *TOGETHER, "tests/journeys/", "tests/view/test_lessons_fit.py")
 """Each of these keeps one worker busy for a minute or more. They start early, so that the workers finish together."""
 
 
 class WholeFiles(LoadFileScheduling):
-    """Give all tests of a file to one worker. The site's files stay together, too, because they share a built site."""
+    """Give all tests of a file to one worker, and also all files of a folder in `TOGETHER`."""
 
     def _split_scope(self, nodeid: str) -> str:
-        return SITE if nodeid.startswith(SITE) else super()._split_scope(nodeid)
+        return next(filter(nodeid.startswith, TOGETHER), None) or super()._split_scope(nodeid)
 
     def _assign_work_unit(self, node: object) -> None:
         """Forget the worker's finished files. After each test, xdist counts the open tests in all of its files."""
@@ -70,7 +71,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     with_browser = {item.path for item in items if item.get_closest_marker("browser")}
 
     def turn(item: pytest.Item) -> tuple[bool, bool, bool]:
-        uses_browser = item.path in with_browser or item.nodeid.startswith(SITE)
+        uses_browser = item.path in with_browser or item.nodeid.startswith(TOGETHER)
         is_short = not item.nodeid.startswith(LONGEST)
         return uses_browser, item.get_closest_marker("repetition") is not None, is_short
 
