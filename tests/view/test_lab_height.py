@@ -1,4 +1,4 @@
-"""A lab can be kept low. `browser/test_lesson_01.py` checks that a cell then fits below it."""
+"""A lab can be kept low. `browser/test_laptop.py` checks that a cell then fits below it."""
 
 import pytest
 
