@@ -13,8 +13,8 @@ from xdist.scheduler import LoadFileScheduling, LoadScheduling
 SLOWEST_FILES = 10
 TOGETHER = ("tests/website/", "tests/browser/")
 """The files of each of these folders share a built site, or a JupyterLab."""
-LONGEST = ("tests/test_quality.py", *TOGETHER, "tests/journeys/", "tests/view/test_lessons_fit.py")
-"""Each of these keeps one worker busy for a minute or more. They start early, so that the workers finish together."""
+EARLY = ("tests/test_quality.py", "tests/serve/", *TOGETHER, "tests/journeys/", "tests/view/test_lessons_fit.py")
+"""The longest start first, so that the workers finish together. `serve` mostly waits, so it runs beside mypy."""
 
 
 class WholeFiles(LoadFileScheduling):
@@ -63,17 +63,17 @@ def _worker_of(config: pytest.Config) -> str:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> Generator[None]:
     """Move the files that use the browser to the end: while it is open, Playwright prevents `asyncio.run`.
 
-    Among those files, and among the others, repetitions come last, and the files in `LONGEST` first.
+    Among those files, and among the others, repetitions come last, and the files in `EARLY` first.
     """
     if _worker_of(config):
         items.sort(key=lambda item: item.path.parts)  # all workers must end up with the same order
     yield
     with_browser = {item.path for item in items if item.get_closest_marker("browser")}
 
-    def turn(item: pytest.Item) -> tuple[bool, bool, bool]:
+    def turn(item: pytest.Item) -> tuple[bool, bool, int]:
         uses_browser = item.path in with_browser or item.nodeid.startswith(TOGETHER)
-        is_short = not item.nodeid.startswith(LONGEST)
-        return uses_browser, item.get_closest_marker("repetition") is not None, is_short
+        place = next((place for place, path in enumerate(EARLY) if item.nodeid.startswith(path)), len(EARLY))
+        return uses_browser, item.get_closest_marker("repetition") is not None, place
 
     items.sort(key=turn)
 

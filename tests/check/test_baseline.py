@@ -199,14 +199,14 @@ def test_a_step_that_differs_only_in_a_fork_of_a_directed_run_is_checked(search)
     assert_same_search(search, changed("a restart loses the last entry of the log"))
 
 
-@pytest.mark.at_night(10)
+@pytest.mark.at_night(3)
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", SUBCLASSES)
 def test_all_runs_of_a_change_are_the_same_without_a_baseline(name, search):
     assert_same_search(search, changed(name))
 
 
-@pytest.mark.at_night(6)
+@pytest.mark.at_night(4)
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", CLAUSES)
 def test_all_runs_without_a_clause_are_the_same_without_a_baseline(name, search):

@@ -10,6 +10,7 @@ def test_each_reason_belongs_to_a_change():
     assert set(SAFE) <= set(MECHANICAL)
 
 
+@pytest.mark.at_night(50)
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", [name for name in MECHANICAL if name not in SAFE])
 def test_a_change_without_a_reason_gets_no_all_clear(name):
@@ -17,7 +18,7 @@ def test_a_change_without_a_reason_gets_no_all_clear(name):
 
 
 @pytest.mark.nightly
-@pytest.mark.at_night(15)
+@pytest.mark.at_night(8)
 @pytest.mark.parametrize("name", SAFE)
 def test_a_safe_change_is_not_accused(name):
     assert not str(fuzz(mechanically_changed(name), progress=False)).startswith("Not safe")
