@@ -7,11 +7,14 @@ To look at widgets, run this in the folder `tests`. It prints what does not fit,
 
 import argparse
 import json
+import os
 import re
 import time
 from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import Locator, Page
@@ -44,13 +47,30 @@ def widgets_of(lesson: str, fingerprints: dict[str, str] | None = None) -> Itera
     """
     [path] = LESSONS.glob(f"{lesson}-*.ipynb")
     for part in parts_in(json.loads(path.read_bytes())):
-        with Sitting() as sitting:
+        with Sitting() as sitting, _as_in_a_new_process():
             if fingerprints is not None:  # the pictures show a lesson before any of its tasks has run
                 fingerprints |= {subject.cell["id"]: subject.fingerprint() for subject in sitting.subjects(part)}
             for cell, _ in part:
                 if cell["id"] not in sitting.shown and not _is_tested_elsewhere(cell):
                     sitting.run(cell)
                 yield from ((cell["id"], widget) for widget in sitting.shown.get(cell["id"], ()))
+
+
+@contextmanager
+def _as_in_a_new_process() -> Iterator[None]:
+    """Keep a cell's outputs independent of earlier tests, and of the terminal.
+
+    plotly chooses its renderer when it is first imported, and sends its script only with the first chart. Here it gets
+    the renderer that it would choose inside a `Sitting`. pandas fits a table's text to the terminal's size.
+    """
+    from plotly.io import renderers
+
+    earlier, renderers.default = renderers.default, "plotly_mimetype+notebook"
+    try:
+        with mock.patch.dict(os.environ, COLUMNS="80", LINES="24"):
+            yield
+    finally:
+        renderers.default = earlier
 
 
 def _is_tested_elsewhere(cell: dict[str, Any]) -> bool:
