@@ -10,7 +10,7 @@ import json
 import os
 import re
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -71,6 +71,17 @@ def _as_in_a_new_process() -> Iterator[None]:
             yield
     finally:
         renderers.default = earlier
+
+
+def first_of_each_kind(widgets: Iterable[tuple[str, Widget]]) -> Iterator[tuple[str, Widget]]:
+    """Leave out each widget that has the same script as an earlier one, and likewise a story or a question."""
+    kinds = set()
+    for cell, widget in widgets:
+        options = getattr(widget, "options", {})
+        kind = (type(widget).__name__, getattr(widget, "script", ""), "tour" in options, "ask" in options)
+        if kind not in kinds:
+            kinds.add(kind)
+            yield cell, widget
 
 
 def _is_tested_elsewhere(cell: dict[str, Any]) -> bool:

@@ -6,9 +6,9 @@ import pytest
 
 from browser.driver import Browser, Page
 from raft_lab import Cluster
-from raft_lab.course.scenes import replication, start
+from raft_lab.course.scenes import replication
 from raft_lab.view.lab.widget import Lab
-from view.gallery import widgets_of
+from view.gallery import first_of_each_kind, widgets_of
 from view.pace import Stay, Timed, page_with_stopped_clock
 
 pytestmark = pytest.mark.browser
@@ -56,9 +56,9 @@ def watch_everything(timed: Timed) -> None:
 @pytest.mark.at_night(1)
 @pytest.mark.sample(1)
 @pytest.mark.parametrize("lesson", ["00", "01", "02", "03", "04", "05"])
-def test_stories_predictions_and_failed_drafts_can_be_read(stopped_page: Page, lesson: str) -> None:
-    too_fast = {}
-    for cell, widget in widgets_of(lesson):
+def test_stories_predictions_and_failed_drafts_can_be_read(stopped_page: Page, lesson: str, request) -> None:
+    too_fast, widgets = {}, widgets_of(lesson)
+    for cell, widget in widgets if request.node.get_closest_marker("nightly") else first_of_each_kind(widgets):
         if isinstance(widget, Lab) and widget.options.keys() & {"tour", "ask", "past", "prologue", "play"}:
             timed = Timed(stopped_page, widget)
             watch_everything(timed)
@@ -85,9 +85,8 @@ def test_play_shows_only_headlines_and_the_whole_caption_once_it_stops(stopped_p
     assert timed.too_fast() == []
 
 
-@pytest.mark.parametrize("scene", [replication.mos_plan, start.shop])
-def test_play_can_be_read_when_a_disaster_stops_it(stopped_page: Page, scene) -> None:
-    timed = Timed(stopped_page, scene())
+def test_play_can_be_read_when_a_disaster_stops_it(stopped_page: Page) -> None:
+    timed = Timed(stopped_page, replication.mos_plan())
     watch_everything(timed)
     timed.root.press("Home")
     timed.click(timed.root.get_by_role("button", name="Play", include_hidden=True))

@@ -427,15 +427,14 @@ def test_an_exported_page_plays_scrubs_and_compares_without_network_or_kernel(of
         assert offline.get_by_role("button", name=button, exact=True).get_attribute("aria-disabled") == "true"
 
 
-@pytest.mark.parametrize("button", ["Play", "Start again"])
-def test_at_the_end_of_an_exported_page_the_run_starts_again(offline: Any, tmp_path: Path, button: str) -> None:
+def test_at_the_end_of_an_exported_page_the_run_starts_again(offline: Any, tmp_path: Path) -> None:
     cluster = elected()
     offline.clock.install(time=0)
     offline.goto(cluster.lab().save_html(tmp_path / "run.html").as_uri())
     offline.locator(f'.raft-lab[data-step="{cluster.now.id}"]').wait_for()
     offline.clock.pause_at(3600)
 
-    offline.get_by_role("button", name=button, exact=True).click()
+    offline.get_by_role("button", name="Play", exact=True).click()
     assert offline.locator(".raft-lab[data-step]").get_attribute("data-step") == "0"
 
     offline.clock.resume()

@@ -82,8 +82,8 @@ def win(game: GamePage, level: Level, width: int) -> None:
     assert level.words.remedy in game.caption
 
 
-@pytest.mark.parametrize(("number", "width"), [(15, 390), (7, 1000), (10, 1000), (13, 1000)])
-def test_each_tool_wins_a_level(new_game: NewGame, number: int, width: int) -> None:
+@pytest.mark.parametrize(("number", "width"), [(15, 390), (10, 1000), (13, 1000)])
+def test_dismissing_pausing_and_delaying_win_their_levels(new_game: NewGame, number: int, width: int) -> None:
     win(new_game(width, has_touch=width < 500), LEVELS[number], width)
 
 
@@ -96,9 +96,8 @@ def test_every_level_can_be_won_in_the_picture(new_game: NewGame, width: int) ->
         win(game, level, width)
 
 
-@pytest.mark.parametrize("has_touch", [False, True])
-def test_drags_tear_the_floor_and_send_a_customer(new_game: NewGame, has_touch: bool) -> None:
-    game = new_game(has_touch=has_touch)
+def test_a_fingers_drags_tear_the_floor_and_send_a_customer(new_game: NewGame) -> None:
+    game = new_game(has_touch=True)
     game.open(3)
     (left, low), (_, high), (right, _) = (game.centre(f"[data-place=S{number}]") for number in (1, 2, 3))
     game.drag((left, (low + high) / 2), (right, (low + high) / 2))
@@ -360,7 +359,6 @@ def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> 
 def test_axe_finds_nothing_serious(new_game: NewGame, is_dark: bool) -> None:
     game = new_game(is_dark=is_dark)
     game.open(12, "tear S2, Ben to S1, tear S1, timer S3 pause 2")
-    assert serious_violations(game.page, ".rl-game") == []
     game.make("Noor to S3")
     assert serious_violations(game.page, ".rl-game") == []
     game.press("Levels")

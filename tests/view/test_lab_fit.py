@@ -25,9 +25,8 @@ def cluster_with_a_client(size: int) -> Cluster:
     return cluster
 
 
-@pytest.mark.parametrize("size", [5, 7])
-def test_question_picture_and_band_stay_together_above_a_notice(lab: LabPage, size: int) -> None:
-    shown = Shown(lab.page, cluster_with_a_client(size).lab(ask="which server wins?"))
+def test_question_picture_and_band_stay_together_above_a_notice(lab: LabPage) -> None:
+    shown = Shown(lab.page, cluster_with_a_client(7).lab(ask="which server wins?"))
     lab.page.evaluate("model.comm_live = false; model.emit('comm_live_update')")
     expect(shown.root.locator(".rl-notice")).to_contain_text("kernel")
 

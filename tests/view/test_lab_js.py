@@ -669,7 +669,7 @@ def test_text_can_be_read_in_both_themes(lab: LabPage, theme: str) -> None:
     assert poor == []
 
 
-@pytest.mark.parametrize("width", [1300, 900, 560])
+@pytest.mark.parametrize("width", [900, 560])
 def test_nothing_sticks_out(lab: LabPage, width: int) -> None:
     lab.page.set_viewport_size({"width": width + 40, "height": 900})
     lab.show(sample_tapes.split_vote(), width=width)

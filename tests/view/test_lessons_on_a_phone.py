@@ -6,7 +6,7 @@ from browser.driver import expect
 from raft_lab.view.strips.card import RuleWithStrip
 from repetitions import repetitions
 from view.fit import PHONE_PROBLEMS, fit_problems
-from view.gallery import PHONE, Shown, widgets_of
+from view.gallery import PHONE, Shown, first_of_each_kind, widgets_of
 
 pytestmark = pytest.mark.browser
 
@@ -14,10 +14,10 @@ SITE_MARGINS = 24
 
 
 @pytest.mark.parametrize("lesson", ["00", "01", *repetitions("02", "07")])
-def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson):
+def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson, request):
     lab.page.set_viewport_size({**PHONE, "width": PHONE["width"] - SITE_MARGINS})
-    problems = {}
-    for cell, widget in widgets_of(lesson):
+    problems, widgets = {}, widgets_of(lesson)
+    for cell, widget in widgets if request.node.get_closest_marker("nightly") else first_of_each_kind(widgets):
         # The card of rules is a page to read.
         if cell.endswith("-own-logs"):  # its answers are a page to read, too, so a press scrolls back to the logs
             root = Shown(lab.page, widget).root

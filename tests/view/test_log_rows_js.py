@@ -5,8 +5,8 @@ import pytest
 from browser.driver import expect
 from raft_lab.course.scenes import election, membership, replication
 from view.access import violations
-from view.fit import fit_problems, phone_problems
-from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
+from view.fit import phone_problems
+from view.gallery import PHONE, Shown
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("fast_animations")]
 
@@ -47,12 +47,12 @@ def expected_of(shot):
     }
 
 
-@pytest.mark.parametrize("is_phone", [False, True], ids=["laptop", "dark phone"])
 @pytest.mark.parametrize("scene", SCENES)
-def test_every_position_shows_its_run(lab, scene, is_phone):
+def test_every_position_shows_its_run(lab, scene):
+    """`test_lessons_fit.py` measures these scenes on a laptop."""
     picture = scene()
-    lab.page.set_viewport_size(PHONE if is_phone else NOTEBOOK_ON_A_LAPTOP)
-    shown = Shown(lab.page, picture, is_dark=is_phone)
+    lab.page.set_viewport_size(PHONE)
+    shown = Shown(lab.page, picture, is_dark=True)
     for page in picture.story:
         shown.press(page["then"], exact=True)
 
@@ -60,8 +60,7 @@ def test_every_position_shows_its_run(lab, scene, is_phone):
         if side:
             shown.press(picture.invitation, exact=True)
         assert shown.root.evaluate(EVERY_POSITION) == list(map(expected_of, shots))
-    assert (phone_problems if is_phone else fit_problems)(shown.root) == []
-    assert violations(lab.page) == []
+    assert phone_problems(shown.root) == []
 
 
 def test_the_keyboard_leads_through_figure_8_and_back_into_its_story(lab):
@@ -75,6 +74,7 @@ def test_the_keyboard_leads_through_figure_8_and_back_into_its_story(lab):
 
     shown.root.get_by_role("slider").press("End")
     expect(shown.root.get_by_role("img", name="S4, term 4, votes no")).to_be_visible()
+    assert violations(lab.page) == []
 
     shown.press("Back", exact=True)
     expect(shown.root).to_contain_text("S2 and S3 have Ben’s order, but still vote for S5.")

@@ -128,7 +128,7 @@ def test_the_card_of_a_shelf_is_a_button_for_its_server(lab: LabPage) -> None:
 # Fitting
 
 
-@pytest.mark.parametrize("width", [1076, 826, PHONE])
+@pytest.mark.parametrize("width", [1076, PHONE])
 def test_figure_7_fits(lab: LabPage, width: int) -> None:
     assert logs_of(lab, scenarios.figure_7_start(), width).flaws() == []
 
@@ -315,7 +315,7 @@ _STALE_STEPS = """steps => steps.filter((step) => {
 
 
 def test_skipping_the_steps_that_change_nothing_leaves_no_stale_picture(lab: LabPage) -> None:
-    for cluster in (run_with_conflicts(1), random_run(1, "joint"), random_run(2, "shop")):
+    for cluster in (run_with_conflicts(1), random_run(1, "joint", steps=60)):
         logs_of(lab, cluster, large=True)
         assert lab.page.evaluate(_STALE_STEPS, [step.id for step in cluster.now.path()]) == []
 

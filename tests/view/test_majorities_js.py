@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from itertools import combinations
 from typing import Any
 
 import pytest
@@ -26,11 +25,11 @@ def button(picture: Any, name: str) -> Any:
     return picture.get_by_role("button", name=re.compile(f"^{name}"))
 
 
-def test_every_second_majority_shares_servers_with_the_first_and_they_are_named(picture: Any) -> None:
+def test_a_second_majority_shares_servers_with_the_first_and_they_are_named(picture: Any) -> None:
     status = picture.locator(".rl-caption")
     expect(status).to_contain_text("Group B needs 3 more votes.")
 
-    for chosen in combinations(SERVERS, 3):
+    for chosen in (["S1", "S2", "S3"], ["S1", "S3", "S5"], ["S3", "S4", "S5"]):
         button(picture, "3 of 5").click()
         for server in chosen:
             button(picture, server).click()

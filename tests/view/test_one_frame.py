@@ -2,8 +2,9 @@
 
 import pytest
 
-from raft_lab.view.site import Site
-from view.every_widget import every_widget
+from raft_lab.course import quiz_puzzle
+from raft_lab.course.quiz.codes import PuzzleCode, content_of
+from raft_lab.game.personal.puzzle import PersonalPuzzle
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 
 pytestmark = pytest.mark.browser
@@ -29,12 +30,11 @@ DEPARTURES = """(widget) => {
 }"""
 
 
-def test_each_kind_of_widget_keeps_to_the_frame(lab):
+def test_a_puzzle_of_a_quiz_keeps_to_the_frame(lab):
     """`test_lessons_fit.py` checks the same for each widget of the lessons."""
     lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
-    for widget in every_widget():
-        if not isinstance(widget, Site):  # that is a web page, with nothing to do
-            assert Shown(lab.page, widget).read(DEPARTURES) == [], getattr(widget, "script", type(widget))
+    code = PuzzleCode(1, "quiz", "ada", "seal", content_of(PersonalPuzzle.read("old-leader||ticket:Ben:S2")))
+    assert Shown(lab.page, quiz_puzzle(code=str(code))).read(DEPARTURES) == []
 
 
 def test_the_check_notices_a_main_button_outside_the_strip(lab):

@@ -76,11 +76,10 @@ def test_a_takeover_and_the_way_of_a_request_can_be_read(stopped_page):
     assert timed.too_fast() == []
 
 
-@pytest.mark.parametrize("motion", ["no-preference", "reduce"])
-def test_play_waits_for_each_headline_of_an_election(browser, motion):
+def test_play_waits_for_each_headline_of_an_election(browser):
     lab = kubernetes.three_pods_and_a_printer()
     lab.electors.pause("pod-a", 0.7)
-    with page_with_stopped_clock(browser, motion) as page:
+    with page_with_stopped_clock(browser, "reduce") as page:
         timed = Timed(page, lab)
         timed.root.press("Space")
         timed.wait(1000)

@@ -18,12 +18,13 @@ from raft_lab.sim.shop.orders import order_of
 from raft_lab.sim.traits import ServerTraits
 from repetitions import repetitions
 from view.cluster_picture_page import ClusterPicturePage
-from view.random_runs import random_runs
+from view.random_runs import random_run, random_runs
 from view.test_frame_facts import shown_as_committed
 
 pytestmark = pytest.mark.browser
 
 WIDTHS = (1100, 390, 758, 850, 700, 980, 560, 358)
+WIDE_TO_NARROW = (1100, 700, 358)
 NOTHING = Entry(0, Noop())
 
 
@@ -38,8 +39,16 @@ def runs() -> list[Cluster]:
     return list(random_runs(steps=100))
 
 
-@pytest.mark.parametrize("every", [24, *repetitions(7)])
-def test_every_drawn_fact_is_a_fact_of_the_run(picture: ClusterPicturePage, runs: list[Cluster], every: int) -> None:
+def runs_of_each_kind() -> list[Cluster]:
+    others = [random_run(0, kind, steps=100) for kind in ("copies", "backup")]
+    return [*itertools.islice(random_runs(steps=100), 0, None, 5), *others]
+
+
+@pytest.mark.parametrize(("every", "least_steps"), [(24, 1200), pytest.param(7, 4000, marks=pytest.mark.nightly)])
+def test_every_drawn_fact_is_a_fact_of_the_run(
+    picture: ClusterPicturePage, every: int, least_steps: int, request: pytest.FixtureRequest
+) -> None:
+    runs = request.getfixturevalue("runs") if request.node.get_closest_marker("nightly") else runs_of_each_kind()
     seen: Counter[str] = Counter()
     for cluster, width in zip(runs, itertools.cycle(WIDTHS)):
         drawings = picture.read("facts", cluster, width, every)
@@ -58,7 +67,7 @@ def test_every_drawn_fact_is_a_fact_of_the_run(picture: ClusterPicturePage, runs
             seen.update(joint=bool(drawn["groupCounts"]))
             for client in drawn["clients"].values():
                 seen.update(tickets=len(client["tickets"]), counts=len(client["counts"]))
-    assert seen["steps"] > 4000 / every
+    assert seen["steps"] > least_steps / every
     assert min(seen.values()) > 20 / every, seen
 
 
@@ -203,7 +212,7 @@ def crowded_run(size: int) -> Cluster:
 @pytest.mark.parametrize("size", [1, 2, 3, 4, 5, 6, 9, 25, *repetitions(7, 8, 12, 17)])
 def test_any_number_of_servers_fits_any_width(picture: ClusterPicturePage, size: int) -> None:
     cluster = crowded_run(size)
-    for width in WIDTHS:
+    for width in WIDE_TO_NARROW:
         assert picture.read_last("flaws", cluster, width) == [], width
         check_network(picture.read_last("facts", cluster, width), cluster.now)
 
@@ -215,6 +224,6 @@ SCENES = ["cable_start", "sold_twice", "two_leaders_one_ticket", "figure_8_with_
 @pytest.mark.parametrize("scene", SCENES)
 def test_no_word_of_a_scene_is_covered_or_shortened(picture: ClusterPicturePage, scene: str) -> None:
     cluster = getattr(scenarios, scene)()
-    for width in WIDTHS:
+    for width in WIDE_TO_NARROW:
         assert picture.read_last("flaws", cluster, width) == [], width
         assert picture.read_last("cutShort", cluster, width) == [], width

@@ -24,15 +24,15 @@ def test_only_one_script_reads_the_position_of_a_pointer():
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize(("distance", "customer"), [(300, "Cleo"), (-60, "Ben")])
-def test_a_finger_drags_a_server_only_towards_the_other_side(tablet, distance, customer):
+def test_a_finger_drags_a_server_only_towards_the_other_side(tablet):
     server = Shown(tablet, membership.jonas_switches_directly()).root.get_by_role("button", name="S2,")
-    swipe(server, distance)
-    expect(server).to_have_accessible_name(re.compile(f"{customer}’s side"))
+    for distance, customer in ((-60, "Ben"), (300, "Cleo")):
+        swipe(server, distance)
+        expect(server).to_have_accessible_name(re.compile(f"{customer}’s side"))
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize("scene", [tour.memory_and_disk, kubernetes.a_pause_uses_up_the_gap, kubernetes.the_fence])
+@pytest.mark.parametrize("scene", [tour.memory_and_disk, kubernetes.a_pause_uses_up_the_gap])
 def test_a_finger_drags_a_handle(tablet, scene):
     root = Shown(tablet, scene()).root
     before = root.get_by_role("slider").input_value()

@@ -151,8 +151,13 @@ def test_the_proof_is_built_by_keyboard_and_its_tick_survives_a_restart(page):
     expect_caption(page, "Line 1 comes too early.")
 
 
-@pytest.mark.parametrize("scene", [replication.why_one_comparison_is_enough, replication.why_no_leader_loses_the_order])
-@pytest.mark.parametrize(("size", "problems_of"), [(NOTEBOOK_ON_A_LAPTOP, fit_problems), (PHONE, phone_problems)])
+@pytest.mark.parametrize(
+    ("scene", "size", "problems_of"),
+    [
+        (replication.why_one_comparison_is_enough, PHONE, phone_problems),
+        (replication.why_no_leader_loses_the_order, NOTEBOOK_ON_A_LAPTOP, fit_problems),
+    ],
+)
 def test_each_part_of_a_proof_appears_in_its_turn_marks_its_entries_and_fits(page, scene, size, problems_of):
     page.set_viewport_size(size)
     shown = Shown(page, scene())

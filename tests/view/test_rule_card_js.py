@@ -36,7 +36,7 @@ def test_a_missing_rule_holds_back_its_words_and_its_promises_until_all_are_show
     expect(card.locator(".rl-caption")).to_contain_text(RULE_4.exact)
     expect(solid_promises).to_have_count(5)
     for tile in card.locator(".card-tile").all():
-        tile.click()
+        tile.dispatch_event("click")
         assert fit_problems(card.locator(".raft-lab")) == [], tile.inner_text()
 
 

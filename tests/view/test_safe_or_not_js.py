@@ -12,10 +12,21 @@ from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 
 pytestmark = pytest.mark.browser
 
-IN_CI = ("The commit rule: its own term", "Joint consensus: each list", "The election restriction: equal logs")
-CHANGES = [
-    pytest.param(change, id=change.name, marks=[] if change.name in IN_CI else [pytest.mark.nightly])
+ON_A_LAPTOP, ON_A_PHONE = (NOTEBOOK_ON_A_LAPTOP, fit_problems), (PHONE, phone_problems)
+IN_CI = {
+    "The commit rule: its own term": ON_A_LAPTOP,
+    "Joint consensus: each list": ON_A_PHONE,
+    "The election restriction: equal logs": ON_A_LAPTOP,
+}
+CASES = [
+    pytest.param(
+        change,
+        *window,
+        id=f"{change.name}-{window[0]['width']}",
+        marks=[] if change.name in IN_CI else [pytest.mark.nightly],
+    )
     for change in raft_changes()
+    for window in ([IN_CI[change.name]] if change.name in IN_CI else [ON_A_LAPTOP, ON_A_PHONE])
 ]
 
 
@@ -26,8 +37,7 @@ def longest_question_about(change):
 
 
 @pytest.mark.at_night(16)
-@pytest.mark.parametrize(("size", "problems"), [(NOTEBOOK_ON_A_LAPTOP, fit_problems), (PHONE, phone_problems)])
-@pytest.mark.parametrize("change", CHANGES)
+@pytest.mark.parametrize(("change", "size", "problems"), CASES)
 def test_a_reader_who_is_stuck_gets_to_the_next_question_and_every_view_fits(lab, monkeypatch, change, size, problems):
     monkeypatch.setattr(QuestionDealer, "deal", lambda *_: longest_question_about(change))
     lab.page.set_viewport_size(size)

@@ -10,6 +10,17 @@ from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 
 pytestmark = pytest.mark.browser
 
+WORDIEST_TRAPS = {
+    "voter": "a longer log of an older term",
+    "follower": "a conflict",
+    "leader": "older entries before one of your term",
+    "snapshot": "a matching last entry",
+    "joint": "only the new list",
+    "read": "no commit in your term",
+    "worker": "your own customer’s name",
+    "pod": "a short silence",
+}
+
 
 @pytest.fixture
 def page(lab):
@@ -41,7 +52,7 @@ def press_keys_for(shown, wanted):
     shown.settle()
 
 
-@pytest.mark.parametrize("name", ROLES)
+@pytest.mark.parametrize("name", ["follower", "leader"])  # one has the scissors, and the other has the handle
 def test_the_keyboard_alone_finishes_a_shift_and_every_view_fits(page, name):
     shown, traps = Shown(page, practice(name, seed=1)), len(role_named(name).traps)
     shown.root.focus()
@@ -63,9 +74,9 @@ def test_the_keyboard_alone_finishes_a_shift_and_every_view_fits(page, name):
     expect(shown.root.locator(".shift-floor")).to_be_visible()
 
 
-@pytest.mark.parametrize(("name", "trap"), [(name, trap.name) for name in ROLES for trap in role_named(name).traps])
-def test_a_wrong_decision_names_the_belief_and_fits_a_laptop_and_a_phone(page, name, trap):
-    shown = Shown(page, at_trap(name, trap), is_dark=True)
+@pytest.mark.parametrize("name", ROLES)
+def test_a_wrong_decision_names_the_belief_and_fits_a_laptop_and_a_phone(page, name):
+    shown = Shown(page, at_trap(name, WORDIEST_TRAPS[name]), is_dark=True)
     decision = shown.widget.data["decision"]
     page.evaluate("document.querySelector('.raft-lab').focus()")
     press_keys_for(shown, "is_trapped")

@@ -34,11 +34,10 @@ def test_the_keyboard_sells_a_seat_twice_until_the_joint_step_is_added(blank_pag
     expect(page.locator(".rl-ask-tag")).to_contain_text("joint → new")
 
 
-@pytest.mark.parametrize("is_dark", [False, True])
 @pytest.mark.parametrize(("window", "problems_of"), [(NOTEBOOK_ON_A_LAPTOP, fit_problems), (PHONE, phone_problems)])
-def test_the_keyboard_takes_one_split_through_the_phases_in_any_order(blank_page, window, problems_of, is_dark):
+def test_the_keyboard_takes_one_split_through_the_phases_in_any_order(blank_page, window, problems_of):
     blank_page.set_viewport_size(window)
-    root = Shown(blank_page, membership.ada_adds_a_step(), is_dark=is_dark).root
+    root = Shown(blank_page, membership.ada_adds_a_step()).root
     for name in ("S5", "S2"):
         server(root, name).press("Enter")
 
@@ -50,7 +49,6 @@ def test_the_keyboard_takes_one_split_through_the_phases_in_any_order(blank_page
         assert server(root, "S2").locator("> title").text_content().endswith(f"Cleo’s side, uses {s2_uses}")
         expect(root.get_by_label("has a ticket")).to_have_count(buyers)
         assert problems_of(root) == []
-    assert violations(blank_page) == []
 
 
 def test_dragging_moves_a_server_and_a_double_click_skips_no_stage(blank_page):

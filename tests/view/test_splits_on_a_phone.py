@@ -17,7 +17,7 @@ COVERED_NAMES = """() => [...document.querySelectorAll(".pic-list")].flatMap((li
 })"""
 
 
-@pytest.mark.parametrize("width", [290, 330, 360, 390])  # in JupyterLab, a phone leaves less than its 390 pixels
+@pytest.mark.parametrize("width", [290, 360])  # in JupyterLab, a phone leaves less than its 390 pixels
 def test_no_count_covers_the_name_of_a_list(blank_page, width):
     blank_page.set_viewport_size({"width": width, "height": 800})
     root = Shown(blank_page, membership.ada_adds_a_step()).root

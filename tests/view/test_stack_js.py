@@ -5,15 +5,14 @@ import pytest
 from browser.driver import expect
 from raft_lab.course.scenes import tour
 from view.fit import FIT_PROBLEMS
-from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
+from view.gallery import Shown
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("fast_animations")]
 
 
-@pytest.mark.parametrize(("size", "is_dark"), [(NOTEBOOK_ON_A_LAPTOP, False), ({"width": 336, "height": 700}, True)])
-def test_each_layer_appears_when_the_race_reaches_it(lab, size, is_dark):
-    lab.page.set_viewport_size(size)
-    shown = Shown(lab.page, tour.two_pods_race(), is_dark=is_dark)
+def test_each_layer_appears_when_the_race_reaches_it(lab):
+    lab.page.set_viewport_size({"width": 336, "height": 700})
+    shown = Shown(lab.page, tour.two_pods_race(), is_dark=True)
 
     seen = []
     for _ in shown.moments():

@@ -15,6 +15,7 @@ pytestmark = pytest.mark.slow
 
 CLAUSES = {rule.name_of(clause): (rule, clause) for rule in course_rules() for clause in rule.clauses}
 ON_RAFT = [name for name, (rule, _) in CLAUSES.items() if rule.lesson <= "05"]
+LAST_OF_EACH_RULE = list({CLAUSES[name][0].name: name for name in ON_RAFT}.values())
 ON_PODS = [name for name, (_, clause) in CLAUSES.items() if has_pods(clause)]
 
 
@@ -27,7 +28,7 @@ def pasted(name):
     return run, eval(last_expression, variables)
 
 
-@pytest.mark.parametrize("name", ON_RAFT)
+@pytest.mark.parametrize("name", LAST_OF_EACH_RULE)
 def test_a_cards_line_opens_a_lab_that_leads_from_the_first_moment_to_the_harm(name):
     rule, clause = CLAUSES[name]
     shop, lab = pasted(name)

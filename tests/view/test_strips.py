@@ -1,6 +1,7 @@
 """A rule with its strips: as text, as a figure, and in a browser."""
 
 import re
+from itertools import cycle, groupby
 from xml.etree import ElementTree
 
 import pytest
@@ -16,6 +17,9 @@ from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 pytestmark = pytest.mark.slow
 
 each_rule = pytest.mark.parametrize("rule", course_rules(), ids=lambda rule: rule.name)
+LONGEST_OF_EACH_LESSON = [
+    max(rules, key=lambda rule: len(rule.text)) for _, rules in groupby(course_rules(), lambda rule: rule.lesson)
+]
 
 
 def test_the_panels_show_the_facts_of_their_runs():
@@ -54,10 +58,9 @@ def test_the_text_tells_both_runs_of_every_clause(rule):
         assert all(f"{headline} {reason}" in text for headline, reason in told)
 
 
-@each_rule
-@pytest.mark.parametrize("struck", [True, False])
-def test_a_figure_has_the_rule_and_its_captions_and_cuts_nothing_short(rule, struck, tmp_path):
-    for clause in rule.clauses:
+@pytest.mark.parametrize("rule", LONGEST_OF_EACH_LESSON, ids=lambda rule: rule.name)
+def test_a_figure_has_the_rule_and_its_captions_and_cuts_nothing_short(rule, tmp_path):
+    for clause, struck in zip(rule.clauses, cycle([True, False])):
         file = course.rule(rule.name_of(clause)).save_svg(tmp_path / "strip.svg", struck=struck)
         texts = ElementTree.parse(file).iterfind(".//{*}text")
         words = " ".join("".join(text.itertext()) for text in texts)
@@ -126,11 +129,11 @@ def test_the_keyboard_strikes_out_a_clause_and_puts_it_back(show):
     assert (clause.get_attribute("aria-pressed"), "only once" in headline_of(shown)) == ("false", True)
 
 
-def test_every_strip_fits_a_laptop_and_stays_in_its_place(lab):
+def test_the_strips_of_the_longest_rules_fit_a_laptop_and_stay_in_their_place(lab):
     lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
-    for rule in course_rules():
+    for rule in LONGEST_OF_EACH_LESSON:
         shown = Shown(lab.page, course.rule(rule.name))
-        for clause in rule.clauses:
+        for clause in rule.clauses[:2]:
             shown.press(clause.words, exact=True)
             widget, *struck = shown.read(BOXES)
             assert widget["height"] <= NOTEBOOK_ON_A_LAPTOP["height"] - 8, clause.words

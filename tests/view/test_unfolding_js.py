@@ -110,9 +110,13 @@ def test_a_run_may_begin_by_itself_leaves_time_to_read_and_stops_when_somebody_l
     lab_apart.page.evaluate("clock.speed = 0")  # otherwise, real time counts, too
     lab_apart.show(Recorded(cluster), cursor=0, options={"play": 0})
     lab_apart.kernel_says(type="steps", steps=[], cursor=0, total=elected + 11)
-    shown = []
-    for _ in range(300):  # tenths of a second
-        lab_apart.wait(100)
-        shown.append(lab_apart.step)
+    shown = lab_apart.page.evaluate("""async () => {
+      const steps = [];
+      for (let tenths = 0; tenths < 300; tenths++) {
+        await clock.run(100);
+        steps.push(Number(document.querySelector(".raft-lab").dataset.step));
+      }
+      return steps;
+    }""")
     assert shown[-1] == elected
     assert min(Counter(shown).values()) >= 10
