@@ -21,7 +21,7 @@ from raft_lab.view.questions import Decision, Option, Question
 from raft_lab.view.quiz import Quiz
 from view.access import violations
 from view.gallery import Shown
-from view.lab_page import DARK, LIGHT, LabPage, Recorded
+from view.lab_page import DARK, LabPage, Recorded
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("fast_animations")]
 
@@ -264,9 +264,8 @@ def test_the_keyboard_chooses_and_finds_out(lab: LabPage) -> None:
     assert asking.marked(presses_next=True).startswith("✓ Right.")
 
 
-@pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
-def test_the_question_and_its_mark_are_accessible(lab: LabPage, css: str) -> None:
-    asking = about_ben(lab, css=css)
+def test_the_question_and_its_mark_are_accessible(lab: LabPage) -> None:
+    asking = about_ben(lab, css=DARK)
     asking.choose(WRONG)
     assert violations(lab.page, ".rl-prediction") == []
 

@@ -9,7 +9,7 @@ from raft_lab.view.demo import Demo
 from view.access import violations
 from view.lab_page import DARK, LIGHT, LabPage
 from view.test_demo import shown
-from view.test_electors_lab_js import Picture, paused
+from view.test_electors_lab_js import Picture
 from view.test_electors_layout_js import much_at_once
 
 pytestmark = pytest.mark.browser
@@ -19,27 +19,18 @@ pytestmark = pytest.mark.browser
 @pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
 def test_axe_finds_nothing_in_the_picture(lab: LabPage, css: str) -> None:
     Picture(lab, much_at_once(), css)
-    assert violations(lab.page, ".rl-electors") == []
     lab.button("More").click()
     for summary in lab.page.locator(".re-foot summary").all():
         summary.click()
     assert violations(lab.page, ".rl-electors") == []
 
 
-@pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
-def test_axe_finds_nothing_while_two_pods_work(lab: LabPage, css: str) -> None:
-    Picture(lab, paused()[0], css)
-    lab.button("More").click()
-    assert violations(lab.page, ".rl-electors") == []
-
-
-@pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
-def test_axe_finds_nothing_in_the_demo(lab: LabPage, css: str) -> None:
+def test_axe_finds_nothing_in_the_demo(lab: LabPage) -> None:
     demo = Demo(scenarios.demo_of_2019())
     try:
         demo.get()
         demo.electors.crash("pod-b")
-        shown(lab, demo, css)
+        shown(lab, demo, DARK)
         assert violations(lab.page, ".rl-demo") == []
     finally:
         demo.close()

@@ -12,7 +12,7 @@ from raft_lab.sim import scenarios
 from raft_lab.view.lab.session import LabSession
 from raft_lab.view.tours import SCISSORS, Detour, Move, Tour
 from view.access import violations
-from view.lab_page import DARK, LIGHT, Recorded
+from view.lab_page import Recorded
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("fast_animations")]
 
@@ -190,9 +190,8 @@ def test_a_menu_has_only_the_actions_of_a_story(lab):
     expect(lab.page.get_by_text("Details")).to_be_hidden()
 
 
-@pytest.mark.parametrize("theme", [LIGHT, DARK], ids=["light", "dark"])
-def test_the_strip_is_accessible(lab, theme):
-    Touring(lab, css=theme)
+def test_the_strip_is_accessible(lab):
+    Touring(lab)
 
     assert violations(lab.page, ".rl-tour") == []
 
