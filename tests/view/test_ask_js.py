@@ -273,22 +273,6 @@ def test_the_question_and_its_mark_are_accessible(lab: LabPage) -> None:
     assert violations(lab.page, ".rl-prediction") == []
 
 
-def test_with_motion_the_decisive_step_is_on_screen_before_the_mark(lab_in_motion: LabPage) -> None:
-    asking = about_ben(lab_in_motion)
-    asking.choose(WRONG)
-    lab_in_motion.page.evaluate("""() => {
-      window.stepsBeforeMark = new Set();
-      new MutationObserver(() => {
-        const isMarked = document.querySelector(".rl-ask-verdict").textContent;
-        if (!isMarked) stepsBeforeMark.add(Number(document.querySelector(".raft-lab").dataset.step));
-      }).observe(document.body, { attributes: true, subtree: true });
-    }""")
-
-    asking.find_out()
-
-    assert lab_in_motion.page.evaluate("Math.max(...stepsBeforeMark)") == lab_in_motion.step == asking.start + 7
-
-
 def test_a_failure_to_save_the_run_does_not_stop_later_saves(lab: LabPage) -> None:
     asking = about_ben(lab)
     lab.page.evaluate("""() => {

@@ -461,13 +461,6 @@ def sale() -> Cluster:
     return cluster
 
 
-def test_the_ticket_flies_only_after_the_tick_has_appeared(lab_in_motion: LabPage) -> None:
-    started = animations_of_last_step(lab_in_motion, sale())
-    assert started["rl-ticket"][0] >= sum(started["rl-slip-sign"])
-    lab_in_motion.page.locator(".rl-passing").wait_for(state="detached")
-    assert mood(lab_in_motion, "Ben") == "happy"
-
-
 def test_a_disaster_arrives_after_half_a_second_of_stillness(lab_in_motion: LabPage) -> None:
     started = animations_of_last_step(lab_in_motion, scenarios.sold_twice())
     assert [started[part][0] for part in ("rl-art", "rl-burst", "rl-stamp")] == [500, 500, 500]

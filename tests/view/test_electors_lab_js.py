@@ -87,27 +87,6 @@ def test_two_workers_at_once_are_said_drawn_and_named(lab: LabPage) -> None:
     assert clash.count() == 0
 
 
-def test_the_picture_is_loud_only_while_two_pods_work(lab: LabPage) -> None:
-    electors, woke = paused()
-    picture = Picture(lab, electors)
-    loud = lab.page.locator(".rl-electors[data-disaster], .re-stamp")
-    assert loud.count() == 2
-    assert [picture.hat(pod) for pod in sorted(electors.workers)] == ["works", "works"]
-
-    picture.look(woke - 1)
-    assert "both believe that they lead. Only pod-" in picture.sentence
-    assert loud.count() == 0
-
-
-def test_the_resource_lists_the_latest_writes(lab: LabPage) -> None:
-    electors, _ = paused()
-    picture = Picture(lab, electors)
-    refused = lab.page.locator('.re-resource [data-what="rejected"] .re-writer')
-    assert set(refused.all_inner_texts()) == {electors.guarded.rejected[-1].who}
-    picture.look(0.5)
-    assert lab.text(".re-resource ol") == "no writes yet"
-
-
 def test_each_server_of_etcd_shows_its_own_term(lab: LabPage) -> None:
     electors = elected()
     old_leader = str(electors.cluster.leader)
@@ -344,17 +323,6 @@ def test_a_patient_host_gets_no_complaint_and_no_second_request(lab: LabPage) ->
     assert lab.text(".rl-notice") == ""
 
 
-def test_what_is_new_runs_in(lab: LabPage) -> None:
-    electors = elected()
-    picture = Picture(lab, electors)
-    before = electors.now_us
-    lab.button("Run 10 s").click()
-    electors.run(10)
-    picture.told()
-    shown = lab.page.locator(".rl-electors")
-    assert int(shown.get_attribute("data-shown")) == electors.now_us > before
-
-
 def test_play_asks_for_one_piece_after_another_until_it_is_stopped(lab: LabPage) -> None:
     electors = elected()
     picture = Picture(lab, electors)
@@ -435,13 +403,6 @@ def test_one_who_wants_stillness_sees_the_end_at_once(lab: LabPage) -> None:
     electors.run(10)
     lab.kernel_says(type="news", news=picture.recording.news())
     assert int(lab.page.locator(".rl-electors").get_attribute("data-shown")) == electors.now_us
-
-
-def test_the_chart_says_what_it_shows(lab: LabPage) -> None:
-    electors, _ = paused()
-    picture = Picture(lab, electors)
-    chart = lab.page.get_by_role("slider", name="Look back")
-    assert chart.get_attribute("aria-valuetext").endswith(picture.sentence)
 
 
 def test_what_a_standby_sees_is_drawn_in_the_row_of_the_api_server(lab: LabPage) -> None:

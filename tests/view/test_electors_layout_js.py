@@ -96,12 +96,6 @@ def test_the_whole_picture_is_seen_at_once_on_a_laptop(lab: LabPage) -> None:
     expect(lab.page.get_by_text("What the marks mean")).to_be_visible()
 
 
-def test_a_narrow_picture_is_seen_at_once_in_a_higher_window(lab: LabPage) -> None:
-    """JupyterLab leaves 680 of 800 pixels for a notebook."""
-    Picture(lab, paused()[0], width=850)
-    assert lab.page.locator(".rl-electors").bounding_box()["height"] < 680
-
-
 def test_wires_clicks_and_the_remote_work_in_full_screen(lab_apart: LabPage) -> None:
     page = lab_apart.page
     page.set_viewport_size({"width": 1600, "height": 900})

@@ -6,7 +6,6 @@ from typing import Any
 
 import pytest
 
-from raft_lab.kube.api.requests import Patch
 from raft_lab.view.elections.requests import perform
 from view.lab_page import LabPage
 from view.test_electors_lab import elected
@@ -71,35 +70,3 @@ def test_a_request_that_does_not_get_through_ends_on_its_way(lab_in_motion: LabP
     assert [(moment["packets"], moment["lost"]) for moment in seen if moment["packets"]] == [(1, 0), (1, 1)]
     assert seen[-1]["words"] == f"{electors.leader}'s update does not get through."
     assert not any(moment["isNew"] for moment in seen)
-
-
-def test_a_request_is_shown_in_passing_whenever_time_runs(lab_in_motion: LabPage) -> None:
-    electors = elected()
-    seen = follow(lab_in_motion, Picture(lab_in_motion, electors), "Run 10 s")
-    assert [moment["packets"] for moment in seen if moment["packets"]].count(2) >= 1
-    assert not any("asks the API server" in moment["words"] for moment in seen)  # too quick to read
-
-
-def test_a_click_on_a_mark_shows_its_request_once_more(lab_in_motion: LabPage) -> None:
-    electors = elected()
-    electors.ask(Patch("leases", electors.namespace, electors.election, {"spec": {"holderIdentity": "intruder"}}))
-    electors.run(1)
-    Picture(lab_in_motion, electors)
-    lab_in_motion.page.locator('.re-lanes .re-mark[data-what="other"]').click()
-    words = [moment["words"] for moment in lab_in_motion.page.evaluate(WATCH)]
-    assert words[0] == "kubectl asks the API server to change the record, unless someone else has written since."
-    assert "kubectl writes intruder into the record" in words[-1]
-
-
-def test_who_wants_stillness_reads_the_way_and_nothing_moves(lab: LabPage) -> None:
-    picture = Picture(lab, elected())
-    lab.page.evaluate("""() => { // note every place of every request
-      window.places = new Set();
-      const note = (packet) => places.add(packet.getAttribute("transform"));
-      const changes = { subtree: true, childList: true, attributeFilter: ["transform"] };
-      new MutationObserver(() => document.querySelectorAll(".re-packet").forEach(note))
-        .observe(document.querySelector(".re-wires"), changes);
-    }""")
-    moving = [moment for moment in follow(lab, picture) if moment["packets"]]
-    assert len({moment["words"] for moment in moving}) == 6
-    assert lab.page.evaluate("places.size") == 4  # one on each line

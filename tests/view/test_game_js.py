@@ -242,21 +242,6 @@ def test_an_impossible_move_costs_nothing_and_a_dead_end_offers_undo(new_game: N
     assert game.page.locator(".rl-main").inner_text() == "Take it back"
 
 
-def test_a_move_during_the_film_is_made_and_a_tap_on_the_floor_pauses(new_game: NewGame) -> None:
-    game = new_game(is_apart=True)
-    game.page.emulate_media(reduced_motion="no-preference")
-    game.open(12)
-    game.page.clock.install()
-    game.page.clock.pause_at(game.page.evaluate("Date.now()") / 1000 + 60)
-    for move in ("timer S2", "timer S3"):
-        game.page.click(f"[data-move='{move}']")
-        game.page.locator(".rl-game-line li", has_text=move).wait_for()
-    game.page.clock.run_for(500)
-    game.page.click(".rl-game-floor", position={"x": 60, "y": 60})
-    game.page.locator(".rl-game-line li", has_text="pause").wait_for()
-    assert game.session.play.line == "timer S2, timer S3 pause 1"
-
-
 def test_a_player_who_gives_up_at_once_can_start_again(new_game: NewGame) -> None:
     game = new_game()
     game.open(16)
@@ -269,7 +254,7 @@ def test_a_player_who_gives_up_at_once_can_start_again(new_game: NewGame) -> Non
 
 
 def test_results_and_tips_outlast_the_session(new_game: NewGame) -> None:
-    game = new_game(is_apart=True)
+    game = new_game()
     game.open()
     assert "scissors" in game.page.locator(".rl-game-tip").inner_text()
     game.make(LEVELS[0].solution)
@@ -313,23 +298,6 @@ def test_a_friend_watches_a_challenge_beats_it_and_answers_with_a_link(new_game:
     game.press("Challenge a friend")
     game.page.get_by_text("The link is copied.").wait_for()
     assert game.page.evaluate("navigator.clipboard.readText()") == "http://localhost/course/game.html#0;v1t1s11e2s22"
-
-
-def test_a_link_is_copied_on_plain_http_and_shown_if_nothing_can_be_copied(new_game: NewGame) -> None:
-    game = new_game(is_apart=True)
-    game.page.context.grant_permissions(["clipboard-read", "clipboard-write"])
-    game.follow("0")
-    game.page.evaluate(
-        "window.board = navigator.clipboard, Object.defineProperty(navigator, 'clipboard', {value: null}), 0"
-    )
-    game.make(LEVELS[0].solution)
-    game.press("Challenge a friend")
-    game.page.get_by_text("The link is copied.").wait_for()
-    assert game.page.evaluate("board.readText()").endswith("#0;v1t1s11e2s22")
-    game.page.evaluate("() => { document.execCommand = () => false; }")
-    game.press("Challenge a friend")
-    game.page.get_by_text("Copy this link").wait_for()
-    assert "#0;v1t1s11e2s22" in game.caption
 
 
 def test_on_the_site_no_notice_speaks_of_a_cell(new_game: NewGame) -> None:

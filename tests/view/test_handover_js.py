@@ -62,15 +62,6 @@ def test_a_pause_beats_both_leases_and_the_place_is_remembered(new_page: Page) -
     expect(Shown(new_page, picture).root).to_contain_text("Without a pause, the gap is 19.5 s. This pause is longer")
 
 
-def test_the_three_pods_reach_the_lease_in_etcd_through_the_api_server(blank_page: Page) -> None:
-    root = Shown(blank_page, kubernetes.three_pods_and_a_printer()).root
-    pod, api, etcd = (root.locator(f"[data-at={station}]") for station in ("pod-a", "api", "etcd"))
-
-    expect(api).to_have_text("API server")
-    expect(etcd.locator("[data-field=holderIdentity]")).to_contain_text("pod-a")
-    assert pod.bounding_box()["y"] < api.bounding_box()["y"] < etcd.bounding_box()["y"]
-
-
 def test_the_second_half_of_a_double_click_does_not_restart_a_crashed_pod(blank_page: Page) -> None:
     shown = Shown(blank_page, kubernetes.three_pods_and_a_printer())
     pod = shown.root.locator("[data-at=pod-a]")

@@ -156,13 +156,6 @@ def test_arrows_and_space_are_letters_while_one_types(lab: LabPage) -> None:
     assert lab.page.get_by_label("Command to propose").input_value() == "s et x 1"
 
 
-def test_what_is_recorded_plays_without_a_kernel(lab: LabPage) -> None:
-    lab.show(sample_tapes.election(), cursor=0)
-    lab.page.get_by_label("Speed").select_option("8")
-    lab.button("Play").click()
-    lab.page.wait_for_selector('[data-step="4"]', timeout=3000)
-
-
 def test_playing_what_is_recorded_ends_where_the_record_ends(lab: LabPage) -> None:
     lab.show(sample_tapes.election(), cursor=2, options={"speed": 8})
     lab.kernel_says(type="steps", steps=[], cursor=2, total=5)

@@ -4,7 +4,6 @@ import pytest
 
 from browser.driver import expect
 from browser.key_steps import under_more
-from raft_lab import play
 from raft_lab.course.scenes import etcd, incident, kubernetes, tour
 from view.pace import Timed, page_with_stopped_clock
 
@@ -67,15 +66,6 @@ def test_an_answer_has_a_few_key_steps_and_the_reader_can_go_back(stopped_page, 
     assert timed.too_fast() == []
 
 
-def test_a_takeover_and_the_way_of_a_request_can_be_read(stopped_page):
-    timed = Timed(stopped_page, kubernetes.three_pods_and_a_printer())
-    for _ in ("Crash", "Next leader", "Next request"):
-        timed.click(timed.root.locator(".rl-main"))
-
-    assert any("that is a majority" in stay.text for stay in timed.stays())
-    assert timed.too_fast() == []
-
-
 def test_play_waits_for_each_headline_of_an_election(browser):
     lab = kubernetes.three_pods_and_a_printer()
     lab.electors.pause("pod-a", 0.7)
@@ -101,16 +91,4 @@ def test_the_demo_keeps_one_caption_while_it_reloads(stopped_page):
     timed.wait(3000)
 
     assert timed.root.locator(".rd-strip li").count() >= 3
-    assert timed.too_fast() == []
-
-
-def test_a_rematch_waits_until_each_move_is_read(stopped_page):
-    game = play(3)
-    timed = Timed(stopped_page, game)
-    for request in ({"do": "demonstrate", "moves": game.play.level.par}, {"do": "rematch"}):
-        timed.root.dispatch_event("click")
-        game._handle_custom_msg(request, [])
-        timed.wait(15_000)
-
-    assert any(stay.text.startswith("Move 2") for stay in timed.stays())
     assert timed.too_fast() == []

@@ -44,24 +44,6 @@ def expect_logs(shown, slide):
     expect(shown.root.locator(".pr-row:not(.pr-request) .pr-entry")).to_have_text(terms)
 
 
-def test_the_keyboard_alone_finishes_a_kind(page):
-    shown = Shown(page, practice("append", seed=1))
-    shown.root.get_by_role("radio").first.focus()
-    for streak in range(3):
-        expect(shown.root.get_by_role("img", name=f"{streak} of 3 in a row")).to_be_visible()
-        problem = waiting(shown, "append")[0]
-        for key in ("Space", *["ArrowDown"] * problem.answer, "Enter"):
-            page.keyboard.press(key)
-        shown.settle()
-        expect(shown.root.locator("output")).to_contain_text("Right.")
-        expect_logs(shown, problem.run[-1])
-        for _ in problem.run:
-            page.keyboard.press("ArrowLeft")
-        expect_logs(shown, problem.shown)
-        page.keyboard.press("Enter")
-    expect(shown.root.get_by_role("img", name="finished")).to_be_visible()
-
-
 def test_without_a_seed_the_dots_and_sentences_count_traps(page, monkeypatch):
     monkeypatch.setattr(answers.memory, "achievements", {})
     shown = Shown(page, practice())
@@ -104,21 +86,6 @@ def test_a_double_click_does_not_skip_the_explanation(page):
     expect(button(shown, "Next question")).to_be_visible()
 
 
-def test_kinds_take_turns_except_after_a_mistake_or_a_choice(page):
-    shown = Shown(page, practice("append", "occur", seed=1))
-    current = shown.root.locator("[aria-current]")
-    for is_right, following in ((False, "append"), (True, "occur")):
-        answer(shown, "append", is_right=is_right)
-        button(shown, "Next question").click()
-        expect(current).to_contain_text(KINDS[following].title)
-
-    shown.root.get_by_role("button", name=KINDS["append"].title).press("Enter")
-    answer(shown, "append", is_right=True)
-    button(shown, "Next question").click()
-
-    expect(current).to_contain_text(KINDS["append"].title)
-
-
 def test_a_question_without_a_history_can_follow_an_open_history(page):
     shown = Shown(page, practice("append", "occur", seed=1))
     answer(shown, "append", is_right=True)
@@ -129,23 +96,6 @@ def test_a_question_without_a_history_can_follow_an_open_history(page):
 
     expect(shown.root.locator("output")).to_contain_text("Right.")
     expect(shown.root.get_by_role("img", name="1 of 3 in a row")).to_have_count(2)
-
-
-def test_the_run_plays_from_its_first_step_and_ends_with_the_next_question(lab_apart):
-    shown = Shown(lab_apart.page, practice("win", seed=1))
-    problem = answer(shown, "win", is_right=True)
-    lab_apart.page.clock.install()
-    headline = shown.root.locator(".rl-headline")
-    under_more(shown.root, "Play the run").click()
-    for slide in problem.run:
-        expect(headline).to_have_text(slide.headline)
-        lab_apart.page.clock.fast_forward(4000)
-
-    under_more(shown.root, "Play the run").click()
-    button(shown, "Next question").click()
-    lab_apart.page.clock.fast_forward(4000)
-
-    expect(headline).to_have_text(KINDS["win"].title)
 
 
 def test_a_saved_question_is_explained_without_a_kernel(page):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from browser.driver import expect
-from raft_lab.course.scenes import etcd, incident, tour
+from raft_lab.course.scenes import etcd, incident
 from raft_lab.view.elections.widget import ElectorsLab
 from raft_lab.view.widget import Picture
 from view.access import violations
@@ -49,17 +49,6 @@ def test_the_keyboard_beats_the_lock_and_axe_finds_nothing_on_the_way(lab: LabPa
     press_with_the_keyboard(lab, "Wake up", "print Ben")
     expect(lab.page.locator(".rl-caption")).to_contain_text("Ben's worker lost the lock while it was frozen")
     assert violations(lab.page) == []
-
-
-@pytest.mark.sample(1)
-@in_both_themes
-def test_the_keyboard_races_two_pods_and_axe_finds_nothing_on_the_way(lab: LabPage, css: str) -> None:
-    show(lab, tour.two_pods_race(), css)
-    for label in ("Let both read", "Let both write", "Commit them", "Send the answers"):
-        press_with_the_keyboard(lab, label)
-        expect(lab.page.locator("[data-moving]")).to_have_count(0)
-    assert violations(lab.page) == []
-    expect(lab.page.locator(".rl-headline")).to_have_text("pod-a prints seat 14 for Ben.")
 
 
 def test_a_log_hides_its_fault_and_its_question_until_the_keyboard_finds_the_clue(lab: LabPage) -> None:

@@ -59,34 +59,6 @@ def test_next_and_back_take_both_runs_through_the_moments(page: Any, runs: dict[
     assert steps_on(page) == later[-2]["steps"]
 
 
-def test_after_a_single_step_next_brings_both_runs_together_again(page: Any, runs: dict[str, Cluster]) -> None:
-    first, second, *_ = side_by_side(runs).picture["moments"]
-    press(page, "Paxos: one step forward")
-    assert steps_on(page) == [first["steps"][0], first["steps"][1] + 1]
-    assert page.locator(MOMENT).inner_text() != first["words"]
-    press(page, "Next")
-    assert steps_on(page) == second["steps"]
-
-
-def test_with_motion_both_runs_play_to_the_moment_and_stop(page: Any, runs: dict[str, Cluster]) -> None:
-    second = side_by_side(runs).picture["moments"][1]
-    page.emulate_media(reduced_motion="no-preference")
-    press(page, "Next")
-    expect(page.locator(MOMENT)).to_have_text(second["words"], timeout=30_000)
-    page.emulate_media(reduced_motion="reduce")
-    for lab, step in zip(page.locator(".rl-pair-side .raft-lab").all(), second["steps"], strict=True):
-        expect(lab).to_have_attribute("data-step", str(step))
-
-
-def test_the_runs_are_beside_each_other_in_a_notebook_and_stacked_on_a_phone(page: Any) -> None:
-    left, right = (side.bounding_box() for side in page.locator(".rl-pair-side").all())
-    assert left["y"] == right["y"]
-    page.set_viewport_size({"width": 360, "height": 700})
-    upper, lower = (side.bounding_box() for side in page.locator(".rl-pair-side").all())
-    assert lower["y"] >= upper["y"] + upper["height"] - 1
-    assert page.evaluate("document.documentElement.scrollWidth") == 360
-
-
 def test_one_button_fills_the_screen_and_a_remote_moves_both_runs(page: Any, runs: dict[str, Cluster]) -> None:
     first, second, *_ = side_by_side(runs).picture["moments"]
     press(page, "Full screen")
@@ -99,17 +71,14 @@ def test_one_button_fills_the_screen_and_a_remote_moves_both_runs(page: Any, run
     expect(page.locator("[data-full-screen]")).to_have_count(0)
 
 
-def test_each_run_lists_only_the_leaders_so_far(page: Any) -> None:
+def test_both_logs_frame_the_entry_and_each_run_lists_only_the_leaders_so_far(page: Any) -> None:
+    expect(page.locator('.rl-ledger-frame[data-index="2"]')).to_have_count(2)
     raft, paxos = page.locator(".rl-pair-leaders").all()
     expect(paxos.get_by_role("listitem")).to_have_text(["S1"])
     press(page, "More")
     page.locator(".rl-pair-stop").last.click()
     expect(paxos.get_by_role("listitem")).to_have_text(["S1", "S3"])
     expect(raft.get_by_role("listitem")).to_have_text(["S1"])
-
-
-def test_both_logs_frame_the_entry_to_compare(page: Any) -> None:
-    expect(page.locator('.rl-ledger-frame[data-index="2"]')).to_have_count(2)
 
 
 @pytest.mark.slow

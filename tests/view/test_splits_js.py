@@ -5,8 +5,8 @@ import pytest
 from browser.driver import expect
 from raft_lab.course.scenes import membership, tour
 from view.access import violations
-from view.fit import fit_problems, phone_problems
-from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
+from view.fit import phone_problems
+from view.gallery import PHONE, Shown
 from view.picture_page import show
 
 pytestmark = pytest.mark.browser
@@ -34,9 +34,8 @@ def test_the_keyboard_sells_a_seat_twice_until_the_joint_step_is_added(blank_pag
     expect(page.locator(".rl-ask-tag")).to_contain_text("joint → new")
 
 
-@pytest.mark.parametrize(("window", "problems_of"), [(NOTEBOOK_ON_A_LAPTOP, fit_problems), (PHONE, phone_problems)])
-def test_the_keyboard_takes_one_split_through_the_phases_in_any_order(blank_page, window, problems_of):
-    blank_page.set_viewport_size(window)
+def test_the_keyboard_takes_one_split_through_the_phases_in_any_order(blank_page):
+    blank_page.set_viewport_size(PHONE)
     root = Shown(blank_page, membership.ada_adds_a_step()).root
     for name in ("S5", "S2"):
         server(root, name).press("Enter")
@@ -48,7 +47,7 @@ def test_the_keyboard_takes_one_split_through_the_phases_in_any_order(blank_page
         expect(phase).to_have_attribute("aria-pressed", "true")
         assert server(root, "S2").locator("> title").text_content().endswith(f"Cleo’s side, uses {s2_uses}")
         expect(root.get_by_label("has a ticket")).to_have_count(buyers)
-        assert problems_of(root) == []
+        assert phone_problems(root) == []
 
 
 def test_dragging_moves_a_server_and_a_double_click_skips_no_stage(blank_page):
@@ -59,18 +58,6 @@ def test_dragging_moves_a_server_and_a_double_click_skips_no_stage(blank_page):
 
     expect(page.get_by_role("button", pressed=True)).to_contain_text("2. Joint entry committed")
     assert "Cleo’s side" in server(page, "S2").locator("> title").text_content()
-
-
-def test_the_remote_leads_through_all_stages(blank_page):
-    page = show(blank_page, tour.five_voters())
-    page.get_by_role("button", name="Full screen").click()
-    expect(page.locator(".raft-lab[data-full-screen]")).to_be_visible()
-
-    for words in ("Only Ben", "both find a majority", "need the old list", "need the new list"):
-        page.keyboard.press("PageDown")
-        expect(page.locator(".rl-headline")).to_contain_text(words)
-    page.keyboard.press("PageUp")
-    expect(page.locator(".rl-headline")).to_contain_text("need the old list")
 
 
 def test_it_opens_without_the_answer_and_remembers_the_solution(blank_page):

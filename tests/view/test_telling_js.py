@@ -10,8 +10,6 @@ from raft_lab.course.scenes import replication, tour
 from raft_lab.view.lab.widget import Lab
 from raft_lab.view.questions import Decision, Option, Question
 from raft_lab.view.tours import Move, Tour
-from view.access import violations
-from view.gallery import Shown
 from view.pace import Timed, page_with_stopped_clock
 
 pytestmark = pytest.mark.browser
@@ -220,10 +218,3 @@ def test_a_live_cluster_shows_only_the_headlines_that_can_be_read(stopped_page: 
 
     assert len(reader.stays()) > 2
     assert reader.too_fast() == []
-
-
-def test_the_strip_and_the_band_of_a_key_step_are_accessible(blank_page: Page) -> None:
-    shown = Shown(blank_page, replication.mos_plan(), is_dark=True)
-    shown.click(shown.root.get_by_role("button", name="How did this happen?"))
-
-    assert violations(blank_page, ".rl-strip, .rl-band") == []

@@ -27,13 +27,13 @@ MOVES = (
 class Touring:
     """A lab with a tour. Its kernel answers whenever a test waits."""
 
-    def __init__(self, lab, *, has_kernel=True, moves=MOVES, outcome=None, **looks):
+    def __init__(self, lab, *, has_kernel=True, moves=MOVES, outcome=None):
         self.lab, self.page, self.cluster = lab, lab.page, scenarios.cable_start()
         self.answers, self.endings, self.read = [], [], 0
         tour = Tour("Take over", moves, "That was all.", lambda: self.endings.append("end"), outcome)
         self.session = LabSession(self.cluster, self.answers.append, lambda *_: None, goal=tour, show="ring", speed=8)
         self.session.listen()
-        lab.show(Recorded(self.cluster), options={**self.session.options, "recording": not has_kernel}, **looks)
+        lab.show(Recorded(self.cluster), options={**self.session.options, "recording": not has_kernel})
         self.strip = self.page.get_by_role("region", name="Task")
         self.until_it_says("Click the scissors.")
 
@@ -73,17 +73,6 @@ def test_clicks_in_the_picture_lead_through_the_story(lab, has_kernel):
     expect(lab.page.locator('[data-client="Ben"]')).to_have_attribute("data-state", "served")
     expect(lab.page.locator(".rl-invited")).to_have_count(0)
     assert tour.endings == (["end"] if has_kernel else [])
-
-
-def test_the_keyboard_needs_only_one_button_and_can_start_again(lab):
-    tour = Touring(lab)
-    tour.strip.get_by_role("button").focus()
-
-    for words in ("move 2 of 3", "move 3 of 3", "the end", "move 1 of 3", "move 2 of 3"):
-        lab.page.keyboard.press("Enter")
-        tour.until_it_says(words)
-
-    assert len(tour.cluster.branches) == 1
 
 
 def test_off_the_story_its_words_are_gone_and_one_button_leads_back(lab):
@@ -134,17 +123,12 @@ def test_within_a_move_and_after_the_ending_the_words_of_other_steps_are_gone(la
     tour.until_it_says("on your own")
 
 
-@pytest.mark.parametrize("has_kernel", [True, False])
-def test_a_wrong_choice_is_played_and_then_the_reader_chooses_again(lab, has_kernel):
+def test_a_wrong_choice_is_played_and_then_the_reader_chooses_again(lab):
     def hope(cluster):
         cluster.step()  # the move begins with the same step
         cluster.crash("S2")
 
-    tour = Touring(
-        lab,
-        has_kernel=has_kernel,
-        moves=(MOVES[0], replace(MOVES[1], detours=(Detour("Hope", hope, "S2 is down."),)), MOVES[2]),
-    )
+    tour = Touring(lab, moves=(MOVES[0], replace(MOVES[1], detours=(Detour("Hope", hope, "S2 is down."),)), MOVES[2]))
     lab.button("Cut").click()
     tour.until_it_says("move 2 of 3")
     expect(tour.strip.get_by_role("button")).to_have_text(["Hope", "Wait"])

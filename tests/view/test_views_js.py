@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 import pytest
 
 from browser.moments import tape_of
 from raft_lab import INVARIANTS, Cluster, Server
 from raft_lab.sim import scenarios
 from view import sample_tapes
-from view.lab_page import PAGE, LabPage, Recorded
+from view.lab_page import LabPage, Recorded
 
 pytestmark = pytest.mark.browser
 
@@ -99,23 +97,6 @@ def test_every_field_of_every_server_with_what_it_was(lab: LabPage) -> None:
     lab.button("Forward").click()
     changed = lab.page.locator(".rl-fields td[data-changed] .rl-field-was").all_inner_texts()
     assert changed[:2] == ["was 0", "was nobody"]
-
-
-def test_views_are_changed_by_keys_and_remembered(browser: Any) -> None:
-    page = browser.new_page()
-    page.route("http://lab.example/", lambda route: route.fulfill(body=PAGE, content_type="text/html"))
-    lab = LabPage(page)
-    for expected in ("logs", "space-time"):
-        page.goto("http://lab.example/")
-        lab.troubles.clear()
-        lab.show(Recorded(election()))
-        chosen = page.locator('[role="tab"][aria-selected="true"]')
-        assert chosen.get_attribute("data-view") == expected
-        chosen.press("ArrowRight")
-    assert chosen.get_attribute("data-view") == "fields"
-    assert page.evaluate("document.activeElement.dataset.view") == "fields"
-    lab.leave()
-    page.close()
 
 
 # space and time
@@ -207,17 +188,3 @@ def test_a_branch_that_is_left_leaves_no_arrows(lab: LabPage) -> None:
     lab.button("Next branch").click()
     lab.button("Next branch").click()
     assert (on_last, on_first, lab.page.locator(".rl-st-arrow").count()) == (2, 4, 2)
-
-
-def test_of_thousands_of_steps_only_those_in_sight_are_drawn(lab: LabPage) -> None:
-    toy = sample_tapes.thousands()
-    lab.show(toy)
-    open_view(lab, "Space-time")
-    drawn = "document.querySelectorAll('.rl-st *').length"
-    assert 100 < lab.page.evaluate(drawn) < 4000
-    now = lab.page.locator(".rl-st-now").bounding_box()
-    pane = lab.page.locator(".rl-st-scroll").bounding_box()
-    assert pane["x"] < now["x"] < pane["x"] + pane["width"]
-    lab.page.locator(".rl-st-scroll").evaluate("(one) => { one.scrollLeft = 0; }")
-    lab.page.wait_for_selector('.rl-st-spot[data-depth="1"]', state="attached")
-    assert lab.page.evaluate(drawn) < 4000

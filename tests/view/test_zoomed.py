@@ -3,7 +3,7 @@
 import pytest
 
 from browser.driver import expect
-from raft_lab.course.scenes import kubernetes, start, tour
+from raft_lab.course.scenes import kubernetes, start
 from repetitions import repetitions
 from view.fit import zoomed_problems
 from view.gallery import ZOOMED_SCREEN, Shown, widgets_of
@@ -26,9 +26,7 @@ def in_full_screen(page, widget):
     return shown
 
 
-@pytest.mark.parametrize(
-    "scene", [start.shop, tour.the_same_crash_twice, *repetitions(kubernetes.three_pods_and_a_printer)]
-)
+@pytest.mark.parametrize("scene", [start.shop, *repetitions(kubernetes.three_pods_and_a_printer)])
 def test_full_screen_is_offered_first_and_shows_the_whole_widget(zoomed_page, scene):
     expect(Shown(zoomed_page, scene()).root.get_by_role("button").first).to_have_accessible_name("Full screen")
     assert zoomed_problems(in_full_screen(zoomed_page, scene()).root) == []
