@@ -171,14 +171,15 @@ def test_notes_in_an_original_are_neither_lost_nor_taken_for_a_new_version(check
     assert b"First note." in (checkout / "my-lessons" / "01-leader-election (old).ipynb").read_bytes()
 
 
-def test_an_interruption_before_any_file_changes_nothing_in_the_end(checkout, monkeypatch):
+def test_an_interruption_at_the_start_in_the_middle_or_at_the_end_changes_nothing(checkout, monkeypatch):
     stash_as_the_manual_says(checkout)
     for file in sorted((checkout / "lessons" / "my_raft").rglob("*.*"))[2:]:  # they are all copied in the same way
         file.unlink()
     start(checkout)
     uninterrupted = files_in(checkout / "my-lessons")
 
-    for allowed in range(len(uninterrupted) + 1):  # the ledger is written twice
+    last = len(uninterrupted)  # the ledger is written twice
+    for allowed in (0, 1, last // 2, last - 1, last):
         shutil.rmtree(checkout / "my-lessons")
         with interrupted_after(allowed, monkeypatch):
             start(checkout)

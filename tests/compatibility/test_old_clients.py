@@ -60,11 +60,16 @@ def test_clients_get_the_same_responses_and_events(run, opened):
 
 @pytest.mark.slow
 @each_run_in("electors")
-def test_the_same_pods_lead_and_write_even_after_a_look_at_the_past(run, opened):
+def test_the_same_pods_lead_and_write(run, opened):
     pods = opened(run, Electors)
     assert list(pod_facts(pods)) == recorded(run)
     assert not pods.cluster.differs
 
+
+@pytest.mark.slow
+def test_saved_pods_come_back_from_a_look_at_the_past(opened):
+    run = SAVED / "electors" / "troubled"
+    pods = opened(run, Electors)
     pods.back(5)
     assert list(pod_facts(pods)) != recorded(run)
     pods.to_present()

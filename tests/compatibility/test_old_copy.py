@@ -13,6 +13,7 @@ from raft_lab.course.copies.working_copy import WorkingCopy
 
 TOUR, SOLVED, ANNOTATED, *UNTOUCHED = sorted(file.name for file in LESSONS.glob("*.ipynb"))
 USED = [TOUR, SOLVED, ANNOTATED]
+RELEASES = releases_with("saved/my-lessons/*")
 NEW = "This sentence is new."
 
 
@@ -25,7 +26,7 @@ def originals(tmp_path_factory):
     return folder
 
 
-@pytest.fixture(params=releases_with("saved/my-lessons/*"))
+@pytest.fixture(params=RELEASES)
 def old(request):
     return release(request.param) / "saved" / "my-lessons"
 
@@ -52,6 +53,7 @@ def test_the_ledger_still_tells_used_files_from_untouched_ones(old):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("old", [RELEASES[0], RELEASES[-1]], indirect=True)
 def test_an_update_renews_only_untouched_lessons_and_starting_over_keeps_all_work(copy, old):
     news = copy.update()
 

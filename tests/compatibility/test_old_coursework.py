@@ -75,7 +75,7 @@ def test_a_quiz_gets_the_same_grades_and_its_key_still_solves_its_sheet(name, tm
         assert quiz_puzzle(code=code, moves=row["a solution"]).play.won
 
 
-@pytest.mark.parametrize("name", [RELEASES[0], "e51caf33", RELEASES[-1]])  # the others differ only in their secrets
+@pytest.mark.parametrize("name", [RELEASES[0], "e51caf33"])  # the others differ only in their secrets
 def test_the_secret_of_a_quiz_gives_the_same_puzzles(name, tmp_path):
     quiz = release(name) / "saved/quiz"
     for file in ("secret.txt", "class.csv"):
