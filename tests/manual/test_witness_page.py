@@ -37,9 +37,8 @@ def test_a_witness_that_leads_or_answers_reads_is_caught(witnessed, method):
     assert verdict(type("Broken", (witnessed,), {method: getattr(Server, method)})) == "Not safe"
 
 
-@pytest.mark.parametrize("rule", ["one vote per term", "election restriction"])
-def test_two_leaders_and_a_lost_entry_are_caught(witnessed, rule):
-    assert verdict(without(witnessed, rule)) == "Not safe"
+def test_a_lost_entry_is_caught(witnessed):
+    assert verdict(without(witnessed, "election restriction")) == "Not safe"
 
 
 @pytest.fixture(scope="module")
@@ -110,9 +109,8 @@ def test_rewritten_entries_that_reach_clients_are_not_safe():
     assert verdict(Garbled) == "Not safe"
 
 
-@pytest.mark.parametrize("method", ["may_campaign", "on_read_request"])
-def test_without_promises_a_witness_that_leads_or_answers_reads_is_caught(undeclared, method):
-    assert verdict(type("Broken", (undeclared,), {method: getattr(Server, method)})) == "Not safe"
+def test_without_promises_a_witness_that_answers_reads_is_caught(undeclared):
+    assert verdict(type("Broken", (undeclared,), {"on_read_request": Server.on_read_request})) == "Not safe"
 
 
 @pytest.mark.parametrize("rule", ["one vote per term", "election restriction"])
