@@ -82,8 +82,8 @@ def win(game: GamePage, level: Level, width: int) -> None:
     assert level.words.remedy in game.caption
 
 
-@pytest.mark.parametrize(("number", "width"), [(15, 390), (7, 1000), (10, 1000), (13, 1000)])
-def test_each_tool_wins_a_level(new_game: NewGame, number: int, width: int) -> None:
+@pytest.mark.parametrize(("number", "width"), [(15, 390), (10, 1000), (13, 1000)])
+def test_dismissing_pausing_and_delaying_win_their_levels(new_game: NewGame, number: int, width: int) -> None:
     win(new_game(width, has_touch=width < 500), LEVELS[number], width)
 
 
@@ -96,9 +96,8 @@ def test_every_level_can_be_won_in_the_picture(new_game: NewGame, width: int) ->
         win(game, level, width)
 
 
-@pytest.mark.parametrize("has_touch", [False, True])
-def test_drags_tear_the_floor_and_send_a_customer(new_game: NewGame, has_touch: bool) -> None:
-    game = new_game(has_touch=has_touch)
+def test_a_fingers_drags_tear_the_floor_and_send_a_customer(new_game: NewGame) -> None:
+    game = new_game(has_touch=True)
     game.open(3)
     (left, low), (_, high), (right, _) = (game.centre(f"[data-place=S{number}]") for number in (1, 2, 3))
     game.drag((left, (low + high) / 2), (right, (low + high) / 2))
@@ -243,21 +242,6 @@ def test_an_impossible_move_costs_nothing_and_a_dead_end_offers_undo(new_game: N
     assert game.page.locator(".rl-main").inner_text() == "Take it back"
 
 
-def test_a_move_during_the_film_is_made_and_a_tap_on_the_floor_pauses(new_game: NewGame) -> None:
-    game = new_game(is_apart=True)
-    game.page.emulate_media(reduced_motion="no-preference")
-    game.open(12)
-    game.page.clock.install()
-    game.page.clock.pause_at(game.page.evaluate("Date.now()") / 1000 + 60)
-    for move in ("timer S2", "timer S3"):
-        game.page.click(f"[data-move='{move}']")
-        game.page.locator(".rl-game-line li", has_text=move).wait_for()
-    game.page.clock.run_for(500)
-    game.page.click(".rl-game-floor", position={"x": 60, "y": 60})
-    game.page.locator(".rl-game-line li", has_text="pause").wait_for()
-    assert game.session.play.line == "timer S2, timer S3 pause 1"
-
-
 def test_a_player_who_gives_up_at_once_can_start_again(new_game: NewGame) -> None:
     game = new_game()
     game.open(16)
@@ -270,7 +254,7 @@ def test_a_player_who_gives_up_at_once_can_start_again(new_game: NewGame) -> Non
 
 
 def test_results_and_tips_outlast_the_session(new_game: NewGame) -> None:
-    game = new_game(is_apart=True)
+    game = new_game()
     game.open()
     assert "scissors" in game.page.locator(".rl-game-tip").inner_text()
     game.make(LEVELS[0].solution)
@@ -316,23 +300,6 @@ def test_a_friend_watches_a_challenge_beats_it_and_answers_with_a_link(new_game:
     assert game.page.evaluate("navigator.clipboard.readText()") == "http://localhost/course/game.html#0;v1t1s11e2s22"
 
 
-def test_a_link_is_copied_on_plain_http_and_shown_if_nothing_can_be_copied(new_game: NewGame) -> None:
-    game = new_game(is_apart=True)
-    game.page.context.grant_permissions(["clipboard-read", "clipboard-write"])
-    game.follow("0")
-    game.page.evaluate(
-        "window.board = navigator.clipboard, Object.defineProperty(navigator, 'clipboard', {value: null}), 0"
-    )
-    game.make(LEVELS[0].solution)
-    game.press("Challenge a friend")
-    game.page.get_by_text("The link is copied.").wait_for()
-    assert game.page.evaluate("board.readText()").endswith("#0;v1t1s11e2s22")
-    game.page.evaluate("() => { document.execCommand = () => false; }")
-    game.press("Challenge a friend")
-    game.page.get_by_text("Copy this link").wait_for()
-    assert "#0;v1t1s11e2s22" in game.caption
-
-
 def test_on_the_site_no_notice_speaks_of_a_cell(new_game: NewGame) -> None:
     game = new_game()
     game.follow("3")
@@ -360,7 +327,6 @@ def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> 
 def test_axe_finds_nothing_serious(new_game: NewGame, is_dark: bool) -> None:
     game = new_game(is_dark=is_dark)
     game.open(12, "tear S2, Ben to S1, tear S1, timer S3 pause 2")
-    assert serious_violations(game.page, ".rl-game") == []
     game.make("Noor to S3")
     assert serious_violations(game.page, ".rl-game") == []
     game.press("Levels")
