@@ -95,7 +95,7 @@ def real_cluster(directory: Path, count=3):
         yield members
     finally:
         for member in members:
-            member.end()
+            member.kill()  # an orderly end would wait for a successor
 
 
 class Etcd:

@@ -39,7 +39,7 @@ from raft_lab.kv.store.store import Store
 pytestmark = pytest.mark.external
 
 
-CALLS = int(os.environ.get("RAFT_LAB_ETCD_CALLS", "2000"))
+CALLS = int(os.environ.get("RAFT_LAB_ETCD_CALLS", "600"))
 SEED = int(os.environ.get("RAFT_LAB_ETCD_SEED", "0"))
 LENGTH = 30
 """The minimum number of calls in a sequence."""

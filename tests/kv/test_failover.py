@@ -107,7 +107,7 @@ def test_a_watch_leaves_a_member_that_stands_still_within_15_seconds(members: li
     store.close()
 
 
-def test_without_a_majority_reads_fail_and_writes_are_unknown(members: list[Member]) -> None:
+def test_without_a_majority_writes_are_unknown_and_without_any_member_they_fail(members: list[Member]) -> None:
     store, order = connected(members, timeout=3)
     store.put("x", "1")
 
@@ -122,18 +122,11 @@ def test_without_a_majority_reads_fail_and_writes_are_unknown(members: list[Memb
     assert not store.watch("x").ended  # a plain watch only stays silent
 
     assert store.get("x", serializable=True).kvs[0].value == b"1"
-    store.close()
 
-
-def test_where_all_are_gone_nothing_was_written(members: list[Member]) -> None:
-    store, order = connected(members)
-    for member in order:
-        member.kill()
-
+    order[0].kill()
     for _ in order:
         with contextlib.suppress(Unknown, EtcdError):  # a connection of whose end nobody has heard yet
             store.put("x", "1")
-
     with pytest.raises(EtcdError, match=r"no answer \(Connection refused\) from any of 127\.0\.0\.1"):
         store.put("x", "1")
     store.close()

@@ -17,6 +17,8 @@ from raft_lab.tools import serve
 
 FAST = Timing(latency_us=(200, 500), heartbeat_us=20_000)
 LONG = 60
+SELDOM_S = 0.5
+"""Seconds between two looks, if each look starts a program."""
 
 
 class Shell:
@@ -79,9 +81,7 @@ class RealCluster(Shell):
     def __enter__(self):
         for name in list(self.peers):
             self.start_member(name, "new")
-        deadline = time.monotonic() + LONG
-        while self.ctl("endpoint", "health").count("is healthy") < 3:
-            assert time.monotonic() < deadline, "etcd does not start"
+        wait_until(lambda: self.ctl("endpoint", "health").count("is healthy") >= 3, "etcd's start", SELDOM_S)
         return self
 
     def start_member(self, name, state="existing", peer=None):
@@ -236,9 +236,9 @@ def output_of(process):
             process.stdin.close()
 
 
-def wait_until(so, what="it"):
+def wait_until(so, what="it", pause_s=0.02):
     """Until something is so; how long that takes says nothing."""
     deadline = time.monotonic() + LONG
     while not so():
         assert time.monotonic() < deadline, f"{what} did not come about"
-        time.sleep(0.02)
+        time.sleep(pause_s)

@@ -38,8 +38,7 @@ class RealElector:
 
     def __init__(self, k8s: Kubernetes, election: str, identity: str) -> None:
         self.started, self.stopped = threading.Event(), threading.Event()
-        self.leaders: list[str] = []
-        callbacks = LeaderCallbacks(lambda work: self.started.set(), self.stopped.set, self.leaders.append)
+        callbacks = LeaderCallbacks(lambda work: self.started.set(), self.stopped.set, lambda leader: None)
         lock = ObjectLock("leases", "default", election, identity)
         config = LeaderElectionConfig(lock, callbacks, 4_000_000, 3_000_000, 1_000_000, release_on_cancel=True)
         clock = RealClock()

@@ -1,13 +1,18 @@
 """`raft-lab serve etcd` as a process of its own, with a folder to keep everything in."""
 
+import contextlib
 import shlex
 import subprocess
 import sys
 
 import grpc
 
+from raft_lab import Cluster
 from raft_lab.kv.protocol import wire
-from serve.clusters import LONG, output_of, wait_until
+from raft_lab.kv.server import KVServer
+from raft_lab.tools import serve
+from raft_lab.tools.serve.journal import Journal
+from serve.clusters import FAST, LONG, output_of, wait_until
 
 MAIN = "import sys; from raft_lab.cli import main; sys.exit(main())"
 
@@ -40,6 +45,20 @@ class Served:
 
     def ask(self, name, /, place=0, **fields):
         return ask(self.channels[place], name, **fields)
+
+
+@contextlib.contextmanager
+def reopened(folder):
+    """Serve a folder's cluster in this process, which is faster. Yield its endpoints, and a channel to the first."""
+    with (
+        Journal(folder) as journal,
+        serve.etcd(journal.open(Cluster(3, server=KVServer, timing=FAST)), journal=journal) as endpoints,
+        grpc.insecure_channel(endpoints[0]) as channel,
+    ):
+        wait_until(
+            lambda: all(endpoints.live.world.servers[name].leader_id for name in endpoints.by_server), "a leader"
+        )
+        yield endpoints, channel
 
 
 def ask(channel, name, /, **fields):

@@ -31,7 +31,7 @@ from raft_lab.tools.serve.control_plane import programs
 from raft_lab.tools.serve.control_plane.kubectl_notes import NO_NODE, note_on
 from raft_lab.tools.serve.control_plane.running import ControlPlane
 from raft_lab.tools.serve.journal import Journal
-from serve.clusters import FAST, output_of, wait_until
+from serve.clusters import FAST, SELDOM_S, output_of, wait_until
 from serve.served import MAIN
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="the programs are made for Linux")]
@@ -250,13 +250,13 @@ def test_after_a_lost_majority_a_deployment_gets_pods_and_its_namespace_can_be_d
         cluster.crash("S2")
         assert not kubectl("get namespace shop --request-timeout=1s").succeeded
         cluster.restart("S1")
-        wait_until(lambda: kubectl("get namespace shop").succeeded)
+        wait_until(lambda: kubectl("get namespace shop").succeeded, pause_s=SELDOM_S)
 
         assert kubectl("create deployment web -n shop --image=nginx --replicas=3").succeeded
-        wait_until(lambda: kubectl("get pods -n shop").text.count("Pending") == 3)
+        wait_until(lambda: kubectl("get pods -n shop").text.count("Pending") == 3, pause_s=SELDOM_S)
         assert kubectl("get pods -n shop").note == NO_NODE
         kubectl("delete namespace shop")
-        wait_until(lambda: "NotFound" in kubectl("get namespace shop").text)
+        wait_until(lambda: "NotFound" in kubectl("get namespace shop").text, pause_s=SELDOM_S)
 
 
 def test_a_served_page_refuses_what_it_cannot_do():

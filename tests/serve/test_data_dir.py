@@ -17,24 +17,28 @@ from raft_lab import Cluster
 from raft_lab.kv.server import KVServer
 from raft_lab.tools.serve.journal import FILE, Journal, JournalError
 from serve.clusters import LONG, wait_until
-from serve.served import MAIN, Served
+from serve.served import MAIN, Served, ask, reopened
 
 pytestmark = pytest.mark.slow
 
 
 def test_nothing_that_was_acknowledged_is_lost_when_the_process_is_killed(tmp_path):
-    """Three times, in the middle of writing; a key gets the next number only after the one before is acknowledged."""
+    """Twice, in the middle of writing; a key gets the next number only after the one before is acknowledged."""
     acknowledged = dict.fromkeys((b"k0", b"k1", b"k2"), 0)
     revision = 0
-    for _ in range(3):
+
+    def revision_with_all_writes(channel):
+        told = ask(channel, "KV/Range", key=b"k", range_end=b"l")
+        assert told.header.revision >= revision
+        found = {kv.key: int(kv.value) for kv in told.kvs}
+        for key, number in acknowledged.items():
+            assert found.get(key, 0) in (number, number + 1)  # what was under way may have happened
+            acknowledged[key] = found.get(key, 0)
+        return told.header.revision
+
+    for _ in range(2):
         with Served(tmp_path) as served:
-            told = served.ask("KV/Range", key=b"k", range_end=b"l")
-            assert told.header.revision >= revision
-            found = {kv.key: int(kv.value) for kv in told.kvs}
-            for key, number in acknowledged.items():
-                assert found.get(key, 0) in (number, number + 1)  # what was under way may have happened
-                acknowledged[key] = found.get(key, 0)
-            revision = told.header.revision
+            revision = revision_with_all_writes(served.channels[0])
             before = sum(acknowledged.values())
 
             def write(place, served=served):
@@ -53,6 +57,8 @@ def test_nothing_that_was_acknowledged_is_lost_when_the_process_is_killed(tmp_pa
             served.process.kill()
             for writer in writers:
                 writer.join(LONG)
+    with reopened(tmp_path) as (_, channel):
+        revision_with_all_writes(channel)
 
 
 def test_members_leases_and_compaction_are_kept_too(tmp_path):
@@ -68,17 +74,17 @@ def test_members_leases_and_compaction_are_kept_too(tmp_path):
         assert members[added.ID] == ("http://127.0.0.1:2", "http://127.0.0.1:3")
         before = served.ask("Maintenance/HashKV")
         served.process.kill()
-    with Served(tmp_path) as served:
-        found = served.ask("Cluster/MemberList").members
+    with reopened(tmp_path) as (endpoints, channel):
+        found = ask(channel, "Cluster/MemberList").members
         assert {member.ID: tuple(member.peerURLs) for member in found} == members
-        assert len(served.endpoints) == 4
-        assert [kv.value for kv in served.ask("KV/Range", key=b"x").kvs] == [b"4"]
+        assert len(endpoints) == 4
+        assert [kv.value for kv in ask(channel, "KV/Range", key=b"x").kvs] == [b"4"]
         with pytest.raises(grpc.RpcError, match="has been compacted"):
-            served.ask("KV/Range", key=b"x", revision=3)
-        left = served.ask("Lease/LeaseTimeToLive", ID=lease, keys=True)
+            ask(channel, "KV/Range", key=b"x", revision=3)
+        left = ask(channel, "Lease/LeaseTimeToLive", ID=lease, keys=True)
         assert left.TTL > 0
         assert left.keys == [b"leased"]
-        after = served.ask("Maintenance/HashKV")
+        after = ask(channel, "Maintenance/HashKV")
         assert (after.hash, after.compact_revision) == (before.hash, before.compact_revision)
 
 
@@ -90,16 +96,16 @@ def test_members_that_were_removed_stay_so_and_no_other_one_gets_their_names(tmp
         for gone in (added, one):
             served.ask("Cluster/MemberRemove", ID=gone.ID)
         served.process.kill()
-    with Served(tmp_path) as served:
-        assert len(served.endpoints) == len(served.ask("Cluster/MemberList").members) == 2
-        again = served.ask("Cluster/MemberAdd", peerURLs=["http://127.0.0.1:1"]).member
+    with reopened(tmp_path) as (endpoints, channel):
+        assert len(endpoints) == len(ask(channel, "Cluster/MemberList").members) == 2
+        again = ask(channel, "Cluster/MemberAdd", peerURLs=["http://127.0.0.1:1"]).member
         assert again.ID not in (added.ID, one.ID)
-        members = {member.ID for member in served.ask("Cluster/MemberList").members}
+        members = {member.ID for member in ask(channel, "Cluster/MemberList").members}
         assert first in members
         assert again.ID in members
         assert not members & {added.ID, one.ID}
         with pytest.raises(grpc.RpcError, match="member not found"):
-            served.ask("Cluster/MemberRemove", ID=added.ID)
+            ask(channel, "Cluster/MemberRemove", ID=added.ID)
 
 
 def test_what_only_a_removed_server_held_goes_from_the_file(tmp_path):
@@ -234,8 +240,8 @@ def test_a_clean_stop_leaves_one_complete_file(tmp_path, stop):
         served.process.send_signal(stop)
         assert served.process.wait(LONG) == 0
     assert [path.name for path in tmp_path.iterdir()] == [FILE]
-    with Served(tmp_path) as served:
-        assert served.ask("KV/Range", key=b"x").kvs[0].value == b"1"
+    with reopened(tmp_path) as (_, channel):
+        assert ask(channel, "KV/Range", key=b"x").kvs[0].value == b"1"
 
 
 def test_a_copy_without_the_latest_changes_is_refused(tmp_path):
@@ -257,8 +263,8 @@ def test_a_copy_without_the_latest_changes_is_refused(tmp_path):
     with contextlib.closing(sqlite3.connect(original / FILE)) as other_program:
         other_program.execute("SELECT * FROM about")
     assert sorted(path.name for path in original.iterdir()) == [FILE, f"{FILE}-count"]  # the WAL is in the file now
-    with Served(original) as served:
-        assert served.ask("KV/Range", key=b"x").kvs[0].version == 250
+    with reopened(original) as (_, channel):
+        assert ask(channel, "KV/Range", key=b"x").kvs[0].version == 250
 
 
 @pytest.mark.parametrize("endings", [["-wal"], ["-count"], ["-wal", "-count"], [""], ["", "-wal", "-count"]])

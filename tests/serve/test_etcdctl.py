@@ -9,7 +9,7 @@ import subprocess
 import pytest
 
 from kv.real_etcd import RealEtcd, free_port
-from serve.clusters import OurCluster, RealCluster, Shell, masked, output_of, wait_until
+from serve.clusters import SELDOM_S, OurCluster, RealCluster, Shell, masked, output_of, wait_until
 
 pytestmark = pytest.mark.external
 
@@ -238,11 +238,11 @@ def test_a_lease_that_is_not_renewed_ends_and_one_that_is_renewed_does_not(both)
         with output_of(cluster.start("lease", "keep-alive", kept)) as lines:
             cluster.ctl("put", "short", "1", f"--lease={short}")
             cluster.ctl("put", "kept", "1", f"--lease={kept}")
-            wait_until(lambda cluster=cluster: cluster.ctl("get", "short") == "", "the end of a lease")
+            wait_until(lambda cluster=cluster: cluster.ctl("get", "short") == "", "the end of a lease", SELDOM_S)
             wait_until(lambda lines=lines: len(lines) > 3, "renewals")
             assert cluster.ctl("get", "kept") == "kept\n1\n"
             assert set(lines) == {f"lease {kept} keepalived with TTL(2)"}
-        wait_until(lambda cluster=cluster: cluster.ctl("get", "kept") == "", "the end of the other")
+        wait_until(lambda cluster=cluster: cluster.ctl("get", "kept") == "", "the end of the other", SELDOM_S)
 
 
 MAINTENANCE = """\
@@ -300,7 +300,9 @@ def test_members_come_and_go(both):
     peer = {cluster: f"http://127.0.0.1:{free_port()}" for cluster in (both.real, both.ours)}
     url = peer.__getitem__
     again = ("member", "add", "again")
-    wait_until(lambda: "unhealthy" not in both.real.ctl(*again, f"--peer-urls={peer_of(both.real)}"), "five seconds")
+    wait_until(
+        lambda: "unhealthy" not in both.real.ctl(*again, f"--peer-urls={peer_of(both.real)}"), "five seconds", SELDOM_S
+    )
     assert "already exists" in both.same("member", "add", "again", lambda c: f"--peer-urls={peer_of(c)}")
     added = both.same("member", "add", "S4", "--learner", lambda c: f"--peer-urls={url(c)}")
     assert "added to cluster" in added
@@ -312,7 +314,7 @@ def test_members_come_and_go(both):
     both.same("get", "a", endpoints=lambda c: c.endpoints[3:])
     both.same("get", "a", "--consistency=s", endpoints=lambda c: c.endpoints[3:])
     both.same("endpoint", "status", endpoints=lambda c: c.endpoints[3:])
-    wait_until(lambda: promoted(both.real) and promoted(both.ours), "the promotion")
+    wait_until(lambda: promoted(both.real) and promoted(both.ours), "the promotion", SELDOM_S)
     both.same("member", "promote", lambda c: c.members()["S4"], **voters)
     both.same("member", "list", ordered=False, **voters)
     both.same("get", "a", endpoints=lambda c: c.endpoints[3:])

@@ -19,7 +19,7 @@ from raft_lab.tools import serve
 from raft_lab.tools.serve.journal import Journal
 from raft_lab.tools.serve.live import Live
 from serve.clusters import FAST, LONG, wait_until
-from serve.served import Served, ask
+from serve.served import Served, ask, reopened
 
 
 class Watched:
@@ -74,8 +74,8 @@ def test_when_the_disk_is_full_the_command_ends_and_nobody_was_told_what_is_not_
         told = served.process.stderr.read()
         assert told.startswith(f"raft-lab: {tmp_path}")
         assert len(told.splitlines()) == 1
-    with Served(tmp_path) as served:
-        found = served.ask("KV/Range", key=b"x")
+    with reopened(tmp_path) as (_, channel):
+        found = ask(channel, "KV/Range", key=b"x")
         assert [kv.value for kv in found.kvs] == [b"1"]
         assert found.header.revision == first
 

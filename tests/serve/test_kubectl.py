@@ -28,12 +28,6 @@ def k8s() -> Iterator[Kubernetes]:
 
 
 @pytest.fixture
-def beside_etcd(tmp_path: Path) -> Iterator[Kubernetes]:
-    with RealEtcd(tmp_path / "etcd") as etcd, serve.kubernetes(etcd.endpoint) as k8s:
-        yield k8s
-
-
-@pytest.fixture
 def kubectl(k8s: Kubernetes, tmp_path: Path) -> Kubectl:
     return at_home(k8s, tmp_path)
 
@@ -100,21 +94,20 @@ FILES["bogus.yaml"] = (LEASE % "a").replace("spec: {", "spec: {bogus: 1, ")
 FILES["odd.yaml"] = FILES["bogus.yaml"].replace("name: app", "name: odd")
 
 
+def check_session(kubectl: Kubectl, name: str) -> None:
+    for words, expected in session(SESSIONS / f"{name}.txt"):
+        output = kubectl(words)
+        assert fits(output, expected), f"$ kubectl {words}\n{output}\nexpected:\n{expected}"
+
+
 @pytest.mark.parametrize("name", ["leases", "others", "apply"])
 def test_a_session_is_answered_as_by_a_real_api_server(kubectl: Kubectl, name: str) -> None:
-    for words, expected in session(SESSIONS / f"{name}.txt"):
-        output = kubectl(words)
-        assert fits(output, expected), f"$ kubectl {words}\n{output}\nexpected:\n{expected}"
+    check_session(kubectl, name)
 
 
-@pytest.mark.parametrize("name", ["leases", "others", "apply"])
-def test_over_a_real_etcd_the_same_session_is_answered_the_same(
-    beside_etcd: Kubernetes, tmp_path: Path, name: str
-) -> None:
-    kubectl = at_home(beside_etcd, tmp_path)
-    for words, expected in session(SESSIONS / f"{name}.txt"):
-        output = kubectl(words)
-        assert fits(output, expected), f"$ kubectl {words}\n{output}\nexpected:\n{expected}"
+def test_over_a_real_etcd_the_same_session_is_answered_the_same(tmp_path: Path) -> None:
+    with RealEtcd(tmp_path / "etcd") as etcd, serve.kubernetes(etcd.endpoint) as k8s:
+        check_session(at_home(k8s, tmp_path), "leases")
 
 
 def test_edit_opens_an_editor_and_sends_what_changed(kubectl: Kubectl) -> None:

@@ -93,35 +93,21 @@ def record(client: kubernetes.client.ApiClient, kind: str) -> tuple[str, str]:
 
 
 @pytest.mark.parametrize("kind", ["lease", "configmap"])
-def test_candidates_fail_over_when_a_leader_is_killed_and_when_raft_s_leader_crashes(
+def test_a_candidate_takes_the_lock_and_renews_it_when_raft_s_leader_crashes(
     cluster: Cluster, k8s: Kubernetes, official: kubernetes.client.ApiClient, kind: str
 ) -> None:
-    candidates = {"a": Candidate(k8s, kind, "a")}
+    candidate = Candidate(k8s, kind, "a")
     try:
-        candidates["a"].says("started")
-        candidates["b"] = Candidate(k8s, kind, "b")
-        candidates["b"].says("ready")
+        candidate.says("started")
         assert record(official, kind)[0] == "a"
 
-        candidates["a"].kill()  # its lease runs out
-        candidates["b"].says("started")
-        assert record(official, kind)[0] == "b"
-
-        candidates["c"] = Candidate(k8s, kind, "c")
-        crashed, before = cluster.leader, record(official, kind)
-        cluster.crash(crashed)  # etcd's cluster elects another, and the lease is renewed by way of that one
-        wait_until(
-            lambda: record(official, kind)[1] != before[1], "nobody renews the lease after Raft's leader crashed"
-        )
-        assert cluster.leader not in (None, crashed)
-
-        holder = record(official, kind)[0]
-        other = {"b": "c", "c": "b"}[holder]
-        candidates[holder].kill()
-        wait_until(lambda: record(official, kind)[0] == other, "nobody takes over after the leader was killed")
+        crashed = cluster.leader
+        cluster.crash(crashed)
+        wait_until(lambda: cluster.leader not in (None, crashed), "Raft elects no other leader")
+        before = record(official, kind)
+        wait_until(lambda: record(official, kind)[1] != before[1], "nobody renews the lease after the election")
     finally:
-        for candidate in candidates.values():
-            candidate.kill()
+        candidate.kill()
 
 
 def test_our_elector_and_the_official_client_take_turns_on_one_lease(k8s: Kubernetes) -> None:

@@ -46,10 +46,17 @@ class Ours:
         self._cluster.__exit__(*stopped)
 
 
-@pytest.fixture(params=[Real, Ours], ids=["etcd", "ours"])
-def channel(request, tmp_path):
-    with request.param(tmp_path) as served:
-        yield served.channel
+@pytest.fixture(scope="module", params=[Real, Ours], ids=["etcd", "ours"])
+def served(request, tmp_path_factory):
+    with request.param(tmp_path_factory.mktemp("etcd")) as running:
+        yield running
+
+
+@pytest.fixture
+def channel(served):
+    """A channel to a store without any lock or candidate."""
+    ask(served.channel, "KV/DeleteRange", key=b"\0", range_end=b"\0")
+    return served.channel
 
 
 def lease(channel, seconds=60):

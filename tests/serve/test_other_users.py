@@ -14,6 +14,7 @@ import pytest
 import needs
 from raft_lab import KV, Cluster, KVServer, RaftLabError
 from raft_lab.base import peers
+from raft_lab.cli import main
 from raft_lab.tools import serve
 from raft_lab.tools.serve.admission import REFUSAL
 from raft_lab.view.site import Site
@@ -23,6 +24,7 @@ from serve.served import MAIN
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="only Linux tells who connects")]
 
 ROOT, OWNER, NEIGHBOUR = 0, 61_001, 61_002
+ADDRESS = re.compile(r"(127\.0\.0\.1|\[::1\]):\d+")
 GET = """
 import http.client, sys
 connection = http.client.HTTPConnection(sys.argv[1])
@@ -56,77 +58,94 @@ def _other_users():
     pytest.skip("other users cannot run this Python")
 
 
-with_other_users = pytest.mark.usefixtures("_other_users")
-
-
 @contextlib.contextmanager
-def served(protocol, *options):
+def served(protocol):
     """Run the command as `OWNER`, and yield its address."""
-    command = [sys.executable, "-c", MAIN, "serve", protocol, "--port", "0", "--servers", "1", *options]
+    command = [sys.executable, "-c", MAIN, "serve", protocol, "--port", "0", "--servers", "1"]
     process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, **as_user(OWNER))
     with output_of(process) as lines:
         wait_until(lambda: any("Ctrl-C" in line for line in lines) or process.poll() is not None, "serving")
-        yield re.search(r"(127\.0\.0\.1|\[::1\]):\d+", "".join(lines))[0]
+        yield ADDRESS.search("".join(lines))[0]
         process.terminate()
         assert process.wait(LONG) == 0
 
 
-@pytest.fixture(params=["127.0.0.1", "::1"])
-def host(request):
-    try:
-        socket.create_server(
-            (request.param, 0), family=socket.AF_INET6 if ":" in request.param else socket.AF_INET
-        ).close()
-    except OSError:
-        pytest.skip("this machine has no IPv6")
-    return request.param
+@pytest.fixture(scope="module")
+def etcd(_other_users):
+    with served("etcd") as address:
+        yield address
 
 
-@with_other_users
-def test_etcd_admits_only_its_owner_and_root(host):
-    with served("etcd", "--host", host) as address:
-        assert REFUSAL in run(NEIGHBOUR, sys.executable, "-c", PUT, address)
-        for path in ("/metrics", "/v3/kv/range"):
-            assert re.match(f"403 .*{REFUSAL}", get(NEIGHBOUR, address, path))
-        assert run(OWNER, sys.executable, "-c", PUT, address) == "revision 2\n"  # so the neighbour has written nothing
-        assert get(OWNER, address, "/health").startswith("200")
-        assert get(ROOT, address, "/health").startswith("200")
+@pytest.fixture(scope="module")
+def kubernetes(_other_users):
+    with served("kubernetes") as address:
+        yield address
 
 
-@with_other_users
-def test_kubernetes_admits_only_its_owner_and_root(host):
-    with served("kubernetes", "--host", host) as address:
-        statuses = [get(user, address, "/api/v1/namespaces")[:3] for user in (NEIGHBOUR, OWNER, ROOT)]
+@pytest.fixture
+def statuses_with(_other_users, monkeypatch, capsys):
+    """Return a function that runs the command in this process, and returns what the neighbour and root get."""
+
+    def statuses(*words):
+        found = []
+
+        def visit(*_, **__):
+            if address := ADDRESS.search(capsys.readouterr().out):
+                found.extend(get(user, address[0], "/version")[:3] for user in (NEIGHBOUR, ROOT))
+
+        monkeypatch.setattr("raft_lab.cli.serve.wait", visit)
+        assert main(["serve", *words, "--port", "0", "--servers", "1"]) == 0
+        return found
+
+    return statuses
+
+
+def test_etcd_admits_only_its_owner_and_root(etcd):
+    with contextlib.closing(KV.connect(etcd, timeout=LONG)) as of_root:
+        next_revision = of_root.put("x", "0").revision + 1
+    assert REFUSAL in run(NEIGHBOUR, sys.executable, "-c", PUT, etcd)
+    for path in ("/metrics", "/v3/kv/range"):
+        assert re.match(f"403 .*{REFUSAL}", get(NEIGHBOUR, etcd, path))
+    assert run(OWNER, sys.executable, "-c", PUT, etcd) == f"revision {next_revision}\n"  # the neighbour wrote nothing
+    assert get(OWNER, etcd, "/health").startswith("200")
+    assert get(ROOT, etcd, "/health").startswith("200")
+
+
+def test_kubernetes_admits_only_its_owner_and_root(kubernetes):
+    statuses = [get(user, kubernetes, "/api/v1/namespaces")[:3] for user in (NEIGHBOUR, OWNER, ROOT)]
     assert statuses == ["403", "200", "200"]
 
 
-@with_other_users
 @pytest.mark.parametrize("protocol", ["etcd", "kubernetes"])
-def test_an_option_admits_all_users(protocol):
-    with served(protocol, "--all-users") as address:
-        assert get(NEIGHBOUR, address, "/version").startswith("200")
+def test_users_are_told_apart_over_ipv6_too(protocol, statuses_with):
+    try:
+        socket.create_server(("::1", 0), family=socket.AF_INET6).close()
+    except OSError:
+        pytest.skip("this machine has no IPv6")
+    assert statuses_with(protocol, "--host", "::1") == ["403", "200"]
 
 
-@with_other_users
-def test_a_public_address_admits_all_users():
-    with served("etcd", "--host", "0.0.0.0") as address:
-        assert get(NEIGHBOUR, address, "/version").startswith("200")
+@pytest.mark.parametrize("protocol", ["etcd", "kubernetes"])
+def test_an_option_admits_all_users(protocol, statuses_with):
+    assert statuses_with(protocol, "--all-users") == ["200", "200"]
 
 
-@with_other_users
+@pytest.mark.filterwarnings("ignore:.*0.0.0.0")
+def test_a_public_address_admits_all_users(statuses_with):
+    assert statuses_with("etcd", "--host", "0.0.0.0") == ["200", "200"]
+
+
 @pytest.mark.external
-def test_etcdctl_and_kubectl_show_why_they_are_refused():
-    with served("etcd") as address:
-        etcdctl = [needs.program("etcdctl"), "--endpoints", address, "--command-timeout=60s", "put", "x", "1"]
-        assert REFUSAL in run(NEIGHBOUR, *etcdctl)
-        assert run(OWNER, *etcdctl) == "OK\n"
-    with served("kubernetes") as address:
-        kubectl = [needs.program("kubectl"), "--kubeconfig", os.devnull, "--server", f"http://{address}"]
-        assert REFUSAL in run(NEIGHBOUR, *kubectl, "get", "namespaces")
-        assert "kube-system" in run(OWNER, *kubectl, "get", "namespaces")
+def test_etcdctl_and_kubectl_show_why_they_are_refused(etcd, kubernetes):
+    etcdctl = [needs.program("etcdctl"), "--endpoints", etcd, "--command-timeout=60s", "put", "x", "1"]
+    assert REFUSAL in run(NEIGHBOUR, *etcdctl)
+    assert run(OWNER, *etcdctl) == "OK\n"
+    kubectl = [needs.program("kubectl"), "--kubeconfig", os.devnull, "--server", f"http://{kubernetes}"]
+    assert REFUSAL in run(NEIGHBOUR, *kubectl, "get", "namespaces")
+    assert "kube-system" in run(OWNER, *kubectl, "get", "namespaces")
 
 
-@with_other_users
+@pytest.mark.usefixtures("_other_users")
 def test_the_page_of_a_store_is_private():
     site = Site(KV(Cluster(1, server=KVServer)))
     with contextlib.closing(site):

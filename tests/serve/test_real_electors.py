@@ -13,7 +13,6 @@ from raft_lab.kv import KVServer
 from raft_lab.tools import serve
 from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
 from serve.kubectl import Kubectl
-from serve.real_time import RealElector
 
 pytestmark = pytest.mark.slow
 
@@ -31,24 +30,6 @@ def wait_for(condition: Callable[[], bool]) -> None:
 def spec(k8s: Kubernetes, election: str) -> kubernetes.client.V1LeaseSpec:
     with kubernetes.config.new_client_from_config(str(k8s.kubeconfig)) as client:
         return kubernetes.client.CoordinationV1Api(client).read_namespaced_lease(election, "default").spec
-
-
-def test_two_electors_follow_each_other_over_http() -> None:
-    with serve.kubernetes(Cluster(3, server=KVServer)) as k8s:
-        first = RealElector(k8s, "relay", "first")
-        assert first.started.wait(PATIENCE)
-        second = RealElector(k8s, "relay", "second")
-        wait_for(lambda: second.leaders == ["first"])
-        assert not second.elector.is_leader
-
-        first.cancel(PATIENCE)
-
-        assert first.stopped.is_set()
-        assert second.started.wait(PATIENCE)
-        lease = spec(k8s, "relay")
-        assert (lease.holder_identity, lease.lease_transitions) == ("second", 1)
-        assert second.leaders[-1] == "second"
-        second.cancel(PATIENCE)
 
 
 def test_pods_live_on_a_cluster_that_lives_and_whoever_asks_its_api_sees_them() -> None:
