@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -71,16 +72,19 @@ def test_a_command_runs(command: str, said: str, folder: Path) -> None:
     assert process.returncode == 0
 
 
-def test_a_quiz_is_made_and_graded(folder: Path) -> None:
+def test_a_quiz_is_made_and_graded_with_file_names_that_windows_allows(folder: Path) -> None:
     (folder / "class.csv").write_text("Name\n?ukasz Núñez\n", encoding="utf-8")
-    commands = {
-        "assign quiz --quiz --roster class.csv": "1, of which 1 is new",
-        "grade quiz --roster class.csv": "0 of 1 student handed in",
-    }
-    for command, said in commands.items():
-        process = started(COMMAND, *command.split(), folder=folder)
-        output, errors = process.communicate(timeout=120)
+
+    def check(command: str, said: str) -> None:
+        output, errors = started(COMMAND, *command.split(), folder=folder).communicate(timeout=120)
         assert said in output, errors
+
+    check("assign quiz --quiz --roster class.csv", "1, of which 1 is new")
+    shutil.copytree(folder / "quiz/students", folder / "in")
+    check("grade quiz in", "1 of 1 student handed in")
+
+    assert list(folder.glob("quiz/reports/*ukasz*"))
+    assert [file for file in folder.rglob("*") if "?" in file.name] == []
 
 
 @pytest.mark.skipif(os.name == "nt", reason="Windows cannot send Ctrl-C to one process")

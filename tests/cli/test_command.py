@@ -75,28 +75,16 @@ def test_etcd_is_served_once_there_is_a_leader_until_ctrl_c() -> None:
     try:
         assert process.stdout is not None
         line = next(line for line in process.stdout if "--endpoints" in line)
-        with grpc.insecure_channel(shlex.split(line)[2]) as channel:
+        endpoint = shlex.split(line)[2]
+        for_scripts = next(line for line in process.stdout if "ETCDCTL_ENDPOINTS=" in line or "Ctrl-C" in line)
+        assert for_scripts == f"    export ETCDCTL_ENDPOINTS={endpoint}\n"
+        with grpc.insecure_channel(endpoint) as channel:
             assert ask(channel, "Maintenance/Status").leader
             assert len(ask(channel, "Cluster/MemberAdd", peerURLs=["http://127.0.0.1:1"]).members) == 2
     finally:
         process.send_signal(signal.SIGINT)
         _, trouble = process.communicate(timeout=120)
     assert (trouble, process.returncode) == ("", 0)
-
-
-@pytest.mark.slow
-@takes_ctrl_c
-def test_a_script_can_wait_for_the_line_with_the_endpoints() -> None:
-    process = started("--servers", "1")
-    try:
-        assert process.stdout is not None
-        line = next(line for line in process.stdout if "ETCDCTL_ENDPOINTS=" in line or "Ctrl-C" in line)
-        assert line.startswith("    export ETCDCTL_ENDPOINTS=")
-        with grpc.insecure_channel(line.partition("=")[2].strip()) as channel:
-            assert ask(channel, "Maintenance/Status").leader
-    finally:
-        process.send_signal(signal.SIGINT)
-        process.communicate(timeout=120)
 
 
 @pytest.mark.slow

@@ -1,9 +1,11 @@
 """What the tests of grading share."""
 
+import functools
 import os
 
 import pytest
 
+from raft_lab.cli import dispatch
 from raft_lab.tools.grading import seeds
 from raft_lab.tools.grading.own import trial
 
@@ -16,4 +18,12 @@ def _without_slow_precautions():
         patch.setattr(seeds, "_our_solution_passes", lambda *_: True)  # test_secret_seeds.py has the real one
         patch.setattr(trial, "_MAX_MUTANTS", 1)
         patch.setattr(os, "fsync", lambda _: None)
+        yield
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _with_one_parser():
+    """Let the commands of a file share their parser. To build it can take longer than to run the command."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(dispatch, "build_parser", functools.cache(dispatch.build_parser))
         yield

@@ -17,6 +17,7 @@ from subprocess import PIPE
 import pytest
 
 import needs
+from grading import empty_server
 from grading.handed_in import RIGHT, cell, hand_in, notebook
 from grading.term_files import lines_of, succeed, write_assignment
 from raft_lab import Cluster, RaftLabError
@@ -401,13 +402,16 @@ def test_whoever_stops_it_does_not_wait_for_what_is_being_graded():
 
 def test_a_grader_that_is_killed_leaves_no_folder_behind(tmp_path):
     code = """
-from raft_lab.tools.grading.sandbox.fork_server import REPEATS, ForkServer
-server = ForkServer(REPEATS)  # this kind starts sooner
+import runpy, sys
+server = runpy.run_path(sys.argv[1])["empty_fork_server"]()
 print(server.folder, flush=True)
 input()
 """
     with subprocess.Popen(
-        [sys.executable, "-c", code], stdin=PIPE, stdout=PIPE, env=os.environ | {"TMPDIR": str(tmp_path)}
+        [sys.executable, "-c", code, empty_server.__file__],
+        stdin=PIPE,
+        stdout=PIPE,
+        env=os.environ | {"TMPDIR": str(tmp_path)},
     ) as grader:
         folder = Path(grader.stdout.readline().decode().strip())
         assert folder.parent == tmp_path

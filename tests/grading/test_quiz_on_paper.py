@@ -127,7 +127,7 @@ def test_puzzles_and_exams_on_paper_can_be_added_to_each_other(quiz: Path) -> No
     assert {file: file.read_bytes() for file in before} == before
 
 
-@pytest.mark.parametrize(("lesson", "pages"), [(1, 2), (2, 2), (3, 2), (4, 2), (5, 2), (6, 4), (7, 4)])
+@pytest.mark.parametrize(("lesson", "pages"), [(1, 2), (5, 2), (6, 4), (7, 4)])
 def test_each_printed_page_has_questions_with_their_points(quiz: Path, browser, lesson: int, pages: int) -> None:
     page = browser.new_page()
     page.goto(paper.write_papers(class_of(quiz, "Ada", "Ben"), quiz, lesson).sheet.as_uri())

@@ -19,6 +19,7 @@ if os.name != "posix":
 import raft_lab
 from course import answer_cells
 from course.wrong import WRONG
+from grading.empty_server import empty_fork_server
 from grading.handed_in import RIGHT, SETUP, VOTE, submission
 from raft_lab.base.errors import FailureKind
 from raft_lab.check.compare.situations.small import small_situations
@@ -39,7 +40,6 @@ from raft_lab.tools.grading.marks.marking import MAX_ANSWERS, THE_BEST, TOO_MANY
 from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.results import UNTESTED
 from raft_lab.tools.grading.sandbox import confinement, fork_server, seccomp, worker
-from raft_lab.tools.grading.sandbox.fork_server import ForkServer
 from raft_lab.tools.grading.sandbox.sandbox import LOST, Sandbox, _ending
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
@@ -534,7 +534,7 @@ def test_an_answer_is_not_blamed_for_what_the_system_ended(how):
 
 def test_no_process_is_left_behind_and_none_that_has_ended_is_used_again(monkeypatch):
     monkeypatch.setattr(fork_server, "_idle", {})  # the other tests keep their servers
-    server = ForkServer(fork_server.REPEATS)  # this kind starts sooner
+    server = empty_fork_server()
     with server.begin() as line:
         fork_server.give_back(server)
         fork_server.close_fork_servers()
@@ -651,6 +651,7 @@ def test_the_grader_starts_without_the_libraries_of_the_extra_serve():
         import sys
         sys.modules.update(dict.fromkeys(["grpc", "google", "google.protobuf", "jsonpatch"]))  # importing them fails
         from raft_lab.tools.grading.sandbox import worker
+        worker._import_all = lambda library: None  # only our own modules can need them
         worker._load_everything(judges=False)
     """
     done = subprocess.run([sys.executable, "-c", textwrap.dedent(program)], capture_output=True, text=True, check=False)

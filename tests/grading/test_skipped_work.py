@@ -69,8 +69,9 @@ def test_a_notebook_after_an_archive_with_many_scripts_is_reported():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("more", [0, 1])
-def test_skipped_programs_are_reported_only_beyond_the_limit(more):
-    write_files("raft-{}.py", MAX_NOTEBOOKS + more, "")
+def test_skipped_programs_are_reported_only_beyond_the_limit(more, monkeypatch):
+    monkeypatch.setattr("raft_lab.tools.grading.submissions.program_files.MAX_NOTEBOOKS", 5)
+    write_files("raft-{}.py", 5 + more, "")
     assert troubles(programs=["raft.py"]) == [TOO_MANY_FILES] * more
 
 

@@ -12,6 +12,7 @@ from lessons.originals import LESSONS
 from lessons.using import editing
 from raft_lab.course.copies.notebook_files import code_cell, markdown_cell, source_of, versions_in
 from raft_lab.tools.grading.assign import assign
+from raft_lab.tools.grading.own import trial
 from raft_lab.tools.grading.own.loading import read_tasks
 from raft_lab.tools.grading.own.solutions import files_for_own, revealing_cells
 from raft_lab.tools.grading.submissions.folders import Folders
@@ -45,6 +46,13 @@ LATER.puzzle("down", "Down", "Stop a server.", check=DOWN, solution=stop_s1)
 @pytest.fixture(autouse=True)
 def _in_her_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
+
+
+@pytest.fixture
+def without_a_trial(monkeypatch):
+    """Let `assign` hand out her tasks without trying them in the sandbox."""
+    monkeypatch.setattr(trial, "_try_in_the_sandbox", lambda *_: None)
+    monkeypatch.setattr(trial, "_unnoticed_changes", lambda *_: "")
 
 
 def write_lesson(files, code="", text=""):
@@ -141,7 +149,7 @@ def test_her_markdown_file_is_handed_out_with_its_picture_only_if_a_lesson_links
     assert not Path("hw/students/answers.md").exists()
 
 
-def test_neither_a_data_file_nor_an_edited_copy_is_ignored_in_silence():
+def test_neither_a_data_file_nor_an_edited_copy_is_ignored_in_silence(without_a_trial):
     write_lesson({"labs.py": "TITLE = 'old'", "times.csv": ""}, "import labs\nopen('times.csv')")
     command = ("assign", "hw", "--tasks", "my_tasks.py", "--lessons", "week")
     assert "Warning" not in succeed(*command)
@@ -152,7 +160,7 @@ def test_neither_a_data_file_nor_an_edited_copy_is_ignored_in_silence():
 
 
 @pytest.mark.parametrize("name", ["grades.csv", "Lecture.html", "class.csv", "reports/ring.png"])
-def test_her_originals_are_used_if_grading_needs_the_name_of_a_file(name):
+def test_her_originals_are_used_if_grading_needs_the_name_of_a_file(name, without_a_trial):
     write_lesson({name: "hers"}, text=f"[Look]({name})")
     succeed("assign", "hw", "--tasks", "my_tasks.py", "--lessons", "week")
 
@@ -160,7 +168,7 @@ def test_her_originals_are_used_if_grading_needs_the_name_of_a_file(name):
     assert 'own_tasks = "../my_tasks.py"' in Path("hw/assignment.toml").read_text(encoding="utf-8")
 
 
-def test_she_is_warned_if_she_later_adds_such_a_file_to_the_copy():
+def test_she_is_warned_if_she_later_adds_such_a_file_to_the_copy(without_a_trial):
     write_lesson({}, text="[Look](grades.csv)")
     assert "Warning" not in succeed("assign", "hw", "--tasks", "my_tasks.py", "--lessons", "week")
 

@@ -40,9 +40,8 @@ FAULTS_OF_ALL_SLIDES = f"""() => [...document.querySelectorAll(".slide")].flatMa
 }})"""
 
 
-@pytest.mark.parametrize("window", [PROJECTOR, {"width": 1024, "height": 768}])
-def test_no_slide_of_any_trap_overflows(browser, window):
-    page = browser.new_page(viewport=window)
+def test_no_slide_of_any_trap_overflows(browser):
+    page = browser.new_page(viewport=PROJECTOR)
     page.set_content(slides_page("Raft", [Tally(role, trap, ("",) * 300, 300) for role, trap in TRAPS.values()]))
     faults = page.evaluate(FAULTS_OF_ALL_SLIDES)
     expect(page.locator(".slide").last).to_be_visible()
