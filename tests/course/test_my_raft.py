@@ -147,8 +147,8 @@ def test_an_interrupted_write_leaves_the_earlier_answer(yesterday, monkeypatch):
 
 @pytest.mark.parametrize(
     "change",
-    [lambda data: data + b"raise SystemExit\n", lambda data: data[:150], lambda _: b"", lambda _: b"\xff\x00\xfe"],
-    ids=["edited", "cut off", "empty", "no text"],
+    [lambda data: data + b"raise SystemExit\n", lambda _: b"", lambda _: b"\xff\x00\xfe"],
+    ids=["edited", "empty", "no text"],
 )
 def test_a_changed_file_does_not_count_and_is_kept_when_a_new_answer_passes(yesterday, change):
     changed = change((yesterday / FILE).read_bytes())

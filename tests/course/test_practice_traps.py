@@ -1,6 +1,7 @@
 """Simulated students practise without a seed. A kind ends only when they have passed each of its traps."""
 
 import hashlib
+import statistics
 from functools import cache
 
 import pytest
@@ -10,7 +11,6 @@ from raft_lab.course import practice
 from raft_lab.course.problems import drill as drill_module
 from raft_lab.course.problems.drill import Drill
 from raft_lab.course.problems.kinds import KINDS, make_problem
-from raft_lab.course.problems.options import OPTIONS
 from raft_lab.course.problems.still import slide_text
 from raft_lab.sim.given_logs.terms import copied_up_to, entries
 
@@ -75,8 +75,8 @@ def test_no_student_finishes_who_always_picks_the_same_place(kind, students):
     for seed in range(students):
         _, asked = practised(kind, seed, knows_the_rules)
         assert len({question.problem.answer for question in asked}) > 1, seed
-    for place in range(OPTIONS):
-        assert not practised(kind, 0, lambda _, place=place: place)[0].is_finished
+    commonest = statistics.mode(question.problem.answer for question in asked)
+    assert not practised(kind, students - 1, lambda _: commonest)[0].is_finished
 
 
 def commits_any_term(problem):

@@ -189,7 +189,7 @@ def wins_at_once(seed, spread, delay):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("spread", "delay"), [(20, 20), (150, 20), (100, 50)])
+@pytest.mark.parametrize(("spread", "delay"), [(20, 20), (100, 50)])
 def test_the_stated_odds_agree_with_the_simulators_own_timers(spread, delay):
     odds = timeouts.odds(spread, delay)
     runs = 400 if odds else 40

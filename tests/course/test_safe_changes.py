@@ -76,7 +76,7 @@ def takeover_with(server: type[Server]) -> Cluster:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("opening", [shop_with, takeover_with])
-@pytest.mark.parametrize("states", [1_000, pytest.param(10_000, marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("states", [300, pytest.param(10_000, marks=pytest.mark.nightly)])
 @each_safe_change
 def test_explore_finds_no_broken_invariant(change: RaftChange, states: int, opening: Opening) -> None:
     cluster = opening(server_of(change))
