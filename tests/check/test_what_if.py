@@ -364,15 +364,18 @@ def test_a_page_without_as_server_is_refused_with_that_advice():
         fuzz(Raft)
 
 
+UNSAFE = {name: change for name, change in CHANGES.items() if change["label"] == "unsafe"}
+
+
 @pytest.mark.nightly
-@pytest.mark.parametrize("name", [name for name, change in CHANGES.items() if change.get("is_undecided")])
-def test_a_change_without_a_known_run_is_undecided(name):
+@pytest.mark.parametrize("name", [name for name, change in UNSAFE.items() if change.get("is_undecided")])
+def test_an_unsafe_change_without_a_known_run_is_undecided(name):
     """test_departures.py takes the unsafe changes for which `fuzz` finds a run."""
     assert_has_the_right_answer(name, fuzz(changed(name), progress=False))
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("name", [name for name, change in CHANGES.items() if change["label"] != "unsafe"][::8])
+@pytest.mark.parametrize("name", [name for name in CHANGES if name not in UNSAFE][::8])
 def test_another_change_is_not_accused(name):
     report = fuzz(changed(name), progress=False)
     assert_has_the_right_answer(name, report)
