@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -243,15 +244,16 @@ class Notebook:
 
 
 class LabOnScreen:
-    """A lab on the page."""
+    """A lab on the page. This waits until it has drawn its first step, so that no test reads an empty lab."""
 
     def __init__(self, root: Locator) -> None:
+        expect(root).to_have_attribute("data-step", re.compile(r"\d"), timeout=60_000)
         self.root = root
 
     @property
     def step(self) -> int:
         """Return the number of the step on screen."""
-        return int(self.root.get_attribute("data-step") or -1)
+        return int(self.root.get_attribute("data-step"))
 
     def expect_step(self, number: int) -> None:
         """Wait until this step is on screen."""

@@ -103,7 +103,7 @@ def test_a_server_is_left_behind_and_gets_a_snapshot(plain):
 def skip_to(lab: LabOnScreen, presses: int, words: str) -> None:
     """Press "Next event" a number of times, and check where the lab has arrived."""
     for _ in range(presses):
-        step = lab.root.get_attribute("data-step") or ""
+        step = str(lab.step)
         lab.press("Next event")
         expect(lab.root).not_to_have_attribute("data-step", step)
     expect(lab.root).to_contain_text(words)
