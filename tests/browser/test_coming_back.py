@@ -187,7 +187,7 @@ def test_jupyter_signs_a_tour_only_if_its_stills_are_plain_pictures(page, jupyte
 
 
 @pytest.mark.nightly
-@pytest.mark.at_night(1)
+@pytest.mark.at_night(0)
 @pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.stem)
 def test_every_cell_can_be_the_first(page, jupyter, lesson):
     (jupyter.root / lesson.stem).mkdir()

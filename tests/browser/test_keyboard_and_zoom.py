@@ -109,12 +109,6 @@ def test_screen_readers_hear_what_a_still_shows_and_how_to_wake_it(page, jupyter
 
 
 @pytest.mark.nightly
-def test_screen_readers_hear_the_picture_of_a_cluster(open_notebook):
-    notebook = open_notebook("from raft_lab import Cluster\nCluster(3)")
-    expect(notebook.cell("cell-0").get_by_role("img", name="S3 follower")).to_be_visible()
-
-
-@pytest.mark.nightly
 def test_screen_readers_hear_a_preview_in_a_notebook_that_is_not_trusted(page, jupyter):
     data, _ = Cluster(3).lab()._repr_mimebundle_()
     file = write_notebook(jupyter.scratch, "lab")

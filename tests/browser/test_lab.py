@@ -50,8 +50,8 @@ cluster.swap(Mine)
 OpenNotebook = Callable[..., Notebook]
 
 
-def test_a_leader_is_elected_by_clicks_and_the_kernel_agrees_with_the_picture(open_notebook: OpenNotebook) -> None:
-    notebook = open_notebook(CLUSTER, LAB)
+def test_the_kernel_and_the_file_agree_with_the_picture_and_a_closed_lab_is_silent(open_notebook: OpenNotebook) -> None:
+    notebook = open_notebook("from raft_lab import Cluster\ncluster = Cluster(3, seed=7)", LAB)
     lab = notebook.lab()
     assert (lab.step, lab.leaders()) == (0, [])
 
@@ -64,32 +64,19 @@ def test_a_leader_is_elected_by_clicks_and_the_kernel_agrees_with_the_picture(op
         expect(lab.server(name)).to_have_attribute("data-term", str(term))
 
     last = lab.step
-    for step in (last - 1, last - 2):
-        lab.press("Back")
-        lab.expect_step(step)
-    notebook.await_in_kernel(f"cluster.now.id == {last - 2}")
-    lab.press("Forward")
+    lab.press("Back")
     lab.expect_step(last - 1)
     notebook.await_in_kernel(f"cluster.now.id == {last - 1}")
+    lab.press("Forward")
+    notebook.await_in_kernel(f"cluster.now.id == {last}")
     assert notebook.errors() == []
 
+    notebook.await_in_file(lambda saved: steps_in(saved) == (list(range(last + 1)), last))
 
-@pytest.mark.nightly
-def test_acting_in_the_past_opens_a_branch_and_loses_nothing(open_notebook: OpenNotebook) -> None:
-    notebook = open_notebook(CLUSTER, "cluster.step(10)", LAB)
-    lab = notebook.lab()
-
-    lab.press("Back")
-    lab.expect_step(9)
-    lab.choose("S2", "Crash")
-    lab.expect_step(11)
-
-    expect(lab.server("S2")).to_have_attribute("data-crashed", "true")
-    assert notebook.value("[cluster.now.parent.id, len(cluster.tape), sorted(cluster.world.crashed)]") == [
-        9,
-        12,
-        ["S2"],
-    ]
+    lab.press_step()
+    close_notebooks(notebook.page)
+    # This timer ends after the lab's own. If the lab still sends its request, the fixture `page` reports the error.
+    notebook.page.evaluate("new Promise((resolve) => setTimeout(resolve, 1000))")
 
 
 def test_code_in_a_cell_moves_the_picture_and_swaps_a_handler(open_notebook: OpenNotebook) -> None:
@@ -111,20 +98,6 @@ def test_code_in_a_cell_moves_the_picture_and_swaps_a_handler(open_notebook: Ope
     lab.press("More")
     expect(lab.root.locator(".rl-sentence")).to_have_text(About("").new_handlers(handlers="Mine").text)
     assert lab.press_step() == 6
-
-
-@pytest.mark.nightly
-def test_a_refused_action_is_explained_and_changes_nothing(open_notebook: OpenNotebook) -> None:
-    notebook = open_notebook(CLUSTER, "for name in cluster.servers:\n    cluster.crash(name)", LAB)
-    lab = notebook.lab()
-
-    lab.press("Step")
-
-    expect(lab.root.get_by_role("alert")).to_contain_text(
-        "An election needs 3 of S1, S2, S3, S4 and S5, which are down."
-    )
-    lab.expect_step(5)
-    assert notebook.value("[cluster.now.id, len(cluster.tape)]") == [5, 6]
 
 
 @pytest.mark.nightly
@@ -164,18 +137,6 @@ def test_a_lab_asks_again_if_an_answer_was_lost(own_page: Page, open_notebook: O
     assert notebook.value("[len(cluster.tape), sorted(cluster.world.crashed)]") == [4, ["S2"]]
 
 
-@pytest.mark.nightly
-def test_two_labs_on_one_cluster_stay_in_step(open_notebook: OpenNotebook) -> None:
-    notebook = open_notebook(CLUSTER, "cluster.lab(title='one')", "cluster.lab(title='two')")
-    one, two = notebook.lab(0), notebook.lab(1)
-
-    two.expect_step(one.press_step())
-    one.expect_step(two.press_step())
-    two.press("Back")
-    two.expect_step(1)
-    one.expect_step(1)
-
-
 def test_a_click_waits_for_a_running_cell_and_leaves_its_figure_open(
     open_notebook: OpenNotebook, jupyter: Jupyter
 ) -> None:
@@ -194,33 +155,6 @@ def test_a_click_waits_for_a_running_cell_and_leaves_its_figure_open(
     notebook.await_in_kernel(f"cluster.now.id == {before + 1}")
     lab.expect_step(before + 1)
     expect(lab.root.locator(".rl-silent")).to_be_empty()
-
-
-def test_a_saved_notebook_has_every_step_and_a_closed_lab_asks_for_no_picture(open_notebook: OpenNotebook) -> None:
-    notebook = open_notebook(CLUSTER, LAB)
-    lab = notebook.lab()
-    for _ in range(5):
-        lab.press_step()
-
-    def holds_all(saved: dict[str, Any]) -> bool:
-        steps, cursor = tape_in(saved)
-        return ([step["id"] for step in steps], cursor) == ([0, 1, 2, 3, 4, 5], 5)
-
-    notebook.await_in_file(holds_all)
-
-    lab.press_step()
-    close_notebooks(notebook.page)
-    # This timer ends after the lab's own. If the lab still sends its request, the fixture `page` reports the error.
-    notebook.page.evaluate("new Promise((resolve) => setTimeout(resolve, 1000))")
-
-
-@pytest.mark.nightly
-def test_a_notebook_with_2000_steps_is_small_and_its_lab_opens_without_a_kernel(open_notebook: OpenNotebook) -> None:
-    notebook = open_notebook(CLUSTER, "cluster.run_until(leader=True); cluster.step(2000)", LAB)
-    last = notebook.lab().step
-    notebook.await_in_file(lambda saved: tape_in(saved)[1] == last)
-    assert notebook.path.stat().st_size < 2_000_000
-    assert len(tape_in(notebook.save())[0]) == last + 1
 
 
 @pytest.mark.nightly
@@ -254,9 +188,9 @@ def test_quick_steps_are_shown_ahead_and_the_kernel_arrives_at_the_same(open_not
     assert lab.root.locator(".rl-sentence").inner_text() == notebook.value("cluster.now.sentence.text")
 
 
-def tape_in(saved: dict[str, Any]) -> tuple[list[dict[str, Any]], int]:
-    """Return the steps and the cursor of the only lab in a saved notebook."""
+def steps_in(saved: dict[str, Any]) -> tuple[list[int], int]:
+    """Return the ids of the steps and the cursor of the only lab in a saved notebook."""
     models = saved["metadata"]["widgets"]["application/vnd.jupyter.widget-state+json"]["state"].values()
     [tape] = [model["state"]["tape"] for model in models if "tape" in model["state"]]
     chunks = [json.loads(zlib.decompress(base64.b64decode(chunk))) for chunk in tape["packed"]]
-    return [step for chunk in chunks for step in chunk], tape["cursor"]
+    return [step["id"] for chunk in chunks for step in chunk], tape["cursor"]

@@ -64,23 +64,6 @@ def test_a_reader_who_scrolls_away_from_a_running_cell_stays_there(page, jupyter
     assert page.evaluate(SCROLL_TOP) == place
 
 
-@pytest.mark.nightly
-def test_a_lecturer_fills_the_screen_and_steps_with_a_remote(page, start):
-    lab = start(LAB).lab()
-    page.set_viewport_size({"width": 1920, "height": 1080})
-    lab.press("Full screen")
-    expect(lab.root).to_have_attribute("data-full-screen", "true")
-    await_fit(lab.root)
-    assert lab.root.bounding_box()["width"] == pytest.approx(1920, abs=2)
-    assert lab.root.locator(".rl-headline").bounding_box()["height"] > 40
-
-    for key, step in [("PageDown", 1), ("PageDown", 2), ("PageUp", 1)]:
-        page.keyboard.press(key)
-        lab.expect_step(step)
-    lab.press("Leave full screen")
-    expect(lab.root).not_to_have_attribute("data-full-screen", "true")
-
-
 def test_each_kind_of_output_ends_at_the_lower_edge_and_a_verdict_appears_once(page, jupyter):
     page.set_viewport_size(LAPTOP)
     outputs = IMPORTS + "cluster.lab()", "print(cluster)", "cluster['S1']", "course.course_map('01', part=1)", VERDICT

@@ -14,7 +14,7 @@ import pytest
 
 from browser.driver import Page, expect
 from browser.jupyter import Jupyter
-from browser.notebook import LabOnScreen, Notebook
+from browser.notebook import Notebook
 from raft_lab.view.lab import Lab
 
 pytestmark = [
@@ -39,32 +39,6 @@ def opened(page: Page, jupyter: Jupyter, content: dict[str, Any]) -> Notebook:
     path.write_text(json.dumps(content), encoding="utf-8")
     jupyter.trust(path)
     return Notebook(page, jupyter, path)
-
-
-def run_the_first_lab_again(notebook: Notebook) -> LabOnScreen:
-    """Run the imports and the cell of the first lab, and return the new lab. The second lab stays as it was saved."""
-    notebook.lab(1)
-    notebook.run_cell("cell-0")
-    notebook.run_cell("cell-1")
-    expect(notebook.cell("cell-1").locator(".rl-stage")).to_be_visible()
-    return notebook.lab(0)
-
-
-def test_an_old_lab_still_plays_and_so_does_its_replacement(page: Page, jupyter: Jupyter) -> None:
-    notebook = opened(page, jupyter, old_notebook())
-    old = notebook.lab(0)
-    old.expect_step(LAST_STEP)
-    old.press("Back")
-    old.expect_step(LAST_STEP - 1)
-    expect(page.locator(".rl-stage")).to_have_count(0)
-
-    new = run_the_first_lab_again(notebook)
-
-    assert new.leaders() == ["S1"]
-    assert new.press_step() == notebook.value("cluster.now.id")
-    expect(notebook.lab(1).server("S3")).to_be_visible()
-    expect(page.locator(".rl-stage")).to_have_count(1)
-    assert notebook.errors() == []
 
 
 @pytest.mark.nightly

@@ -1,4 +1,4 @@
-"""A saved notebook carries its practice to another computer. `website/test_progress_journey.py` finishes each."""
+"""A saved notebook carries its practice to another computer."""
 
 import shutil
 from functools import partial

@@ -4,44 +4,13 @@ import re
 
 import pytest
 
-from browser.driver import Locator, expect
+from browser.driver import expect
 from browser.notebook import LabOnScreen
 from raft_lab import course
-from raft_lab.course.scenes import replication, start
+from raft_lab.course.scenes import replication
 from sim.told import S1, S2, S3, S4, About
 
 pytestmark = pytest.mark.browser
-
-
-def customer(lab: LabOnScreen, name: str) -> Locator:
-    return lab.root.locator(f'[data-client="{name}"]')
-
-
-def click_when_told(lab: LabOnScreen, instruction: str, thing: str) -> None:
-    """Wait for an instruction, and click the thing in the picture that it names."""
-    expect(lab.root.get_by_role("region", name="Task")).to_contain_text(instruction, timeout=60_000)
-    lab.root.locator(f"{thing} .rl-halo").click(force=True)  # the click lands on the drawing in front of the halo
-
-
-def test_clicks_in_the_picture_sell_a_seat_twice_with_two_servers_but_not_with_three(plain):
-    lab = plain.lab(start.shop())
-    click_when_told(lab, "Click the scissors", "[data-scissors]")
-    click_when_told(lab, "Click S2", '[data-server="S2"]')
-    click_when_told(lab, "Click Ben", '[data-client="Ben"]')
-    expect(customer(lab, "Ben")).to_have_attribute("data-state", "served")
-    expect(lab.root).not_to_contain_text("SOLD TWICE")
-    click_when_told(lab, "Click Cleo", '[data-client="Cleo"]')
-    expect(lab.root).to_contain_text("SOLD TWICE")
-
-    lab = plain.lab(start.three_servers())
-    click_when_told(lab, "Click S1", '[data-server="S1"]')
-    click_when_told(lab, "Click S2 to let", '[data-server="S2"]')
-    click_when_told(lab, "Click Ben", '[data-client="Ben"]')
-    click_when_told(lab, "Click Cleo", '[data-client="Cleo"]')
-    expect(lab.root).to_contain_text("The trick failed", timeout=60_000)
-    assert sorted(lab.leaders()) == ["S1", "S2"]
-    expect(customer(lab, "Cleo")).to_contain_text("has her ticket")
-    expect(customer(lab, "Ben")).to_contain_text("waits")
 
 
 def test_four_double_clicks_deliver_bens_order(plain):

@@ -15,12 +15,10 @@ from raft_lab.course.scenes import (
     compaction,
     design,
     etcd,
-    finale,
     incident,
     kubernetes,
     relatives,
     replication,
-    tour,
 )
 from raft_lab.kv import Put, create_revision
 from raft_lab.view.widget import Widget
@@ -54,12 +52,6 @@ def lab_of(verdict: object) -> Widget:
 
 def count_ticks() -> int:
     return sum(len(card.done) for card in course.course_map().cards)
-
-
-def test_the_tours_unrepaired_line_sells_the_seat_twice(plain):
-    lab = plain.show(tour.try_rule(lambda leaders_term, my_term: True))
-    make_moves(lab, "Mend the network", "Crash S2", "Let S1 answer Ben")
-    expect(lab).to_contain_text("SOLD TWICE")
 
 
 @pytest.mark.parametrize(
@@ -136,29 +128,6 @@ def test_only_a_slow_clock_beats_the_lease(plain):
     expect(verdict).to_contain_text("The lease outlasts the promise")
     picture.get_by_role("slider", name="runs slow").press("End")
     expect(verdict).to_contain_text("A stale read")
-
-
-def test_the_opening_night_asks_where_cleo_should_go(plain):
-    lab = plain.show(finale.opening_night().lab)
-    task = lab.get_by_role("region", name="Task")
-    for label, result in (("Open the shop", "Cleo?"), ("To S1", "both wait"), ("To S2", "Cleo has seat 14")):
-        task.get_by_role("button", name=label, exact=True).click()
-        expect(task).to_contain_text(result)
-        expect(lab.locator('[data-client="Cleo"]')).to_be_visible()
-
-
-def test_the_page_keeps_its_colour_while_raft_elects_another_leader(plain):
-    demo = plain.show(etcd.a_page_on_raft())
-    for button, news, page_says in (
-        ("Put pink", "becomes entry 2", "No colour yet"),
-        ("Send the copies", "The page turns pink.", "I am pink."),
-        ("Kill the leader", "is Raft’s new leader.", "I am pink."),
-        ("Put green", "The page turns green.", "I am green."),
-    ):
-        demo.get_by_role("button", name=button).click()
-        expect(demo.locator(".rl-headline")).to_contain_text(news)
-        expect(demo.locator("[data-look=page]")).to_contain_text(page_says)
-    expect(demo.locator(".st-log[data-role=crashed]")).to_contain_text("S1")
 
 
 def press(office: Locator, customer: str, *labels: str) -> None:

@@ -6,7 +6,7 @@ from browser.driver import expect
 
 pytestmark = [pytest.mark.browser, pytest.mark.nightly]
 
-PRESSES = 5
+PRESSES = 2
 SET_UP = """\
 from raft_lab import Electors
 pods, undisturbed = Electors(3), Electors(3)

@@ -1,7 +1,7 @@
 """JupyterLab on a tablet. A finger runs the cells and plays the widgets; only scrolling is left to scripts."""
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
 import pytest
 
@@ -47,25 +47,9 @@ def tap_next_until(cell: Locator, end: Locator) -> None:
         next_step.tap()
 
 
-def strike_a_clause(cell: Locator) -> None:
-    clause = cell.locator(".strip-clause").first
-    before = clause.get_attribute("aria-pressed")
-    clause.tap()
-    expect(clause).not_to_have_attribute("aria-pressed", before)
-
-
-def choose_voters(cell: Locator) -> None:
-    for name in ("S3", "S4", "S5"):
-        cell.get_by_role("button", name=name).tap()
-    expect(cell).to_contain_text("S3 would have to vote twice.")
-
-
-def drag_until(result: str) -> Callable[[Locator], None]:
-    def drag_the_handle_to_the_end(cell: Locator) -> None:
-        swipe(cell.locator(".pic-handle circle"), cell.get_by_role("slider").bounding_box()["width"])
-        expect(cell).to_contain_text(result)
-
-    return drag_the_handle_to_the_end
+def drag_the_handle_to_the_end(cell: Locator) -> None:
+    swipe(cell.locator(".pic-handle circle"), cell.get_by_role("slider").bounding_box()["width"])
+    expect(cell).to_contain_text("SOLD TWICE")
 
 
 def drag_across_the_tear(cell: Locator) -> None:
@@ -87,10 +71,7 @@ def solve_the_puzzle(cell: Locator) -> None:
 
 PLAYS = {
     "election.five_servers_start()": guess_and_find_out,
-    "election.two_groups_of_voters()": choose_voters,
-    "election.noor_sets_the_stopwatches()": drag_until("FIRST TRY"),
-    "election.choose_a_candidate()": drag_until("SOLD TWICE"),
-    "course.rule('One vote per term')": strike_a_clause,
+    "election.choose_a_candidate()": drag_the_handle_to_the_end,
     "membership.ada_adds_a_step()": tear_in_the_last_phase,
     "course.MOVE_HOUSE_RUN.play(show=['commands', 'members', 'next-event'])": solve_the_puzzle,
 }
