@@ -107,21 +107,23 @@ class Image:
             yield jupyter
 
 
-def build(folder: Path, *, with_uv: bool = False) -> Image:
+def build(folder: Path, *, with_uv: bool = False, with_conda: bool = True) -> Image:
     """Build the image. Without downloads, the test is skipped on people's machines, and fails in CI.
 
     `with_uv` installs the same versions in a fraction of the time, but Binder itself uses pip. It also takes
-    Kubernetes from this machine's cache, instead of downloading and unpacking it again.
+    Kubernetes from this machine's cache, instead of downloading and unpacking it again. Without `with_conda`, the
+    image is that of a machine without conda.
     """
     image = Image(folder)
+    with_conda = with_conda and MAMBA is not None
     needs.package("repo2docker")
     copy_repository(image.home)
     try:
-        _install_base(image)
+        _install_base(image, with_conda)
     except RuntimeError as error:
         needs.missing(f"the packages of Binder's environment cannot be downloaded: {error}")
     if with_uv:
-        if MAMBA:
+        if with_conda:
             image.replace_mamba(_MAMBA_WITH_CACHE)
         image.run(
             sys.executable, "-m", "uv", "pip", "install", "--python", image.python, "-r", "binder/requirements.txt"
@@ -132,9 +134,9 @@ def build(folder: Path, *, with_uv: bool = False) -> Image:
     return image
 
 
-def _install_base(image: Image) -> None:
+def _install_base(image: Image, with_conda: bool) -> None:
     """Create the environment that repo2docker starts from."""
-    if MAMBA:
+    if with_conda:
         version = (ROOT / "binder" / "runtime.txt").read_text(encoding="utf-8").strip().removeprefix("python-")
         channel = ("--override-channels", "--channel", "conda-forge")
         options = ("--yes", "--quiet", *(["--no-pyc"] if Path(MAMBA).name == "micromamba" else []))

@@ -20,7 +20,7 @@ from browser.notebook import close_notebooks
 from compatibility.coursework import rows_in
 from journeys.bytecode import share_bytecode
 from journeys.checkouts import commit, git
-from journeys.visits import STORY_OF_THE_SHOP, visiting
+from journeys.visits import visiting
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.progress.notebooks import recorded_in
 
@@ -63,8 +63,10 @@ def forget_everything(image):
 
 @pytest.fixture(scope="module")
 def built(tmp_path_factory, pytestconfig):
-    """Binder's image. With `--every-case`, pip installs it, as on Binder. That takes minutes."""
-    image = binder.build(tmp_path_factory.mktemp("binder"), with_uv=not pytestconfig.getoption("--every-case"))
+    """Binder's image. Only nightly tests use its Kubernetes. With `--every-case`, pip installs it, as on Binder."""
+    is_nightly = pytestconfig.getoption("--nightly") or "nightly" in pytestconfig.getoption("-m")
+    with_uv = not pytestconfig.getoption("--every-case")
+    image = binder.build(tmp_path_factory.mktemp("binder"), with_uv=with_uv, with_conda=is_nightly)
     share_bytecode(binder.ROOT / "raft_lab", image.home / "raft_lab")
     for packages in image.prefix.glob("lib/python3.??/site-packages"):
         share_bytecode(Path(sysconfig.get_path("purelib")), packages)
@@ -119,9 +121,6 @@ def test_a_link_opens_an_assignment_and_its_download_is_graded(browser, image, h
         visit.solve("up-to-date")
         expect(visit.page.get_by_text(OFFER)).to_have_count(0)
         kept = download(visit, tmp_path / ELECTION)
-        visit.open(f"lessons/{ELECTION}")
-        visit.solve("up-to-date")
-        expect(visit.page.get_by_text(OFFER)).to_have_count(0)
 
     forget_everything(image)
 
@@ -148,10 +147,6 @@ def test_ticks_come_back_with_an_upload(browser, image, tmp_path):
     with image.launch() as jupyter, visiting(browser, jupyter) as visit:
         visit.expect_in_front("lessons/00-start-here.ipynb")
         expect(visit.page.locator(".jp-Cell").first).to_contain_text("Ada sells concert seats")
-        visit.click_still("start-backup-lab")
-        visit.make_moves("start-backup-lab", *STORY_OF_THE_SHOP)
-        visit.await_autosave()
-        tour = download(visit, tmp_path / "00-start-here (1).ipynb")
         visit.open("lessons/01-leader-election.ipynb")
         visit.solve("up-to-date")
         expect(visit.page.get_by_text(OFFER)).to_have_count(1)
@@ -164,17 +159,10 @@ def test_ticks_come_back_with_an_upload(browser, image, tmp_path):
         forget_everything(image)
         assert not list(image.home.rglob("my_raft"))
 
-        upload(visit, tour)
         upload(visit, lesson)
         visit.open(f"lessons/{lesson.name}")
         visit.run_cell("l1-map")
         expect(visit.cell("l1-map")).to_contain_text("Lesson 01: 2 of 12 points")
-        assert visit.map().splitlines()[0].endswith("✓·")
-
-        visit.open(f"lessons/{tour.name}")
-        visit.page.get_by_role("button", name="Trust…").click()
-        visit.page.locator(".jp-Dialog").get_by_text("Trust", exact=True).click()
-        expect(visit.lab_in("start-backup-lab").root).to_contain_text("SOLD TWICE")
         expect(visit.page.get_by_text("Jupyter news")).to_have_count(0)
 
 

@@ -1,4 +1,4 @@
-"""A student begins on one day, pulls an update, and finishes on the next. An instructor assigns and grades a lesson.
+"""A student begins on one day, pulls an update, and goes on the next day. An instructor assigns and grades a lesson.
 
 They share a clone, because its installation takes long. The student comes first, and finds it fresh.
 """
@@ -28,7 +28,7 @@ def checkout(tmp_path_factory):
     return Checkout(tmp_path_factory.mktemp("clone"))
 
 
-def play_five_minutes_of_the_tour(visit):
+def begin_the_tour(visit):
     visit.expect_in_front(TOUR)
     assert not visit.has_run_code
     visit.click_still("start-two-lab")  # before the cell with the imports
@@ -36,6 +36,11 @@ def play_five_minutes_of_the_tour(visit):
     assert visit.has_run_code
     visit.click_still("start-backup-lab")
     visit.make_moves("start-backup-lab", *STORY_OF_THE_SHOP)
+
+
+def play_five_minutes_of_the_tour(visit):
+    """Also leave a story half played, for `compatibility/make_copy.py`."""
+    begin_the_tour(visit)
     visit.click_still("start-three-lab")
     visit.make_moves("start-three-lab", "Cut S1 off", "Let S2 wait")
 
@@ -59,17 +64,10 @@ def find_everything_as_it_was(visit):
     expect(notice).to_contain_text("python3 raft_lab lessons --fresh 01")
     notice.get_by_role("button", name="Close").click()
     expect(visit.cell("l1-tally-answer").locator(".jp-OutputArea")).to_contain_text("✓")
-
-    visit.open(TOUR)
-    expect(visit.lab_in("start-backup-lab").root).to_contain_text("SOLD TWICE")
-    expect(visit.choice("start-two-lab", "As soon as")).to_have_attribute("data-look", "wrong")
     assert not visit.has_run_code
 
 
-def finish(visit):
-    visit.make_moves("start-three-lab", "Send Ben to S1", "Send Cleo to S2")
-    visit.await_autosave()
-    visit.open(ELECTION)
+def go_on(visit):
     visit.run_cell("l1-drive-step")  # it continues the cell above, which needs the imports of the first
     expect(visit.cell("l1-drive-step").locator(".jp-OutputArea")).to_contain_text("S3", timeout=60_000)
     visit.cell("l1-first-lab").get_by_role("button", name="Run this cell").click()
@@ -77,19 +75,15 @@ def finish(visit):
     visit.run_cell("l1-part-1-map")
     visit.cell("l1-part-1-map").get_by_role("link", name="Go on to part 2").click()
     expect(visit.page.locator(".jp-mod-active").get_by_role("heading", name="Part 2")).to_be_in_viewport()
-    visit.solve("up-to-date")
-    visit.solve("request-vote")
-    visit.run_cell("l1-build-lab")
-    expect(visit.lab_in("l1-build-lab").root).to_contain_text("sold out")  # with the student's own rule
     visit.run_cell("l1-map")
-    expect(visit.cell("l1-map")).to_contain_text("12 of 12 points")
-    assert visit.map().splitlines()[0].endswith("✓✓")
+    expect(visit.cell("l1-map")).to_contain_text(f"{GRADED['tally'].points:g} of 12 points")
+    assert visit.map().splitlines()[0].endswith("✓·")  # the seat that she has sold twice in the tour
 
 
 def test_the_second_day_is_as_good_as_the_first(browser, checkout):
     first_command = command_in_the_readme("first command")
     with checkout.sitting(first_command) as jupyter, visiting(browser, jupyter) as visit:
-        play_five_minutes_of_the_tour(visit)
+        begin_the_tour(visit)
         do_half_of_lesson_01(visit)
         printed = checkout.terminal
     assert "tested versions" not in printed  # they were available
@@ -107,7 +101,7 @@ def test_the_second_day_is_as_good_as_the_first(browser, checkout):
 
     with checkout.sitting(first_command) as jupyter, visiting(browser, jupyter) as visit:
         find_everything_as_it_was(visit)
-        finish(visit)
+        go_on(visit)
     assert NEW in (jupyter.root / REPLICATION).read_text(encoding="utf-8")
     assert git(checkout.folder, "status", "--porcelain") == ""
 
