@@ -25,7 +25,6 @@ def decide(root, data, is_right):
     root.press(str(option["button"] + 1))
     root.get_by_role("button", name="Next decision").or_(root.get_by_role("button", name="End the")).press("Enter")
     expect(root.locator("button.shift-option, .shift-lessons").first).to_be_visible(**SLOWLY)
-    return is_right and decision["owed"] > 0  # a passed trap can come in between
 
 
 def answer(root, data, is_right):
@@ -35,7 +34,6 @@ def answer(root, data, is_right):
         root.get_by_role("button", name=name).press("Enter")
     expect(root.get_by_role("button", name="Find out")).to_be_visible(**SLOWLY)
     until(root, lambda: data()["kinds"][0]["waiting"][0]["number"] > question["number"])
-    return is_right
 
 
 def call_it_safe(root, _data, _is_right):
@@ -43,24 +41,20 @@ def call_it_safe(root, _data, _is_right):
     headline = root.locator(".rl-headline")
     root.get_by_role("button", name="It is safe").press("Enter")
     expect(headline).to_contain_text("this change is", **SLOWLY)
-    is_right = headline.inner_text().startswith("Right")
     root.get_by_role("button", name="Next", exact=True).press("Enter")
     expect(headline).to_have_text("Is this change safe? If not, show it.", **SLOWLY)
-    return is_right
 
 
 class Practice(NamedTuple):
-    """`needed` is how many right answers an unbroken run needs after one miss, and `end` what it shows then."""
+    """How to open a kind of practice, find it, and answer it."""
 
     call: str
     selector: str
-    respond: Callable[..., bool]
-    needed: int
-    end: list[str]
+    respond: Callable[..., None]
 
 
 PRACTICES = {
-    "shift": Practice('practice("voter")', ".shift", decide, 9, ["right"] * 8),
-    "drill": Practice('practice("win")', ".rl-practice", answer, 6, ["right"] * 5),
-    "safety": Practice("safe_or_not()", ".rl-game", call_it_safe, 2, ["open"] * 4 + ["right"] * 2),
+    "shift": Practice('practice("voter")', ".shift", decide),
+    "drill": Practice('practice("win")', ".rl-practice", answer),
+    "safety": Practice("safe_or_not()", ".rl-game", call_it_safe),
 }

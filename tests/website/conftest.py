@@ -1,5 +1,6 @@
 """One site with live pages for all tests of this folder."""
 
+import re
 from contextlib import ExitStack
 
 import nbformat
@@ -11,14 +12,20 @@ from browser.practising import PRACTICES
 from lessons.using import editing
 from website import live
 
+CELLS = re.compile(
+    "start-(backup|two)-lab|tour-frozen-story"
+    "|l1-(first-lab|drive-.*|heal-ask|split-lab|one-server|higher-rule|experiment-.*)"
+    "|l7-(demo-page|first-lab|drive-pods|one-lab|experiment-guess|token-ask|fence-lab)"
+    "|l12-.*|.*-(answer|map)"
+)
+"""The code cells that tests use. All others would only make the build and the pages slow."""
+
 
 def for_tests(files):
-    """Leave out the slow experiments of lessons 06 and 07. Put each kind of practice on the short page of lesson 12."""
-    for file in files.glob("0[67]-*.ipynb"):
+    """Keep only the text and `CELLS`. Put each kind of practice on the short page of lesson 12."""
+    for file in files.glob("*.ipynb"):
         with editing(file) as lesson:
-            lesson["cells"] = [
-                one for one in lesson["cells"] if "needs-notebook" not in one["metadata"].get("tags", [])
-            ]
+            lesson["cells"] = [one for one in lesson["cells"] if "outputs" not in one or CELLS.fullmatch(one["id"])]
     with editing(files / "12-sell-seat-14-twice.ipynb") as lesson:
         for name in ("shift", "drill"):
             lesson["cells"].insert(-1, nbformat.v4.new_code_cell(f"course.{PRACTICES[name].call}", id=name))
@@ -28,14 +35,7 @@ def for_tests(files):
 def live_site(tmp_path_factory):
     """The folder of a site with some lessons, but without JupyterLite."""
     needs.package("deno")
-    return live.build(tmp_path_factory.mktemp("live"), ["00", "01", "06", "07", "12"], edit=for_tests)
-
-
-@pytest.fixture(scope="session")
-def whole_site(tmp_path_factory):
-    """The folder of a site with all lessons, for nightly tests."""
-    needs.package("deno")
-    return live.build(tmp_path_factory.mktemp("whole"))
+    return live.build(tmp_path_factory.mktemp("live"), ["00", "01", "07", "12"], edit=for_tests)
 
 
 @pytest.fixture

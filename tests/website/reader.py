@@ -6,6 +6,7 @@ import tempfile
 from pathlib import Path
 
 import nbformat
+import pytest
 
 from browser.driver import expect
 from raft_lab.cli.dispatch import main
@@ -13,6 +14,11 @@ from raft_lab.course.lessons.answer_cells import between
 from raft_lab.course.lessons.graded import GRADED
 
 PATIENCE_MS = 180_000
+
+
+def at_night_only(number: str, lessons: list[str]) -> list:
+    """Return the lessons as cases of a test. The night takes one of them, and `--every-case` takes all."""
+    return [pytest.param(name, marks=() if name.startswith(number) else pytest.mark.at_night(0)) for name in lessons]
 
 
 class Bench:

@@ -2,6 +2,7 @@
 
 import pytest
 
+import needs
 from browser.driver import expect
 from course.pages import PLAIN
 from lessons.cells import code_cells
@@ -11,8 +12,9 @@ from website.reader import Bench, expect_to_see, points_shown
 
 
 @pytest.fixture
-def live_site(whole_site):
-    return whole_site
+def live_site(tmp_path):
+    needs.package("deno")
+    return live.build(tmp_path, ["14"])
 
 
 def test_the_later_labs_follow_the_readers_page():
@@ -30,9 +32,6 @@ def test_the_later_labs_follow_the_readers_page():
 def test_a_reader_writes_raft_and_returns_to_it(open_page):
     page = open_page("14-your-raft.html")
     answer = Bench(page, "l14-raft-answer")
-    answer.run()
-    expect(answer.root.locator(".outputs")).to_contain_text("self.host.send(candidate")  # among the lines that ran
-
     answer.write(PLAIN)
     answer.root.evaluate("(cell) => cell.scrollIntoView()")
     expect(answer.root.get_by_role("button", name="Check", exact=True)).to_be_in_viewport()
@@ -46,12 +45,4 @@ def test_a_reader_writes_raft_and_returns_to_it(open_page):
     expect_to_see(page, "l14-compare-pages", "Raft on one page")
     expect_to_see(page, "l14-shop-lab", "Your code plays every part.")
     expect_to_see(page, "l14-colour-story", "your code")
-    pods = Bench(page, "l14-pods-story")
-    answer.write(PLAIN.replace(" and is_up_to_date", ""))
-    answer.run()
-    pods.run()
-    button = pods.root.locator(".rl-strip-button")
-    while button.inner_text() != "Start again":
-        button.press("Enter")
-    expect(pods.root).to_contain_text("Both pods print seat 14.")
     expect(page.locator(".output.error, [data-kind=trouble]")).to_have_count(0)

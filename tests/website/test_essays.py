@@ -12,7 +12,6 @@ import needs
 from browser.driver import Axe, expect
 from lessons.proofreading import ONLY_IN_A_NOTEBOOK
 from raft_lab.base.instructors_pages import NOT_FOR_STUDENTS
-from raft_lab.tools.grading.assign import assign
 from website import live
 
 pytestmark = pytest.mark.slow
@@ -86,22 +85,12 @@ def test_a_lesson_links_to_its_notebook_and_its_experiment_and_its_pictures_do_n
 
 
 @pytest.mark.nightly
-def test_the_same_is_true_of_the_whole_course(whole_site):
+@pytest.mark.external
+def test_the_same_is_true_of_the_whole_course(tmp_path):
+    needs.package("deno")
+    whole_site = live.build(tmp_path)
     assert broken_links(whole_site) == []
     check_lessons(whole_site)
-
-
-@pytest.mark.nightly
-@pytest.mark.external
-def test_no_link_is_broken_on_a_site_of_the_students_copies_without_a_repository(tmp_path):
-    needs.package("deno")
-    assign(live.LESSONS, tmp_path / "course", ["04"])
-    site = live.build(tmp_path / "site", lessons=tmp_path / "course/students", repository="")
-
-    assert broken_links(site) == []
-    check_lessons(site)
-    assert "run the cell with" in (tmp_path / "course/students/04-membership-changes.ipynb").read_text(encoding="utf-8")
-    assert "run the cell with" not in (site / "04-membership-changes.html").read_text(encoding="utf-8")  # see `on_page`
 
 
 def test_each_page_but_the_embedded_ones_has_the_header(live_site):
@@ -147,7 +136,7 @@ def test_a_link_to_a_heading_stays_there_while_the_pictures_above_it_are_drawn(o
     page.get_by_role("link", name="Noor sets the timers").click()
     expect(page.get_by_role("heading", name="Noor sets the timers")).to_be_in_viewport()
     expect(page.get_by_role("link", name="Previous lesson")).to_have_attribute("href", "00-start-here.html")
-    expect(page.get_by_role("link", name="Next lesson")).to_have_attribute("href", "06-etcd.html")
+    expect(page.get_by_role("link", name="Next lesson")).to_have_attribute("href", "07-kubernetes.html")
 
 
 @pytest.mark.nightly

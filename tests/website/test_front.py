@@ -161,7 +161,7 @@ def test_each_lesson_has_a_card_with_its_own_picture_and_the_readers_progress(op
     cards = page.locator(".lesson-cards li")
     cards.locator("svg").last.wait_for()
     pictures = {picture.inner_html() for picture in cards.locator(".picture").all()}
-    assert len(pictures) == cards.count() == 5
+    assert len(pictures) == cards.count() == 4
     assert cards.first.locator(".facts").inner_text().strip() == "45 minutes"
     tick = "raft-lab-work-1 /raft/ file my_raft/ticks/lesson_00_sold_twice.json"
     page.evaluate("(key) => localStorage.setItem(key, JSON.stringify({text: '{}'}))", tick)

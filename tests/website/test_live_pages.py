@@ -11,7 +11,7 @@ from browser.driver import expect
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.website.offline import write_service_worker
 from website import live
-from website.reader import Bench, expect_to_see, solve
+from website.reader import Bench, at_night_only, expect_to_see, solve
 
 pytestmark = pytest.mark.browser
 
@@ -109,11 +109,11 @@ def test_without_python_the_page_says_so_and_plays_its_recording(open_page, serv
 
 
 @pytest.mark.nightly
-@pytest.mark.at_night(1)
-@pytest.mark.parametrize("lesson", sorted(path.stem for path in live.LESSONS.glob("*.ipynb")))
-def test_the_page_s_python_makes_the_widgets_that_were_recorded(browser, whole_site, lesson):
+@pytest.mark.parametrize("lesson", at_night_only("00", sorted(path.stem for path in live.LESSONS.glob("*.ipynb"))))
+def test_the_page_s_python_makes_the_widgets_that_were_recorded(browser, tmp_path, lesson):
     """Otherwise a widget is redrawn, and the reader's early clicks are lost."""
-    with live.serving(whole_site) as server, browser.new_context() as context:
+    needs.package("deno")
+    with live.serving(live.build(tmp_path, [lesson[:2]])) as server, browser.new_context() as context:
         page = context.new_page()
         page.set_default_timeout(300_000)
         page.goto(f"{server.address}{lesson}.html")
@@ -146,7 +146,7 @@ def test_a_reader_who_returns_finds_the_same_picture_at_the_top(open_page, serve
     drawn.wait_for(state="attached")
     picture.evaluate("picture => scrollBy({top: picture.getBoundingClientRect().top + 150, behavior: 'instant'})")
     page.get_by_role("link", name="Previous lesson").dispatch_event("click")
-    page.wait_for_url("**/06-etcd.html")
+    page.wait_for_url("**/01-leader-election.html")
 
     for come_back in (page.go_back, page.reload):
         come_back()

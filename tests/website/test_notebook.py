@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import shutil
 import tomllib
@@ -40,7 +41,7 @@ from raft_lab.course import MAY_WRITE
 
 record = MAY_WRITE.check(lambda seen, token: (token >= (seen or 0), max(seen or 0, token))).record
 assert record.program and not record.warning, record
-Cluster(3).tables.servers"""
+display(Cluster(3).tables.servers, Cluster(3).lab())"""
 
 
 @pytest.fixture(scope="module")
@@ -52,19 +53,6 @@ def site(tmp_path_factory: pytest.TempPathFactory, pytestconfig: pytest.Config) 
         patch.setattr(publishing, "write_live_pages", partial(publishing.write_live_pages, cache=cache))
         publish(LESSONS, folder / "site", ["00", "12"], assemble(folder / "pyodide"), "ada/course")
     return folder / "site"
-
-
-@pytest.fixture
-def server(site):
-    with serving(site) as server:
-        yield server
-
-
-@pytest.fixture
-def page(browser):
-    with browser.new_context() as context:
-        context.set_default_timeout(120_000)
-        yield context.new_page()
 
 
 def open_without_python(page, server, place=LESSON):
@@ -110,8 +98,7 @@ def test_what_cannot_be_published_is_said_at_once(tmp_path):
     assert [path.name for path in tmp_path.iterdir()] == ["notes.txt"]
 
 
-@pytest.mark.nightly
-def test_an_unknown_lesson_leads_to_a_list_and_loads_nothing(page, server):
+def ask_for_an_unknown_lesson(page, server):
     page.goto(f"{server.address}notebook.html#../<b>%")
     expect(page.get_by_text("This site has no lesson")).to_be_visible()
     expect(page.locator("#lessons a")).to_have_count(2)
@@ -119,8 +106,7 @@ def test_an_unknown_lesson_leads_to_a_list_and_loads_nothing(page, server):
     assert not [path for path, _ in server.sent if path.startswith("lab/")]
 
 
-@pytest.mark.nightly
-def test_work_is_kept_and_gets_corrections_until_the_reader_resets_it(page, server, site, tmp_path):
+def keep_work_through_a_correction_and_reset_it(page, server, site, tmp_path):
     cells = json.loads((site / "files" / f"{LESSON}.ipynb").read_bytes())["cells"]
     code_cell = next(cell["id"] for cell in cells if cell["cell_type"] == "code")
     tick = "my_raft/ticks/lesson_00_seat.json"
@@ -154,8 +140,7 @@ def test_work_is_kept_and_gets_corrections_until_the_reader_resets_it(page, serv
     assert "typed_last" in str(notebook.evaluate(READ_FILE, f"{LESSON} (before reset 1).ipynb"))
 
 
-@pytest.mark.nightly
-def test_work_from_plain_jupyterlite_opens_unchanged_and_other_sites_keep_their_worker(page, server, site):
+def open_work_from_plain_jupyterlite_beside_another_site(page, server, site):
     server.sites["/other/"] = site
     for address in (server.address.replace("/raft/", "/other/"), server.address):
         page.goto(address)
@@ -171,19 +156,14 @@ def test_work_from_plain_jupyterlite_opens_unchanged_and_other_sites_keep_their_
     assert page.evaluate("navigator.serviceWorker.getRegistrations().then((all) => all.length)") == 2
 
 
-@pytest.mark.nightly
-def test_the_first_cell_can_show_a_table(page, server):
+def run_a_cell_and_then_another_lesson_offline(page, server):
+    pythons = count_pythons(page)
     notebook = open_notebook(page, server.address, LESSON)
     notebook.evaluate(ADD_A_CELL, [0, TABLE_AND_ANSWER])
     notebook.evaluate("() => { jupyterapp.shell.currentWidget.content.activeCellIndex = 0; }")
     notebook.evaluate("() => jupyterapp.commands.execute('notebook:run-cell').then(() => 0)")
     assert notebook.evaluate(CELLS)[0] == {"source": TABLE_AND_ANSWER, "ran": True, "error": ""}
 
-
-@pytest.mark.nightly
-def test_lessons_run_with_one_python_at_a_time_and_then_offline(page, server):
-    pythons = count_pythons(page)
-    cells = run_lesson(page, server.address, LESSON)
     page.locator("html[data-kept-notebook][data-kept-pages]").wait_for(state="attached")
     server.dropped = [""]
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")
@@ -193,6 +173,26 @@ def test_lessons_run_with_one_python_at_a_time_and_then_offline(page, server):
             f"() => void jupyterapp.commands.execute('docmanager:open', {{ path: '{other}.ipynb' }})"
         )
     assert page.url.endswith(f"#{other}")
-    cells += run_lesson(page, server.address, other)
+    cells = run_lesson(page, server.address, other)
     assert [cell for cell in cells if cell["error"] or not cell["ran"]] == []
     assert max(pythons) == 1
+
+
+@contextlib.contextmanager
+def new_visit(browser, site):
+    """Yield a page in a new profile, and a new server."""
+    with serving(site) as server, browser.new_context() as context:
+        context.set_default_timeout(120_000)
+        yield context.new_page(), server
+
+
+@pytest.mark.nightly
+def test_the_full_notebook_keeps_work_and_runs_lessons_with_one_python(browser, site, tmp_path):
+    """This is one test, because otherwise each worker would build the site."""
+    with new_visit(browser, site) as (page, server):
+        ask_for_an_unknown_lesson(page, server)
+        keep_work_through_a_correction_and_reset_it(page, server, site, tmp_path)
+    with new_visit(browser, site) as (page, server):
+        open_work_from_plain_jupyterlite_beside_another_site(page, server, site)
+    with new_visit(browser, site) as (page, server):
+        run_a_cell_and_then_another_lesson_offline(page, server)

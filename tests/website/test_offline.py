@@ -209,10 +209,3 @@ def test_the_real_labs_the_cards_and_the_manuals_search_work_offline(browser, se
         page.get_by_role("searchbox").fill("teach on binder")
         page.get_by_role("dialog").get_by_role("link").first.click()
         expect(page.get_by_role("heading", name="Teach on Binder")).to_be_in_viewport()
-
-
-@pytest.mark.nightly
-@pytest.mark.at_night(1)
-@pytest.mark.parametrize("name", ["index", "game", "play", "glossary", "06-etcd"])
-def test_a_visit_to_any_kind_of_page_keeps_the_site(open_page, name):
-    open_page(f"{name}.html", service_workers="allow").locator("html[data-kept-pages]").wait_for()

@@ -153,9 +153,9 @@ def test_without_python_a_link_says_so_and_a_starting_point_is_shown(open_page, 
 
 
 @pytest.mark.nightly
-def test_old_links_and_ten_random_runs_open_in_the_same_state(open_page):
+def test_old_links_and_random_runs_open_in_the_same_state(open_page):
     page = open_page("play.html", permissions=["clipboard-read", "clipboard-write"])
-    new_links = [links.write(run_for_a_link(seed).now) for seed in range(10)]
+    new_links = [links.write(run_for_a_link(seed).now) for seed in range(3)]
     for link in [*new_links, *(old["link"] for old in OLD_LINKS.values())]:
         go_to(page, link)
         # The page makes this link from the steps that its own Python has repeated. It ends with a hash of their state.

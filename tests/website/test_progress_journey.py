@@ -1,4 +1,4 @@
-"""One journey on the site for the drills, the shifts and "Safe or not?". It never hovers."""
+"""One journey on the site for the drills, the shifts and "Safe or not?". It never hovers, and starts one Python."""
 
 import json
 
@@ -6,7 +6,7 @@ import pytest
 
 from browser.driver import expect
 from browser.notebook import LAPTOP
-from browser.practising import MARKS, PRACTICES, SLOWLY, decide, until
+from browser.practising import MARKS, PRACTICES, SLOWLY, until
 from course.test_practice_progress import OLD
 from raft_lab.course.progress import notebooks
 from website import reader
@@ -40,9 +40,9 @@ class Tab:
         self.page.goto(address)
         self.page.locator("html[data-drawn]").wait_for()
 
-    def scroll_to(self, name, cell=None):
+    def scroll_to(self, name):
         """Scroll to a practice, and return it."""
-        place = self.page.locator(f"#{cell or CELLS[name]}")
+        place = self.page.locator(f"#{CELLS[name]}")
         place.evaluate("(cell) => cell.scrollIntoView()")
         root = place.locator(PRACTICES[name].selector)
         expect(root).to_be_visible(**SLOWLY)
@@ -54,15 +54,10 @@ class Tab:
     def drill_data(self):
         return self.page.evaluate("window.ofDrill")
 
-    def respond(self, name, *, is_right):
-        """Give an answer, and return whether it counts as a right one."""
+    def respond(self, name):
+        """Give an answer. In a shift and in a drill, it is the right one."""
         data = self.drill_data if name == "drill" else self.shift_data
-        return PRACTICES[name].respond(self.scroll_to(name), data, is_right)
-
-    def answer_rightly(self, name, count):
-        while count:
-            assert self.marks(name) != PRACTICES[name].end
-            count -= self.respond(name, is_right=True)
+        PRACTICES[name].respond(self.scroll_to(name), data, True)
 
     def marks(self, name):
         return self.scroll_to(name).evaluate(MARKS).split()
@@ -74,43 +69,40 @@ class Tab:
         return file
 
 
-def test_a_broken_run_needs_as_many_answers_as_an_unbroken_one(open_page, server, tmp_path):
-    context = open_page("glossary.html", viewport=LAPTOP).context
-    first, marks = Tab(context, server.address + LESSON), {}
-    for name, practice in PRACTICES.items():
-        first.answer_rightly(name, practice.needed // 2 - first.respond(name, is_right=False))
-        marks[name] = first.marks(name)
-        assert set(marks[name]) != {"open"}
-    kept = [key for key in first.page.evaluate("Object.keys(localStorage)") if "my_raft/ticks/" in key]
-    ticks = {key.rpartition("/")[2].removesuffix(".json") for key in kept}
-    assert notebooks.ticks_in(first.download(tmp_path / "work.ipynb")) == ticks
-
-    second = Tab(context, server.address + LESSON)
-    for name, practice in PRACTICES.items():
-        assert second.marks(name) == marks[name]
-        second.answer_rightly(name, practice.needed - practice.needed // 2)
-        assert second.marks(name) == practice.end
-
-    first.page.evaluate("() => dispatchEvent(new Event('focus'))")  # a browser without a window sends none
-    for name, practice in PRACTICES.items():
-        until(first.scroll_to(name), lambda name=name, end=practice.end: first.marks(name) == end)
-    assert first.errors == second.errors == []
-
-
-def test_a_browser_shows_what_version_1_9_has_saved_and_says_at_once_when_it_is_full(open_page, server, tmp_path):
-    page = open_page("glossary.html", viewport=LAPTOP)
-    items = {f"raft-lab-work-1 /raft/ file {path}": json.dumps({"text": text}) for path, text in OLD["files"].items()}
+def store_old_files(page, word):
+    """Store those files of version 1.9 whose names have this word."""
+    files = {path: text for path, text in OLD["files"].items() if word in path}
+    items = {f"raft-lab-work-1 /raft/ file {path}": json.dumps({"text": text}) for path, text in files.items()}
     page.evaluate("(items) => Object.assign(localStorage, items) && null", items)
-    tab = Tab(page.context, server.address + LESSON)
-    shift = tab.scroll_to("shift")
-    expect(shift).to_contain_text(f"{OLD['owed']['voter'].count(0)} of 8 traps passed")
+
+
+def stored_ticks(page):
+    keys = [key for key in page.evaluate("Object.keys(localStorage)") if "my_raft/ticks/" in key]
+    return {key.rpartition("/")[2].removesuffix(".json") for key in keys}
+
+
+def test_practice_goes_on_from_version_1_9_from_another_tab_and_with_full_storage(open_page, server, tmp_path):
+    other_tab = open_page("glossary.html", viewport=LAPTOP)
+    store_old_files(other_tab, "shift_voter")
+    tab = Tab(other_tab.context, server.address + LESSON)
+    expect(tab.scroll_to("shift")).to_contain_text(f"{OLD['owed']['voter'].count(0)} of 8 traps passed")
+
+    for name in ("drill", "safety"):
+        before = stored_ticks(tab.page)
+        while "right" not in tab.marks(name):
+            tab.respond(name)
+        assert stored_ticks(tab.page) > before
+    assert notebooks.ticks_in(tab.download(tmp_path / "work.ipynb")) == stored_ticks(tab.page)
+
+    store_old_files(other_tab, "practice_win")
+    tab.page.evaluate("() => dispatchEvent(new Event('focus'))")  # a browser without a window sends none
+    until(tab.scroll_to("drill"), lambda: set(tab.marks("drill")) == {"right"})
 
     tab.page.evaluate("Storage.prototype.setItem = () => { throw new Error('full'); }; null")
-    decide(shift, tab.shift_data, True)
+    tab.respond("shift")
     expect(tab.page.locator("#shift").get_by_text("does not let the page save your work")).to_be_in_viewport()
-    tab.download(tmp_path / "work.ipynb")
-    ticks = notebooks.ticks_in(tmp_path / "work.ipynb")
-    assert len(ticks) == len(OLD["files"]) + 1
+    assert len(notebooks.ticks_in(tab.download(tmp_path / "more.ipynb")) - stored_ticks(tab.page)) == 1
+    assert tab.errors == []
 
 
 def test_the_download_has_the_guesses(open_page, tmp_path):

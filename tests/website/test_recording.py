@@ -13,6 +13,7 @@ pytestmark = pytest.mark.slow
 
 
 A_LAB = "from raft_lab import Cluster\n\nlab = Cluster(3).lab(speed=2)\nlab"
+COLOURS_AND_MARKDOWN = "from IPython.display import Markdown\nprint('\\x1b[31mred\\x1b[0m')\nMarkdown('*Ben*')"
 A_LATER_CHANGE = "lab.options = {**lab.options, 'speed': 8}\nlab"
 
 
@@ -28,17 +29,12 @@ def code(source, *tags):
 
 def test_each_cell_is_recorded_as_it_ended(tmp_path):
     cells = code(A_LAB), code(A_LATER_CHANGE), code("1 / 0", "raises-exception"), code("1 / 0", "needs-installation")
-    [first], [second], [error], left_out = recorded(tmp_path, *cells)
+    [first], [second], [error], left_out, [printed, shown] = recorded(tmp_path, *cells, code(COLOURS_AND_MARKDOWN))
     lab = first["data"][VIEW]
     assert (lab["state"]["options"]["speed"], second["data"][VIEW]["state"]["options"]["speed"]) == (2, 8)
     assert len(str(lab["without_python"]["tape"])) > len(str(lab["state"]["tape"]))  # only that one has the future
     assert error["traceback"] == ["ZeroDivisionError: division by zero"]
     assert left_out == []
-
-
-def test_markdown_becomes_html_and_a_terminal_s_colours_are_dropped(tmp_path):
-    source = "from IPython.display import Markdown\nprint('\\x1b[31mred\\x1b[0m')\nMarkdown('*Ben*')"
-    [[printed, shown]] = recorded(tmp_path, code(source))
     assert printed["text"] == "red\n"
     assert "<em>Ben</em>" in shown["data"]["text/html"]
 

@@ -62,11 +62,10 @@ def expect_on_screen(page, name, headline):
     expect(card.locator(".rl-slide")).to_have_count(0)
 
 
-def test_a_remote_goes_through_the_clauses_of_two_rules_and_back(open_page):
-    rules = RULES[:2]
-    screens = [screen for rule in rules for screen in screens_of(rule)]
+def test_a_remote_goes_through_the_clauses_of_a_rule_to_the_next_one_and_back(open_page):
     page = drawn(open_page(PAGE, viewport=LAPTOP))
-    card_of(page, rules[0]).get_by_role("button", name="Full screen").click()
+    screens = [*screens_of(RULES[0]), (RULES[1].name, None)]
+    card_of(page, RULES[0]).get_by_role("button", name="Full screen").click()
     expect_on_screen(page, *screens[1])
 
     for screen in screens[2:]:
@@ -77,4 +76,4 @@ def test_a_remote_goes_through_the_clauses_of_two_rules_and_back(open_page):
         expect_on_screen(page, *screen)
 
     page.keyboard.press("PageUp")
-    expect(page.locator(".rl-slide h2")).to_contain_text(rules[0].lesson)
+    expect(page.locator(".rl-slide h2")).to_contain_text(RULES[0].lesson)

@@ -6,6 +6,7 @@ import pytest
 
 from browser.driver import Axe, expect
 from raft_lab.course.lessons.graded import GRADED
+from sim.told import S1, S3
 from website import live
 from website.reader import Bench, download, expect_to_see, points_graded, points_shown, solve
 
@@ -75,32 +76,32 @@ def test_the_download_earns_the_points_that_the_page_shows(open_page, tmp_path):
 
 @pytest.mark.nightly
 def test_errors_name_the_line_and_after_stop_the_page_works_again(open_page):
-    page = open_page("06-etcd.html")
-    put = Bench(page, "l6-drive-store")
-    original = put.field.input_value()
+    bench = Bench(open_page(LESSON), "l7-drive-pods")
+    bench.outputs.evaluate("(outputs) => outputs.scrollIntoView()")
+    bench.root.page.wait_for_selector("html[data-drawn]")
+    expect(bench.outputs.locator(".output")).to_have_count(0)  # the reader should guess this result first
 
-    put.field.fill("x = 1\nimport pandas")
-    put.run()
-    expect(put.root.locator("[data-faulty]")).to_have_text("import pandas")
-    expect(put.root.get_by_role("link", name="The full notebook")).to_have_attribute("href", "notebook.html#06-etcd")
+    bench.field.fill("x = 1\nimport pandas")
+    bench.run()
+    expect(bench.root.locator("[data-faulty]")).to_have_text("import pandas")
+    link = bench.root.get_by_role("link", name="The full notebook")
+    expect(link).to_have_attribute("href", "notebook.html#07-kubernetes")
 
-    put.field.fill("while True:\n    print(14)")
-    put.field.press("Shift+Enter")
-    expect(put.root).to_contain_text("Running…")
-    put.press("Stop")
-    expect(put.root).to_contain_text("Stopped.")
+    bench.field.fill("while True:\n    print(14)")
+    bench.field.press("Shift+Enter")
+    expect(bench.root).to_contain_text("Running…")
+    bench.press("Stop")
+    expect(bench.root).to_contain_text("Stopped.")
 
-    put.field.fill(original)
-    put.run()
-    expect_to_see(page, "l6-drive-store", "seat7 = Cleo")
-    put.field.fill(original.replace('"Cleo"', '"Mia"'))
-    put.run()
-    expect_to_see(page, "l6-drive-store", "seat7 = Mia")
+    for customer in ("Cleo", "Mia"):
+        bench.field.fill(f"print('{customer}')")
+        bench.run()
+        expect(bench.outputs).to_contain_text(customer)
 
-    put.field.fill("while True:\n    pass")
-    put.press("Run")
-    put.press("Stop")
-    expect(put.outputs).to_contain_text("Mia")  # its last result is back
+    bench.field.fill("while True:\n    pass")
+    bench.press("Run")
+    bench.press("Stop")
+    expect(bench.outputs).to_contain_text("Mia")  # its last result is back
 
 
 @pytest.mark.usefixtures("without_python")
@@ -176,18 +177,37 @@ def test_without_storage_the_page_says_so_and_the_download_has_the_work(open_pag
 
 
 @pytest.mark.nightly
-def test_a_result_that_the_reader_should_guess_comes_only_after_run(open_page, server, whole_site):
-    server.sites[live.PREFIX] = whole_site
-    page = open_page("08-break-it.html")
-    search, patch = Bench(page, "l8-room-ravi"), Bench(page, "l8-majority-ask")
-    search.outputs.evaluate("(outputs) => outputs.scrollIntoView()")
-    expect(search.outputs).to_contain_text("found nothing")
-    patch.outputs.evaluate("(outputs) => outputs.scrollIntoView()")
-    expect(patch.outputs.locator(".output")).to_have_count(0)
+def test_a_puzzle_that_is_solved_by_clicks_counts_after_a_reload(open_page, server, tmp_path):
+    server.sites[live.PREFIX] = live.build(tmp_path / "site", ["03"])
+    page = open_page("03-log-compaction.html")
+    lab = page.locator("#l3-behind-puzzle")
 
-    patch.run()
-    expect(patch.outputs).to_contain_text("Not safe: one term has two leaders.", timeout=120_000)
-    expect(patch.outputs).not_to_contain_text("run/s")
+    def choose(server, action, result):
+        lab.locator(f'[data-server="{server}"]').click()
+        lab.get_by_role("menuitem", name=action).first.click()
+        expect_to_see(page, "l3-behind-puzzle", result)
+
+    def wait_until(result):
+        lab.get_by_role("button", name="Next event", exact=True).click()
+        expect_to_see(page, "l3-behind-puzzle", result)
+
+    choose("S3", "Crash", S3.crashes().headline)
+    lab.get_by_role("button", name="Ben wants seat 14").press("Enter")
+    lab.get_by_role("menuitem", name="Order seat 14 at S1").click()
+    expect_to_see(page, "l3-behind-puzzle", "after 2 of 10 actions")
+    wait_until("Ben gets his ticket")
+    choose("S1", "Compact", S1.compacts().headline)
+    choose("S3", "Restart", S3.restarts().headline)
+    wait_until("“Download my work” includes your solution.")
+    page.reload()
+
+    expect_to_see(page, "l3-behind-puzzle", "You have solved this puzzle, and earned 3 of 3 points.")
+    download(page, tmp_path, "ada")
+    shown = points_shown(page)  # with the challenge, which is graded only if it is named
+    assert points_graded(tmp_path, "03", "--exercises", ",".join(shown)) == {"ada": shown}
+    line = Bench(page, GRADED["left-behind"].cell)
+    line.run()
+    expect(line.outputs).to_contain_text("raft-lab-way:")
 
 
 @pytest.mark.usefixtures("without_python")
