@@ -20,8 +20,6 @@ from raft_lab.tools.grading.submissions.submission import Submission
 
 pytestmark = pytest.mark.slow
 
-SOME = ("up-to-date", "append-entries", "has-quorum")
-
 
 def mark_of(name: str, written: str):
     """Grade the whole lesson, with this answer in its cell."""
@@ -32,8 +30,7 @@ def mark_of(name: str, written: str):
     return grade_answer(Submission("ada", (Notebook(f"{task.lesson}.ipynb", cells),)), name)
 
 
-# All tasks lose their methods in the same way, and course/test_our_answers.py tries each.
-@pytest.mark.parametrize("title", [one for one in BORROWED if "from Server" not in one or BORROWED[one][0] in SOME])
+@pytest.mark.parametrize("title", BORROWED)
 def test_a_borrowed_answer_earns_nothing_and_is_the_only_answer(title):
     mark = mark_of(*BORROWED[title])
     assert (mark.points, mark.note) == (0, "")

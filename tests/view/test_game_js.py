@@ -207,6 +207,13 @@ def test_on_a_phone_a_win_and_the_next_goal_come_into_sight(new_game: NewGame) -
     assert game.page.locator(".rl-game-goal").bounding_box()["y"] > 0
 
 
+def test_after_a_win_the_next_level_needs_no_menu(new_game: NewGame) -> None:
+    game = new_game()
+    game.open(0, "tear S1, Ben to S1, timer S2")
+    game.make("Cleo to S2")
+    assert game.page.get_by_role("button", name="Next level").is_visible()
+
+
 def test_a_double_click_makes_one_move_and_a_screen_reader_hears_the_picture(new_game: NewGame) -> None:
     game = new_game()
     game.open(4, "Ben to S1")
