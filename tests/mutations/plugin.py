@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-_TOOL = 4  # a free number for `sys.monitoring`
+_TOOL = sys.monitoring.COVERAGE_ID  # the guards of raft_lab take the unreserved numbers
 _lines: defaultdict[str, set[int]] = defaultdict(set)
 
 
