@@ -37,7 +37,7 @@ def add_command(commands: Commands) -> None:
         type=lesson_numbers,
         default=[],
         metavar="01,04",
-        help="the lessons to include (default: all; then the capstone does not count)",
+        help="the lessons to hand out; with the word all, students get every notebook, and the capstone does not count",
     )
     parser.add_argument(
         "--part",

@@ -33,10 +33,13 @@ from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS
 from raft_lab.tools.grading.quiz.paper import LESSON_ON_CLIENTS, write_papers
 from raft_lab.tools.grading.quiz.printed import write_sheet
 from raft_lab.tools.grading.quiz.secret import FILE_NAME
+from raft_lab.tools.grading.register import FIRST_PARTS
 from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, about_the_column
 from raft_lab.tools.grading.seeds import warnings_about
 from raft_lab.tools.grading.written.answers import is_asked_in
 from raft_lab.tools.grading.written.questions import questions_by_lesson
+
+_ALL = "all"  # a value of --lessons
 
 # Names of options
 _FOR_CODE = ("part", "exercises", "written", "program", "levels", "partial_credit", "group_work")
@@ -57,6 +60,9 @@ def run(options: argparse.Namespace) -> None:
         _assign_paper_alone(options)
         return
     _check_options(options)
+    options.wants_all = options.lessons == [_ALL]
+    if options.wants_all:
+        options.lessons = _all_lessons(options)
     ungraded = _lessons_without_tasks(options)
     graded = [lesson for lesson in options.lessons if lesson not in ungraded]
     if ungraded and not (graded or options.exercises):
@@ -106,6 +112,13 @@ def _refuse(options: argparse.Namespace, forbidden: tuple[str, ...], why: str) -
         raise RaftLabError(f"{why}: leave out {names(flags)}")
 
 
+def _all_lessons(options: argparse.Namespace) -> list[str]:
+    """Return what --lessons calls each lesson that has tasks, except for the capstone. With --part, it needs parts."""
+    course = course_of(options.tasks)
+    lessons = [lesson for lesson in course.chosen([]) if course.tasks_of(lesson)]
+    return [course.short_name(lesson) for lesson in lessons if lesson in FIRST_PARTS or not options.part]
+
+
 def _lessons_without_tasks(options: argparse.Namespace) -> dict[str, str]:
     """Return the names of the chosen lessons that have nothing to grade, by what --lessons calls them."""
     course = course_of(options.tasks)
@@ -152,13 +165,12 @@ def _carry_out(plan: Plan, options: argparse.Namespace) -> None:
 def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
     settings, course = plan.settings, plan.course
     lessons = lessons_of(settings, course)
-    has_chosen = settings.lessons or settings.exercises or settings.part
-    wanted = [*options.lessons, *settings.lessons, *lessons] if has_chosen else []
+    wanted = [] if options.wants_all and not settings.part else [*options.lessons, *settings.lessons, *lessons]
     seed = _seed_for_nbgrader(plan, options, lessons)
     written = questions_by_lesson(settings.written, lessons)
     counting = settings.max_points(course)
-    tasks = [task for lesson in lessons for task in course.tasks_of(lesson)]
-    tasks = [task for task in tasks if settings.part in (0, course.part_of(task.name))]
+    tasks = [task for name, task in course.tasks.items() if course.lesson_of(name) in lessons]
+    tasks = [task for task in tasks if course.is_in_part(task.name, settings.part)]
     challenges = [task.name for task in tasks if task.is_challenge and task.name in counting]
     stamp = next(iter(settings.stamps), "")
     _write_notebooks(plan.folder, wanted, plan.tasks, seed, written, challenges, stamp, settings.part)
@@ -176,7 +188,10 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
                 )
     if not wanted:
         lines.append("Students get the capstone, too. It counts only if you assign it with --lessons 14.")
+    if gone := [name for name in settings.chosen(course) if name not in settings.handed_out]:
+        lines.append(f"These tasks are not in the students' notebooks, so they do not count: {', '.join(gone)}.")
     uncounted = [task for task in tasks if task.name not in counting]
+    uncounted = [task for task in uncounted if task.is_challenge or task.name in settings.handed_out]
     if left_out := [task.name for task in uncounted if task.is_challenge]:
         lines.append(f"Challenges are left out, unless --exercises names them: {', '.join(left_out)}.")
     if extra := [task.name for task in uncounted if task.is_extra]:
@@ -222,7 +237,8 @@ def _write_notebooks(
 def _add_notebooks(plan: Plan, options: argparse.Namespace, graded: list[str]) -> None:
     """Add notebooks to the folder of another assignment, as a course directory of nbgrader needs it."""
     seed = _seed_for_nbgrader(plan, options, course_of(plan.tasks).chosen(graded or plan.settings.lessons))
-    _write_notebooks(plan.folder, options.lessons or plan.settings.lessons, plan.tasks, seed)
+    wanted = [] if options.wants_all else options.lessons or lessons_of(plan.settings, plan.course)
+    _write_notebooks(plan.folder, wanted, plan.tasks, seed)
     say(f"The students' copies are in {plan.folder / 'students'}, and nbgrader's in {plan.folder / 'source'}.")
     say(
         f"{plan.folder / SETTINGS_FILE} was not changed, and differs from this command in: {', '.join(plan.unsaved)}. "

@@ -14,6 +14,7 @@ from raft_lab.tools.grading.assignment.arithmetic.doubts import Decisions
 from raft_lab.tools.grading.assignment.commands.autograder import facts_of_upload, grade_upload
 from raft_lab.tools.grading.assignment.commands.file_names import GRADES
 from raft_lab.tools.grading.assignment.commands.folder import Assignment
+from raft_lab.tools.grading.assignment.commands.handed_out import refuse_tasks_that_students_lack
 from raft_lab.tools.grading.assignment.commands.old_folders import (
     add_settings_to_quiz,
     convert_old_files,
@@ -107,6 +108,7 @@ def _grade_for_gradescope(options: argparse.Namespace) -> None:
     if len(options.downloads) > 1 or options.roster or options.handed_in:
         raise RaftLabError("--student me grades one submission, without --roster and --handed-in")
     course = settings.course(options.folder)
+    refuse_tasks_that_students_lack(settings, course, options.folder)
     facts = facts_of_upload(options.downloads[0], settings, course, options.folder)
     results, remarks = grade_upload(facts, options.gradescope, _machines(options))
     say("\n".join([*about_upload(results), *remarks, f"Gradescope's results are in {options.gradescope}."]))

@@ -48,16 +48,21 @@ def is_named_like_a_lesson(name: str) -> bool:
     return name in ours or (name[:2].isdigit() and not any(lesson.startswith(name[:2]) for lesson in ours))
 
 
-def notebook_to_hand_out(file: Path, say: Callable[[str], object]) -> Json:
+def notebook_to_hand_out(file: Path, say: Callable[[str], object], repairs: bool = True) -> Json:
     """Return a notebook for other people, and say how it differs from what its owner may expect.
+
+    With `repairs`, a deleted exercise comes back, and of the two sides of a conflict in Git, the less used one counts.
 
     Raises:
         RaftLabError: the file is damaged. Or it has passed answers, and we do not know their drafts.
     """
+    if not repairs and len(versions_in(file)) > 1:
+        raise RaftLabError(f"Git has left a conflict in {file}. Resolve it first, so that students get what you mean")
     if has_the_originals(file.parent) and file.stem in shipped_lessons():
         original = least_used_first(file)[0]
-        _describe_changes(original, file, say)
-        return _with_committed_stills(unused(original, file.stem), file)
+        notebook = unused(original, file.stem, repairs)
+        _describe_changes(original, notebook["cells"], file, say)
+        return _with_committed_stills(notebook, file)
     notebook = versions_in(file)[0]
     if records_in(json.dumps([cell.get("outputs") for cell in notebook["cells"]])):
         raise RaftLabError(
@@ -77,8 +82,7 @@ def _with_committed_stills(notebook: Json, file: Path) -> Json:
     return notebook
 
 
-def _describe_changes(original: Json, file: Path, say: Callable[[str], object]) -> None:
-    handed_out = unused(original, file.stem)["cells"]
+def _describe_changes(original: Json, handed_out: list[Json], file: Path, say: Callable[[str], object]) -> None:
     changed = _readers_code(original, file.stem)
     drafts = [_code_in(cell) for cell in shipped_code(file.stem).values()]
     if _exercises_in([cell for cell in changed if _code_in(cell) not in drafts]):
@@ -89,7 +93,7 @@ def _describe_changes(original: Json, file: Path, say: Callable[[str], object]) 
             f"each cell {HAND_OUT}, and leave its two lines with {_MARK} as they were."
         )
     if _exercises_in(handed_out) - _exercises_in(original["cells"]):
-        say(f"{file.name} lacks an exercise, which was put back. To grade only some, name them with --exercises.")
+        say(f"{file.name} lacks an exercise, which was put back.")
     for cell in changed:
         if "nbgrader" not in cell["metadata"]:
             say(f"Students do not get your code {_beginning(cell)} in {file.name}, unless you tag its cell {HAND_OUT}.")
@@ -130,7 +134,7 @@ def _readers_code(notebook: Json, lesson: str) -> list[Json]:
     return [cell for cell in notebook["cells"] if source_of(cell).strip() not in {"", *kept}]
 
 
-def unused(notebook: Json, lesson: str) -> Json:
+def unused(notebook: Json, lesson: str, restores_exercises: bool = True) -> Json:
     """Return one of our lessons with its present text, but with the code that we ship, and no reader's outputs."""
     missing = shipped_code(lesson)
     ids = {cell.get("id") for cell in notebook["cells"]}
@@ -150,7 +154,7 @@ def unused(notebook: Json, lesson: str) -> Json:
         elif ours:
             cells.append({**ours, "outputs": stills_of(cell)})
     for cell in missing.values():
-        if cell["metadata"].get("deletable") is False:
+        if restores_exercises and cell["metadata"].get("deletable") is False:
             cells.insert(_place_for(cell["id"], cells, order_of_cells(lesson)), cell)
     fresh = new_notebook(cells)  # the reader's kernel may have a name that others lack
     return _without_traces({**fresh, "metadata": {**notebook["metadata"], **fresh["metadata"]}})

@@ -8,6 +8,7 @@ The parts, in the order in which homework passes through them:
     quiz/              personal puzzles: handing them out, and replaying the students' moves
     written/           questions that students answer in words, and the instructor grades
     assign.py          copies of the lessons for students and for nbgrader
+    handout.py         which tasks a notebook has, and an instructor's own tasks in our lessons
     parts.py           one part of a lesson as a notebook of its own
     stamps.py          which assignment a notebook is from
     privacy.py         keeps an assignment's folder from Git and from other users

@@ -16,6 +16,7 @@ copy the draft is a comment in front of the solution.
 import json
 import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
 from itertools import filterfalse
 from os import PathLike
 from pathlib import Path
@@ -28,21 +29,22 @@ from raft_lab.base.lessons_folder import MANUAL
 from raft_lab.course.copies.editor_settings import add_editor_settings
 from raft_lab.course.copies.notebook_files import Json, text_of
 from raft_lab.course.copies.shipped import shipped_lessons
-from raft_lab.course.copies.unused import is_named_like_a_lesson, notebook_to_hand_out, notebooks_to_hand_out
+from raft_lab.course.copies.unused import is_named_like_a_lesson, notebooks_to_hand_out
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.answer_cells import BEGIN as BEGIN, END as END, solved as solved, split as split
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
 from raft_lab.course.progress.folder import NAME as PROGRESS
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
+from raft_lab.tools.grading.handout import lesson_for_students, own_lesson, places_in, tasks_in, with_own_tasks
 from raft_lab.tools.grading.marks.choices import right_letters
 from raft_lab.tools.grading.own.loading import OwnCourse, read_tasks
 from raft_lab.tools.grading.own.solutions import files_for, files_for_own
 from raft_lab.tools.grading.own.trial import try_out
 from raft_lab.tools.grading.own.used_files import UsedFiles
-from raft_lab.tools.grading.parts import file_for, only_part
+from raft_lab.tools.grading.parts import file_for
 from raft_lab.tools.grading.privacy import kept_private
-from raft_lab.tools.grading.register import FIRST_PARTS, OURS, Course
+from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.seeds import warnings_about
 from raft_lab.tools.grading.stamps import stamped, stamps_in
 from raft_lab.tools.grading.students_pages import OUR_PAGES, pages_for_students
@@ -82,7 +84,8 @@ def assign(
 
     Args:
         lessons: the folder with the lessons. Of the originals, students get your text, but never your answers or
-            outputs. They get a code cell that you have changed or added only if it has the tag `hand-out`.
+            outputs. They get a code cell that you have changed or added only if it has the tag `hand-out`. A task that
+            you have deleted stays deleted, and one of your `tasks` replaces a cell that says "TASK: " and its name.
         out: the course folder, which may contain earlier assignments.
         wanted: numbers ("01") or names. If it is empty, students get all lessons, even those without exercises.
             The capstone gets a source for nbgrader only if it is named.
@@ -101,8 +104,8 @@ def assign(
         All files of the assignment, including those that were there already.
 
     Raises:
-        RaftLabError: a lesson is unknown, or is in `out` with another seed, or `out` cannot be written. Or one
-            of your tasks has a mistake, such as a solution that fails. Nothing is written then.
+        RaftLabError: a lesson is unknown or damaged, or is in `out` with another seed, or `out` cannot be written.
+            Or one of your tasks has a mistake, such as a solution that fails. Nothing is written then.
     """
     if seed < 0:
         raise RaftLabError("the seed must not be negative")
@@ -115,10 +118,12 @@ def assign(
     known = [name for name, task in course.tasks.items() if task.is_challenge]
     if not set(challenges).issubset(known):
         raise RaftLabError(f"`challenges` must be a list of names from {', '.join(known)}, but it is {challenges!r}")
-    handed_out = course.handed_out(challenges)
-    texts = _texts_by_path(lessons, out, wanted, seed, page, own, handed_out, say)
+    if part not in (0, 1, 2):
+        raise RaftLabError(f"`part` must be 1 or 2, but it is {part!r}")
+    notebooks, handed_out = _notebooks(lessons, wanted, part, course.handed_out(challenges), say)
+    texts = _texts_by_path(lessons, out, notebooks, wanted, seed, page, own, handed_out, say)
     if part:
-        texts = _with_only_part(texts, out, part)
+        texts = _for_one_part(texts, out, part)
     for lesson, questions in (written or {}).items():
         copy = out / "students" / file_for(lesson, part)
         if copy not in texts:
@@ -132,9 +137,9 @@ def assign(
         _refuse_copies_without(course.tasks[name], out, part)
     graded = _graded(lessons, wanted, course)
     if own:
-        try_out(own, graded, seed, say)
-    checked = [task for lesson in graded for task in handed_out.tasks_of(lesson)]
-    _warn_about_seed(seed, [task for task in checked if part in (0, course.part_of(task.name))], out, say)
+        try_out(own, {*graded, *(course.tasks[name].lesson for name in handed_out.places)}, seed, say)
+    checked = [task for name in graded for task in _with_tasks_of(notebooks.get(name), name, handed_out).tasks.values()]
+    _warn_about_seed(seed, checked, out, say)
 
     kept = [str(path) for path, text in texts.items() if _differs(path, text)]
     with kept_private(out):
@@ -169,15 +174,36 @@ def seed_in_sources(out: Path, names: Collection[str], course: Course) -> int | 
     return None
 
 
-def _with_only_part(texts: Mapping[Path, str | bytes], out: Path, part: int) -> dict[Path, str | bytes]:
-    """Return only the students' files, with one part of each lesson that has two."""
-    if part not in (1, 2):
-        raise RaftLabError(f"`part` must be 1 or 2, but it is {part!r}")
+def _notebooks(
+    lessons: Path, wanted: Collection[str], part: int, course: Course, say: Callable[[str], object]
+) -> tuple[dict[str, Json], Course]:
+    """Return the wanted lessons by name, and the course that knows where the instructor's own tasks stand."""
+    names = _graded(lessons, wanted, course)
+    ours = [name for name in names if name not in course.handouts]
+    files = [lessons / f"{name}.ipynb" for name in (*ours, *without_exercises(lessons, wanted).values())]
+    if not wanted:
+        files += notebooks_to_hand_out(lessons, say)
+    notebooks = {file.stem: lesson_for_students(file, part, say) for file in sorted(set(files))}
+    course = course.with_places(places_in(notebooks, course))
+    notebooks = {name: with_own_tasks(notebook, course) for name, notebook in notebooks.items()}
+    own = {name: own_lesson(name, course) for name in names if name in course.handouts}
+    return notebooks | {name: notebook for name, notebook in own.items() if notebook}, course
+
+
+def _with_tasks_of(notebook: Json | None, lesson: str, course: Course) -> Course:
+    """Return a course with only the tasks that the notebook of a lesson has."""
+    present = tasks_in(notebook, course) if notebook else []
+    tasks = [task for name, task in course.tasks.items() if name in present and course.lesson_of(name) == lesson]
+    return replace(course, tasks={task.name: replace(task, lesson=lesson) for task in tasks})
+
+
+def _for_one_part(texts: Mapping[Path, str | bytes], out: Path, part: int) -> dict[Path, str | bytes]:
+    """Return only the students' files, and name their notebooks after the part."""
     kept = {path: text for path, text in texts.items() if path.is_relative_to(out / "students")}
-    for lesson in FIRST_PARTS:
-        if whole := kept.pop(out / "students" / f"{lesson}.ipynb", None):
-            kept[out / "students" / file_for(lesson, part)] = text_of(only_part(json.loads(whole), lesson, part))
-    return kept
+    return {
+        path.with_name(file_for(path.stem, part)) if path.suffix == ".ipynb" else path: text
+        for path, text in kept.items()
+    }
 
 
 def _with_stamp(text: str | bytes, copy: Path, stamp: str, part: int) -> str | bytes:
@@ -232,6 +258,7 @@ def _warn_about_leftovers(out: Path, say: Callable[[str], object]) -> None:
 def _texts_by_path(
     lessons: Path,
     out: Path,
+    notebooks: Mapping[str, Json],
     wanted: Collection[str],
     seed: int,
     page: bool,
@@ -239,30 +266,25 @@ def _texts_by_path(
     course: Course,
     say: Callable[[str], object],
 ) -> dict[Path, str | bytes]:
-    """Return all files of an assignment. The arguments are those of `assign`."""
-    names = _graded(lessons, wanted, course)
-    ours = [name for name in names if name not in course.handouts]
-    ours += without_exercises(lessons, wanted).values()
-    files = [lessons / f"{name}.ipynb" for name in ours] if wanted else notebooks_to_hand_out(lessons, say)
-    notebooks = {file.stem: notebook_to_hand_out(file, say) for file in dict.fromkeys(files)}
-    for_students = _for_students(lessons, notebooks, () if wanted else OUR_PAGES, page, course)
+    """Return all files of an assignment with these `notebooks`. The other arguments are those of `assign`."""
+    names = [name for name in _graded(lessons, wanted, course) if name in notebooks]
+    ours = {name: notebook for name, notebook in notebooks.items() if name not in course.handouts}
+    for_students = _for_students(lessons, ours, () if wanted else OUR_PAGES, page, course)
     unlinked = {file.name for file in lessons.glob("*.md")} - {*OUR_PAGES, *for_students}
     if unlinked and not wanted:
         say(f"These files are left out, because no lesson links to them: {', '.join(sorted(unlinked))}.")
     texts = {out / "students" / name: text for name, text in for_students.items()}
     for name in names:
-        source = _source_of(name, out)
+        source, present = _source_of(name, out), _with_tasks_of(notebooks[name], name, course)
         _refuse_another_seed(source, seed_in_sources(out, [name], course), seed)
-        if handout := course.handouts.get(name):
-            notebook = json.loads(handout.notebook)
-            texts[out / "students" / source.name] = text_of(with_nbgrader_cells(notebook, name, course.tasks))
+        if name in course.handouts:
+            texts[out / "students" / source.name] = text_of(with_nbgrader_cells(notebooks[name], name, present.tasks))
+        for home in {name, *(course.tasks[task].lesson for task in present.tasks)} & course.handouts.keys():
             for folder in (out / "students", source.parent):
-                texts[folder / f"{handout.module}.py"] = handout.checks
-        else:
-            notebook = notebooks.get(name) or notebook_to_hand_out(lessons / source.name, say)
-        texts[source] = text_of(for_instructors(notebook, name, seed, course))
+                texts[folder / f"{course.handouts[home].module}.py"] = course.handouts[home].checks
+        texts[source] = text_of(for_instructors(notebooks[name], name, seed, present))
 
-    used = {name: files_for(name, notebook, lessons, own) for name, notebook in notebooks.items()}
+    used = {name: files_for(name, notebook, lessons, own) for name, notebook in ours.items()}
     used |= {name: files_for_own(name, own) for name in names if own and name in course.handouts}
     for name, used_files in used.items():
         for remark in _about_files(name, used_files, [file.relative_to(out).as_posix() for file in texts]):
@@ -308,7 +330,7 @@ def _for_students(
     """Return the students' copies of these notebooks and pages, and all that they need with them, by path."""
     copies = {}
     for name, notebook in notebooks.items():
-        text = text_of(with_nbgrader_cells(notebook, name, course.tasks))
+        text = text_of(with_nbgrader_cells(notebook, name, _with_tasks_of(notebook, name, course).tasks))
         copies[f"{name}.ipynb"] = text if page else _without_link_for_instructors(text)
     return {**copies, **pages_for_students(lessons, copies.values(), pages, about_teaching=page)}
 

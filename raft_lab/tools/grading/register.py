@@ -54,6 +54,7 @@ class Course:
         handouts: the instructor's own lessons, by name.
         version: a text that changes with the instructor's files; '' if there are none.
         recipe: makes the same course again in another process, since checks cannot be pickled. `OURS` needs none.
+        places: for each own task that stands in one of our lessons, the name of that lesson.
         is_quiz: whether it has the personal puzzles of `quiz/` instead of tasks.
     """
 
@@ -62,6 +63,7 @@ class Course:
     handouts: Mapping[str, Handout] = field(default_factory=dict)
     version: str = ""
     recipe: Callable[[], "Course"] | None = None
+    places: Mapping[str, str] = field(default_factory=dict)
     is_quiz: ClassVar[bool] = False
 
     def __reduce__(self) -> str | tuple[Any, ...]:
@@ -106,6 +108,11 @@ class Course:
         tasks = {name: task for name, task in self.tasks.items() if name in named or not task.is_challenge}
         return replace(self, tasks=tasks)
 
+    def with_places(self, places: Mapping[str, str]) -> "Course":
+        """Return the course in which these own tasks, and no others, stand in our lessons."""
+        known = {name: lesson for name, lesson in places.items() if name in self.tasks}
+        return self if known == self.places else replace(self, places=known)
+
     def tasks_of(self, lesson: str) -> list[Task]:
         """Return the tasks of the lesson with this name."""
         return [task for task in self.tasks.values() if task.lesson == lesson]
@@ -113,14 +120,15 @@ class Course:
     def lesson_of(self, name: str) -> str:
         """Return the lesson that has a task or a shift, or '' for any other name."""
         if name in self.tasks:
-            return self.tasks[name].lesson
+            return self.places.get(name, self.tasks[name].lesson)
         return SHIFTS[name].notebook if name in SHIFTS else ""
 
-    def part_of(self, name: str) -> int:
-        """Return which part of its lesson has a task or a shift, or 0 if that lesson has no parts."""
-        if first_part := FIRST_PARTS.get(self.lesson_of(name)):
-            return 1 if name in first_part else 2
-        return 0
+    def is_in_part(self, name: str, part: int) -> bool:
+        """Return whether a task or a shift may be in this part of a lesson. Part 0 has all, and own tasks fit any."""
+        if not part or (name in self.tasks and not self.tasks[name].is_ours):
+            return True
+        first_part = FIRST_PARTS.get(self.lesson_of(name))
+        return first_part is not None and part == (1 if name in first_part else 2)
 
     def title_of(self, name: str) -> str:
         """Return the title of a task, shift or level, or the name itself if there is none."""

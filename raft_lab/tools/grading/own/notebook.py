@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import in_points
-from raft_lab.course.copies.notebook_files import Json, code_cell, markdown_cell, new_notebook
+from raft_lab.course.copies.notebook_files import Json, code_cell, markdown_cell, new_notebook, source_of
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.puzzle import Puzzle
 from raft_lab.course.homework import Homework
@@ -22,6 +22,7 @@ from raft_lab.tools.grading.plain_text import (
 )
 
 ANSWER_CELL = re.compile(r"own-(?P<task>.+)-answer")
+_CELL_OF_A_TASK = re.compile(r"own-(?P<task>.+)-(text|lab|hint|answer)")
 WRITTEN_CELL = re.compile(r"cell-(?P<number>\d+)")  # the id of a cell that the instructor has written
 _PLACE_OF_A_TASK = re.compile(r"(?:#\s*)?TASK:\s*(?P<task>\S+)", re.IGNORECASE)
 SECRET = re.compile(r"BEGIN (SOLUTION|HIDDEN TESTS|MARK SCHEME)")  # nbgrader's marks
@@ -30,6 +31,18 @@ SECRET = re.compile(r"BEGIN (SOLUTION|HIDDEN TESTS|MARK SCHEME)")  # nbgrader's 
 def answer_cell_of(task: str) -> str:
     """Return the id of the cell in which students answer the task with this name."""
     return f"own-{task}-answer"
+
+
+def task_of_cell(cell: Json) -> str:
+    """Return the name of the own task to which a cell belongs, or ''."""
+    found = _CELL_OF_A_TASK.fullmatch(cell["id"])
+    return found["task"] if found else ""
+
+
+def task_placed_by(cell: Json) -> str:
+    """Return the name in a cell that says only "TASK: " and that name, or ''."""
+    place = _PLACE_OF_A_TASK.fullmatch(source_of(cell).strip())
+    return place["task"] if place else ""
 
 
 def notebook_of(homework: Homework, module: str, points: Sequence[tuple[OwnTask, float]], written: str | None) -> str:
@@ -49,13 +62,15 @@ def notebook_of(homework: Homework, module: str, points: Sequence[tuple[OwnTask,
     title = markdown_cell("title", f"# {as_written_with_code(homework.title)}")
     own_cells = [title] if written is None else _cleaned_cells(written)
     for cell in own_cells:
-        place = _PLACE_OF_A_TASK.fullmatch("".join(cell["source"]).strip())
-        if place is None:
+        name = task_placed_by(cell)
+        if not name:
             cells.append(cell)
-        elif place["task"] in unplaced:
-            cells += unplaced.pop(place["task"])
+        elif name in unplaced:
+            cells += unplaced.pop(name)
         else:
-            raise RaftLabError(f"a cell says {place[0]!r}, but the lesson has no such task, or it has a place already")
+            raise RaftLabError(
+                f"a cell says 'TASK: {name}', but the lesson has no such task, or it has a place already"
+            )
     for task_cells in unplaced.values():
         cells += task_cells
     return json.dumps(new_notebook(cells))

@@ -54,15 +54,15 @@ class Submission(Value):
         with_a_mention = [notebook for notebook in readable if _may_answer_in_another_cell(notebook, task, course)]
         if with_the_cell or with_a_mention:
             return with_the_cell + with_a_mention
-        return [notebook for notebook in readable if _is_named_after_lesson(notebook, task)][:1]
+        return [notebook for notebook in readable if _is_named_after(notebook, course.lesson_of(task.name))][:1]
 
 
 def _cell_names(notebook: Notebook) -> set[str]:
     return {name for cell in notebook.cells for name in cell.names}
 
 
-def _is_named_after_lesson(notebook: Notebook, task: Task) -> bool:
-    return task.lesson in notebook.name.lower()
+def _is_named_after(notebook: Notebook, lesson: str) -> bool:
+    return lesson in notebook.name.lower()
 
 
 def _may_answer_in_another_cell(notebook: Notebook, task: Task, course: Course) -> bool:
@@ -70,8 +70,9 @@ def _may_answer_in_another_cell(notebook: Notebook, task: Task, course: Course) 
     cell_names = _cell_names(notebook)
     if task.cell in cell_names:
         return False
-    of_other_lessons = {name: other for name, other in course.tasks.items() if other.lesson != task.lesson}
-    if cell_names & cells_of_others(task, of_other_lessons) and not _is_named_after_lesson(notebook, task):
+    lesson = course.lesson_of(task.name)
+    of_other_lessons = {name: other for name, other in course.tasks.items() if course.lesson_of(name) != lesson}
+    if cell_names & cells_of_others(task, of_other_lessons) and not _is_named_after(notebook, lesson):
         return False
     keyword = "class" if task.is_capstone else "def"  # other classes mention the exercise, which has their base
     mention = re.compile(rf"\b({task.called}|{keyword} {task.defines})\b")

@@ -14,8 +14,8 @@ from typing import Any
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable
 from raft_lab.base.values import FrozenMap
-from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.assign import seed_in_sources
+from raft_lab.tools.grading.assignment.commands.handed_out import with_handout
 from raft_lab.tools.grading.assignment.commands.own_copy import copied_tasks
 from raft_lab.tools.grading.assignment.commands.updating import SAVED
 from raft_lab.tools.grading.assignment.commands.wrong_folder import STUDENTS, refuse_part_of_assignment
@@ -106,6 +106,9 @@ def plan_for(
     if "deadline" in given:
         given["deadline"] = zoned(given["deadline"], earlier.zone)
     settings = replace(earlier, **given)
+    if settings.names_no_tasks:
+        advice = f'write them into {folder / SETTINGS_FILE}, as in lessons = ["01"]' if text else "add --lessons 01"
+        raise RaftLabError(f"Which lessons do you assign? To name them, {advice}. Nothing was changed.")
     course = course_of(tasks) if tasks else settings.course(folder)
     class_list = None
     if roster or earlier.class_list:
@@ -118,7 +121,6 @@ def plan_for(
         given["own_tasks"], copies = copied_tasks(tasks, folder)
     elif earlier.own_tasks:
         tasks = folder / earlier.own_tasks
-        given["lessons"] = given.get("lessons") or earlier.lessons  # "all lessons" would give away later homework
     if roster:
         given["class_list"] = _place_for_class_list(roster, encoding, folder, earlier)
         copies[folder / given["class_list"]] = in_utf_8(roster, encoding)
@@ -169,25 +171,22 @@ def _place_for_class_list(roster: Path, encoding: str, folder: Path, earlier: Se
 def _add_new_settings(plan: Plan, has_seed: bool) -> None:
     if not (plan.settings.quiz or plan.settings.program):
         plan.settings = replace(plan.settings, extra_tasks=False, stamps=stamps_for(plan.folder / STUDENTS))
+        _record_handout(plan)
     if not (has_seed or plan.settings.quiz):
         # If nbgrader's notebooks are there already, both graders must use their seed.
         seed = seed_in_sources(plan.folder, lessons_of(plan.settings, plan.course), plan.course)
         if seed is None:
-            seed = drawn_seed(_tasks_in_notebooks(plan), plan.course, plan.remarks.append)
+            # nbgrader also grades the tasks that do not count for us.
+            tasks = [task for name, task in plan.course.tasks.items() if name in plan.settings.handed_out]
+            seed = drawn_seed(tasks, plan.course, plan.remarks.append)
         plan.settings = replace(plan.settings, seed=seed)
     student = next(iter(plan.class_list.people)) if plan.class_list else ""
     plan.files[plan.folder / SETTINGS_FILE] = text_of(plan.settings, plan.settings.max_points(plan.course), student)
 
 
-def _tasks_in_notebooks(plan: Plan) -> list[Task]:
-    """Return the tasks that get the seed. nbgrader also grades those that do not count for us."""
-    settings = plan.settings
-    lessons = lessons_of(settings, plan.course)
-    if settings.lessons:
-        lessons += plan.course.chosen(settings.lessons)
-    course = plan.course.handed_out(settings.assigned(plan.course))
-    tasks = [task for task in course.tasks.values() if task.lesson in lessons]
-    return [task for task in tasks if settings.part in (0, course.part_of(task.name))]
+def _record_handout(plan: Plan) -> None:
+    plan.settings = with_handout(plan.settings, plan.course, plan.folder)
+    plan.course = plan.course.with_places(plan.settings.places)
 
 
 def _add_to_earlier(plan: Plan, earlier: Settings, given: Mapping[str, Any]) -> None:
@@ -219,5 +218,11 @@ def _add_to_earlier(plan: Plan, earlier: Settings, given: Mapping[str, Any]) -> 
             plan.remarks.append(f"{copy} was replaced with the file that you named.")
             if name == earlier.class_list:
                 plan.remarks.append("If that file lacks any students, they keep their rows and their grades.")
-    if differing:
+    if not (earlier.quiz or earlier.program):
+        _record_handout(plan)
+    for key in ("handed_out", "places"):
+        if (value := getattr(plan.settings, key)) != getattr(earlier, key):
+            text = with_setting(text, key, value)
+            plan.remarks.append(f"{file} now has {statement(key, value)}.")
+    if text != plan.earlier_text:
         plan.files[file] = text

@@ -24,6 +24,10 @@ from raft_lab.tools.grading.assignment.commands.file_names import (
     REPORTS,
     RESULT_TABLES,
 )
+from raft_lab.tools.grading.assignment.commands.handed_out import (
+    lessons_of_last_grading,
+    refuse_tasks_that_students_lack,
+)
 from raft_lab.tools.grading.assignment.commands.own_copy import edited_originals
 from raft_lab.tools.grading.assignment.commands.updating import (
     CHANGES,
@@ -54,7 +58,7 @@ from raft_lab.tools.grading.assignment.received.downloads import all_downloads
 from raft_lab.tools.grading.assignment.received.hand_ins import hand_ins
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Correction, free_name_for_class_list
 from raft_lab.tools.grading.assignment.settings.settings_file import read_text, settings_in, unchecked_settings_in
-from raft_lab.tools.grading.assignment.settings.settings_text import with_correction, with_setting
+from raft_lab.tools.grading.assignment.settings.settings_text import with_correction, with_setting, without_weights
 from raft_lab.tools.grading.classroom.deadlines import listed_deadlines
 from raft_lab.tools.grading.classroom.earlier_names import EarlierNames
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name, students_meant
@@ -148,6 +152,17 @@ class Assignment:
             self._roster = self._names.applied_to(Roster(file, encoding=encoding))
             if encoding and _OUR_COPY.fullmatch(self.settings.class_list):
                 transaction.write(file, in_utf_8(file, encoding))
+        if self.settings.names_no_tasks and (folder / GRADES).exists():
+            self._keep_lessons_of_last_grading()
+        refuse_tasks_that_students_lack(self.settings, self.course, folder)
+
+    def _keep_lessons_of_last_grading(self) -> None:
+        """Write these lessons into the settings. The weights of other lessons' tasks had no effect, and go."""
+        if lessons := lessons_of_last_grading(self.settings, self.course, self.facts().hand_ins):
+            self._edit_settings(with_setting(self._text, "lessons", lessons))
+            unused = self.settings.points.keys() - self.settings.assigned(self.course)
+            self._edit_settings(without_weights(self._text, unused))
+            self._news.append(f"{SETTINGS_FILE} now names the lessons of the last grading: {', '.join(lessons)}.")
 
     def replace_class_list(self, file: Path) -> None:
         """Use a newer class list from now on. Students whom it lacks keep their rows."""

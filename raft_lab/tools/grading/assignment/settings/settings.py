@@ -63,12 +63,15 @@ class Settings(Value):
 
     Attributes:
         title: names the assignment on its pages, and its column in Canvas.
-        lessons: the numbers or names of the lessons that count. Without lessons and exercises, all but the capstone do.
+        lessons: the numbers or names of the lessons that count.
         part: 1 or 2 if only that part of each lesson is assigned, and otherwise 0. In part 1, the shifts count.
         exercises: single tasks that count. If it has some tasks of one of the `lessons`, only those count.
             A challenge or an extra task counts only if it is named here, and adds to its lesson's other tasks.
         extra_tasks: whether extra tasks count like their lessons' other tasks. Settings from version 1 lack this
             key, and keep these tasks. `assign` turns it off.
+        handed_out: the shifts and tasks that `assign` has found in the students' notebooks. No other can count.
+            Settings from before version 2.1 lack this key.
+        places: for each own task that stands in one of our lessons, the name of that lesson.
         version: the version of raft_lab that the assignment was made with, such as 1.2.
         seed: chooses the random cases of the checks. 0 is the public seed, which students' notebooks use.
         deadline: the last minute that is on time, with its time zone.
@@ -96,6 +99,8 @@ class Settings(Value):
     part: int = 0
     exercises: tuple[str, ...] = ()
     extra_tasks: bool = True
+    handed_out: tuple[str, ...] = ()
+    places: FrozenMap[str, str] = FrozenMap()
     version: str = THIS_VERSION
     seed: int = 0
     deadline: datetime | None = None
@@ -122,11 +127,16 @@ class Settings(Value):
         """The time zone of the deadline. It also applies to each other time that names no zone."""
         return self.deadline.tzinfo if self.deadline else None
 
+    @property
+    def names_no_tasks(self) -> bool:
+        """Whether this is an assignment of notebooks that names neither lessons nor exercises."""
+        return not (self.lessons or self.exercises or self.quiz or self.program)
+
     def course(self, folder: Path) -> Course:
         """Return the course that has the assignment's tasks. This runs the instructor's file of tasks in `folder`."""
         if self.quiz:
             return QUIZ
-        return course_of(folder / self.own_tasks if self.own_tasks else None)
+        return course_of(folder / self.own_tasks if self.own_tasks else None).with_places(self.places)
 
     def assigned(self, course: Course) -> tuple[str, ...]:
         """Return the names of the assignment's tasks in the course's order, including those whose weight is 0.
@@ -136,9 +146,11 @@ class Settings(Value):
         Raises:
             RaftLabError: a lesson, a task or a level is unknown, or they do not fit together.
         """
-        return (*self._checked_tasks(course), *self.written)
+        chosen = self.chosen(course)
+        return (*(name for name in chosen if name in (self.handed_out or chosen)), *self.written)
 
-    def _checked_tasks(self, course: Course) -> tuple[str, ...]:
+    def chosen(self, course: Course) -> tuple[str, ...]:
+        """Return the tasks that the lessons, the part and the exercises stand for, whether or not students get them."""
         if self.quiz:
             return tuple(course.points)
         if self.program:
@@ -152,7 +164,7 @@ class Settings(Value):
             usual |= set(course.extra_tasks)
         if self.part:
             self._refuse_other_parts(course)
-            usual = {name for name in (*usual, *SHIFTS) if course.part_of(name) == self.part}
+            usual = {name for name in (*usual, *SHIFTS) if course.is_in_part(name, self.part)}
         if not self.lessons:
             return known_names(self.exercises or usual, course)
         names = list(self.exercises)
@@ -165,10 +177,10 @@ class Settings(Value):
 
     def _refuse_other_parts(self, course: Course) -> None:
         for lesson in course.chosen(self.lessons) if self.lessons else ():
-            if lesson not in FIRST_PARTS:
+            if lesson not in FIRST_PARTS and lesson not in course.handouts:
                 raise RaftLabError(f"{lesson} has no parts, so it needs an assignment of its own")
         for name in self.exercises:
-            if name in course.points and course.part_of(name) != self.part:
+            if name in course.points and not course.is_in_part(name, self.part):
                 raise RaftLabError(f"{name} is not in part {self.part} of a lesson")
 
     def max_points(self, course: Course) -> dict[str, float]:

@@ -250,6 +250,7 @@ def _refuse_unknown_tasks(toml: TomlFile, settings: Settings, course: Course) ->
         if not re.fullmatch(NAME, name):
             raise toml.mistake(("written", name), "Name a question with up to 40 letters, digits and hyphens")
 
+    settings = replace(settings, handed_out=())  # the instructor may be about to hand out more
     assigned = settings.assigned(course)
     named: dict[Place, str] = {("points", name): name for name in settings.points}
     for number, correction in enumerate(settings.corrections):

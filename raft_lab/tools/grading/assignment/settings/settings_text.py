@@ -19,6 +19,7 @@ _COMMENTS = {
     "title": "also names the column in Canvas",
     "exercises": "if it names some tasks of a lesson, only those count; a challenge or an extra task only adds",
     "extra_tasks": "an extra task counts only if exercises names it",
+    "handed_out": "no other task can count; `assign` keeps this up to date",
     "program": "the file to run; of several, the first that is there",
     "partial_credit": "up to half of the points at a level that fails",
     "version": "another version of raft_lab stops and asks",
@@ -76,6 +77,14 @@ def with_setting(text: str, key: str, value: object) -> str:
             lines[number] = _line(key, value)
             return "\n".join(lines)
     return f"{_line(key, value)}\n{text}"
+
+
+def without_weights(text: str, tasks: Collection[str]) -> str:
+    """Return the text of valid settings without the lines for these tasks in the table of points."""
+    document: Any = tomlkit.parse(text)
+    for task in tasks:
+        del document["points"][task]
+    return tomlkit.dumps(document)
 
 
 def with_correction(text: str, correction: Correction, replaces: Collection[Correction] = ()) -> str:
@@ -157,6 +166,10 @@ def _for_toml(value: object) -> object:
     """Return a value as a person would write it: 5 instead of 5.0, and a time with its offset even in UTC."""
     if isinstance(value, float) and value.is_integer():
         return int(value)
+    if isinstance(value, Mapping):
+        table = tomlkit.inline_table()
+        table.update(value)
+        return table
     if isinstance(value, datetime):
         return tomlkit.value(value.isoformat())
     if isinstance(value, str):

@@ -8,6 +8,7 @@ from datetime import datetime
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import FrozenMap
 from raft_lab.tools.grading.classroom.dates import read_deadline
 from raft_lab.tools.grading.register import LEVEL_OF
 
@@ -100,6 +101,12 @@ def _lessons(value: object) -> tuple[str, ...]:
     return tuple(name.zfill(2) if name.isdigit() else name for name in _names(value))
 
 
+def _places(value: object) -> FrozenMap[str, str]:
+    if not isinstance(value, dict):
+        raise WrongValue('a lesson for each task, such as {four-servers = "01-leader-election"}')
+    return FrozenMap({task: _text(lesson) for task, lesson in value.items()})
+
+
 def _levels(value: object) -> tuple[int, ...]:
     numbers = _names(value)
     if any(f"level-{number}" not in LEVEL_OF for number in numbers):
@@ -114,7 +121,9 @@ TOP_LEVEL: dict[str, Reader] = {
     "part": _part,
     "exercises": _names,
     "extra_tasks": _switch,
+    "handed_out": _names,
     "own_tasks": _path,
+    "places": _places,
     "program": _texts,
     "levels": _levels,
     "partial_credit": _switch,
