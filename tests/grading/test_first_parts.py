@@ -34,8 +34,8 @@ TICK = "lesson_01_shift_voter"
 def assigned(tmp_path_factory):
     """A folder with the assignments `first` and `second` for all lessons, and `prep` and `whole` for lesson 01."""
     folder = tmp_path_factory.mktemp("parts")
-    succeed("assign", folder / "first", "--part", 1, "--seed", 0)
-    succeed("assign", folder / "second", "--part", 2, "--seed", 0)
+    succeed("assign", folder / "first", "--lessons", "all", "--part", 1, "--seed", 0)
+    succeed("assign", folder / "second", "--lessons", "all", "--part", 2, "--seed", 0)
     succeed("assign", folder / "prep", "--lessons", "01", "--part", 1)
     succeed("assign", folder / "whole", "--lessons", "01", "--seed", 0)
     return folder

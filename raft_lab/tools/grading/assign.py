@@ -107,8 +107,7 @@ def assign(
         RaftLabError: a lesson is unknown or damaged, or is in `out` with another seed, or `out` cannot be written.
             Or one of your tasks has a mistake, such as a solution that fails. Nothing is written then.
     """
-    if seed < 0:
-        raise RaftLabError("the seed must not be negative")
+    _refuse_odd_numbers(seed, part)
     out = file_named(out)
     refuse_unwritable(out, folder=True)
     if tasks is not None and file_named(tasks).resolve().is_relative_to((out / "students").resolve()):
@@ -118,8 +117,6 @@ def assign(
     known = [name for name, task in course.tasks.items() if task.is_challenge]
     if not set(challenges).issubset(known):
         raise RaftLabError(f"`challenges` must be a list of names from {', '.join(known)}, but it is {challenges!r}")
-    if part not in (0, 1, 2):
-        raise RaftLabError(f"`part` must be 1 or 2, but it is {part!r}")
     notebooks, handed_out = _notebooks(lessons, wanted, part, course.handed_out(challenges), say)
     texts = _texts_by_path(lessons, out, notebooks, wanted, seed, page, own, handed_out, say)
     if part:
@@ -172,6 +169,13 @@ def seed_in_sources(out: Path, names: Collection[str], course: Course) -> int | 
             hidden = _HIDDEN_SEED.search(_present_text(source))
             return int(hidden[1]) if hidden else 0
     return None
+
+
+def _refuse_odd_numbers(seed: int, part: int) -> None:
+    if seed < 0:
+        raise RaftLabError("the seed must not be negative")
+    if part not in (0, 1, 2):
+        raise RaftLabError(f"`part` must be 1 or 2, but it is {part!r}")
 
 
 def _notebooks(

@@ -69,7 +69,7 @@ def notebook_of(homework: Homework, module: str, points: Sequence[tuple[OwnTask,
             cells += unplaced.pop(name)
         else:
             raise RaftLabError(
-                f"a cell says 'TASK: {name}', but the lesson has no such task, or it has a place already"
+                f"a cell says 'TASK: {name}', but the lesson has no such task, or has placed it before"
             )
     for task_cells in unplaced.values():
         cells += task_cells
