@@ -233,13 +233,14 @@ def test_the_place_of_an_unknown_task_never_reaches_students(lessons, task, opti
 def test_an_older_folder_without_lessons_asks_for_them_or_keeps_those_of_its_last_grading():
     succeed("assign", "hw1", "--lessons", "07", "--seed", 0)
     hand_in("ada")
-    write_assignment(version="2.0", extra_tasks=False)
+    as_in_2_0 = {"version": "2.0", "extra_tasks": False, "stamps": list(read_settings(Path("hw1")).stamps)}
+    write_assignment(**as_in_2_0)
     assert 'lessons = ["01"]' in raft_lab("grade", "hw1", "in").text
 
-    write_assignment(version="2.0", extra_tasks=False, lessons=["07"])
+    write_assignment(**as_in_2_0, lessons=["07"])
     succeed("grade", "hw1", "in")
     before = grades()["ada"]
-    write_assignment(version="2.0", extra_tasks=False, points={"tally": 9})
+    write_assignment(**as_in_2_0, points={"tally": 9})
     Path("later/ben").mkdir(parents=True)
     shutil.copy(original_lessons() / ELECTION, "later/ben")
     succeed("grade", "hw1", "later")

@@ -152,7 +152,7 @@ class Assignment:
             self._roster = self._names.applied_to(Roster(file, encoding=encoding))
             if encoding and _OUR_COPY.fullmatch(self.settings.class_list):
                 transaction.write(file, in_utf_8(file, encoding))
-        if self.settings.names_no_tasks and (folder / GRADES).exists():
+        if self.settings.names_no_tasks and not self.settings.handed_out and (folder / GRADES).exists():
             self._keep_lessons_of_last_grading()
         refuse_tasks_that_students_lack(self.settings, self.course, folder)
 
