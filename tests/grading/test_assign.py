@@ -61,7 +61,7 @@ def test_a_second_assign_without_lessons_keeps_those_of_the_folder(tmp_path):
 
 
 def test_with_all_lessons_students_get_those_without_exercises_too_and_no_link_leads_nowhere(tmp_path, capsys):
-    assert main(["assign", str(tmp_path)]) == 0
+    assert main(["assign", str(tmp_path), "--lessons", "all"]) == 0
     assert "has lessons 01, 02, 03, 04, 05, 06, 07, 08 and 11:" in capsys.readouterr().out
     students = tmp_path / "students"
     links = {link for path in students.glob("*.ipynb") for link in re.findall(r"\]\(([^):]+)\)", path.read_text())}

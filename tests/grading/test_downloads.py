@@ -129,5 +129,5 @@ def test_dated_files_in_a_students_own_zip_file_are_not_a_class(tmp_path: Path) 
 def test_a_class_inside_another_zip_file_stops_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     inner = download(tmp_path, {ALAN: WORK, ADA: WORK})
     outer = download(tmp_path, {inner.name: inner.read_bytes()}, "outer.zip")
-    assert main(["grade", str(write_assignment(tmp_path / "hw1")), str(outer)]) == 1
+    assert main(["grade", str(write_assignment(tmp_path / "hw1", lessons=["01"])), str(outer)]) == 1
     assert "contains the work of several students. Unpack it" in capsys.readouterr().err

@@ -352,7 +352,7 @@ def test_one_student_alone_as_gradescope_has_it(handed_in, tmp_path):
 )
 def test_what_makes_no_sense_is_told_in_one_line(tmp_path, monkeypatch, capsys, arguments, settings, said):
     monkeypatch.chdir(tmp_path)
-    write_assignment(**settings)
+    write_assignment(**settings or {"lessons": ["01"]})
     Path("file").write_text("Name\nAda\n", encoding="utf-8")
     Path("in").mkdir()
     Path("in/01-leader-election (1).ipynb").touch()
@@ -383,7 +383,7 @@ def test_whoever_stops_it_is_told_how_to_go_on(tmp_path, monkeypatch, capsys):
 
     monkeypatch.setattr(updating, "mark_all", stopped)
     (tmp_path / "class" / "alice").mkdir(parents=True)
-    hw1 = write_assignment(tmp_path / "hw1")
+    hw1 = write_assignment(tmp_path / "hw1", exercises=THESE)
     assert main(["grade", str(hw1), str(tmp_path / "class"), "--workers", "1"]) == 130
     kept = hw1 / ".saved"
     said = f"raft-lab: interrupted; finished results are in {kept}, and the same command continues from there\n"

@@ -241,7 +241,7 @@ def test_an_older_folder_without_lessons_asks_for_them_or_keeps_those_of_its_las
     succeed("grade", "hw1", "in")
     before = grades()["ada"]
     write_assignment(**as_in_2_0, points={"tally": 9})
-    Path("later/ben").mkdir(parents=True)
+    hand_in("ben", folder="later")
     shutil.copy(original_lessons() / ELECTION, "later/ben")
     succeed("grade", "hw1", "later")
 

@@ -18,5 +18,5 @@ def test_grading_code_is_refused_with_advice(
 ) -> None:
     monkeypatch.setattr(updating, "os", WINDOWS)
     hand_in(tmp_path / "in", "ada", RIGHT)
-    assert main(["grade", str(write_assignment(tmp_path / "hw1")), str(tmp_path / "in")]) == 1
+    assert main(["grade", str(write_assignment(tmp_path / "hw1", lessons=["01"])), str(tmp_path / "in")]) == 1
     assert "grading needs Linux or macOS; on Windows, use WSL" in capsys.readouterr().err

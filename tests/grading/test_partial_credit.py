@@ -139,5 +139,5 @@ def test_a_missing_program_is_not_called_a_notebook(capsys):
 
 @needs_a_sandbox
 def test_partial_credit_is_only_for_programs(capsys):
-    assert main(["assign", "hw1", "--partial-credit"]) == 1
+    assert main(["assign", "hw1", "--lessons", "01", "--partial-credit"]) == 1
     assert "--partial-credit is for programs" in capsys.readouterr().err
