@@ -352,7 +352,7 @@ def test_one_student_alone_as_gradescope_has_it(handed_in, tmp_path):
 )
 def test_what_makes_no_sense_is_told_in_one_line(tmp_path, monkeypatch, capsys, arguments, settings, said):
     monkeypatch.chdir(tmp_path)
-    write_assignment(**settings or {"lessons": ["01"]})
+    write_assignment(lessons=["01"], **settings)
     Path("file").write_text("Name\nAda\n", encoding="utf-8")
     Path("in").mkdir()
     Path("in/01-leader-election (1).ipynb").touch()
