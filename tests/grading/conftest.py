@@ -1,6 +1,7 @@
 """What the tests of grading share."""
 
 import functools
+import itertools
 import os
 
 import pytest
@@ -9,16 +10,24 @@ from raft_lab.cli import dispatch
 from raft_lab.tools.grading import seeds
 from raft_lab.tools.grading.own import trial
 
+_FIRST_SEED = 738104562001
+
 
 @pytest.fixture(scope="module", autouse=True)
 def _without_slow_precautions():
     """Spare each command the seconds that it needs to try our solutions, to try mutants, and to wait for the disk."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(seeds, "_random_seed", lambda: 738104562001)
+        patch.setattr(seeds, "_random_seed", lambda: _FIRST_SEED)
         patch.setattr(seeds, "_our_solution_passes", lambda *_: True)  # test_secret_seeds.py has the real one
         patch.setattr(trial, "_MAX_MUTANTS", 1)
         patch.setattr(os, "fsync", lambda _: None)
         yield
+
+
+@pytest.fixture(autouse=True)
+def _with_a_new_seed_for_each_draw(monkeypatch):
+    """Let each test draw the same series of seeds. With a constant one, no test could notice that a seed is lost."""
+    monkeypatch.setattr(seeds, "_random_seed", itertools.count(_FIRST_SEED).__next__)
 
 
 @pytest.fixture(scope="module", autouse=True)
