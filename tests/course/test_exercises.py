@@ -29,7 +29,7 @@ AT_NIGHT = [
     ("append-entries", "never deletes (23)", "State Machine Safety is broken"),
     ("append-entries", "obeys old leaders (25)", "is broken"),
     ("append-entries", "says nothing", "your code sends nothing"),
-    ("install-snapshot", "goes back in time (43)", "is broken"),
+    ("install-snapshot", "goes back in time (43)", "commit_index went back"),
     ("install-snapshot", "drops the tail (41)", "with the same index and term, it keeps the later entries"),
     ("install-snapshot", "keeps any tail (42)", "Log Terms is broken"),
     ("install-snapshot", "forgets the state machine", "State Is the Fold is broken"),
