@@ -33,6 +33,7 @@ def blank_page(chromium_path: Any, _shared_page: Callable[[], Any]) -> Any:
     draw_no_pixels(page)
     page.evaluate("clock.speed = 1, document.fullscreenElement && document.exitFullscreen()")
     page.set_viewport_size(WINDOW)
+    page.mouse.move(0, 0)  # otherwise, it would hover wherever the previous file has left it
     return page
 
 
