@@ -54,7 +54,7 @@ def _test_command(arguments: list[str]) -> list[str]:
         description="Install what the tests need into the folder .venv, and run them.",
         epilog="Other arguments go to pytest, such as `tests/raft -k vote`. Paths begin in the checkout, "
         "unless you are inside its folder tests. `--changed` runs the tests for the files that you have changed. "
-        "`--nightly` runs all tests, also those that CI runs only at night.",
+        "`--nightly` adds the tests that CI runs only at night, and `--every-case` runs all tests.",
         allow_abbrev=False,
     )
     parser.add_argument(
