@@ -90,6 +90,7 @@ def pytest_choose_samples(config: pytest.Config, items: list[pytest.Item]) -> No
     _mark_repetitions(items)
     if not config.getoption("--every-case"):
         surplus = set(_beyond_the_sample("at_night", (item for item in items if suite_of(item) == "nightly")))
+        config.hook.pytest_deselected(items=list(surplus))
         items[:] = [item for item in items if item not in surplus]
 
 
@@ -101,10 +102,18 @@ def _beyond_the_sample(mark: str, items: Iterable[pytest.Item]) -> Iterator[pyte
     cases = defaultdict(list)
     for item in items:
         if sample := item.get_closest_marker(mark):
-            group = item.callspec.params[sample.kwargs["per"]] if sample.kwargs else None
-            cases[_function_of(item), group, sample.args[0]].append(item)
+            cases[_function_of(item), _group_of(item, sample), sample.args[0]].append(item)
     for (_, _, size), of_one_test in cases.items():
         yield from sorted(of_one_test, key=lambda case: hashlib.sha256(case.name.encode()).digest())[size:]
+
+
+def _group_of(case: pytest.Item, sample: pytest.Mark) -> object:
+    """Return the case's value of the parameter that `per` names. A wrong mark could silently take tests out of CI."""
+    values = case.callspec.params if hasattr(case, "callspec") else {}
+    match sample.args, sample.kwargs.get("per"):
+        case [int(size)], per if size >= 0 and set(sample.kwargs) <= {"per"} and per in (None, *values):
+            return values.get(per)
+    raise pytest.UsageError(f"{_function_of(case)}: `{sample.name}` needs a number, and `per` one of {list(values)}.")
 
 
 def _mark_repetitions(items: list[pytest.Item]) -> None:
@@ -147,6 +156,8 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
         lines.append("To run them, add `--suite all` to your command.")
     elif not config.getoption("--nightly"):
         lines.append("Tests with the mark `nightly`, and most cases of a `sample`, run only with `--nightly`.")
+    elif not config.getoption("--every-case"):
+        lines.append("The mark `at_night` leaves out some cases. To run them, add `--every-case`.")
     if lines:
         terminalreporter.section("left out")
         terminalreporter.line("\n".join(lines))

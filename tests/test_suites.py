@@ -92,6 +92,11 @@ def test_the_night_can_take_a_second_sample_and_an_option_runs_every_case(run):
     run(test, "--every-case").assert_outcomes(passed=20)
 
 
+@pytest.mark.parametrize("arguments", ["None", '3, per="nmuber"'])
+def test_a_wrong_sample_is_refused(run, arguments):
+    run(SAMPLED.format(count=5).replace("(3)", f"({arguments})")).stderr.fnmatch_lines(["*test_it*needs a number*"])
+
+
 def test_functions_that_run_only_at_night_come_before_repetitions(run):
     tests = SAMPLED.format(count=4) + "@pytest.mark.nightly\ndef test_only_at_night(): ..."
 
