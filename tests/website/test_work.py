@@ -6,6 +6,7 @@ import pytest
 
 from browser.driver import Axe, expect
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.assign import assign
 from sim.told import S1, S3
 from website import live
 from website.reader import Bench, download, expect_to_see, points_graded, points_shown, solve
@@ -178,7 +179,8 @@ def test_without_storage_the_page_says_so_and_the_download_has_the_work(open_pag
 
 @pytest.mark.nightly
 def test_a_puzzle_that_is_solved_by_clicks_counts_after_a_reload(open_page, server, tmp_path):
-    server.sites[live.PREFIX] = live.build(tmp_path / "site", ["03"])
+    assign(live.LESSONS, tmp_path / "course", ["03"], challenges=["chunks"])
+    server.sites[live.PREFIX] = live.build(tmp_path / "site", ["03"], tmp_path / "course" / "students")
     page = open_page("03-log-compaction.html")
     lab = page.locator("#l3-behind-puzzle")
 
