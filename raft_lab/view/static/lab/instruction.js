@@ -22,7 +22,7 @@ export function instructionOf(lab) {
  * @param {import("./lab.js").Lab} lab
  * @returns {import("../frame/strip.js").Strip}
  */
-function taskOf({ session, tour, prediction, narrator, story, transport, painter, model }) {
+function taskOf({ session, tour, prediction, narrator, story, transport, model }) {
   const goal = model.get("progress");
   if (tour.strip) return tour.strip;
   if (goal?.task) return goalStrip(goal);
@@ -32,8 +32,8 @@ function taskOf({ session, tour, prediction, narrator, story, transport, painter
     return questionStrip(prediction.text, awaitsGuess ? "Your prediction · guess first" : undefined);
   }
   if (story.plan) return { tag: "A rule's story", words: "*Follow the run* from moment to moment." };
-  const isNearDisaster = session.telling.isMoving || painter.isDisasterImminent || transport.isAtDisaster;
-  if (narrator.action || isNearDisaster) return { tag: PAST, words: "*See how this happened.*" };
+  const isAboutToAnnounce = session.telling.isFollowed && session.frame.disaster; // the last key step still moves
+  if (narrator.action || isAboutToAnnounce || transport.isAtDisaster) return { tag: PAST, words: "*See how this happened.*" };
   if (session.isReadOnly) return { tag: "A recording", words: "*Go through the run,* step by step." };
   return { tag: "Try it", words: "*Let the cluster run,* or click a server to act on it." };
 }

@@ -216,11 +216,6 @@ export class Painter {
     this.paintNextStep();
   }
 
-  /** Is a disaster about to be announced? An invitation to go on would be gone before it is read. */
-  get isDisasterImminent() {
-    return this.#alarm.isImminent;
-  }
-
   /** Make the one control stand out that the lab asks for. */
   paintNextStep() {
     if (!this.lab.session.isReady) return;
