@@ -33,7 +33,9 @@ function taskOf({ session, tour, prediction, narrator, story, transport, model }
   }
   if (story.plan) return { tag: "A rule's story", words: "*Follow the run* from moment to moment." };
   const isAboutToAnnounce = session.telling.isFollowed && session.frame.disaster; // the last key step still moves
-  if (narrator.action || isAboutToAnnounce || transport.isAtDisaster) return { tag: PAST, words: "*See how this happened.*" };
+  if (narrator.action || isAboutToAnnounce || transport.isAtDisaster) {
+    return { tag: PAST, words: "*See how this happened.*" };
+  }
   if (session.isReadOnly) return { tag: "A recording", words: "*Go through the run,* step by step." };
   return { tag: "Try it", words: "*Let the cluster run,* or click a server to act on it." };
 }
