@@ -16,6 +16,7 @@ from raft_lab.sim.shop.server import Shop
 
 pytestmark = pytest.mark.slow
 
+HARMLESS = ("Safe, but", "Wrong.")  # a delay, or a broken rule that happens to cheat nobody
 HARMED = re.compile(r"customer|Ben|Cleo|Dan|Eva|Mia")
 
 
@@ -31,7 +32,7 @@ def options_of(decision):
 def check_the_consequences(decision):
     encoded = encode_decision(decision)
     for option in (option for option in encoded["options"] if not option["is_right"]):
-        is_safe = option["consequence"].startswith("Safe")
+        is_safe = option["consequence"].startswith(HARMLESS)
         assert is_safe or HARMED.search(option["consequence"])
         if option["clause"]:
             strip = encoded["strips"][option["clause"]]
@@ -99,7 +100,12 @@ def test_the_first_meeting_of_a_trap_shows_its_own_run(name):
 )
 def test_a_mistake_is_called_safe_only_if_it_cheats_nobody(name, trap_id, is_safe, clause):
     mistake = next(option for option in options_of(dealt(name, trap_id)).values() if option["is_trapped"])
-    assert (mistake["consequence"].startswith("Safe"), mistake["clause"]) == (is_safe, clause)
+    assert (mistake["consequence"].startswith(HARMLESS), mistake["clause"]) == (is_safe, clause)
+
+
+@pytest.mark.parametrize("trap_id", ["only-old-list", "list-without-you", "only-new-list", "merged-lists"])
+def test_a_commit_without_a_majority_of_each_list_is_never_called_safe(trap_id):
+    assert "safe" not in options_of(dealt("joint", trap_id))["Commit"]["consequence"].lower()
 
 
 def test_committing_even_more_in_figure_8_shows_harm_too():
@@ -116,7 +122,7 @@ def test_an_older_entry_that_no_rival_can_erase_is_not_called_unsafe():
     situation = next(role.situations(Dice(31)))
     assert [slip.term for slip in role.sight(situation).log] == [1, 2, 2, 2, 3]
     older, no_op = (role.consequence(situation, option) for option in role.options(situation)[-2:])
-    assert older.words.startswith("Safe only because no rival can erase it")
+    assert older.words.startswith("Wrong. No rival can erase it")
     assert no_op.words.startswith("A customer’s order can replace entry 5.")
 
 

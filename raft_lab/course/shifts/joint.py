@@ -169,7 +169,7 @@ class LeaderWithTwoLists(ServerRole[AppendEntriesReply]):
         old, _ = _groups(situation)
         if _is_majority(old):
             # Only a server with the final entry needs no old majority. It gets that from the reader, after this entry.
-            return Consequence("Safe only because you began this change. Otherwise, the new list could resell a seat.")
+            return Consequence("Wrong. If another leader had begun this change, the new list could resell a seat.")
         words = "The old list can elect a leader without this entry, and sell a customer’s seat again."
         return Consequence(words, "Joint consensus: each list")
 

@@ -179,7 +179,7 @@ class LeaderRole(ServerRole[AppendEntriesReply]):
         if chosen < allowed:
             return Consequence(_delay(state, chosen, allowed))
         if chosen <= lasting:
-            return Consequence("Safe only because no rival can erase it here. Elsewhere, that loses a sale.")
+            return Consequence("Wrong. No rival can erase it this time, but in other runs that loses a sale.")
         clause = "The commit rule: a majority" if chosen > _on_majority(situation) else "The commit rule: its own term"
         at_risk = (customer_of(entry) for index, entry in state.log if lasting < index <= chosen)
         if customer := next(filter(None, at_risk), ""):

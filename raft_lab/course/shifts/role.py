@@ -33,7 +33,8 @@ class Consequence(NamedTuple):
     """What follows from a wrong decision.
 
     Attributes:
-        words: who can be harmed, and how. If nobody can be cheated, they begin with "Safe".
+        words: who can be harmed, and how. If the decision only causes a delay, they begin with "Safe, but". If it
+            breaks a rule and happens to cheat nobody here, they begin with "Wrong", which nobody reads as praise.
         clause: the name of the broken clause, if its strip shows such a consequence; otherwise "".
     """
 

@@ -157,9 +157,9 @@ class FollowerWithSnapshot(ServerRole[InstallSnapshot]):
         keeps_entries = wrong.result != _loaded(situation, keeps_later_entries=False)
         if _is_news(situation) and keeps_entries:
             # A majority has committed the snapshot without the reader, whose log still ends as it did before.
-            return Consequence("Safe only because the leader will replace these entries. They can never be committed.")
+            return Consequence("Wrong. These entries can never be committed, so the leader has to replace them.")
         if keeps_entries:
-            return Consequence("Safe only because you can apply your entries again. Your table goes back for nothing.")
+            return Consequence("Wrong. Your table goes back for nothing, and you must apply your entries again.")
         words = "A customer’s ticket may rest on a copy that you have lost. That seat can be sold again."
         clause = "keeping later entries" if _is_news(situation) else "old snapshots"
         return Consequence(words, f"Install a snapshot: {clause}")
