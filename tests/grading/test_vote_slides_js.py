@@ -27,9 +27,9 @@ FAULTS_OF_THE_SLIDE = """() => {
     if (part.scrollWidth > part.clientWidth + 1 || overlap(words(part), buttons)) faults.push(part.textContent);
   }
   for (const svg of slide.querySelectorAll("svg")) {
-    const { y, height } = svg.getBBox();
-    if (y + height > svg.viewBox.baseVal.height) faults.push("the picture is cut off");
-    if (svg.getScreenCTM().a < innerWidth / 1280 * (slide.matches(".answer") ? 1.1 : 1.4)) faults.push("small picture");
+    const { x, y, width, height } = svg.getBBox(), frame = svg.viewBox.baseVal;
+    if (x + width > frame.width || y + height > frame.height) faults.push("the picture is cut off");
+    if (svg.getScreenCTM().a < innerWidth / 1280 * (slide.matches(".answer") ? 1.55 : 1.4)) faults.push("small picture");
   }
   return faults.map((fault) => `${slide.ariaLabel}: ${fault}`);
 }"""

@@ -54,11 +54,21 @@ def mimebundle(decision: Decision[Any]) -> dict[str, str]:
     return {"text/plain": text, "image/svg+xml": svg_of("".join(parts), WIDTH, height, role="img")}
 
 
-def sight_svg(sight: Sight, *, is_cropped: bool = False) -> str:
-    """Draw only what the reader sees, for a sheet or a slide. Unless they are cropped, all are equally high."""
+def sight_svg(sight: Sight, *, is_cropped: bool = False, is_narrowed: bool = False) -> str:
+    """Draw only what the reader sees, for a sheet or a slide.
+
+    All pictures have the same size, unless they lose their empty space below (`is_cropped`) or on the right.
+    """
     floor = _floor(sight, repeated=PLAIN)
     drawing = element("title", escaped(in_words(sight))) + floor.drawing
-    return svg_of(drawing, _FLOOR_WIDTH, floor.height if is_cropped else _FLOOR_HEIGHT, role="img")
+    width = _used_width(sight) if is_narrowed else _FLOOR_WIDTH
+    return svg_of(drawing, width, floor.height if is_cropped else _FLOOR_HEIGHT, role="img")
+
+
+def _used_width(sight: Sight) -> float:
+    if sight.letter or sight.notes or sight.groups or not sight.log:
+        return _FLOOR_WIDTH
+    return _LOG_LEFT + sight.log[-1].index * _COLUMN + 6
 
 
 def _aside(question: str, decision: Decision[Any]) -> str:
