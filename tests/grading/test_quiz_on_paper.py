@@ -9,7 +9,9 @@ import pytest
 
 from grading.quizzes import SECRET
 from raft_lab.cli import main
+from raft_lab.course.problems.dice import Dice
 from raft_lab.course.safety.changes import MEANING_OF_SAFE, raft_changes
+from raft_lab.course.shifts.ballot import labels_of
 from raft_lab.course.shifts.dealing import known_decisions, random_decision
 from raft_lab.course.shifts.roles import ROLES, role_named
 from raft_lab.tools.grading.classroom.class_list import ClassList
@@ -46,7 +48,7 @@ def test_only_the_key_has_the_answers(quiz: Path) -> None:
     assert "<i>" not in sheet + key
     own = paper.paper_for(secret, Owners(students, secret).tag_of("Ada <i>"), 7)
     assert [question.title for question in own.questions] == [role_named(name).title for name in ROLES]
-    assert re.findall(r"<b>([A-Z/]+)</b></td>", key) == ["/".join(question.right) for question in own.questions]
+    assert re.findall(r"<b>(.+)</b></td>", key) == [question.right for question in own.questions]
     assert re.findall(r"<td>(.*safe) #", key) == ["safe" if change.is_safe else "not safe" for change in own.changes]
     sheet, key = unescape(sheet), unescape(key)
     for text in (own.label, MEANING_OF_SAFE, *(change.text for change in own.changes)):
@@ -56,6 +58,19 @@ def test_only_the_key_has_the_answers(quiz: Path) -> None:
         assert reason in key
         assert reason not in sheet
     assert all(words in sheet for question in own.questions for words in question.options.values())
+
+
+@pytest.mark.parametrize("name", ["follower", "snapshot"])  # in the other shifts, no two options have the same result
+def test_each_decision_has_one_right_option_and_that_of_its_false_belief(name: str) -> None:
+    role = role_named(name)
+    for place, trap in enumerate(role.traps):
+        for variant in (1, 2, 3):
+            printed = paper._question("seed", name, place, variant)
+            decision = next(known_decisions(role, trap, Dice("seed", name, place, variant)))
+            by_words = dict(zip(labels_of(decision), decision.options, strict=True))
+            offered = {letter: by_words[words] for letter, words in printed.options.items()}
+            assert [letter for letter, option in offered.items() if decision.is_right(option)] == [printed.right]
+            assert any(map(decision.is_trapped, offered.values()))
 
 
 def test_the_key_has_a_run_for_each_unsafe_change() -> None:

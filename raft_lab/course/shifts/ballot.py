@@ -40,8 +40,8 @@ def ballot_for(role: Role[Any], trap: Trap[Any]) -> Ballot:
 
 
 def _ballot_on(decision: Decision[Any]) -> Ballot:
-    labels = dict(zip(decision.options, labels_of(decision), strict=True))
-    letters = dict(zip(_offered(decision), ascii_uppercase, strict=False))
+    labels = distinct_options(decision, _MOST_OPTIONS)
+    letters = dict(zip(labels, ascii_uppercase, strict=False))
     right, believed = next(filter(decision.is_right, letters)), next(filter(decision.is_trapped, letters))
     options = {letter: labels[option] for option, letter in letters.items()}
     harm = decision.role.consequence(decision.situation, believed)
@@ -54,11 +54,16 @@ def labels_of(decision: Decision[Any]) -> list[str]:
     return [f"{first}, and delete nothing" if decision.role.tool == "scissors" else first, *others]
 
 
-def _offered(decision: Decision[Any]) -> list[Option]:
-    """Return options with different results. They keep the role's order, which says nothing about the answer."""
+def distinct_options(decision: Decision[Any], most: int | None = None) -> dict[Option, str]:
+    """Return options with different results, each with its words. So exactly one is right.
+
+    They keep the role's order, which says nothing about the answer. Unless `most` limits them, each result has one.
+    """
     last_first = decision.options[::-1]  # later options delete less or commit more, which makes them more tempting
     needed = (decision.role.decide(decision.situation), decision.trap.believer(decision.situation))
     by_result: dict[object, Option] = {}
     for option in sorted(last_first, key=lambda one: (one.result not in needed, one.is_roundabout)):
         by_result.setdefault(option.result, option)
-    return sorted(list(by_result.values())[:_MOST_OPTIONS], key=decision.options.index)
+    offered = list(by_result.values())[:most]
+    labelled = zip(decision.options, labels_of(decision), strict=True)
+    return {option: words for option, words in labelled if option in offered}

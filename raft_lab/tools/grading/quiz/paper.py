@@ -10,7 +10,7 @@ from typing import NamedTuple
 from raft_lab import __version__
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.safety.changes import MEANING_OF_SAFE, RaftChange, raft_changes
-from raft_lab.course.shifts.ballot import labels_of
+from raft_lab.course.shifts.ballot import distinct_options
 from raft_lab.course.shifts.dealing import random_decision
 from raft_lab.course.shifts.roles import ROLES, role_named
 from raft_lab.course.shifts.still import sight_svg
@@ -34,14 +34,14 @@ LESSON_ON_CLIENTS = 5
 
 
 class PrintedDecision(NamedTuple):
-    """A decision, as it is printed. `right` has the letters of all right options."""
+    """A decision, as it is printed. `right` is the letter of the only right option."""
 
     title: str
     given: str
     picture: str
     text: str
     options: dict[str, str]
-    right: list[str]
+    right: str
     reason: str
 
 
@@ -106,14 +106,15 @@ def _question(quiz_seed: str, role_name: str, trap: int, variant: int) -> Printe
     role = role_named(role_name)
     decision = random_decision(role, role.traps[trap], Dice(quiz_seed, role_name, trap, variant))
     sight = decision.sight
-    options = dict(zip(ascii_uppercase, decision.options, strict=False))
+    labels = distinct_options(decision)
+    letters = dict(zip(labels, ascii_uppercase, strict=False))
     return PrintedDecision(
         title=role.title,
         given=" ".join([*role.arrival, sight.heading] if sight.groups else role.arrival),
         picture=sight_svg(sight),
         text=role.question(decision.situation),
-        options=dict(zip(options, labels_of(decision), strict=True)),
-        right=[letter for letter, option in options.items() if decision.is_right(option)],
+        options={letter: labels[option] for option, letter in letters.items()},
+        right=letters[next(filter(decision.is_right, letters))],
         reason=role.reason(decision.situation),
     )
 
