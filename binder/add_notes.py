@@ -7,41 +7,59 @@
 import sys
 from pathlib import Path
 
-import nbformat
-from nbformat import NotebookNode
+from raft_lab.course.copies.notebook_files import Json, markdown_cell, source_of, text_of, versions_in
+from raft_lab.tools.grading.submissions.written_cells import written_answers
 
-AT_THE_START = (
+KEEPS_NOTHING = (
     "**Binder does not keep your work.** It deletes your files after about ten minutes without activity, "
-    "and after six hours at the latest. "
+    "and after six hours at the latest."
+)
+AT_THE_START = (
+    f"{KEEPS_NOTHING} "
     "Press **Download** in the toolbar before each break; it works even if the connection is lost. "
     "To continue later, close this notebook, drag that file into the list of files, and open it."
 )
 AT_A_BREAK = "**If you stop here,** press **Download** in the toolbar. Binder does not keep your work."
 AT_THE_END = "**Before you leave,** press **Download** in the toolbar. Binder does not keep your work."
+TOUR = "00-start-here.ipynb"  # it has no graded work, and a visitor should see the shop first
 
 
-def note(text: str, id: str) -> NotebookNode:
+def note(text: str, id: str, notebook: Json) -> Json:
     """Return a cell that stands out from the lesson's own text."""
-    return nbformat.v4.new_markdown_cell(f"> ⚠ {text}", id=f"binder-{id}")
+    cell = markdown_cell(f"binder-{id}", f"> ⚠ {text}")
+    if notebook.get("nbformat_minor", 0) < 5:  # older formats allow no ids
+        del cell["id"]
+    return cell
 
 
-def add_notes(lesson: Path, *, at_the_end: bool = True) -> None:
-    """Put a note at the start of a lesson, where a sitting or a part ends, and by default near the end."""
-    notebook = nbformat.read(lesson, as_version=4)
-    is_tour = lesson.name.startswith("00-")  # it has no graded work, and a visitor should see the shop first
-    cells = [] if is_tour else [note(AT_THE_START, "start")]
-    for cell in notebook.cells:
-        if cell.id.startswith("binder-"):  # from an earlier run
+def add_notes(lesson: Path) -> None:
+    """Put a note at the start of a lesson, where a sitting or a part ends, and near the end.
+
+    Raises:
+        DamagedNotebook: the file is no notebook.
+    """
+    notebook = versions_in(lesson)[0]
+    cells = [] if lesson.name == TOUR else [note(AT_THE_START, "start", notebook)]
+    for cell in notebook["cells"]:
+        cell_id = cell.get("id", "")
+        if cell_id.startswith("binder-"):  # from an earlier run
             continue
-        if cell.id.endswith("-part-1-map"):  # students leave through its links
-            cells.append(note(AT_A_BREAK, f"{cell.id}-note"))
+        if cell_id.endswith("-part-1-map"):  # students leave through its links
+            cells.append(note(AT_A_BREAK, f"{cell_id}-note", notebook))
         cells.append(cell)
-        if cell.id.endswith("-break"):
-            cells.append(note(AT_A_BREAK, f"{cell.id}-note"))
-    if at_the_end:
-        cells.insert(-1, note(AT_THE_END, "end"))  # students leave through a link in the last cell
-    notebook.cells = cells
-    nbformat.write(notebook, lesson)
+        if cell_id.endswith("-break"):
+            cells.append(note(AT_A_BREAK, f"{cell_id}-note", notebook))
+    cells.insert(place_of_the_last_note(cells), note(AT_THE_END, "end", notebook))
+    lesson.write_text(text_of({**notebook, "cells": cells}), encoding="utf-8")
+
+
+def place_of_the_last_note(cells: list[Json]) -> int:
+    """Return the place before the written questions, or else before the last cell, through whose links students leave.
+
+    Below a question, the grader would take the note for part of an answer.
+    """
+    asking = (place for place, cell in enumerate(cells) if written_answers([(cell.get("id", ""), source_of(cell))]))
+    return next(asking, -1)
 
 
 if __name__ == "__main__":

@@ -108,6 +108,7 @@ def test_each_part_has_only_its_own_tasks_and_no_way_to_what_is_missing(assigned
         ours = [task for task in GRADED.values() if task.lesson == lesson and not task.is_challenge]
         expected = {task.cell for task in ours if (task.name in FIRST_PARTS[lesson]) == (part == 1)}
         assert {cell.id for cell in notebook.cells} & {task.cell for task in ours} == expected
+    assert is_assigned(first)
     assert is_assigned(second)  # so its checks offer no answers
     assert not (assigned / "second" / "source").exists()
 

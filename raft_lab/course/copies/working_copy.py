@@ -15,6 +15,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable, write_whole
 from raft_lab.base.lessons_folder import CONTENTS, COPY_IN_A_CHECKOUT, LEDGER
 from raft_lab.base.page_links import without_dead_entries, without_dead_links
+from raft_lab.course.copies.assigned import comes_from_assign
 from raft_lab.course.copies.committed import committed_content, stashed_files
 from raft_lab.course.copies.earlier_work import files_in, is_lesson, work_in
 from raft_lab.course.copies.editor_settings import add_editor_settings
@@ -220,9 +221,9 @@ def _read_ledger(file: Path) -> tuple[dict[str, str], dict[str, str]]:
 
 
 def _is_assigned(file: Path) -> bool:
-    """Return whether a notebook comes from `raft-lab assign`, which adds locked cells."""
+    """Return whether a notebook comes from `raft-lab assign`."""
     try:
-        return any(cell["metadata"].get("nbgrader", {}).get("locked") for cell in versions_in(file)[0]["cells"])
+        return comes_from_assign(versions_in(file)[0])
     except DamagedNotebook:
         return False
 

@@ -3,9 +3,10 @@
 import functools
 import os
 from pathlib import Path
-from typing import Any
+from typing import NamedTuple
 
 from raft_lab.base.browser import on_a_page
+from raft_lab.course.copies.assigned import comes_from_assign
 from raft_lab.course.copies.notebook_files import DamagedNotebook, versions_in
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress import folder
@@ -27,7 +28,7 @@ def may_offer_an_answer(task: Task) -> bool:
         *folder.copies_of_lesson(task.lesson),
         *([] if running else home.glob("*.ipynb")),
     ]  # it may be renamed
-    copies = [file for file in candidates if task.name in _grade_ids(file)]
+    copies = [file for file in candidates if task.name in _facts_of(file).grade_ids]
     return bool(copies) and not any(is_assigned(file) for file in (*copies, running) if file)
 
 
@@ -38,21 +39,27 @@ def are_turned_off(lessons: Path) -> bool:
 
 
 def is_assigned(notebook: Path) -> bool:
-    """Return whether a notebook has cells with points, which `raft-lab assign` adds in every version."""
-    return any(_grade_ids(notebook).values())
+    """Return whether a file is a notebook with work to hand in, from any version of `raft-lab assign`."""
+    return _facts_of(notebook).is_assigned
 
 
-def _grade_ids(notebook: Path) -> dict[str, bool]:
-    """Return the names of a notebook's cells for nbgrader, each with whether it has points."""
+class _Facts(NamedTuple):
+    """The names of a notebook's cells for nbgrader, and whether it is an assignment."""
+
+    grade_ids: frozenset[str] = frozenset()
+    is_assigned: bool = False
+
+
+def _facts_of(notebook: Path) -> _Facts:
     try:
         status = notebook.stat()
-        return _read_grade_ids(notebook, (status.st_mtime_ns, status.st_size))
+        return _read_facts(notebook, (status.st_mtime_ns, status.st_size))
     except (OSError, DamagedNotebook, LookupError, TypeError, AttributeError):
-        return {}
+        return _Facts()
 
 
 @functools.lru_cache(maxsize=64)
-def _read_grade_ids(notebook: Path, _version: tuple[int, int]) -> dict[str, bool]:
-    cells: list[Any] = versions_in(notebook)[0]["cells"]
-    marks = (cell.get("metadata", {}).get("nbgrader", {}) for cell in cells)
-    return {mark["grade_id"]: bool(mark.get("grade")) for mark in marks if "grade_id" in mark}
+def _read_facts(file: Path, _version: tuple[int, int]) -> _Facts:
+    notebook = versions_in(file)[0]
+    marks = (cell["metadata"].get("nbgrader", {}) for cell in notebook["cells"])
+    return _Facts(frozenset(mark["grade_id"] for mark in marks if "grade_id" in mark), comes_from_assign(notebook))

@@ -5,6 +5,7 @@ from itertools import takewhile
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.page_links import without_dead_links
+from raft_lab.course.copies.assigned import HAND_IN_CELL, HOW_TO_HAND_IN
 from raft_lab.course.copies.notebook_files import Json, markdown_cell, source_of
 from raft_lab.course.progress.folder import ENDING_OF_PART_2
 from raft_lab.course.progress.outline import stop_of
@@ -13,7 +14,6 @@ from raft_lab.tools.grading.register import FIRST_PARTS
 _HEADING_OF_PART_2 = re.compile(r"^## Part 2\b", re.MULTILINE)
 _ABOUT_PART_2 = re.compile(r"\n\n.*(\*\*part 2\*\* \(|\]\(#Part-2).*")  # a whole paragraph
 _FOR_TAKING_PART = "A finished shift earns points for taking part, so mistakes on the way cost nothing."
-_HOW_TO_HAND_IN = "**Hand in your work.** Save the notebook in JupyterLab, with its outputs, and hand in that file."
 _ON_A_PAGE = {"Save the notebook in JupyterLab, with its outputs": "Download your work"}
 
 
@@ -37,7 +37,7 @@ def only_part(notebook: Json, lesson: str, part: int) -> Json:
     if part == 1:
         kept = [{**cells[0], "source": f"{title} {_FOR_TAKING_PART}\n{opening}"}]
         kept += [cell for cell in first[1:] if "course_map(" not in source_of(cell)]  # the map leads on to part 2
-        kept.append(markdown_cell("how-to-hand-in", _HOW_TO_HAND_IN) | {"metadata": {"on_page": _ON_A_PAGE}})
+        kept.append(markdown_cell(HAND_IN_CELL, HOW_TO_HAND_IN) | {"metadata": {"on_page": _ON_A_PAGE}})
     else:
         kept = [markdown_cell(cells[0]["id"], title), *cells[len(first) :]]
     return {**notebook, "cells": [_reworded(cell) if cell["cell_type"] == "markdown" else cell for cell in kept]}
