@@ -1,6 +1,7 @@
 """A written answer is found in the notebook, is shown as text, and gets its points from the instructor."""
 
 import json
+import re
 import zipfile
 
 import nbformat
@@ -9,6 +10,8 @@ import pytest
 from grading.term_files import RIGHT, lines_of, raft_lab, succeed
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.lessons_folder import original_lessons
+from raft_lab.course.copies.assigned import HAND_IN_CELL
+from raft_lab.course.copies.notebook_files import markdown_cell, new_notebook
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.submissions.written_cells import (
@@ -20,7 +23,8 @@ from raft_lab.tools.grading.submissions.written_cells import (
     question_cell_of,
     written_answers,
 )
-from raft_lab.tools.grading.written.questions import POINTS, named_questions, our_question
+from raft_lab.tools.grading.written.questions import POINTS, named_questions, our_question, with_questions
+from raft_lab.tools.grading.written.wording import wording_in
 from systems import needs_a_sandbox
 
 LESSON = "07-kubernetes.ipynb"
@@ -82,6 +86,48 @@ def test_each_of_our_questions_has_a_model_answer_and_a_part_for_each_point():
         assert our_question(question).answer
         assert len(our_question(question).points) == POINTS
     assert our_question("Why?") is None
+
+
+def test_no_question_speaks_of_the_students_code():
+    questions = named_questions([""], [f"{number:02}-lesson" for number in range(15)]).values()
+    assert [text for text in questions if re.search(r"your (rule|handler|counter|code)", text, re.IGNORECASE)] == []
+
+
+@pytest.mark.slow
+def test_an_older_assignment_keeps_its_wording_and_its_model_answer(tmp_path):
+    former = (
+        "Your handler waits for two things before it answers a read. "
+        "For each, describe a run in which Mia would get a stale answer without it."
+    )
+    [today] = named_questions([""], ["05-client-access"]).values()
+    command = ("assign", tmp_path, "--lessons", "05", "--part", 1, "--written")
+    succeed(*command)
+    files = [tmp_path / "assignment.toml", tmp_path / "students" / "05-client-access.ipynb"]
+    for file in files:
+        file.write_text(file.read_text(encoding="utf-8").replace(today, former), encoding="utf-8")
+
+    assert former in succeed(*command)
+    assert all(former in file.read_text(encoding="utf-8") for file in files)
+    assert our_question(former) == our_question(today)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("words", ["", "A majority."])
+def test_in_part_1_the_question_comes_before_the_advice_to_hand_in_which_is_no_answer(tmp_path, words):
+    succeed("assign", tmp_path, "--lessons", "01", "--part", 1, "--written")
+    notebook = nbformat.read(tmp_path / "students" / "01-leader-election.ipynb", 4)
+    question, answer, last = notebook.cells[-3:]
+    assert (question.id, answer.id, last.id) == (question_cell_of("why-01"), answer_cell_of("why-01"), HAND_IN_CELL)
+
+    answer.source = words or PLACEHOLDER
+    found = written_answers((cell.id, cell.source) for cell in notebook.cells)["why-01"]
+    assert found == f"{named_questions([''], ['01'])['why-01']}\n\n{words}".strip()
+
+
+def test_an_instructors_own_advice_to_hand_in_is_her_wording(tmp_path):
+    advised = new_notebook([markdown_cell(HAND_IN_CELL, "Upload this by Friday.")])
+    (tmp_path / LESSON).write_text(json.dumps(with_questions(advised, {"one": "Why?"})), encoding="utf-8")
+    assert wording_in(tmp_path, {"one": "Why?"}) == {"one": ["Upload this by Friday."]}
 
 
 def filled_in(folder, in_words):

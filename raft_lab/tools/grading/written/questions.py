@@ -1,12 +1,13 @@
 """Name the written questions of an assignment, and put them into the students' notebooks."""
 
 import tomllib
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.course.copies.notebook_files import Json, markdown_cell
+from raft_lab.course.copies.assigned import HAND_IN_CELL
+from raft_lab.course.copies.notebook_files import Json, markdown_cell, source_of
 from raft_lab.tools.grading.plain_text import without_accidental_markup
 from raft_lab.tools.grading.submissions.written_cells import (
     CLOSING_CALL,
@@ -29,16 +30,18 @@ class OurQuestion(NamedTuple):
         question: what students are asked.
         answer: an answer that earns all points.
         points: the parts of an answer that earn one point each.
+        formerly: the words in which earlier versions asked it. Their assignments keep these.
     """
 
     question: str
     answer: str
     points: list[str]
+    formerly: Sequence[str] = ()
 
 
 def our_question(text: str) -> OurQuestion | None:
     """Return our question with this text. One that an instructor has written or changed has no model answer."""
-    return next((ours for ours in _our_questions().values() if ours.question == text), None)
+    return next((ours for ours in _our_questions().values() if text in (ours.question, *ours.formerly)), None)
 
 
 def _our_questions() -> dict[str, OurQuestion]:
@@ -47,19 +50,23 @@ def _our_questions() -> dict[str, OurQuestion]:
     return {lesson: OurQuestion(**fields) for lesson, fields in saved.items()}
 
 
-def named_questions(asked: Sequence[str], lessons: Sequence[str]) -> dict[str, str]:
+def named_questions(asked: Sequence[str], lessons: Sequence[str], saved: Collection[str] = ()) -> dict[str, str]:
     """Return the questions that the option --written asks for, by their names.
 
     Args:
         asked: the instructor's own questions, or the names of ours, such as "why-01". An empty text stands for
             ours, one for each lesson that has one.
         lessons: the names of the assignment's lessons.
+        saved: the questions that the assignment has already. One of ours keeps the words that it has there.
 
     Raises:
         RaftLabError: ours are asked for, but none of the lessons has one.
     """
-    ours = _our_questions()
-    offered = {f"why-{lesson[:2]}": ours[lesson[:2]].question for lesson in lessons if lesson[:2] in ours}
+    ours = {
+        number: next((text for text in one.formerly if text in saved), one.question)
+        for number, one in _our_questions().items()
+    }
+    offered = {f"why-{lesson[:2]}": ours[lesson[:2]] for lesson in lessons if lesson[:2] in ours}
     if "" in asked and not offered:
         raise RaftLabError('only lessons 01 to 07 have a written question. Add your own: --written "Why …?"')
     questions = {name: text for name, text in offered.items() if name in asked or "" in asked}
@@ -79,7 +86,8 @@ def questions_by_lesson(questions: Mapping[str, str], lessons: Sequence[str]) ->
 def with_questions(notebook: Json, questions: Mapping[str, str]) -> Json:
     """Return a lesson with two more cells for each question. They stand before its closing cell, if it has one."""
     cells = list(notebook["cells"])
-    closing = [cells.pop()] if CLOSING_CALL.search("".join(cells[-1]["source"])) else []
+    is_closed = cells[-1].get("id") == HAND_IN_CELL or CLOSING_CALL.search(source_of(cells[-1]))
+    closing = [cells.pop()] if is_closed else []
     for name, question in questions.items():
         cells += _cells_of(name, question)
     return {**notebook, "cells": cells + closing}

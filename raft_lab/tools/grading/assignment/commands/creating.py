@@ -128,7 +128,8 @@ def plan_for(
             ).content
 
     if written:
-        given["written"] = FrozenMap(named_questions(written, lessons_of(replace(earlier, **given), course)))
+        lessons = lessons_of(replace(earlier, **given), course)
+        given["written"] = FrozenMap(named_questions(written, lessons, earlier.written.values()))
 
     plan = Plan(folder, replace(earlier, **given), course, tasks, class_list, text, files={**copies})
     if text:
