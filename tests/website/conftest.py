@@ -10,6 +10,7 @@ import needs
 from browser.fast_forward import fast_forward
 from browser.practising import PRACTICES
 from lessons.using import editing
+from raft_lab.tools.grading.written.questions import with_questions
 from website import live
 
 CELLS = re.compile(
@@ -29,6 +30,7 @@ def for_tests(files):
     with editing(files / "12-sell-seat-14-twice.ipynb") as lesson:
         for name in ("shift", "drill"):
             lesson["cells"].insert(-1, nbformat.v4.new_code_cell(f"course.{PRACTICES[name].call}", id=name))
+        lesson |= with_questions(lesson, {"written-1": "Why wait?", "written-2": "Why vote?"})  # as in an assignment
 
 
 @pytest.fixture(scope="session")

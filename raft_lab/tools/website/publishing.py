@@ -22,6 +22,7 @@ from raft_lab.course.exercises.withholding import NO_ANSWERS_FILE, are_turned_of
 from raft_lab.tools.grading.own.used_files import UsedFiles
 from raft_lab.tools.grading.submissions.forms import MADE_BY_ASSIGN
 from raft_lab.tools.website.content.page_names import published_names, with_published_links
+from raft_lab.tools.website.content.written import with_cells_for_answers
 from raft_lab.tools.website.errors import CannotPublish
 from raft_lab.tools.website.manual.copying import copy_manual
 from raft_lab.tools.website.offline import write_service_worker
@@ -159,7 +160,7 @@ def _copy_lessons(
         (target / names[path.name]).write_text(_with_public_links(_read_page(path), names), encoding="utf-8")
     for path in notebooks:
         try:
-            notebook = notebook_to_hand_out(path, _remark)
+            notebook = with_cells_for_answers(notebook_to_hand_out(path, _remark))
         except RaftLabError as error:
             raise CannotPublish(str(error)) from None
         _copy_modules(notebook, lessons, target)

@@ -13,6 +13,7 @@ from raft_lab.course.progress.outline import Stop, stops
 from raft_lab.tools.website.content.cells import cell_on_page, check_recorded_cells, recorded_with
 from raft_lab.tools.website.content.prose import Heading, Prose, coloured
 from raft_lab.tools.website.content.wording import worded_for_page
+from raft_lab.tools.website.content.written import labels_of_fields, without_words_on_cells
 from raft_lab.tools.website.recording import record
 from raft_lab.tools.website.site import Site
 
@@ -66,7 +67,9 @@ def read_lesson(path: Path, addresses: Mapping[str, str]) -> Lesson:
     prose = Prose(addresses, path.name)
     cells = nbformat.read(path, as_version=4).cells  # type: ignore[no-untyped-call]
     texts = {
-        position: prose.cell_to_html(worded_for_page(cell, path.name), cell.get("attachments", {}))
+        position: prose.cell_to_html(
+            without_words_on_cells(worded_for_page(cell, path.name)), cell.get("attachments", {})
+        )
         for position, cell in enumerate(cells)
         if cell.cell_type == "markdown"
     }
@@ -103,6 +106,7 @@ def write_lessons(site: Site, lessons: Sequence[Lesson], folder: Path) -> None:
             previous=neighbours[position],
             next=neighbours[position + 2],
             cells=cells,
+            fields=labels_of_fields(cells),
             add_outputs=site.add_outputs,
             cell_on_page=cell_on_page,
             recorded_with=recorded_with,

@@ -8,6 +8,7 @@ import { Cell } from "./workbook/cell.js";
 import { showWork } from "./workbook/panel.js";
 import { onWorkChanged, savedFiles, saveFiles } from "./workbook/store.js";
 import { Workbench } from "./workbook/workbench.js";
+import { openWrittenField } from "./workbook/written.js";
 
 /** Tells Python which lesson this is; see course/progress/folder.py. */
 const THIS_LESSON = "this-lesson.txt";
@@ -40,7 +41,9 @@ function openLesson() {
     cells.set(element.id, cell);
     if (cell.facts.kind !== "figure") new Workbench(cell);
   }
-  showWork(panel, name, [...cells.values()].map(({ facts }) => facts));
+  const written = /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".written"));
+  const fields = [...written].map((element) => openWrittenField(element, name));
+  showWork(panel, name, [...cells.values()].map(({ facts }) => facts), fields);
   const recorded = /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".recorded-cell"));
   openInTurn([...cells.values(), ...[...recorded].map((element) => new RecordedCell(element))], python);
 }

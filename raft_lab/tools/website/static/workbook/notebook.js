@@ -5,9 +5,12 @@ import { readItem, readItems } from "./store.js";
 
 const EARLIER_VERSION = "An earlier version of this answer earned points. This output records it for the grader.";
 const EARLIER_CODE = "## Your code from an earlier version of this lesson";
+/** The ids of the two cells of a written question; see content/written.py. */
+const WRITTEN_QUESTION = /^question-.+-in-words$/;
+const WRITTEN_ANSWER = /^answer-.+-in-words$/;
 
 /**
- * Return a lesson's notebook with the reader's code, its results, and the records of all answers that earned points.
+ * Return a lesson's notebook with the reader's code and written answers, the results, and the records of all points.
  * @param {string} lesson such as "01-leader-election"
  * @returns {Promise<any>} the content of its file
  * @throws if the lesson cannot be fetched
@@ -20,10 +23,16 @@ export async function notebookWithWork(lesson) {
   for (const [number, cell] of notebook.cells.entries()) {
     if (cell.cell_type === "code") cells.set(cell.id ?? `cell-${number}`, cell); // as in tools/website/recording.py
   }
-  const removed = [...readItems("draft", `${lesson} `)].filter(([id]) => !cells.has(id));
+  const drafts = [...readItems("draft", `${lesson} `)];
+  const removed = drafts.filter(([id]) => !cells.has(id) && !WRITTEN_ANSWER.test(id));
   if (removed.length > 0) append(notebook, "your-earlier-code", { cell_type: "markdown", source: EARLIER_CODE });
   for (const [id, { original }] of removed) {
     cells.set(id, append(notebook, id, { cell_type: "code", source: original, execution_count: null, outputs: [] }));
+  }
+  for (const [id, { source }] of drafts.filter(([id]) => WRITTEN_ANSWER.test(id))) {
+    const cell = notebook.cells.find((/** @type {any} */ cell) => cell.id === id);
+    // If the author has removed the question since, the answer gets a new cell.
+    (cell ?? append(notebook, id, { cell_type: "markdown" })).source = source.split(/^/m);
   }
   for (const [id, cell] of cells) addCodeAndResult(`${lesson} ${id}`, cell);
   for (const answer of readItems("earned", `${lesson} `).values()) {
@@ -35,6 +44,7 @@ export async function notebookWithWork(lesson) {
 
 /**
  * Add a cell at the end, and return it. It keeps its id if it can, so that a saved full notebook does not get it twice.
+ * Any written questions stay below it, because the grader takes all that follows them for an answer.
  * @param {{cells: {id?: string}[], nbformat_minor: number}} notebook
  * @param {string} id
  * @param {object} content
@@ -43,7 +53,8 @@ function append({ cells, nbformat_minor }, id, content) {
   const freeId = cells.some((cell) => cell.id === id) ? `${id}-yours` : id;
   const allowsIds = nbformat_minor >= 5;
   const cell = { ...content, id: allowsIds ? freeId : undefined, metadata: {} };
-  cells.push(cell);
+  const question = cells.findIndex(({ id = "" }) => WRITTEN_QUESTION.test(id));
+  cells.splice(question < 0 ? cells.length : question, 0, cell);
   return cell;
 }
 

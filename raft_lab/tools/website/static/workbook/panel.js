@@ -6,6 +6,7 @@ import { withProgress } from "./progress.js";
 import { hasUnsavedWork, onWorkChanged, readItem, readItems, savedFiles } from "./store.js";
 
 /** @typedef {import("./cell.js").CellOnPage} CellOnPage */
+/** @typedef {{id: string, label: string}} WrittenField */
 
 export const NOT_SAVED = "This browser does not let the page save your work. Download it before you leave.";
 const NOT_FETCHED = "The notebook could not be loaded. Check your connection, and try again. Your work is still here.";
@@ -17,13 +18,15 @@ const RELEASE_AFTER_MS = 60_000;
  * @param {HTMLElement} panel as templates/work.html writes it
  * @param {string} lesson
  * @param {CellOnPage[]} cells
+ * @param {WrittenField[]} fields those for written answers
  */
-export function showWork(panel, lesson, cells) {
+export function showWork(panel, lesson, cells, fields) {
   const [list, earlier, alert] = ["ul", ".earlier-drafts", "[role=alert]"].map((
     selector,
   ) => /** @type {HTMLElement} */ (panel.querySelector(selector)));
   // A puzzle can have two cells. The later one is the one with an editor.
   const tasks = new Map(cells.flatMap(({ task, id }) => task ? [[task.name, { ...task, id }]] : []));
+  const editors = cells.filter(({ kind }) => kind !== "figure");
 
   function paint() {
     const rows = [...tasks.values()].map(({ name, title, points, is_question, id }) => {
@@ -32,12 +35,15 @@ export function showWork(panel, lesson, cells) {
       const words = is_question ? standingOfQuestion(cellName) : standingOf(earned, points, cellName);
       return markup`<li><a href="#exercise-${name}">${title}</a> <span data-earned=${!!earned}>${words}</span></li>`;
     });
-    fill(list)`${rows}`;
-    const drafts = draftsWithoutEditor(lesson, cells);
+    const written = fields.map(({ id, label }) =>
+      markup`<li><a href="#${id}-field">${label}</a> <span>${standingOfQuestion(`${lesson} ${id}`)}</span></li>`
+    );
+    fill(list)`${[...rows, ...written]}`;
+    const drafts = draftsWithoutEditor(lesson, [...editors, ...fields]);
     fill(earlier)`${drafts.map(earlierDraftPart)}`;
     fill(alert)`${hasUnsavedWork() && NOT_SAVED}`;
     const hasProgress = Object.keys(savedFiles()).some((path) => path.includes(`_${lesson.slice(0, 2)}_`));
-    setVisible(panel, hasProgress || drafts.length > 0 || cells.some(({ kind, task }) => task || kind !== "figure"));
+    setVisible(panel, hasProgress || drafts.length > 0 || tasks.size + editors.length + fields.length > 0);
   }
   paint();
   onWorkChanged(paint);
@@ -49,22 +55,20 @@ export function showWork(panel, lesson, cells) {
 }
 
 /**
- * Return the code that the reader wrote in editors which the lesson no longer has.
+ * Return what the reader wrote in editors or fields which the lesson no longer has.
  * @param {string} lesson
- * @param {CellOnPage[]} cells
+ * @param {{id: string}[]} editors those that it has
  */
-function draftsWithoutEditor(lesson, cells) {
+function draftsWithoutEditor(lesson, editors) {
   const drafts = readItems("draft", `${lesson} `);
-  for (const { id, kind } of cells) {
-    if (kind !== "figure") drafts.delete(id);
-  }
+  for (const { id } of editors) drafts.delete(id);
   return [...drafts.values()];
 }
 
 /** @param {import("./store.js").Draft} draft */
 function earlierDraftPart({ source }) {
   return markup`
-    <p>You wrote this code in an earlier version of the lesson. The download includes it.</p>
+    <p>You wrote this in an earlier version of the lesson. The download includes it.</p>
     <pre class="code">${source}</pre>`;
 }
 
@@ -93,11 +97,11 @@ function standingOf(earned, points, cellName) {
 }
 
 /**
- * Say whether a multiple-choice question is answered. Only the grader knows the right answer.
+ * Say whether a multiple-choice or a written question is answered. The page cannot judge the answer.
  * @param {string} cellName
  */
 function standingOfQuestion(cellName) {
-  return readItem("draft", cellName) ? "Graded when you hand it in" : "Not answered yet";
+  return readItem("draft", cellName)?.source.trim() ? "Graded when you hand it in" : "Not answered yet";
 }
 
 /** @param {string} lesson */

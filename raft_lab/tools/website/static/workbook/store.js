@@ -6,10 +6,10 @@
  */
 
 /**
- * The code in an editor, if it differs from the lesson's. Its name is "LESSON CELL".
+ * The code in an editor, if it differs from the lesson's, or a written answer. Its name is "LESSON CELL".
  * @typedef {object} Draft
  * @property {string} source
- * @property {string} original the lesson's code when the reader began
+ * @property {string} original the lesson's code when the reader began, or "" for a written answer
  */
 /**
  * The latest run of an editor's code that ended without an error. Its name is "LESSON CELL".
