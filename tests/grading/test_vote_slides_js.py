@@ -29,7 +29,7 @@ FAULTS_OF_THE_SLIDE = """() => {
   for (const svg of slide.querySelectorAll("svg")) {
     const { x, y, width, height } = svg.getBBox(), frame = svg.viewBox.baseVal;
     if (x + width > frame.width || y + height > frame.height) faults.push("the picture is cut off");
-    if (svg.getScreenCTM().a < innerWidth / 1280 * (slide.matches(".answer") ? 1.55 : 1.4)) faults.push("small picture");
+    if (svg.getScreenCTM().a < innerWidth / 1280 * (slide.matches(".answer") ? 1.55 : 1.4)) faults.push("too small");
   }
   return faults.map((fault) => `${slide.ariaLabel}: ${fault}`);
 }"""
