@@ -10,11 +10,11 @@ import secrets
 from collections.abc import Iterable
 from pathlib import Path
 
+from raft_lab.course.copies.assigned import STAMP_COMMENT
 from raft_lab.course.copies.notebook_files import Json, source_of
 from raft_lab.tools.grading.submissions.progress import shifts_in
 
-_COMMENT = "# raft_lab assignment "
-_STAMP = re.compile(rf"{_COMMENT}([0-9a-f]{{8}})\b")
+_STAMP = re.compile(rf"{STAMP_COMMENT}([0-9a-f]{{8}})\b")
 
 
 def stamps_for(students: Path) -> tuple[str, ...]:
@@ -34,5 +34,5 @@ def stamped(notebook: Json, stamp: str, with_shifts: bool = False) -> Json:
     for cell in notebook["cells"]:
         is_shift = with_shifts and cell["cell_type"] == "code" and shifts_in(source_of(cell))
         if is_shift or cell["metadata"].get("nbgrader", {}).get("grade_id", "").endswith("-setup"):
-            cell["source"] = f"{source_of(cell)}\n{_COMMENT}{stamp}".splitlines(keepends=True)
+            cell["source"] = f"{source_of(cell)}\n{STAMP_COMMENT}{stamp}".splitlines(keepends=True)
     return notebook

@@ -10,6 +10,8 @@ from collections import defaultdict
 from collections.abc import Iterable
 from urllib.parse import unquote
 
+from raft_lab.course.copies.assigned import HOW_TO_HAND_IN
+
 MAX_ANSWER_CHARS = 10_000
 NAME = r"[A-Za-z0-9-]{1,40}"  # of a question; it becomes a part of a cell's id
 HEADING = "## Written question"
@@ -82,7 +84,7 @@ def with_pasted_pictures(source: str, attachments: object) -> str:
 
 
 def _without_our_words(source: str) -> str:
-    text = source.replace(HEADING, "").replace(INSTRUCTION, "").replace(PLACEHOLDER, "")
+    text = source.replace(HEADING, "").replace(INSTRUCTION, "").replace(PLACEHOLDER, "").replace(HOW_TO_HAND_IN, "")
     return CLOSING_CALL.sub("", _MARKER.sub("", text)).strip()
 
 

@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from raft_lab.course.copies.assigned import HAND_IN_CELL
 from raft_lab.course.copies.notebook_files import DamagedNotebook, source_of, versions_in
 from raft_lab.tools.grading.plain_text import without_accidental_markup
 from raft_lab.tools.grading.scores import ScoredMark, ScoredResult
@@ -40,8 +41,8 @@ def wording_in(folder: Path, questions: Mapping[str, str]) -> Wording:
 
 
 def _asks(name: str, cell_id: str, source: str) -> bool:
-    """Return whether a cell is a question or its placeholder. Other text may be an answer that was tried out there."""
-    if _IN_ITALICS.fullmatch(source.strip()):
+    """Return whether a cell is a question, its placeholder or advice. Other text may be an answer that was tried."""
+    if cell_id == HAND_IN_CELL or _IN_ITALICS.fullmatch(source.strip()):
         return True
     return cell_id != answer_cell_of(name) and name in written_answers([(cell_id, source)])
 
