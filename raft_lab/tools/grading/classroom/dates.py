@@ -4,6 +4,7 @@ The result does not depend on this computer's language. A date that can mean two
 """
 
 import re
+from collections.abc import Collection
 from contextlib import suppress
 from datetime import date, datetime, time, tzinfo
 
@@ -23,6 +24,7 @@ _DATES = (
     rf"{_DAY}[/-](?P<month>\d\d?)[/-]{_YEAR}",  # 25/10/2026
     rf"(?P<month>\d\d?)[/-]{_DAY}[/-]{_YEAR}",  # 10/25/2026
 )
+_IN_DIGITS = re.compile(r"(\d\d?)[/-](\d\d?)[/-](20\d\d|\d\d)((?:,? .*)?)")
 # Brightspace writes 930 AM, and Blackboard 09-30-00, because file names cannot contain colons.
 _CLOCK = r"(?P<hour>\d\d?)(?:[-:._]?(?P<minute>\d\d)(?:[-:._]\d\d)?)?(?: ?(?P<half>[ap])\.?m\.?)?"
 # The end of 2026-10-05T23:59-05 may be a time zone or seconds, and that of 2026-10-05-05:00 a time zone or a time.
@@ -70,6 +72,26 @@ def read_deadline(text: str) -> datetime:
         if (with_zone := datetime.fromisoformat(text)).tzinfo:
             when = with_zone
     return when.replace(second=0, microsecond=0)
+
+
+def in_a_clear_form(column: Collection[str]) -> dict[str, str]:
+    """Return each text of a table's column in a form that cannot mean two days, if the column shows their order.
+
+    Example:
+        >>> from raft_lab.tools.grading.classroom.dates import in_a_clear_form
+        >>> in_a_clear_form(["1/7/2027 23:59", "1/13/2027"])["1/7/2027 23:59"]
+        '2027-1-7 23:59'
+    """
+    dates = {text: found.groups() for text in column if (found := _IN_DIGITS.fullmatch(text))}
+    is_day_first = any(int(first) > 12 for first, _, _, _ in dates.values())
+    is_month_first = any(int(second) > 12 for _, second, _, _ in dates.values())
+    clear = {text: text for text in column}
+    for text, (first, second, year, rest) in dates.items():
+        if is_month_first and not is_day_first:
+            clear[text] = f"20{year[-2:]}-{first}-{second}{rest}"
+        elif is_day_first and not is_month_first and len(year) == 4:  # 25/10/26 may begin with its year
+            clear[text] = f"{year}-{second}-{first}{rest}"
+    return clear
 
 
 def zoned(when: datetime, zone: tzinfo | None = None) -> datetime:

@@ -2,11 +2,12 @@
 
 import re
 from collections.abc import Iterator
+from contextlib import suppress
 from datetime import UTC, date, datetime, tzinfo
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.classroom.class_list import Platform
-from raft_lab.tools.grading.classroom.dates import UNCLEAR_ZONE, read_date, read_deadline, zoned
+from raft_lab.tools.grading.classroom.dates import UNCLEAR_ZONE, in_a_clear_form, read_date, read_deadline, zoned
 from raft_lab.tools.grading.classroom.moodle_dates import DUE_DATE
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.results import Results
@@ -16,6 +17,7 @@ from raft_lab.tools.grading.submissions.submission import Submission
 MOODLES_TIME = "last modified (submission)"  # the title of a column in its worksheet
 
 _NO_DEADLINE = ("", "-", "–", "na", "n/a", "n.a.", "#n/a", "nan", "none", "null")  # in a class list: no extension
+_NO = ("no", "false", "0")
 _LIKE_DEADLINE = re.compile(r"deadline|extension|\bdue\b")  # in the title of a column
 
 
@@ -64,25 +66,48 @@ def listed_deadlines(roster: Roster, zone: tzinfo | None) -> dict[str, datetime]
         RaftLabError: a date is not clear.
     """
     deadlines = {}
+    clear = in_a_clear_form([cell for student in roster.rows for cell in _filled_cells(roster, student, "deadline")])
     for student in roster.rows:
         try:
             if cells := _filled_cells(roster, student, "deadline"):
-                deadlines[student] = max(zoned(read_deadline(cell), zone) for cell in cells)
+                deadlines[student] = max(zoned(read_deadline(clear[cell]), zone) for cell in cells)
         except RaftLabError as error:
             raise RaftLabError(f"on the class list, for {student}, {error}") from None
     return deadlines
 
 
+def columns_of_extensions(roster: Roster) -> dict[str, dict[str, str]]:
+    """Return each column of the class list that seems to have extensions, by its heading. It has a text by student."""
+    in_canvas = {assignment.header for assignment in roster.canvas_assignments}
+    columns = {}
+    for title, heading in zip(roster.titles, roster.header, strict=True):
+        is_the_platforms = heading in in_canvas or (title == DUE_DATE and roster.platform is Platform.MOODLE)
+        if _LIKE_DEADLINE.search(title) and not is_the_platforms:
+            cells = {student: cell for student in roster.rows for cell in _filled_cells(roster, student, title)}
+            columns[heading] = {student: cell for student, cell in cells.items() if cell.casefold() not in _NO}
+    return {heading: cells for heading, cells in columns.items() if cells}
+
+
+def possible_extensions(roster: Roster, deadline: datetime) -> dict[str, str]:
+    """Return a sentence about each student who may have an extension in a column that is not called Deadline."""
+    found = {}
+    for heading, cells in columns_of_extensions(roster).items():
+        clear = in_a_clear_form(cells.values())
+        for student, cell in cells.items():
+            with suppress(RaftLabError):
+                if zoned(read_deadline(clear[cell]), deadline.tzinfo) <= deadline:
+                    continue
+            if heading.casefold() != "deadline":
+                found[student] = f"The class list's column {heading} says “{cell:.100}”, but only Deadline counts"
+    return found
+
+
 def columns_without_effect(roster: Roster, has_deadline: bool) -> Iterator[str]:
     """Yield a remark for each column of the class list that seems to have deadlines, but is not used."""
-    for title, heading in zip(roster.titles, roster.header, strict=True):
-        if not _LIKE_DEADLINE.search(title) or not any(_filled_cells(roster, name, title) for name in roster.rows):
-            continue
-        if title == DUE_DATE and roster.platform is Platform.MOODLE:
-            continue
-        if title == "deadline" and not has_deadline:
+    for heading in columns_of_extensions(roster):
+        if heading.casefold() == "deadline" and not has_deadline:
             yield f"The column {heading} of the class list has no effect without a deadline, so all late work counts."
-        elif title != "deadline" and has_deadline:
+        elif heading.casefold() != "deadline" and has_deadline:
             yield f"The column {heading} of the class list has no effect. If it has extensions, rename it to Deadline."
 
 

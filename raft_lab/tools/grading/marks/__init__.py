@@ -14,6 +14,7 @@ The files:
     shifts.py           the mark of a shift
     unknown_tasks.py    tasks in a submission that the course does not have
     uncounted.py        a capstone that was started, but is not graded
+    slips.py            slips in Python, whose zeros are final
     shown.py            the results that a notebook's saved output shows
     skipped_answers.py  answers in files that are not graded
 """

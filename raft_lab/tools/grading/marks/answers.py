@@ -8,6 +8,7 @@ from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.marks.checking import refused
 from raft_lab.tools.grading.marks.drafts import is_the_draft, names_to_assign, only_imports
 from raft_lab.tools.grading.marks.jobs import CheckAnswer, Checked, FindAnswers, Grading, Searched, Work
+from raft_lab.tools.grading.marks.slips import has_syntax_error, is_slip
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import MAX_CODE_CHARS, UNTESTED, Doubt, Mark
 from raft_lab.tools.grading.sandbox.excerpt import Found, Located, as_written, bare
@@ -35,7 +36,9 @@ def answers_in(notebook: Notebook, task: Task, count: int, grading: Grading) -> 
 def mark_without_answer(task: Task, found: Found, notebook: Notebook) -> Mark:
     """Return the mark that says why no answer was found."""
     mark = replace(refused(task, found["missing"][:1000]), notebook=notebook.name)
-    return mark if found["started"] else replace(mark, started=False, shown="", doubt=None)
+    if found["started"] and not has_syntax_error(found, notebook):
+        return mark
+    return replace(mark, started=found["started"], shown="", doubt=None)
 
 
 def mark_of_answer(task: Task, answer: Located, found: Found, notebook: Notebook, course: Course) -> Work[Mark]:
@@ -49,7 +52,8 @@ def mark_of_answer(task: Task, answer: Located, found: Found, notebook: Notebook
         checked = yield CheckAnswer(task.name, excerpt)
     if checked.mark is None:
         checked = yield CheckAnswer(task.name, as_written(answer, [cell.source for cell in notebook.cells]))
-    mark = _own_mark(checked, answer["source"], found["left_out"], course)
+    left_out = "" if has_syntax_error(found, notebook) else found["left_out"]
+    mark = _own_mark(checked, answer["source"], left_out, notebook, course)
     sources = (other["source"] for other in found["answers"])
     are_no_attempts = (is_the_draft(task.name, source, course) or only_imports(source) for source in sources)
     if found["left_out"] and not (mark.passed or mark.points) and all(are_no_attempts):
@@ -61,20 +65,23 @@ def _mark_of_ungraded_code(task: Task, found: Found, notebook: Notebook) -> Mark
     """Return a mark that shows the student's own code, and says why it could not be graded."""
     reason = _savable(found["left_out"][:300])
     source = _savable(notebook.cells[found["left_out_cell"]].source[:MAX_CODE_CHARS])
-    return replace(refused(task, reason), shown=f"{UNTESTED} {reason}", source=source, notebook=notebook.name)
+    mark = replace(refused(task, reason), shown=f"{UNTESTED} {reason}", source=source, notebook=notebook.name)
+    return replace(mark, shown="", doubt=None) if has_syntax_error(found, notebook) else mark
 
 
 def mark_of_record(task: Task, program: str, notebook: Notebook, course: Course) -> Work[Mark]:
     """Mark a program that a check has recorded in a notebook."""
     checked = yield CheckAnswer(task.name, program)
-    return replace(_own_mark(checked, program, "", course), notebook=notebook.name)
+    return replace(_own_mark(checked, program, "", notebook, course), notebook=notebook.name)
 
 
-def _own_mark(checked: Checked, source: str, left_out: str, course: Course) -> Mark:
+def _own_mark(checked: Checked, source: str, left_out: str, notebook: Notebook, course: Course) -> Mark:
     """Add the student's code. Ask the instructor to look at an answer without points that is not known to be wrong."""
     assert checked.mark is not None  # only a bare excerpt can lack a mark
     mark = replace(checked.mark, source=_savable(source[:MAX_CODE_CHARS]))
     if mark.passed or mark.points or mark.doubt:
+        return mark
+    if not left_out and is_slip(checked.obstacle, source, notebook):
         return mark
     if cause := left_out or _obstacle(checked, mark, course):
         return replace(mark, shown=_savable(f"{UNTESTED} {cause[:300]}"), doubt=Doubt.UNTESTED)

@@ -49,6 +49,7 @@ THE_BEST = "There is more than one answer; the best one counts."
 IN_FILES = "The exercise is in more than one file; the best answer counts."
 FROM_THE_RECORD = "This is the code that the notebook's check recorded. The cells do not define the same answer now."
 FROM_THE_LAB = "The puzzle was solved in its lab, and saved with the notebook."
+_BAD_LUCK = "The program did not start or reply in time. A busy computer can cause that."
 _START_AGAIN = "Finished results are kept, and the same command continues from there"
 
 
@@ -117,6 +118,8 @@ def _judge_program(job: JudgeProgram, grading: Grading) -> Checked:
     verdict = judge(job.files, job.exercise, grading.seed)
     mark = mark_of(job.exercise, verdict, grading.course)
     mark = replace(mark, scenarios=verdict.scenarios, story=verdict.story, run=verdict.recording)
+    if verdict.failure_kind in BAD_LUCK and not verdict.passed:
+        mark = replace(mark, shown=_BAD_LUCK)
     has_proof = verdict.passed or verdict.counterexample is not None  # a program that uses chance may have neither
     return Checked(mark, is_repeatable=has_proof and verdict.failure_kind not in BAD_LUCK)
 

@@ -16,7 +16,7 @@ from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
 _NOT_SAVED = (
-    "{file} does not show how the shift went: it was exported, cleared, or saved without its widgets. "
+    "{file} does not show how the shift went: it was exported, cleared, damaged, or saved without its widgets. "
     "Run the shift's cell again in JupyterLab, save the notebook, and hand in the .ipynb file."
 )
 _ONLY_THE_TICK = "{file} says that the shift is finished, but lacks some of its decisions."
@@ -42,7 +42,7 @@ def mark_of_shift(blank: Mark, submission: Submission) -> Mark:
         is_export = file.name.lower().endswith((".py", ".html", ".htm")) and file.has_shift(name)
         if goal.key in file.progress.keys or any(f"✓ {goal.title}" in cell.shown for cell in file.cells):
             remark = _ONLY_THE_TICK
-        elif name in file.progress.unsaved or (is_export and not traps):
+        elif name in file.progress.unsaved or (is_export and not traps) or _has_unknown_keys(file, name):
             remark = _NOT_SAVED
         else:
             continue
@@ -64,6 +64,13 @@ def _traps_in(files: Sequence[Notebook], shift: str) -> tuple[TrapMark, ...]:
     keys = {key for file in files for key in file.progress.keys if key.startswith(prefix)}
     outcomes = outcomes_in(keys, goal, _ids_of(shift))
     return tuple(TrapMark(trap, outcome.was_right_at_first, not outcome.owed) for trap, outcome in outcomes.items())
+
+
+def _has_unknown_keys(file: Notebook, shift: str) -> bool:
+    """Return whether a shift's journal has an entry that says nothing about any of its traps."""
+    goal, traps = SHIFTS[shift], _ids_of(shift)
+    own = [key for key in file.progress.keys if key.startswith(goal.part("").key)]
+    return not all(outcomes_in([key], goal, traps) for key in own)
 
 
 def _traps_left(traps: Sequence[TrapMark], shift: str) -> int:

@@ -33,7 +33,7 @@ from raft_lab.tools.grading.sandbox.excerpt import Excerpt, Found
 from raft_lab.tools.grading.sandbox.fingerprint import fingerprint
 from raft_lab.tools.grading.sandbox.limits import Protection
 from raft_lab.tools.grading.sandbox.locating import located
-from raft_lab.tools.grading.sandbox.obstacles import OUT_OF_WORK, obstacle_behind, silent_obstacle
+from raft_lab.tools.grading.sandbox.obstacles import OUT_OF_WORK, obstacle_behind, obstacle_in_loading, silent_obstacle
 from raft_lab.tools.grading.sandbox.running import run_answer, statements_of
 from raft_lab.tools.grading.sandbox.slicing import Statement
 from raft_lab.tools.grading.submissions.forms import Cell
@@ -111,7 +111,7 @@ class AnswerProcess(Answerer):
             try:
                 found[name] = located(find(cells, task, predefined, self.tasks), task, count)
             except NoAnswer as error:
-                found[name] = Found(missing=error.reason, started=error.started)
+                found[name] = Found(missing=error.reason, started=error.started, invalid_cell=error.invalid_cell)
         return found
 
     def do_load(self, excerpt: Excerpt, task: str, describe: bool) -> Description:
@@ -155,6 +155,7 @@ class AnswerProcess(Answerer):
         except ModuleNotFoundError as error:
             return Description(refused=f"Not allowed: {error}.")
         except (Exception, SystemExit, GeneratorExit) as error:
+            self.obstacle = obstacle_in_loading(error)
             return Description(failed=error_message(error), failure_kind=failure_kind_of(error))
         return self.describe(self.tasks[task]) if describe else Description()
 

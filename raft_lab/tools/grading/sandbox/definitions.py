@@ -32,19 +32,25 @@ class NoAnswer(Exception):
     Attributes:
         reason: a sentence for the student.
         started: whether the student has tried.
+        invalid_cell: the number of the answer's cell, if a syntax error in it is the cause.
     """
 
-    def __init__(self, reason: str, started: bool) -> None:
+    def __init__(self, reason: str, started: bool, invalid_cell: int | None = None) -> None:
         super().__init__(reason)
         self.reason = reason
         self.started = started
+        self.invalid_cell = invalid_cell
 
 
 class UngradedCode(NamedTuple):
-    """Code that looks like an answer or its helper: a sentence on why it is not graded, and the number of its cell."""
+    """Code that looks like an answer or its helper: a sentence on why it is not graded, and the number of its cell.
+
+    With `is_invalid`, the cell has an answer and a syntax error.
+    """
 
     reason: str
     cell: int
+    is_invalid: bool = False
 
 
 class AnswerInCells(Value):
@@ -121,7 +127,7 @@ def find(
     note = "" if likely_answers or is_plain_page else _IN_ANOTHER_CELL
     answers += search.with_later_corrections(answers[0])
     flags = _compiler_flags(search.slicer.statements)
-    left_out = search.invalid_answer() or search.unchecked_answer(answers) or search.lost_helper(answers[0])
+    left_out = search.unchecked_answer(answers) or search.lost_helper(answers[0]) or search.invalid_answer()
     return NotebookAnswers(cells, _without_duplicates(answers), note, flags, left_out)
 
 
@@ -184,7 +190,7 @@ class _Search:
         sign = re.compile(rf"\b((def|class) {name}\b|{name} ?=|{self.task.called}\.(base\b|check\((?!{name}\b)))")
         for number, error in self.syntax_errors.items():
             if number in self.own_cells or sign.search(self.cells[number].source):
-                return UngradedCode(f"Code cell {number + 1} is not valid Python: {error}.", number)
+                return UngradedCode(f"Code cell {number + 1} is not valid Python: {error}.", number, is_invalid=True)
         return None
 
     def unchecked_answer(self, answers: Iterable[AnswerInCells]) -> UngradedCode | None:
@@ -229,7 +235,9 @@ class _Search:
         name = self.task.defines
         for number, error in self.syntax_errors.items():
             if number in self.own_cells or re.search(rf"\b{name}\b", self.cells[number].source):
-                return NoAnswer(f"The answer's cell is not valid Python: {error}.", started=True)
+                is_only_cause = number in self.own_cells and not self.unchecked_answer([])
+                reason = f"The answer's cell is not valid Python: {error}."
+                return NoAnswer(reason, started=True, invalid_cell=number if is_only_cause else None)
         if not self.own_cells:
             if left_out := self.invalid_answer() or self.unchecked_answer([]):
                 return NoAnswer(left_out.reason, started=True)

@@ -47,13 +47,14 @@ class Located(TypedDict):
 
 
 class Found(TypedDict, total=False):
-    """What the reply to FIND says about one task. It has either the last two keys, or only others.
+    """What the reply to FIND says about one task. It has either `answers` or `missing`.
 
     Attributes:
         answers: the different answers, the most likely one first.
         note: a remark for the report about where they were found.
         left_out: a sentence about code that looks like an answer or its helper, but is not graded.
         left_out_cell: the number of the cell with that code, if there is any.
+        invalid_cell: the number of a cell whose answer cannot be graded because of a syntax error, or None.
         missing: why the notebook has no answer.
         started: whether the student has tried.
     """
@@ -62,6 +63,7 @@ class Found(TypedDict, total=False):
     note: str
     left_out: str
     left_out_cell: int
+    invalid_cell: int | None
     missing: str
     started: bool
 

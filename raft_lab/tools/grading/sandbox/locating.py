@@ -21,7 +21,8 @@ def located(notebook: NotebookAnswers, task: Task, count: int) -> Found:
     answers = [_located(answer, notebook, task) for answer in islice(different.values(), count)]
     found = Found(answers=answers, note=notebook.note, left_out="")
     if notebook.left_out:
-        found["left_out"], found["left_out_cell"] = notebook.left_out
+        found["left_out"], found["left_out_cell"], is_invalid = notebook.left_out
+        found["invalid_cell"] = found["left_out_cell"] if is_invalid else None
     return found
 
 

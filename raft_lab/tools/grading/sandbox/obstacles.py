@@ -9,6 +9,7 @@ from raft_lab.tools.grading.sandbox.slicing import Statement
 
 OUT_OF_WORK = "It reached the grader's limit on loop iterations and calls."
 UNDEFINED = "It uses {}, which is not defined. Perhaps a cell was deleted or is not valid Python."
+NOT_PYTHON = "It is not valid Python."
 _HIDDEN = "It uses Python's {}, but the notebook gives that name another value."
 _BUILTINS = {name: value for name, value in vars(builtins).items() if not name.startswith("_")}
 
@@ -19,6 +20,11 @@ def obstacle_behind(error: BaseException) -> str:
     while (cause := chain[-1].__context__) is not None and cause not in chain:
         chain.append(cause)
     return next(filter(None, map(_obstacle, chain)), "")
+
+
+def obstacle_in_loading(error: BaseException) -> str:
+    """Return a sentence about an answer that cannot be defined, or ''. `return` outside a function fails only now."""
+    return NOT_PYTHON if isinstance(error, SyntaxError) else obstacle_behind(error)
 
 
 def silent_obstacle(statements: Sequence[Statement], namespace: Mapping[str, object]) -> str:

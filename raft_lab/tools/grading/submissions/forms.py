@@ -22,6 +22,7 @@ from raft_lab.course.copies.notebook_files import is_still
 from raft_lab.course.exercises.record import Record, records_in
 from raft_lab.tools.grading.submissions.progress import PROGRESS_CELL, progress_in, widgets_in
 from raft_lab.tools.grading.submissions.written_cells import (
+    above_the_questions,
     answer_cell_of,
     answers_as_written,
     with_pasted_pictures,
@@ -43,6 +44,7 @@ _PASSED = re.compile(r'(?:"|\\n|>|[\[(] ?|[:,] )(✓ [^"<\\]+)')  # at the start
 _MAX_RESULT_CHARS = 300
 _MAX_TEXT_CHARS = 5_000  # characters that are read of a text cell, which may contain a whole picture
 _DEFINITION = re.compile(r"^[ \t]*(def|class) \w+[(:]", re.MULTILINE)
+_REMARK = re.compile(r"#.*|\"\"\".*\n?.*|'''.*\n?.*")
 _POINTS = re.compile(r'"text/plain": \[?"(\d+\.?\d*)"')
 
 
@@ -56,6 +58,8 @@ class Cell(Value):
         records: the answers that checks have recorded in that output.
         answers: if nbgrader takes it for an answer's cell, its `grade_id`; otherwise ''.
         as_written: a written answer with its pictures. Saved hashes of hand-ins lack it, so the `repr` does, too.
+        above: for a written answer, the notebook's words that belong to no question. The answer may be among them.
+        is_text: whether it is an answer's cell that has become text, so that the notebook does not run it.
     """
 
     names: tuple[str, ...]
@@ -64,6 +68,8 @@ class Cell(Value):
     records: tuple[Record, ...] = ()
     answers: str = field(default="", compare=False)
     as_written: str = field(default="", repr=False)
+    above: str = field(default="", repr=False, compare=False)
+    is_text: bool = field(default=False, repr=False, compare=False)
 
 
 def stem_of(name: str) -> str:
@@ -172,15 +178,26 @@ def _of_notebook(text: str) -> Iterator[Cell]:
         answers = str(nbgrader.get("grade_id") or "") if nbgrader.get("solution") else ""
         records = records_in(json.dumps(output))
         in_labs = [] if records else list(_successes_in_labs(output, notebook))
-        yield Cell(names, code, result_shown(code, [output, *in_labs]), records, answers)
+        is_text = cell.get("cell_type") != "code"
+        yield Cell(names, code, result_shown(code, [output, *in_labs]), records, answers, is_text=is_text)
     if progress := progress_in(notebook, cells):
         yield Cell(PROGRESS_CELL, progress)
     own = (cell for cell in cells if "raft_lab_ticks" not in _mapping(cell.get("metadata")))  # the site adds that cell
     readable = [(str(cell.get("id")), cell) for cell in own if isinstance(cell.get("source"), str | list)]
     pasted = ((name, with_pasted_pictures(_source_of(cell), cell.get("attachments"))) for name, cell in readable)
     whole = answers_as_written(pasted)
+    above = above_the_questions((name, _words_in(cell)) for name, cell in readable) if whole else ""
     for name, answer in written_answers((name, _source_of(cell)) for name, cell in readable).items():
-        yield Cell((answer_cell_of(name), "text"), f"# {json.dumps(answer)}", as_written=whole.get(name, answer))
+        names = (answer_cell_of(name), "text")
+        yield Cell(names, f"# {json.dumps(answer)}", as_written=whole.get(name, answer), above=above)
+
+
+def _words_in(cell: dict[str, Any]) -> str:
+    """Return a cell's text. Of the code that answers a task, return only the comments and the long strings."""
+    is_an_answer = _mapping(_mapping(cell.get("metadata")).get("nbgrader")).get("solution")
+    if is_an_answer and cell.get("cell_type") == "code":
+        return "\n".join(_REMARK.findall(_source_of(cell)))
+    return _source_of(cell)
 
 
 def _without_stills(outputs: object) -> object:

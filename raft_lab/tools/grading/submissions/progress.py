@@ -3,9 +3,12 @@
 import json
 import re
 from collections.abc import Iterator
+from functools import cache
+from itertools import chain
 from typing import Any, NamedTuple
 
 from raft_lab.course.copies.notebook_files import is_still
+from raft_lab.course.progress import outline
 from raft_lab.course.progress.notebooks import ticks_of
 from raft_lab.tools.grading.register import SHIFTS
 
@@ -22,7 +25,8 @@ class Progress(NamedTuple):
 
     Attributes:
         keys: those of the shifts' ticks and journals.
-        unsaved: the shifts whose cells were run or cleared, but whose progress the notebook lacks.
+        unsaved: the shifts whose cells were run or cleared, but whose progress the notebook lacks. If any of
+            its progress is damaged, these are all its shifts.
         guesses: whether each prediction of part 1 was right, by its question.
     """
 
@@ -38,22 +42,39 @@ def shifts_in(code: str) -> list[str]:
 
 def progress_in(notebook: dict[str, Any], cells: list[dict[str, Any]]) -> str:
     """Return a notebook's `Progress` as a comment, or '' if it has none."""
-    keys = sorted(filter(_KEY_OF_A_SHIFT.fullmatch, ticks_of(notebook, even_if_cleared=True)))
-    progress = Progress(keys, [], {})
-    is_from_the_site = any(isinstance(_value_at(cell, "metadata", "raft_lab_ticks"), list) for cell in cells)
+    ticks = ticks_of(notebook, even_if_cleared=True)
+    progress = Progress(sorted(filter(_KEY_OF_A_SHIFT.fullmatch, ticks)), [], {})
+    on_the_site = [keys for cell in cells if isinstance(keys := _value_at(cell, "metadata", "raft_lab_ticks"), list)]
+    is_damaged = not all(map(_is_a_key, chain(ticks, *on_the_site)))
     is_part_1 = True
     for cell in cells:
         is_part_1 = is_part_1 and not str(cell.get("id")).endswith("-part-2")
         outputs = cell["outputs"] if isinstance(cell.get("outputs"), list) else []
         states = list(widgets_in(outputs, notebook))
-        is_cleared = not (outputs or is_from_the_site)  # the site removes a shift's stored picture
+        is_cleared = not (outputs or on_the_site)  # the site removes a shift's stored picture
         was_run = cell.get("execution_count") or not all(map(is_still, outputs))
-        is_saved = any(state.get("is_personal") and isinstance(state.get("_ticks"), dict) for state in states)
-        if cell.get("cell_type") == "code" and (is_cleared or was_run) and not is_saved:
+        is_saved = any(map(_has_saved_progress, states))
+        if cell.get("cell_type") == "code" and (is_damaged or ((is_cleared or was_run) and not is_saved)):
             progress.unsaved.extend(shifts_in(str(cell.get("source"))))
         if is_part_1:
             progress.guesses.update(filter(None, map(_guess_in, states)))
     return f"# {json.dumps(progress)}" if any(progress) else ""
+
+
+def _is_a_key(key: object) -> bool:
+    """Return whether this may be the key of a tick on the course's map, or of a step towards one."""
+    return isinstance(key, str) and _known_keys().fullmatch(key) is not None
+
+
+@cache
+def _known_keys() -> re.Pattern[str]:
+    items = [item for stop in outline.stops() for item in (*stop.items, *stop.earlier_goals)]
+    return re.compile("|".join(rf"{item.key}|{item.part('').key}\w+" for item in items))
+
+
+def _has_saved_progress(state: dict[str, Any]) -> bool:
+    ticks = state.get("_ticks")
+    return bool(state.get("is_personal")) and isinstance(ticks, dict) and all(one is True for one in ticks.values())
 
 
 def progress_from(comment: str) -> Progress:

@@ -3,6 +3,7 @@
 import hashlib
 import re
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from os import PathLike
 from pathlib import Path
 
@@ -130,3 +131,8 @@ def read_submission(student: str, files: Sequence[File], programs: Sequence[str]
         return Submission(student, tuple(read_programs(student, files, programs)))
     notebooks = read_notebooks(files)
     return Submission(student, tuple(notebooks), skipped=tuple(read_skipped(files, notebooks)))
+
+
+def has_any_task(file: Notebook, names: Collection[str], course: Course) -> bool:
+    """Return whether a file has cells for any of these tasks or shifts, whatever the file is called."""
+    return bool(Submission("", (replace(file, name=""),)).notebooks_for(names, course))

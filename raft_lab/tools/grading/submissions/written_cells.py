@@ -8,6 +8,7 @@ import base64
 import re
 from collections import defaultdict
 from collections.abc import Iterable
+from itertools import takewhile
 from urllib.parse import unquote
 
 MAX_ANSWER_CHARS = 10_000
@@ -21,6 +22,7 @@ _MARKER = re.compile(rf"<!-- The grader reads your answer to ({NAME}) from here 
 _QUESTION_CELL = re.compile(rf"question-({NAME})-in-words")
 _ANSWER_CELL = re.compile(rf"answer-({NAME})-in-words")
 _PICTURE = re.compile(r"!\[[^\[\]\n]{0,200}\]\((?:attachment|data):[^()\n]*\)")
+_FOR_A_PICTURE = "[The notebook has a picture here.]"
 _ATTACHMENT = re.compile(r"""attachment:((?:[^\s"'<>()]|\(\w*\))+)""")
 
 
@@ -45,7 +47,7 @@ def written_answers(cells: Iterable[tuple[str, str]]) -> dict[str, str]:
     That text still contains the question itself, unless the student has deleted it. A sentence replaces each picture.
     """
     texts = answers_as_written(cells)
-    return {name: shortened(_PICTURE.sub("[The notebook has a picture here.]", text)) for name, text in texts.items()}
+    return {name: shortened(_PICTURE.sub(_FOR_A_PICTURE, text)) for name, text in texts.items()}
 
 
 def answers_as_written(cells: Iterable[tuple[str, str]]) -> dict[str, str]:
@@ -62,6 +64,12 @@ def answers_as_written(cells: Iterable[tuple[str, str]]) -> dict[str, str]:
         if name:
             paragraphs[name].append(_without_our_words(source))
     return {name: "\n\n".join(filter(None, texts)) for name, texts in paragraphs.items()}
+
+
+def above_the_questions(cells: Iterable[tuple[str, str]]) -> str:
+    """Return the text of the cells above the first question, with a sentence in place of each picture."""
+    above = takewhile(lambda cell: not (_MARKER.search(cell[1]) or _QUESTION_CELL.fullmatch(cell[0])), cells)
+    return "\n".join(_PICTURE.sub(_FOR_A_PICTURE, source) for _, source in above).encode(errors="replace").decode()
 
 
 def with_pasted_pictures(source: str, attachments: object) -> str:
