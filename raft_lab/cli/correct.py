@@ -61,6 +61,7 @@ def run(options: argparse.Namespace) -> int:
         if options.student in tasks and options.task not in tasks:
             raise RaftLabError(f"{options.student} is a task. {order}")
         reason = printable(" ".join(" ".join(options.reason).split()))
+        assignment.take_entries()
         update, student = assignment.correct(Correction(options.student, options.task, points, reason))
         lines += about_correction(update, student, options.task)
     return 0

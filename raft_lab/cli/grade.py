@@ -81,6 +81,9 @@ def _grade_assignment(options: argparse.Namespace) -> None:
             refuse_shared_folder(options.gradescope)
         if options.roster:
             assignment.replace_class_list(options.roster)
+        assignment.take_entries()
+        if options.release_answers:
+            assignment.release_answers()
         facts = assignment.facts(options.downloads, options.student or "", _handed_in(options))
         student = "" if options.student is None else find_student(options.student, facts.roster, facts.students())
         assignment.decide(Decisions(options.import_anyway, options.leave_out, student))

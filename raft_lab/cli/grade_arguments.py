@@ -8,9 +8,9 @@ from raft_lab.cli.argument_types import Commands, add_encoding_option
 _DESCRIPTION = """\
 Grade an assignment. FOLDER is the folder that `raft-lab assign` has made, and DOWNLOAD is the zip file from your
 learning platform, or a folder with the students' work. The assignment keeps its settings, a copy of each download, and
-all results. Run the command again after a new download, or after you have edited assignment.toml or written.csv. It
-says which grades change, and changes.csv lists them all. A grade that is in doubt stays out of the import, and the
-last lines say how to settle it.
+all results. Run the command again after a new download, or after you have edited assignment.toml or a table. It says
+which grades change, and changes.csv lists them all. A grade that is in doubt stays out of the import. waiting.csv says
+why, and takes the points, times and extensions that settle it.
 
 Each answer runs in its own process, one step at a time. The checks run outside that process, so nothing in a notebook
 can reach them. No other cell of a notebook is run. On Linux, the kernel blocks the process from files, the network and
@@ -24,7 +24,7 @@ need Linux; on Windows, use WSL. For a quiz, no code runs, so it also works on W
 You can stop the command at any time. If you start it again, it runs only the answers that it has not yet graded."""
 
 
-_DOUBTS = ("time", "untested", "notebook", "typed", "platform")  # a written answer can only be marked
+_DOUBTS = ("time", "untested", "file", "correction", "notebook", "typed", "platform")  # a written answer needs points
 
 _EXAMPLES = """\
 examples:
@@ -84,6 +84,11 @@ def add_command(commands: Commands) -> None:
             metavar="REASON",
             help=f"{effect}: %(choices)s",
         )
+    parser.add_argument(
+        "--release-answers",
+        action="store_true",
+        help="let the feedback explain the mistakes from now on; otherwise, it does so only after the last deadline",
+    )
     add_encoding_option(parser)
     parser.add_argument(
         "--gradescope", type=Path, metavar="FOLDER", help="write Gradescope's results.json for each student"

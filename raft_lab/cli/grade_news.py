@@ -1,16 +1,15 @@
-"""What `grade` and `correct` print about an assignment's folder: the result, what needs a look, and the next step.
+"""What `grade` and `correct` print about an assignment's folder: the result, who waits, and the next step.
 
 Warnings are never left out. The lists of students take the lines that remain, and name the file with the rest.
 """
 
 import statistics
-import textwrap
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from raft_lab.base.terminal import own_command
 from raft_lab.base.words import counted, in_points, inflected
-from raft_lab.cli.grade_waiting import about_waiting
+from raft_lab.cli.grade_waiting import about_accepted, about_waiting, aligned
 from raft_lab.tools.grading.assignment.commands.file_names import REMARKS, REPORTS
 from raft_lab.tools.grading.assignment.commands.folder import Update
 from raft_lab.tools.grading.assignment.commands.updating import CHANGES, SKIPPED
@@ -20,20 +19,20 @@ from raft_lab.tools.grading.assignment.publishing.outputs import CLASS_PAGE
 from raft_lab.tools.grading.assignment.received.hand_ins import MAX_NAMED
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.classroom.class_list import Platform
+from raft_lab.tools.grading.classroom.dates import in_words
 from raft_lab.tools.grading.classroom.deadlines import missing_from_download
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.canvas_feedback import uploads_to_answer
 from raft_lab.tools.grading.reporting.lecture import beliefs_on_slides
 from raft_lab.tools.grading.reporting.moodle_feedback import without_page_in_moodle
 from raft_lab.tools.grading.reporting.reports import page_name
-from raft_lab.tools.grading.results import Doubt, Mark, Result
-from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, is_held_back, reasons_to_look
+from raft_lab.tools.grading.results import Result
+from raft_lab.tools.grading.scores import ScoredResults, is_held_back
 
 _MAX_LINES = 14  # besides the progress bar
 _MIN_LINES_OF_A_LIST = 2
 _MAX_CHANGES = 20
 _MAX_NAMES = 10
-_MAX_REASON_CHARS = 120
 
 
 def about_class(update: Update) -> list[str]:
@@ -41,22 +40,20 @@ def about_class(update: Update) -> list[str]:
     changes = update.changes
     new, changed, gone, _ = _submissions(update)
     has_new_files = bool(new or changed or gone)
-    if not (changes.students or has_new_files or update.has_new_tables or update.news):
+    if not (changes.students or has_new_files or update.has_new_tables or update.news or update.accepted):
         return ["Nothing has changed.", *_left_out(update), *(_next_step(update) if update.waiting else ())]
 
     result = [_who_handed_in(update) if changes.is_first else _what_arrived(update), *_overview(update)]
     rest = [*_remarks(update), *(_about_returning(update) if update.has_new_tables else ()), *_left_out(update)]
+    rest += about_accepted(update)
     if update.has_new_tables or update.waiting:
         rest += ["", *_next_step(update)]
-    looks = list(_looks(update.results.results))
     if not changes.is_first:
         others = [change for change in changes.students if not _is_only_a_first_mark(change)]
-        for_looks = 1 + min(len(looks), _MIN_LINES_OF_A_LIST) if looks else 0
-        room = _MAX_LINES - len(result) - len(rest) - for_looks - 2  # the list's heading, and its last line
+        room = _MAX_LINES - len(result) - len(rest) - 2  # the list's heading, and its last line
         if others or not update.new_marks:
             result += changed_grades(others, update.facts.home / CHANGES, max(room, _MIN_LINES_OF_A_LIST))
-    room = _MAX_LINES - len(result) - len(rest) - 1  # the list's heading
-    return [*result, *_needing_a_look(update, looks, max(room, _MIN_LINES_OF_A_LIST)), *rest]
+    return [*result, *rest]
 
 
 def about_student(update: Update, student: str) -> list[str]:
@@ -73,7 +70,6 @@ def about_student(update: Update, student: str) -> list[str]:
     lines = [f"{grade} The report is {update.facts.home / REPORTS / page_name(student)}.", *result.remarks]
     if any(one.has_uncounted_files for one in update.results.results if one.student == student):
         lines.append(_how_to_count_late_files(update))
-    lines += _needing_a_look(update, list(_looks([result])), _MAX_LINES)
     lines += _side_effects(update, [other for other in update.changes.students if other is not change])
     return lines
 
@@ -82,7 +78,8 @@ def about_upload(results: ScoredResults) -> list[str]:
     """Return the grade for the log of Gradescope's autograder, and why it may be wrong."""
     (result,) = results.results
     grade = f"The upload has {result.points:g} of {in_points(result.max_points)}."
-    return [results.graded_with, grade, *(reason for _, _, reason in _looks([result]))]
+    doubts = (f"{mark.exercise}: {mark.shown}" for mark in result.marks if mark.shown)
+    return [results.graded_with, grade, *result.unread, *doubts]
 
 
 def about_correction(update: Update, student: str, task: str) -> list[str]:
@@ -109,7 +106,7 @@ def changed_grades(changes: Sequence[StudentChange], log: Path, max_lines: int =
     yield f"{counted(len(changes), 'grade has', 'grades have')} changed:"
     if len(changes) > max_lines:
         changes = sorted(changes, key=lambda change: (change.new or 0) - (change.old or 0))
-    yield from _aligned(
+    yield from aligned(
         (change.student, f"{_points(change.old):>4} -> {_points(change.new)}", change.cause)
         for change in changes[:max_lines]
     )
@@ -121,8 +118,8 @@ def _side_effects(update: Update, others: Sequence[StudentChange]) -> Iterator[s
     if others:
         yield from changed_grades(others, update.facts.home / CHANGES)
     yield from update.news
-    yield from update.results.remarks
     yield from _left_out(update)
+    yield from about_accepted(update)
     if update.waiting or update.has_new_tables:
         yield from _about_feedback(update)
         yield from _next_step(update)
@@ -208,31 +205,7 @@ def _overview(update: Update) -> Iterator[str]:
         yield f"Nobody handed in the other lessons. The gradebook counts them only if {SETTINGS_FILE} names them."
 
 
-# --- What needs a look ---
-
-
-def _looks(results: Iterable[Result]) -> Iterator[tuple[str, str, str]]:
-    """Yield the name, the points and the first reason for each student whose grade may be wrong."""
-    for result in results:
-        is_settled = all(mark.passed or mark.corrected for mark in result.marks)
-        reasons = [reason for reason in reasons_to_look(result) if not (is_settled and reason in result.unread)]
-        reasons += map(_reason_for, filter(Mark.needs_a_look, result.marks))
-        if reasons and not (isinstance(result, ScoredResult) and result.is_excused):
-            reason = textwrap.shorten(reasons[0], _MAX_REASON_CHARS, placeholder="…")
-            more = f" (and {len(reasons) - 1} more)" if len(reasons) > 1 else ""
-            yield result.student, f"{result.points:g} of {result.max_points:g}", reason + more
-
-
-def _reason_for(mark: Mark) -> str:
-    return f"{mark.exercise}: {mark.summary if mark.doubt is Doubt.UNTESTED else mark.shown}"
-
-
-def _needing_a_look(update: Update, looks: Sequence[Sequence[str]], max_lines: int) -> Iterator[str]:
-    if looks:
-        count = counted(len(looks), "grade needs", "grades need")
-        end = ", such as:" if len(looks) > max_lines else ":"
-        yield f"{count} a look ({update.facts.home / REPORTS / CLASS_PAGE}#look){end}"
-    yield from _aligned(looks[:max_lines])
+# --- Remarks ---
 
 
 def _remarks(update: Update) -> Iterator[str]:
@@ -241,7 +214,6 @@ def _remarks(update: Update) -> Iterator[str]:
     yield from update.news
     if len(skipped := update.facts.handed_in.skipped) > MAX_NAMED and update.changes.is_first:
         yield f"{len(skipped)} skipped files are listed in {folder / SKIPPED}."
-    yield from results.remarks
     if too_late := [result.student for result in results.results if result.has_uncounted_files]:
         yield f"Files came too late to count from {listed(too_late, _MAX_NAMES)}. {_how_to_count_late_files(update)}"
     if unmatched := [result.student for result in results.results if roster and result.student not in roster.rows]:
@@ -297,6 +269,8 @@ def _next_step(update: Update) -> Iterator[str]:
     if update.waiting:
         yield from about_waiting(update)
         return
+    if any(result.hides_answers for result in update.results.results):
+        yield _about_hidden_answers(update)
     if not (roster and outputs.gradebook):
         yield f"Next, return the points in {outputs.table}, and the students' reports in {outputs.reports}."
         return
@@ -311,15 +285,16 @@ def _next_step(update: Update) -> Iterator[str]:
     yield f"Next, import {outputs.gradebook} into {roster.platform or 'your gradebook'}, and then {feedback}."
 
 
+def _about_hidden_answers(update: Update) -> str:
+    hidden, folder = "The feedback has points, but no answers", update.facts.home
+    if update.last_minute:
+        return f"{hidden}. To add them, grade again after {in_words(update.last_minute)}, when the last file can come."
+    release = own_command("grade", folder, "--release-answers")
+    return f"{hidden}, because no last deadline is known. To add them, run: {release}"
+
+
 # --- Layout ---
 
 
 def _points(points: float | None) -> str:
     return "none" if points is None else f"{points:g}"
-
-
-def _aligned(rows: Iterable[Sequence[str]]) -> Iterator[str]:
-    table = list(rows)
-    widths = [max(map(len, column)) for column in zip(*table, strict=True)]
-    for row in table:
-        yield "  " + "   ".join(map(str.ljust, row, widths)).rstrip()

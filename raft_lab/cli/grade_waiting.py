@@ -1,95 +1,68 @@
-"""The last lines of `grade` and `correct` while grades wait: who waits, why, and what settles it."""
+"""What `grade` and `correct` print about doubts: who waits and why, and what --import-anyway has let through."""
 
-from collections.abc import Iterator
+import textwrap
+from collections.abc import Iterable, Iterator, Sequence
 
 from raft_lab.base.terminal import own_command
-from raft_lab.base.words import counted
+from raft_lab.base.words import counted, printable
 from raft_lab.tools.grading.assignment.commands.file_names import REPORTS
 from raft_lab.tools.grading.assignment.commands.folder import Update
-from raft_lab.tools.grading.assignment.publishing.typed_points import TOTAL
-from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Late
-from raft_lab.tools.grading.assignment.settings.settings_text import statement
-from raft_lab.tools.grading.classroom.class_list import Platform
+from raft_lab.tools.grading.assignment.publishing.outputs import CLASS_PAGE
+from raft_lab.tools.grading.assignment.publishing.waiting_table import WAITING
 from raft_lab.tools.grading.long_lists import listed
-from raft_lab.tools.grading.reporting.reports import page_name
-from raft_lab.tools.grading.submissions.names import LATE
+from raft_lab.tools.grading.scores import is_held_back, points_to_import
 from raft_lab.tools.grading.waiting import REASONS, Kind, Wait
 from raft_lab.tools.grading.written.page import WRITTEN_PAGE
 from raft_lab.tools.grading.written.table import WRITTEN
 
 _MAX_NAMES = 10
+_MAX_ROWS = 10
+_MAX_REASON_CHARS = 220
 
 
 def about_waiting(update: Update) -> Iterator[str]:
-    """Yield a heading, and two lines for each kind of doubt."""
-    grades = counted(update.waiting, "grade waits", "grades wait")
-    yield f"{grades}, so the import and the feedback are not complete:"
-    for kind in Kind:
-        waits = [(one.student, wait) for one in update.results.results for wait in one.waits if wait.kind is kind]
-        if waits:
-            names = dict.fromkeys(_with_details(student, kind, waits) for student, _ in waits)
-            yield f"  {listed(list(names), _MAX_NAMES)}: {REASONS[kind]}."
-            yield f"    {_how_to_settle(kind, waits, update)}"
-
-
-def _with_details(student: str, kind: Kind, waits: list[tuple[str, Wait]]) -> str:
-    details = ", ".join(" ".join(wait.about) for name, wait in waits if name == student)
-    return f"{student} ({details})" if kind in (Kind.TYPED, Kind.PLATFORM) else student
-
-
-def _how_to_settle(kind: Kind, waits: list[tuple[str, Wait]], update: Update) -> str:
+    """Yield a table of the doubts, and how to settle them. All unmarked written answers share a line."""
     folder = update.facts.home
-    anyway = own_command("grade", folder, "--import-anyway", kind)
-    student, first = waits[0]
-    match kind:
-        case Kind.WRITTEN:
-            answers = counted(update.unmarked, "written answer")
-            return (
-                f"Next, read {folder / WRITTEN_PAGE}, fill in the points for {answers} in {folder / WRITTEN}, "
-                f"and run: {own_command('grade', folder)}"
-            )
-        case Kind.TIME:
-            advice = f"{_how_to_give_times(update)} Or import the points that grades.csv shows: {anyway}"
-            return advice + _about_canvas(update)
-        case Kind.UNTESTED:
-            correct = own_command("correct", folder, student, first.about[0], "POINTS")
-            return (
-                f"Read each report, such as {folder / REPORTS / page_name(student)}, "
-                f"and give points as in `{correct}`. To give no more points to all the rest: {anyway}"
-            )
-        case Kind.NOTEBOOK:
-            stamps = [*update.facts.settings.stamps, *sorted({stamp for _, wait in waits for stamp in wait.about})]
-            setting = statement("stamps", stamps)
-            return (
-                f"To count these notebooks, write {setting} in {folder / SETTINGS_FILE}. To grade without them: "
-                f"`{anyway}`. A student who has no other notebook then gets no grade, not even 0."
-            )
-        case Kind.TYPED:
-            task, points = ("TASK", "POINTS") if first.about[0] == TOTAL else first.about
-            correct = own_command("correct", folder, student, task, points)
-            return f"Give them as in `{correct}`. To ignore them: {anyway}"
-        case Kind.PLATFORM:
-            leave_out = own_command("grade", folder, "--leave-out", kind)
-            return f"To keep these grades, run `{leave_out}`. To replace them: {anyway}"
-
-
-def _about_canvas(update: Update) -> str:
-    """Return another line if a grade waits for a file that Canvas has only marked as late."""
-    waiting = [one for one in update.results.results if any(wait.kind is Kind.TIME for wait in one.waits)]
-    if not any(time == LATE for one in waiting for _, time in one.hand_ins):
-        return ""
-    days = (update.facts.settings.late or Late()).if_time_unknown
-    return (
-        f"\n    There, a LATE file counts as {counted(1 if days is None else days, 'day')} late, or as on time with an "
-        "extension. To set the days for the class, write if_time_unknown under [late]."
-    )
-
-
-def _how_to_give_times(update: Update) -> str:
-    roster = update.facts.roster
-    if roster and roster.platform is Platform.MOODLE:
-        return (
-            "Download the files and the worksheet together, and grade them with --roster. "
-            "Give a single file with --student and --handed-in."
+    waits = [(result, wait) for result in update.results.results for wait in result.waits]
+    others = [(result, wait) for result, wait in waits if wait.kind is not Kind.WRITTEN]
+    yield f"{counted(update.waiting, 'grade waits', 'grades wait')}, so the import and the feedback are not complete:"
+    if others:
+        rows = [(one.student, wait.kind, points_to_import(one), wait.otherwise, _why(wait)) for one, wait in others]
+        yield from aligned([("student", "reason", "now", "otherwise", "why"), *rows[:_MAX_ROWS]])
+        if len(rows) > _MAX_ROWS:
+            yield f"  and {len(rows) - _MAX_ROWS} more"
+    if unmarked := [result.student for result, wait in waits if wait.kind is Kind.WRITTEN]:
+        yield f"  {listed(unmarked, _MAX_NAMES)}: {REASONS[Kind.WRITTEN]}."
+        answers = counted(update.unmarked, "written answer")
+        yield f"Read {folder / WRITTEN_PAGE}, and fill in the points for {answers} in {folder / WRITTEN}."
+    if others:
+        yield (
+            f"Read {folder / REPORTS / CLASS_PAGE}#waiting, and enter points, times or extensions in "
+            f'{folder / WAITING}. To accept the points under "now" instead, add --import-anyway REASON.'
         )
-    return "Give each student's file or download again, with --student and --handed-in."
+    yield f"Then run: {own_command('grade', folder)}"
+
+
+def about_accepted(update: Update) -> Iterator[str]:
+    """Yield the points that this command's --import-anyway has let through. No student is left out of this list."""
+    by_name = {result.student: result for result in update.results.results}
+    rows = []
+    for student, wait in update.accepted:
+        result = by_name[student]
+        points = result.on_platform or points_to_import(result)
+        rows.append((student, f"{points}, but it still waits" if is_held_back(result) else points, _why(wait)))
+    if rows:
+        yield "--import-anyway has let these points through:"
+        yield from aligned(rows)
+
+
+def _why(wait: Wait) -> str:
+    return printable(textwrap.shorten(wait.why, _MAX_REASON_CHARS, placeholder="…"))
+
+
+def aligned(rows: Iterable[Sequence[str]]) -> Iterator[str]:
+    """Yield an indented line for each row of a table."""
+    table = list(rows)
+    widths = [max(map(len, column)) for column in zip(*table, strict=True)]
+    for row in table:
+        yield "  " + "   ".join(map(str.ljust, row, widths)).rstrip()

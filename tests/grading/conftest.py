@@ -2,11 +2,13 @@
 
 import functools
 import os
+from datetime import UTC, datetime
 
 import pytest
 
 from raft_lab.cli import dispatch
 from raft_lab.tools.grading import seeds
+from raft_lab.tools.grading.assignment.received import held
 from raft_lab.tools.grading.own import trial
 
 
@@ -18,6 +20,14 @@ def _without_slow_precautions():
         patch.setattr(seeds, "_our_solution_passes", lambda *_: True)  # test_secret_seeds.py has the real one
         patch.setattr(trial, "_MAX_MUTANTS", 1)
         patch.setattr(os, "fsync", lambda _: None)
+        yield
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _on_a_fixed_day():
+    """Grade after the deadlines of all tests. The clock decides what was held in time, and what feedback tells."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(held, "now", lambda: datetime(2028, 1, 1, tzinfo=UTC))
         yield
 
 

@@ -168,3 +168,21 @@ def points_in_log(folder: Path) -> Points:
         assert points.get(key, "") == line["old"] != line["new"], line
         points[key] = line["new"]
     return {key: float(text) for key, text in points.items() if text}
+
+
+def waiting(folder: Path | str = "hw1") -> dict[str, list[str]]:
+    """Return the reasons for which each student waits. The table's first line is an example."""
+    reasons: dict[str, dict[str, None]] = {}
+    for line in lines_of(Path(folder, "waiting.csv"))[1:]:
+        reasons.setdefault(line["student"], {})[line["reason"]] = None
+    return {student: list(own) for student, own in reasons.items()}
+
+
+def enter(student: str, about: str = "", folder: Path | str = "hw1", **cells: str) -> None:
+    """Fill in a student's only line of waiting.csv, or the only one that is `about` this task or file."""
+    file = Path(folder, "waiting.csv")
+    lines = lines_of(file)
+    [line] = [line for line in lines if line["student"] == student and about in ("", line["task or file"])]
+    line.update({column.replace("_", " "): text for column, text in cells.items()})
+    with file.open("w", encoding="utf-8", newline="") as table:
+        csv.writer(table).writerows([line.keys(), *(one.values() for one in lines)])

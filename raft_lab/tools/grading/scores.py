@@ -9,11 +9,13 @@ from dataclasses import field, replace
 
 from raft_lab.base.values import Value
 from raft_lab.tools.grading.long_lists import listed
-from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.results import Mark, Result, Results, is_written, waits_for_points
 from raft_lab.tools.grading.waiting import Wait
 
 NO_ANSWERS = "none"  # saved with a correction, so never reword it
 _MAX_FILES_NAMED = 5
+_ANSWERS_FOLLOW = "The explanations follow later, when nobody can hand in this assignment any longer."
 
 
 class Account(Value):
@@ -72,10 +74,12 @@ class ScoredMark(Mark):
     Attributes:
         account: explains these points.
         written_answers: for a written question, the answer in each hand-in that may count.
+        has_newer_answer: whether it has a correction that may have been made without one of the student's answers.
     """
 
     account: Account = field(default_factory=Account)
     written_answers: tuple[WrittenAnswer, ...] = ()
+    has_newer_answer: bool = False
 
 
 class ScoredResult(Result):
@@ -87,12 +91,12 @@ class ScoredResult(Result):
         hand_ins: the hash and the reported time of each hand-in that belongs to the student.
         files: the names of the student's files.
         filed_as: the names under which these files came. In a platform's download, they may be those of groups.
-        surprises: sentences about what may have made the grade wrong, such as a missing notebook or an unclear date.
         is_empty: whether these files could be read, but answer no task, and the instructor has given no points either.
         is_excused: whether the platform says that the student is excused from the assignment.
         on_platform: the grade as the gradebook gets it, such as "3.33 of 20 points in Canvas", or ''.
         waits: the doubts that keep the grade out of the import.
         is_left_out: whether the instructor has decided that the platform keeps what it has for this student.
+        hides_answers: whether the student gets only the points, because the class may still be working.
     """
 
     marks: tuple[ScoredMark, ...]
@@ -101,12 +105,23 @@ class ScoredResult(Result):
     hand_ins: tuple[tuple[str, str], ...] = ()
     files: tuple[str, ...] = ()
     filed_as: tuple[str, ...] = ()
-    surprises: tuple[str, ...] = ()
     is_empty: bool = False
     is_excused: bool = False
     on_platform: str = ""
     waits: tuple[Wait, ...] = ()
     is_left_out: bool = False
+    hides_answers: bool = False
+
+    def for_the_student(self, course: Course) -> Result:
+        """Return the result without what only the instructor may read, and without the answers if they are hidden."""
+        if not self.hides_answers:
+            return Result.for_the_student(self, course)
+        return replace(self, marks=tuple(map(_only_points, self.marks)), remarks=(*self.remarks, _ANSWERS_FOLLOW))
+
+
+def _only_points(mark: ScoredMark) -> ScoredMark:
+    summary, layer = mark.summary if waits_for_points(mark) else "", mark.layer if is_written(mark) else ""
+    return ScoredMark(mark.exercise, mark.points, mark.max_points, mark.passed, summary, layer, started=mark.started)
 
 
 def is_held_back(result: Result) -> bool:
@@ -121,14 +136,14 @@ def about_empty_hand_in(result: Result) -> str:
     return f"No task is answered in what we received: {listed(result.files, _MAX_FILES_NAMED)}."
 
 
-def surprises_in(result: Result) -> tuple[str, ...]:
-    """Return the `surprises` of a result. One that no assignment has scored has none."""
-    return result.surprises if isinstance(result, ScoredResult) else ()
+def waits_of(result: Result) -> tuple[Wait, ...]:
+    """Return the `waits` of a result. One that no assignment has scored has none."""
+    return result.waits if isinstance(result, ScoredResult) else ()
 
 
-def reasons_to_look(result: Result) -> list[str]:
-    """Return why an instructor should look at a student's whole submission. Single marks have their own reasons."""
-    return list(filter(None, [about_empty_hand_in(result), *result.unread, *surprises_in(result)]))
+def points_to_import(result: Result) -> str:
+    """Return what --import-anyway would give. Without any readable work, that is not even 0."""
+    return f"{result.points:g} of {result.max_points:g}" if result.has_a_grade else "no grade"
 
 
 class ScoredResults(Results):
@@ -136,13 +151,11 @@ class ScoredResults(Results):
 
     Attributes:
         title: the title of the assignment, or ''.
-        remarks: sentences for the instructor about corrections that may be out of date.
         has_chosen_tasks: whether the instructor has named the lessons or tasks.
     """
 
     results: tuple[ScoredResult, ...]
     title: str = ""
-    remarks: tuple[str, ...] = ()
     has_chosen_tasks: bool = False
 
     def handed_in(self) -> Results:

@@ -50,6 +50,12 @@ def sealed(name: str, html: str) -> bytes:
     return content + _seal(name, content)
 
 
+def has_a_broken_seal(name: str, data: bytes) -> bool:
+    """Return whether a page was sealed, and has been edited since. Git may have changed the ends of its lines."""
+    has_a_seal = _SEAL.partition("{")[0].encode() in data
+    return has_a_seal and not (_is_sealed(name, data) or _is_sealed(name, data.replace(b"\r\n", b"\n")))
+
+
 def find_outdated(folder: Path, pattern: str, current: Collection[str]) -> Outdated:
     """Return the students' files of earlier runs that this run does not replace.
 

@@ -26,13 +26,13 @@ from raft_lab.tools.grading.results import (
 )
 from raft_lab.tools.grading.scores import (
     ScoredResult,
-    ScoredResults,
     about_empty_hand_in,
     assignment_title,
-    reasons_to_look,
-    surprises_in,
+    points_to_import,
+    waits_of,
 )
 from raft_lab.tools.grading.submissions.names import file_name
+from raft_lab.tools.grading.waiting import Kind
 
 FEW = 5  # the class page hides longer lists of names until they are opened
 
@@ -55,6 +55,8 @@ def report_without_runs(result: Result, course: Course, assignment: str) -> str:
 
 def _explained(result: Result) -> list[Mark]:
     """Return the marks that get a section of their own. Unchanged drafts are among them."""
+    if isinstance(result, ScoredResult) and result.hides_answers:
+        return []
     return [mark for mark in result.marks if mark.started or mark.notebook or is_written(mark)]
 
 
@@ -64,11 +66,10 @@ def _report(result: Result, course: Course, assignment: str, run_numbers: Mappin
         "student.html",
         result=result,
         assignment=assignment,
-        surprises=surprises_in(result),
         is_excused=is_excused(result),
         on_platform=result.on_platform if isinstance(result, ScoredResult) else "",
         about_empty_hand_in=about_empty_hand_in(result),
-        is_incomplete=isinstance(result, ScoredResult) and bool(result.waits),
+        is_incomplete=bool(waits_of(result)),
         title_of=course.title_of,
         is_quiz=course.is_quiz,
         levels=LEVEL_OF,
@@ -91,7 +92,7 @@ def _asides_of(mark: Mark) -> list[str]:
 
 
 def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool = False) -> str:
-    """Return the class page: how the class did, what it misunderstood, and whom to look at.
+    """Return the class page: how the class did, what it misunderstood, and whose grade waits.
 
     Args:
         results: the class's results.
@@ -109,12 +110,9 @@ def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool 
         "class.html",
         title=title,
         submissions=f"{submission_count} {inflected(submission_count, 'submission')}",
-        about_corrections=results.remarks if isinstance(results, ScoredResults) else (),
         has_left_out_lessons=counted is not results,
         left_out=LEFT_OUT,
-        is_quiz=results.course.is_quiz,
         questions=results.course.questions,
-        are_for_programs=results.are_for_programs,
         title_of=results.course.title_of,
         graded=graded,
         median=statistics.median(result.points for result in graded) if graded else 0,
@@ -126,10 +124,10 @@ def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool 
         predictions=beliefs.wrong_predictions(counted),
         misconceptions=misconceptions(not_excused),
         has_lecture=has_lecture,
-        is_any_waiting=any(isinstance(result, ScoredResult) and result.waits for result in results.results),
-        to_check=[result for result in not_excused.results if _needs_a_look(result)],
+        waiting=[(one, wait) for one in counted.results for wait in waits_of(one) if wait.kind is not Kind.WRITTEN],
+        unmarked=[one.student for one in counted.results if any(wait.kind is Kind.WRITTEN for wait in waits_of(one))],
+        points_to_import=points_to_import,
         too_late=[one.student for one in graded if isinstance(one, ScoredResult) and one.has_uncounted_files],
-        reasons_to_look=reasons_to_look,
         written=_written_answers(not_excused),
         exercises=counted.exercises,
         results=counted.results,
@@ -149,10 +147,6 @@ def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool 
 
 def _has_work(result: Result) -> bool:
     return result.has_submission or any(mark.corrected for mark in result.marks)
-
-
-def _needs_a_look(result: Result) -> bool:
-    return bool(reasons_to_look(result)) or any(mark.needs_a_look() for mark in result.marks)
 
 
 def _written_answers(results: Results) -> dict[str, dict[str, Mark]]:
@@ -178,7 +172,7 @@ def _notes_on(result: Result) -> list[str]:
         notes.append("corrected")
     if any(map(waits_for_points, result.marks)):
         notes.append("incomplete")
-    elif isinstance(result, ScoredResult) and result.waits:
+    elif waits_of(result):
         notes.append("waiting")
     return notes
 

@@ -36,7 +36,8 @@ class Notebook(Value):
         files: if it is a program, the program itself, followed by the files beside it.
         is_whole_class: whether it was not read because it is an archive with the work of several students.
         upload: if it is a program, Canvas's number for its upload, or 0. Other files keep that number in their names.
-        other_stamps: if it was set aside as a notebook of another assignment, its stamps.
+        is_foreign: whether it was set aside as a notebook of another assignment.
+        other_stamps: its stamps, if it is foreign and has any tasks of this assignment.
     """
 
     name: str
@@ -46,6 +47,7 @@ class Notebook(Value):
     files: tuple[NamedBytes, ...] = ()
     is_whole_class: bool = False
     upload: int = 0
+    is_foreign: bool = False
     other_stamps: tuple[str, ...] = ()
 
     @classmethod

@@ -2,7 +2,7 @@
 
 from raft_lab.tools.grading.reporting.templating import rendered
 from raft_lab.tools.grading.results import Results, is_written
-from raft_lab.tools.grading.scores import ScoredResults, reasons_to_look
+from raft_lab.tools.grading.scores import ScoredResults
 from raft_lab.tools.grading.written.markup import as_safe_html
 from raft_lab.tools.grading.written.questions import our_question
 from raft_lab.tools.grading.written.table import uses_of_answers
@@ -21,7 +21,6 @@ def written_page(results: Results) -> str:
         questions=questions,
         answers=uses_of_answers(results),
         handed_in=[result for result in results.results if result.has_submission and not result.is_excused],
-        reasons_to_look=reasons_to_look,
         our_question=our_question,
         as_safe_html=as_safe_html,
     )

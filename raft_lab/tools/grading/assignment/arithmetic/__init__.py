@@ -6,7 +6,7 @@ The files:
     lateness.py          how late a hand-in is, and what that costs
     choosing.py          which answer counts, and its points after the penalty for late work
     correcting.py        the instructor's own points
-    surprises.py         missing notebooks, empty answers and skipped files, which need a look
+    gaps.py              work that we may lack: unreadable, skipped and missing files, and misplaced answers
     doubts.py            which grades wait, and the instructor's decisions about them
     remarks.py           what is checked and said before grading
 """

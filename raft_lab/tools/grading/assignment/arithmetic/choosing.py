@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.words import counted, in_points
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.tools.grading.assignment.arithmetic.lateness import Lateness
+from raft_lab.tools.grading.assignment.arithmetic.lateness import Lateness, TimeInDoubt
 from raft_lab.tools.grading.classroom.deadlines import upload_of
 from raft_lab.tools.grading.marks.choices import answer_in, mark_of_choice
 from raft_lab.tools.grading.marks.drafts import is_the_draft
@@ -37,7 +37,7 @@ class Dated(NamedTuple):
         sender: the student or group that handed them in, as named in the table.
         lateness: when they came, and how they count.
         result: their marks, before any weight or penalty.
-        possibilities: how else they might count, if their time is in doubt. The worst case comes last.
+        doubt: how else they might count.
     """
 
     files: Submission
@@ -45,7 +45,12 @@ class Dated(NamedTuple):
     sender: str
     lateness: Lateness
     result: Result
-    possibilities: Sequence[Lateness] = ()
+    doubt: TimeInDoubt = TimeInDoubt()
+
+    @property
+    def may_count(self) -> bool:
+        """Whether the files can earn points at any time that is possible."""
+        return any(lateness.counts for lateness in (self.lateness, *self.doubt.possibilities))
 
     def is_after(self, other: "Dated") -> bool:
         """Return whether this hand-in is known to have come after the other one."""
@@ -103,7 +108,8 @@ def counting_mark(hand_ins: Sequence[Dated], name: str, course: Course, weight: 
         best = _best_marked_text(attempts, texts, latest)
     else:
         best = _best(_chosen_for_each_sender(attempts, task, latest))
-    hashes = sorted({_hash_of(attempt) for attempt in attempts if attempt.has_answer})
+    unreadable = {one.hand_in.digest[:8] for one in attempts if one.mark.summary in one.hand_in.result.unread}
+    hashes = sorted({_hash_of(attempt) for attempt in attempts if attempt.has_answer} | unreadable)
     given = {f"{one.mark.points:g}" for one in attempts if _is_marked_text(one)}
     mark = _scored(best, weight, all_answers=" ".join(hashes) or NO_ANSWERS, given=" ".join(sorted(given)))
     return replace(mark, written_answers=tuple(map(_as_written_answer, texts))) if texts else mark
@@ -155,7 +161,7 @@ def _without_second_tries(attempts: list[_Attempt], task: Task, latest: bool) ->
 
     Pages usually go out after the deadline of the class. From then on, neither a student nor a partner can change an
     answer, except within an extension if the `latest` answer counts. Only the instructor knows when the pages really
-    went out, so each change from wrong to right needs a look.
+    went out, so each change from wrong to right waits.
     """
     answers = [one for one in attempts if one.is_counted_answer]
 

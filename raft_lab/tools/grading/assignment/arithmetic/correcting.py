@@ -1,6 +1,6 @@
 """Apply the points that an instructor has given. They are final: neither a weight nor a penalty changes them."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection
 from dataclasses import replace
 
 from raft_lab.base.errors import RaftLabError
@@ -42,19 +42,17 @@ def corrections_by_mark(
 
 
 def corrected(results: ScoredResults, settings: Settings, roster: Roster | None) -> ScoredResults:
-    """Return the results with the instructor's points, and with remarks about corrections that may be out of date."""
+    """Return the results with the instructor's points."""
     students = [result.student for result in results.results]
     by_mark = corrections_by_mark(settings, roster, students, results.course)
     changed = []
-    remarks: list[str] = []
     for result in results.results:
         marks = list(result.marks)
         for place, mark in enumerate(result.marks):
             if corrections := by_mark.get((result.student, mark.exercise)):
                 marks[place] = _with_points_of(corrections[-1], mark)
-                remarks += _doubts(corrections, result.student, mark)
         changed.append(replace(result, marks=tuple(marks)))
-    return replace(results, results=tuple(changed), remarks=tuple(remarks))
+    return replace(results, results=tuple(changed))
 
 
 def _with_points_of(correction: Correction, mark: ScoredMark) -> ScoredMark:
@@ -68,20 +66,12 @@ def _with_points_of(correction: Correction, mark: ScoredMark) -> ScoredMark:
         passed=mark.passed or correction.points == mark.max_points,
         started=True,
         corrected=f"{change}: {correction.reason}" if correction.reason else f"{change}.",
+        has_newer_answer=_may_lack_an_answer(correction, mark),
     )
 
 
-def _doubts(corrections: list[Correction], student: str, mark: ScoredMark) -> Iterator[str]:
-    """Yield the reasons why the last of a mark's corrections may no longer be what the instructor wants."""
-    correction = corrections[-1]
-    task = mark.exercise
-    score = f"{correction.points:g} of {mark.max_points:g}"
-    if len({one.points for one in corrections}) > 1:
-        yield f"{student} has {len(corrections)} corrections for {task}. The last one counts, and gives {score}."
-
-    answers = set(mark.account.all_answers.split()) - {NO_ANSWERS}
-    effect = f"The correction still gives {score}; without it, the points would be {mark.points:g}."
-    if correction.answers and not answers.issubset(correction.answers.split()):
-        yield f"{student} has handed in another answer to {task} since your correction. {effect}"
-    elif not correction.answers and len(answers) > 1:
-        yield f"{student} has handed in several answers to {task}, perhaps after your correction. {effect}"
+def _may_lack_an_answer(correction: Correction, mark: ScoredMark) -> bool:
+    """Return whether the instructor may not have seen an answer. A correction that was written by hand names none."""
+    if not correction.answers:
+        return mark.points > correction.points
+    return not set(mark.account.all_answers.split()) <= {NO_ANSWERS, *correction.answers.split()}

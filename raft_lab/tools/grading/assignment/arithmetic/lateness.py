@@ -5,28 +5,32 @@ never matters. Seconds are ignored: the whole last minute is on time.
 """
 
 import math
-from collections.abc import Collection
+from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
 from datetime import UTC, datetime, time, timedelta
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import FrozenMap
 from raft_lab.base.words import counted
+from raft_lab.tools.grading.assignment.received.arrivals import id_of
 from raft_lab.tools.grading.assignment.settings.settings import Late, Settings
 from raft_lab.tools.grading.classroom.deadlines import (
+    MOODLES_TIME,
     as_text,
     is_unreadable_time,
     listed_deadlines,
+    possible_extensions,
     read_time,
     reported_time,
 )
 from raft_lab.tools.grading.classroom.finding import find_student
-from raft_lab.tools.grading.classroom.moodle_dates import MoodlesDates, moodles_dates
+from raft_lab.tools.grading.classroom.moodle_dates import MoodlesDates, moodles_dates, on_time_in_moodle
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.submissions.names import LATE, ON_TIME
 from raft_lab.tools.grading.submissions.submission import Submission
 
 _SUMMER_TIME = timedelta(hours=1)
-_VERY_LATE_DAYS = 10**7  # more than any setting allows
 
 
 class Lateness(NamedTuple):
@@ -42,7 +46,7 @@ class Lateness(NamedTuple):
         counts: whether it can earn points.
         days_late: for how many days there is a penalty.
         percent_off: that penalty.
-        unclear_date: if it counts as on time only because a date cannot be read, a sentence about that date.
+        unclear_date: if it counts as on time only because a date is not clear, a sentence about that date.
     """
 
     time: str = ""
@@ -65,6 +69,19 @@ class Lateness(NamedTuple):
             return f"{remark}, with a penalty of {self.percent_off:g}% for {counted(self.days_late, 'day')}"
         return remark
 
+    def in_words(self) -> str:
+        """Return "on time", "too late", or words such as "2 days late"."""
+        if not self.counts:
+            return "too late"
+        return f"{counted(self.days_late, 'day')} late" if self.days_late else "on time"
+
+
+class TimeInDoubt(NamedTuple):
+    """Why we do not know how a hand-in counts, and how else it might count. The worst case comes last."""
+
+    why: str = ""
+    possibilities: Sequence[Lateness] = ()
+
 
 class Deadlines:
     """The deadline of each student.
@@ -73,6 +90,7 @@ class Deadlines:
         settings: has the deadline of the class, extensions, and the rules for late work.
         roster: the class list, which may have more extensions.
         students: the names in the table of those who have handed in.
+        held: since when we have held each hand-in, by its id.
 
     Attributes:
         on_the_list: the dates on the class list, by student.
@@ -86,7 +104,16 @@ class Deadlines:
         RaftLabError: an extension is not clear, or there is a class list and it names no single student.
     """
 
-    def __init__(self, settings: Settings, roster: Roster | None, students: Collection[str]) -> None:
+    def __init__(
+        self,
+        settings: Settings,
+        roster: Roster | None,
+        students: Collection[str],
+        held: Mapping[str, str] = FrozenMap(),
+    ) -> None:
+        self._held = held
+        self._unclear: dict[str, str] = {}  # a sentence about each student who may have an extension
+        self._on_time_in_moodle: set[str] = set()
         self._settings = settings
         self._roster = roster
         self.on_the_list: dict[str, datetime] = {}
@@ -106,6 +133,24 @@ class Deadlines:
         for student, due in (*self.on_the_list.items(), *self.in_settings.items(), *from_moodle):
             if due > self.extensions.get(student, settings.deadline):
                 self.extensions[student] = _on_the_clock_of(settings.deadline, due)
+        if roster:
+            unclear = possible_extensions(roster, settings.deadline) | self.in_moodle.unclear
+            self._unclear = {student: why for student, why in unclear.items() if not self.is_set_by_hand(student)}
+            answered = filter(self.is_set_by_hand, self.in_moodle.unclear)
+            self._on_time_in_moodle = set(on_time_in_moodle(roster)).difference(answered)
+
+    def last_minute(self) -> datetime | None:
+        """Return until when a file of any student can earn points, or None if no such time is known."""
+        deadline, late = self._settings.deadline, self._settings.late or Late(last_day=0)
+        limits = [] if late.last_day is None else [late.last_day]
+        if late.percent_per_day:
+            limits.append(math.ceil(100 / late.percent_per_day) - 1)
+        if deadline is None or self._unclear or not limits:
+            return None
+        dates = (deadline, *self.extensions.values(), *self._settings.extensions.values())
+        with suppress(OverflowError):
+            return max(dates) + max(timedelta(days=min(limits)), timedelta(minutes=late.grace_minutes))
+        return None
 
     def is_set_by_hand(self, student: str) -> bool:
         """Return whether the instructor has given a student a date in the assignment's folder."""
@@ -122,27 +167,70 @@ class Deadlines:
             return None
 
     def lateness(self, hand_in: Submission) -> Lateness:
-        """Return how a hand-in counts."""
-        return self._lateness(hand_in.student, reported_time(hand_in))
+        """Return how a hand-in counts. It is never later than when we first held it."""
+        reported, at_worst = self._lateness(hand_in.student, reported_time(hand_in)), self._at_worst(hand_in)
+        if at_worst.is_late and (not at_worst.counts or (reported.counts and reported.days_late <= at_worst.days_late)):
+            return reported
+        return at_worst._replace(
+            time=reported.time, is_late_for_class=reported.is_late_for_class and at_worst.is_late_for_class
+        )
 
-    def other_possibilities(self, hand_in: Submission, is_time_in_doubt: bool) -> list[Lateness]:
-        """Return how else a hand-in might count if we knew more. The worst case for its student comes last."""
+    def _at_worst(self, hand_in: Submission) -> Lateness:
+        """Return how a hand-in would count if it had come just when we first held it."""
+        extension, due = self._extension_for(hand_in.student), self._settings.deadline
+        if not (due and self._held):
+            return Lateness(is_late=True, is_late_for_class=True, counts=False)
+        held = self._held[id_of(hand_in)]
+        lateness = self._lateness_with(extension, held)
+        return lateness._replace(time="", is_late_for_class=self._lateness_with(None, held).is_late)
+
+    def would_count(self, filed_as: str, reported: str) -> bool:
+        """Return whether files with this name and this time could earn points."""
+        return self._lateness(filed_as, reported).counts
+
+    def doubt_about(self, hand_in: Submission, is_misdated: bool, may_be_earlier: bool) -> TimeInDoubt:
+        """Return how else a hand-in might count if we knew more. `HandIns` explains the doubts about a worksheet."""
         settings, lateness, reported = self._settings, self.lateness(hand_in), reported_time(hand_in)
-        if settings.unknown_times_are_on_time or settings.deadline is None:
-            return []
+        at_worst = self._at_worst(hand_in)
+        if settings.unknown_times_are_on_time or settings.deadline is None or not at_worst.is_late:
+            return TimeInDoubt()
         on_time = Lateness(due=lateness.due)
-        very_late = self._late_by(_VERY_LATE_DAYS, on_time._replace(is_late_for_class=True))
+        any_time = [on_time._replace(time=as_text(datetime.max)), at_worst]
         day = read_time(reported)
-        if day and not isinstance(day, datetime) and not lateness.unclear_date:
-            return [self._lateness(hand_in.student, as_text(datetime.combine(day, time(23, 59))))]
-        if lateness.is_unknown or is_time_in_doubt:
-            return [on_time._replace(time=as_text(datetime.max)), very_late]
+        if is_misdated:
+            why = "Moodle's worksheet does not fit the download. Download both again, and grade them together."
+            return TimeInDoubt(why, any_time)
+        if lateness.unclear_date:
+            without_extension = self._lateness_with(self._extension_for(hand_in.student), reported)
+            return TimeInDoubt(f"{lateness.unclear_date}.", [without_extension] if lateness.time else any_time)
+        if day and not isinstance(day, datetime):
+            at_its_end = self._lateness(hand_in.student, as_text(datetime.combine(day, time(23, 59))))
+            return TimeInDoubt(f"Only the day is known, {day}.", [at_its_end])
+        if lateness.is_unknown:
+            marked = "Canvas says LATE, but does not know your extension."
+            return TimeInDoubt(marked if reported == LATE else "Nothing says when the file came.", any_time)
         if self.depends_on_clock_change(hand_in):
-            return [self._lateness(hand_in.student, as_text(datetime.fromisoformat(reported)))]
+            on_its_own_clock = self._lateness(hand_in.student, as_text(datetime.fromisoformat(reported)))
+            return TimeInDoubt("The time and the deadline are in zones that differ by an hour.", [on_its_own_clock])
         late = settings.late or Late()
         if reported == LATE and late.if_time_unknown is None:
-            return [on_time, very_late] if late.grace_minutes else [very_late]
-        return []
+            possibilities = [on_time, at_worst] if late.grace_minutes else [at_worst]
+            return TimeInDoubt("Canvas says LATE, but not how late.", possibilities)
+        if lateness.is_late and (why := self._contradiction(hand_in, may_be_earlier)):
+            return TimeInDoubt(why, [on_time, lateness])
+        return TimeInDoubt()
+
+    def _contradiction(self, hand_in: Submission, may_be_earlier: bool) -> str:
+        """Return a sentence if Moodle has a sign that late files were on time, or else ''."""
+        reported = reported_time(hand_in)
+        if may_be_earlier:
+            return (
+                f"Moodle's time, {reported}, is after the dates in the zip file, so it may be that of a newer upload."
+            )
+        is_moodles = self._roster and reported in self._roster.cells(hand_in.student, MOODLES_TIME)
+        if is_moodles and self._on_time_in_moodle.intersection(self._students_with(hand_in.student)):
+            return f"Moodle calls {reported} on time, but it is after your deadline. Check the deadline and its zone."
+        return ""
 
     def _lateness(self, filed_as: str, reported: str) -> Lateness:
         lateness = self._lateness_with(self._extension_for(filed_as), reported)
@@ -193,10 +281,8 @@ class Deadlines:
         return max((self.extensions[student] for student in students if student in self.extensions), default=None)
 
     def _unclear_deadline_for(self, filed_as: str) -> str:
-        """Return a sentence if Moodle may allow more time for the files with this name, or else ''."""
-        unclear = self.in_moodle.unclear
-        students = [student for student in self._students_with(filed_as) if not self.is_set_by_hand(student)]
-        return next((unclear[student] for student in students if student in unclear), "")
+        """Return a sentence if the class list may allow more time for the files with this name, or else ''."""
+        return next((self._unclear[one] for one in self._students_with(filed_as) if one in self._unclear), "")
 
     def _students_with(self, filed_as: str) -> list[str]:
         return (self._roster and self._roster.owners(filed_as)) or [filed_as]

@@ -7,8 +7,7 @@ from raft_lab.tools.grading.assignment.arithmetic.correcting import corrections_
 from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines
 from raft_lab.tools.grading.assignment.arithmetic.scoring import owners_of, students_in_table
 from raft_lab.tools.grading.assignment.settings.settings import Settings
-from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME, as_text, columns_without_effect, reported_time
-from raft_lab.tools.grading.classroom.moodle_dates import on_time_in_moodle
+from raft_lab.tools.grading.classroom.deadlines import as_text, columns_without_effect, reported_time
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.register import Course
@@ -27,17 +26,17 @@ def remarks_before_grading(
         RaftLabError: in all cases in which `scored` would.
     """
     students = students_in_table(owners_of(hand_ins, roster, settings.group_work), roster)
-    corrections_by_mark(settings, roster, students, course)
+    by_mark = corrections_by_mark(settings, roster, students, course)
     deadlines = Deadlines(settings, roster, students)
     remarks = list(columns_without_effect(roster, has_deadline=bool(settings.deadline))) if roster else []
     if settings.deadline:
         remarks += _about_extensions(deadlines, settings.deadline)
-        remarks += _about_clock_changes(hand_ins, deadlines)
         remarks += _about_canvas(hand_ins)
-        if roster:
-            remarks += _about_moodle(hand_ins, deadlines, roster)
         if roster and settings.group_work:
             remarks += _about_partners(hand_ins, deadlines, roster)
+    for (student, task), corrections in by_mark.items():
+        if len({correction.points for correction in corrections}) > 1:
+            remarks.append(f"{student} has {len(corrections)} corrections for {task}. The last one counts.")
     if left_out := sorted({one.task for one in settings.corrections}.difference(settings.max_points(course))):
         remarks.append(f"These tasks do not count, so their corrections have no effect: {', '.join(left_out)}.")
     return remarks
@@ -70,15 +69,6 @@ def _with_dates(dates: Mapping[str, datetime]) -> str:
     return listed([f"{student} ({as_text(due)})" for student, due in dates.items()], _MAX_NAMES)
 
 
-def _about_clock_changes(hand_ins: Sequence[Submission], deadlines: Deadlines) -> Iterator[str]:
-    if students := sorted({one.student for one in hand_ins if deadlines.depends_on_clock_change(one)}):
-        yield (
-            "These students' times are in another zone than their deadlines, and that hour decides how late they are: "
-            f"{listed(students, _MAX_NAMES)}. If the clocks have changed, write their extensions in the new zone, "
-            "or correct their points."
-        )
-
-
 def _about_partners(hand_ins: Sequence[Submission], deadlines: Deadlines, roster: Roster) -> Iterator[str]:
     """Yield a remark if a group's files are late for the member who sent them, but another member has more time."""
     pairs = set()
@@ -91,23 +81,6 @@ def _about_partners(hand_ins: Sequence[Submission], deadlines: Deadlines, roster
         yield (
             f"The extension for {member} does not cover the late files that {sender} handed in for their group. "
             f"If it should, give it to {sender}, too."
-        )
-
-
-def _about_moodle(hand_ins: Sequence[Submission], deadlines: Deadlines, roster: Roster) -> Iterator[str]:
-    """Yield a remark if work is late for us but not for Moodle. Its due date or its time zone must differ from ours."""
-    on_time = {student for student in on_time_in_moodle(roster) if not deadlines.is_set_by_hand(student)}
-    students = [
-        student
-        for hand_in in hand_ins
-        if deadlines.lateness(hand_in).is_late
-        for student in on_time.intersection(roster.owners(hand_in.student))
-        if reported_time(hand_in) in roster.cells(student, MOODLES_TIME)
-    ]
-    if students:
-        yield (
-            f"These students are late by the assignment's deadline, but on time in Moodle: "
-            f"{listed(sorted(set(students)), _MAX_NAMES)}. Check that deadline and its time zone."
         )
 
 

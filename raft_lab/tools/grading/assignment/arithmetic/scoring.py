@@ -14,7 +14,8 @@ from raft_lab.base.values import FrozenMap
 from raft_lab.base.words import names
 from raft_lab.tools.grading.assignment.arithmetic.choosing import Dated, counting_mark
 from raft_lab.tools.grading.assignment.arithmetic.correcting import corrected
-from raft_lab.tools.grading.assignment.arithmetic.doubts import doubts_about
+from raft_lab.tools.grading.assignment.arithmetic.doubts import Circumstances, Doubts
+from raft_lab.tools.grading.assignment.arithmetic.gaps import was_replaced
 from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines
 from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.classroom.deadlines import files_with_work, order_of_arrival, reported_time
@@ -28,6 +29,7 @@ from raft_lab.tools.grading.written.answers import AnswerId, Given, written_mark
 from raft_lab.tools.grading.written.wording import with_own_words
 
 _UNKNOWN = "Counted, although the time is not known"
+_NOTHING_ELSE = Circumstances()
 
 
 def scored(
@@ -38,7 +40,7 @@ def scored(
     course: Course,
     given: Mapping[AnswerId, Given] = FrozenMap(),
     wording: Mapping[str, Sequence[str]] = FrozenMap(),
-    doubtful_times: Collection[Submission] = (),
+    known: Circumstances = _NOTHING_ELSE,
     old_ids: Collection[AnswerId] = (),
 ) -> ScoredResults:
     """Return the grade of each student on the class list, followed by those of unknown students.
@@ -51,7 +53,7 @@ def scored(
         course: the tasks, with their usual points.
         given: the instructor's points for written answers.
         wording: the instructor's words in the written questions that students got.
-        doubtful_times: the hand-ins whose reported time may be that of other files.
+        known: what else decides whether a grade waits.
         old_ids: the written answers whose ids do not depend on their pictures.
 
     Raises:
@@ -59,7 +61,7 @@ def scored(
     """
     owners = owners_of(hand_ins, roster, settings.group_work)
     by_student: dict[str, list[Dated]] = {student: [] for student in students_in_table(owners, roster)}
-    deadlines = Deadlines(settings, roster, by_student)
+    deadlines = Deadlines(settings, roster, by_student, known.held)
     weights = settings.max_points(course)
     questions = {name: question for name, question in settings.written.items() if name in weights}
     dated = []
@@ -71,8 +73,8 @@ def scored(
             for name, text in questions.items()
         )
         result = replace(result, marks=(*result.marks, *written))
-        possibilities = deadlines.other_possibilities(hand_in, hand_in in doubtful_times)
-        dated.append(Dated(hand_in, hand_in.digest(), sender, deadlines.lateness(hand_in), result, possibilities))
+        doubt = deadlines.doubt_about(hand_in, hand_in in known.misdated, hand_in in known.may_be_earlier)
+        dated.append(Dated(hand_in, hand_in.digest(), sender, deadlines.lateness(hand_in), result, doubt))
     for one in sorted(dated, key=lambda one: (order_of_arrival(one.files), one.digest)):
         for student in owners[one.files.student]:
             by_student[student].append(one)
@@ -85,33 +87,13 @@ def scored(
     results = corrected(results, settings, roster)
     final = (with_own_words(_with_what_is_missing(result), wording) for result in results.results)
     results = replace(results, results=tuple(final))
-    waits = []
-    for grade in results.results:
-        own = by_student[grade.student]
-        stamps = {stamp for one in own for file in one.files.notebooks for stamp in file.other_stamps}
-        depend_on_time = _tasks_that_depend_on_time(own, weights, settings, course)
-        waits += [(grade.student, wait) for wait in doubts_about(grade, depend_on_time, stamps)]
-    return results.with_waits(waits)
-
-
-def _tasks_that_depend_on_time(
-    hand_ins: list[Dated], weights: dict[str, float], settings: Settings, course: Course
-) -> list[str]:
-    """Return the tasks whose points change if one hand-in came at another possible time, or all at their worst."""
-    if not any(one.possibilities for one in hand_ins):
-        return []
-    cases = [[one._replace(lateness=one.possibilities[-1]) if one.possibilities else one for one in hand_ins]]
-    cases += (
-        [one._replace(lateness=lateness) if one is moved else one for one in hand_ins]
-        for moved in hand_ins
-        for lateness in moved.possibilities
+    uploads = {name: time for name, time in known.missing_uploads.items() if time and deadlines.would_count(name, time)}
+    known = known._replace(missing_uploads=uploads)
+    return results.with_waits(
+        (grade.student, wait)
+        for grade in results.results
+        for wait in Doubts(grade, by_student[grade.student], settings, course, known).all()
     )
-
-    def outcome(case: list[Dated], name: str) -> tuple[float, bool]:
-        mark = counting_mark(case, name, course, weights[name], settings.counts == "latest")
-        return mark.points, waits_for_points(mark)
-
-    return [name for name in weights if len({outcome(case, name) for case in (hand_ins, *cases)}) > 1]
 
 
 def _with_what_is_missing(result: ScoredResult) -> ScoredResult:
@@ -150,8 +132,7 @@ def _result_of(
         return ScoredResult(student, key="", marks=tuple(blank), graded_with=__version__)
     latest = settings.counts == "latest"
     marks = (counting_mark(hand_ins, name, course, most, latest) for name, most in weights.items())
-    unread = (reason for one in hand_ins if not _was_replaced(one, hand_ins) for reason in one.result.unread)
-    unclear_dates = filter(None, (one.lateness.unclear_date for one in hand_ins))
+    unread = (reason for one in hand_ins if not was_replaced(one, hand_ins) for reason in one.result.unread)
     return ScoredResult(
         student,
         key=hashlib.sha256(" ".join(sorted(one.digest for one in hand_ins)).encode()).hexdigest(),
@@ -163,20 +144,10 @@ def _result_of(
         has_uncounted_files=not all(one.lateness.counts for one in hand_ins),
         hand_ins=tuple((one.digest, reported_time(one.files)) for one in hand_ins),
         files=tuple(
-            dict.fromkeys(file.name for one in hand_ins for file in one.files.notebooks if not file.other_stamps)
+            dict.fromkeys(file.name for one in hand_ins for file in one.files.notebooks if not file.is_foreign)
         ),
         filed_as=tuple(dict.fromkeys(one.files.student for one in hand_ins)),
-        surprises=tuple(dict.fromkeys(f"{sentence}, so the work counts as on time." for sentence in unclear_dates)),
     )
-
-
-def _was_replaced(hand_in: Dated, hand_ins: list[Dated]) -> bool:
-    """Return whether later files that count have every task that this hand-in lacks. Then its damage is repaired."""
-    later = [one for one in hand_ins if one.lateness.counts and one.is_after(hand_in)]
-    found = [mark for one in later for mark in one.result.marks if mark.notebook]
-    lacking = {mark.exercise for mark in hand_in.result.marks if not mark.passed}
-    has_more_than_drafts = any(mark.started for mark in found)
-    return has_more_than_drafts and lacking.issubset(mark.exercise for mark in found)
 
 
 def _remarks_for(student: str, hand_ins: list[Dated], times_matter: bool) -> Iterator[str]:

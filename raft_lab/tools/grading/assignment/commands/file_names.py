@@ -2,6 +2,7 @@
 
 from raft_lab.tools.grading.assignment.commands.updating import CHANGES, SAVED, SKIPPED
 from raft_lab.tools.grading.assignment.commands.wrong_folder import STUDENTS
+from raft_lab.tools.grading.assignment.publishing.waiting_table import WAITING
 from raft_lab.tools.grading.assignment.received.downloads import DOWNLOADS
 from raft_lab.tools.grading.assignment.settings.settings import CLASS_LIST, SETTINGS_FILE
 from raft_lab.tools.grading.written.page import WRITTEN_PAGE
@@ -15,7 +16,9 @@ FEEDBACK = "feedback.zip"
 LECTURE = "lecture.html"
 REMARKS = "remarks.txt"
 
-RESULT_TABLES = (GRADES, GRADEBOOK, MISTAKES, CHANGES, SKIPPED, WRITTEN)
+RESULT_TABLES = (GRADES, GRADEBOOK, MISTAKES, CHANGES, SKIPPED, WRITTEN, WAITING)
+REPLACED = (GRADES, GRADEBOOK, MISTAKES, SKIPPED, WAITING, FEEDBACK, LECTURE, REMARKS, f"{REPORTS}/index.html")
+"""What each grading writes again or removes, besides the students' reports and the page of written answers."""
 _FROM_ASSIGNING = (SETTINGS_FILE, CLASS_LIST, STUDENTS, "source")
 _FROM_GRADING = (*RESULT_TABLES, REPORTS, FEEDBACK, LECTURE, WRITTEN_PAGE, REMARKS, DOWNLOADS, SAVED)
 

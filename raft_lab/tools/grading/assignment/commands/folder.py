@@ -4,16 +4,18 @@ Every command computes the whole table from all facts. So the table never depend
 """
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import datetime
 from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.terminal import own_command, own_name
+from raft_lab.base.words import counted, printable
 from raft_lab.tools.grading.assignment.arithmetic.correcting import corrections_by_mark
-from raft_lab.tools.grading.assignment.arithmetic.doubts import Decisions, names_of, settled
+from raft_lab.tools.grading.assignment.arithmetic.doubts import Decisions, name_of, names_of, settled
+from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines
 from raft_lab.tools.grading.assignment.commands.file_names import (
     FEEDBACK,
     GRADEBOOK,
@@ -21,6 +23,7 @@ from raft_lab.tools.grading.assignment.commands.file_names import (
     LECTURE,
     MISTAKES,
     REMARKS,
+    REPLACED,
     REPORTS,
     RESULT_TABLES,
 )
@@ -47,15 +50,19 @@ from raft_lab.tools.grading.assignment.publishing.changes import (
 )
 from raft_lab.tools.grading.assignment.publishing.last_table import SAVED_TABLE, Table, last_table, rows_of
 from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK, Outputs, stage
+from raft_lab.tools.grading.assignment.publishing.own_files import refuse_foreign_files
 from raft_lab.tools.grading.assignment.publishing.renaming import new_names, under_new_names
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.assignment.publishing.typed_points import TOTAL, Typed, with_typed_points
+from raft_lab.tools.grading.assignment.publishing.waiting_table import WAITING, entries_in, waiting_table
+from raft_lab.tools.grading.assignment.received import held
 from raft_lab.tools.grading.assignment.received.downloads import all_downloads
 from raft_lab.tools.grading.assignment.received.hand_ins import hand_ins
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Correction, free_name_for_class_list
 from raft_lab.tools.grading.assignment.settings.settings_file import read_text, settings_in, unchecked_settings_in
-from raft_lab.tools.grading.assignment.settings.settings_text import with_correction, with_setting
-from raft_lab.tools.grading.classroom.deadlines import listed_deadlines
+from raft_lab.tools.grading.assignment.settings.settings_text import with_correction, with_entry, with_setting
+from raft_lab.tools.grading.classroom.dates import zoned
+from raft_lab.tools.grading.classroom.deadlines import columns_of_extensions
 from raft_lab.tools.grading.classroom.earlier_names import EarlierNames
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name, students_meant
 from raft_lab.tools.grading.classroom.moodle_dates import moodles_dates
@@ -67,8 +74,10 @@ from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.own.pitfalls import advice_on
 from raft_lab.tools.grading.reporting import gradebook
 from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, column_for
+from raft_lab.tools.grading.reporting.reports import page_name
 from raft_lab.tools.grading.scores import ScoredResults, is_held_back
 from raft_lab.tools.grading.waiting import Kind, Wait
+from raft_lab.tools.grading.written.page import WRITTEN_PAGE
 from raft_lab.tools.grading.written.table import WRITTEN, WrittenTable
 
 _OUR_COPY = re.compile(r"class(-\d+)?\.csv")  # as `free_name_for_class_list` names it
@@ -92,6 +101,8 @@ class Update(NamedTuple):
         has_new_class_list: whether this command has brought a class list.
         new_marks: how many written answers have just got their points.
         unmarked: how many still need them.
+        accepted: the doubts that this command's --import-anyway has ended, each after its student's name.
+        last_minute: until when a file can earn points, if that is known.
     """
 
     facts: Facts
@@ -107,6 +118,8 @@ class Update(NamedTuple):
     has_new_class_list: bool
     new_marks: int
     unmarked: int
+    accepted: list[tuple[str, Wait]]
+    last_minute: datetime | None
 
     @property
     def waiting(self) -> int:
@@ -135,7 +148,9 @@ class Assignment:
         self._renamed: dict[str, str] = {}
         self._written: WrittenTable | None = None
         self._decisions = Decisions()
-        self._corrected: tuple[str, str] | None = None
+        self._corrected: list[tuple[str, str]] = []
+        self._accepted: list[tuple[str, Wait]] = []
+        refuse_foreign_files((folder / name for name in REPLACED), folder / SAVED)
         transaction.watch(folder / SETTINGS_FILE)
         self._text = read_text(folder)
         self.settings = settings_in(self._text, folder / SETTINGS_FILE)
@@ -188,20 +203,51 @@ class Assignment:
             command = own_command("grade", folder, "submissions.zip")
             raise RaftLabError(f"{folder} has no submissions yet. Name their zip file or folder, as in: {command}")
         tasks = settings.assigned(self.course)
-        work = hand_ins(
-            downloads, self.course, tasks, settings.program, roster, folder / SAVED / "read", settings.stamps
-        )
+        cache = folder / SAVED / "read"
+        work = hand_ins(downloads, self.course, tasks, settings.program, roster, cache, settings.stamps, settings.times)
         if work.without_worksheet and self._new_class_list and not new_downloads:  # the list may have their times
             return self.facts(work.without_worksheet)
         facts = Facts(settings, self.course, work, folder)
+        facts = facts._replace(held=held.held_since(self._transaction, folder / SAVED, facts.hand_ins))
+        refuse_foreign_files((folder / REPORTS / page_name(name) for name in facts.students()), folder / SAVED)
         if not settings.written:
             return facts
+        refuse_foreign_files([folder / WRITTEN_PAGE], folder / SAVED)
         self._transaction.watch(folder / WRITTEN)
         weights, tables = settings.max_points(self.course), (folder / WRITTEN, folder / SAVED / WRITTEN)
         facts = facts.with_old_ids("".join(file.read_text("latin-1") for file in tables if file.is_file()))
         self._written = WrittenTable(*tables, facts.written_answers(), weights, self._encoding)
         self._news += self._written.remarks
         return facts._replace(given=self._written.given)
+
+    def take_entries(self) -> None:
+        """Move what the instructor has entered in waiting.csv into the settings. Call this before `facts`."""
+        folder, roster = self.folder, self._roster
+        self._transaction.watch(folder / WAITING)
+        entries = entries_in(folder / WAITING, self._encoding)
+        students = last_table(folder / SAVED, folder / CHANGES, folder / GRADES).rows if entries else {}
+        for entry in entries:
+            student = find_student(entry.student, roster, students)
+            name = lasting_name(student, roster)
+            if entry.points is not None:
+                self._refuse_unknown(entry.task)
+                comment = printable(" ".join(entry.comment.split()))
+                self._save(Correction(name, entry.task, entry.points, comment, entry.answers), student, students)
+            if entry.handed_in:
+                self._edit_settings(with_entry(self._text, "times", f"{name} {entry.hand_in}", entry.handed_in))
+            if entry.extension and not self.settings.deadline:
+                raise RaftLabError(f"{folder / WAITING} has an extension for {student}, but there is no deadline.")
+            if entry.extension:
+                due = zoned(entry.extension, self.settings.zone)
+                self._edit_settings(with_entry(self._text, "extensions", name, due))
+        if entries:
+            self._news.append(
+                f"Your entries in {counted(len(entries), 'line')} of {WAITING} are now in {SETTINGS_FILE}."
+            )
+
+    def release_answers(self) -> None:
+        """Let the feedback explain the mistakes from now on."""
+        self._edit_settings(with_setting(self._text, "release_answers", value=True))
 
     def decide(self, decisions: Decisions) -> None:
         """Have `grade` settle the doubts that it finds, and save that in the settings."""
@@ -218,17 +264,10 @@ class Assignment:
     def correct(self, correction: Correction) -> tuple[Update, str]:
         """Stage a correction, and the grades that follow. Also return the student's name in the table."""
         task = correction.task
-        weights = self.settings.max_points(self.course)
-        if task not in weights:
-            raise RaftLabError(f"No task {task!r} counts in this assignment; {advice_on(task, weights, 'tasks')}")
+        self._refuse_unknown(task)
         facts = self.facts()
         roster, students = facts.roster, facts.students()
         student = find_student(correction.student, roster, students)
-        replaced = [
-            earlier
-            for earlier in self.settings.corrections
-            if earlier.task == task and students_meant(earlier.student, roster, students) == [student]
-        ]
         only_this = replace(self.settings, corrections=(correction,))
         corrections_by_mark(only_this, roster, students, self.course)  # this refuses impossible points
 
@@ -236,12 +275,26 @@ class Assignment:
         results = facts._replace(settings=only_this).scored(marked.results).results
         mark = next(mark for one in results if one.student == student for mark in one.marks if mark.exercise == task)
         lasting = replace(correction, student=lasting_name(student, roster), answers=mark.account.all_answers)
-        self._edit_settings(with_correction(self._text, lasting, replaced))
-        self._corrected = student, task
-        if replaced:
+        if self._save(lasting, student, students):
             self._news.append("This replaces your earlier correction.")
         facts = facts._replace(settings=self.settings)
         return self._update(facts, marked, remarks_on(facts)), student
+
+    def _refuse_unknown(self, task: str) -> None:
+        weights = self.settings.max_points(self.course)
+        if task not in weights:
+            raise RaftLabError(f"No task {task!r} counts in this assignment; {advice_on(task, weights, 'tasks')}")
+
+    def _save(self, correction: Correction, student: str, students: Collection[str]) -> bool:
+        """Stage a correction for one of the `students` in the table. Return whether it replaces another."""
+        replaced = [
+            earlier
+            for earlier in self.settings.corrections
+            if earlier.task == correction.task and students_meant(earlier.student, self._roster, students) == [student]
+        ]
+        self._edit_settings(with_correction(self._text, correction, replaced))
+        self._corrected.append((student, correction.task))
+        return bool(replaced)
 
     def _edit_settings(self, text: str) -> None:
         self._text = text
@@ -276,7 +329,11 @@ class Assignment:
         else:
             results = self._settled(results)
         remarks = [*remarks, *remarks_on_uncertain_marks(facts, marked)]
-        has_new_input = self._has_other_class_list
+        last_minute = Deadlines(self.settings, roster, facts.students()).last_minute()
+        hides_answers = not (self.settings.release_answers or (last_minute and last_minute < held.now()))
+        results = replace(results, results=tuple(replace(one, hides_answers=hides_answers) for one in results.results))
+        has_new_input = self._remember("feedback.txt", "points" if hides_answers else "answers")
+        has_new_input |= self._has_other_class_list
         if self._written:
             has_new_input |= self._stage_written_answers(self._written, results)
             remarks += self._written.overruled(results)
@@ -296,6 +353,7 @@ class Assignment:
             has_new_tables |= file.exists()
             self._write_or_remove(file, "")  # it would have outdated points
         self._write_or_remove(folder / SKIPPED, facts.handed_in.skipped_table() if facts.handed_in.skipped else "")
+        self._write_or_remove(folder / WAITING, waiting_table(results))
 
         old = self._save_remarks(remarks)
         new = [remark for remark in remarks if remark not in old]
@@ -314,6 +372,8 @@ class Assignment:
             has_new_class_list=bool(self._new_class_list),
             new_marks=self._written.new_marks if self._written else 0,
             unmarked=self._written.waiting(results) if self._written else 0,
+            accepted=self._accepted,
+            last_minute=last_minute,
         )
 
     def _typed_into_gradebook(self, results: ScoredResults, roster: Roster) -> list[Typed]:
@@ -334,7 +394,7 @@ class Assignment:
         platform.see(gradebook.present_grades(roster, title), without_work)
         ours = gradebook.new_grades(roster, results, title)
         foreign = {student: platform.endangered_by(student, grade) for student, grade in ours.items()}
-        waits = [(student, Wait(Kind.PLATFORM, grades)) for student, grades in foreign.items() if grades]
+        waits = [(student, _about_foreign(grades)) for student, grades in foreign.items() if grades]
         results = self._settled(results.with_waits(waits))
         imported = {
             one.student: ours[one.student] for one in results.results if one.student in ours and not is_held_back(one)
@@ -367,6 +427,10 @@ class Assignment:
     def _settled(self, results: ScoredResults) -> ScoredResults:
         """Apply the instructor's decisions, and stage them. One whose doubt has gone is forgotten."""
         anyway, left_out = self._decided(results)
+        new = set(anyway).difference(self.settings.import_anyway)
+        self._accepted = [
+            (one.student, wait) for one in results.results for wait in one.waits if name_of(wait, one) in new
+        ]
         for key, names in (("import_anyway", anyway), ("leave_out", left_out)):
             if names != getattr(self.settings, key):
                 self._edit_settings(with_setting(self._text, key, names))
@@ -393,8 +457,16 @@ class Assignment:
     def _save_remarks(self, remarks: list[str]) -> list[str]:
         """Stage the file of remarks. Return those that the last command has already made."""
         said = _text_in(self.folder / REMARKS)
-        self._write_or_remove(self.folder / REMARKS, "".join(f"{remark}\n" for remark in remarks))
+        text = "".join(f"{remark}\n" for remark in remarks)
+        self._write_or_remove(self.folder / REMARKS, text)
+        self._remember(REMARKS, text)  # only this copy tells our file from another
         return [remark for remark in remarks if f"{remark}\n" in said]
+
+    def _remember(self, name: str, text: str) -> bool:
+        """Stage a text for the next command. Return whether the last command has left another."""
+        file = self.folder / SAVED / name
+        self._transaction.write(file, text)
+        return _text_in(file) not in ("", text)
 
     def _about_new_title(self, before: Table) -> Iterator[str]:
         """Remember the title. Yield a remark if it has changed, since hw1/ may have been copied as hw2/."""
@@ -430,6 +502,11 @@ class Assignment:
             self._transaction.remove(file)
 
 
+def _about_foreign(grades: tuple[str, ...]) -> Wait:
+    why = f"The platform has a grade that we did not give: {', '.join(grades)}."
+    return Wait(Kind.PLATFORM, grades, why, "--leave-out keeps that grade")
+
+
 def _text_in(file: Path) -> str:
     return file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
 
@@ -452,9 +529,10 @@ def _differences(old: Roster, newer: NewerList, given: Path, kept: Path, deadlin
         )
     if renamed := [f"{before} is now {now}" for before, now in newer.renamed.items()]:
         yield f"The new class list has other names: {listed(renamed, _MAX_NAMES)}."
-    if "deadline" not in new.titles and listed_deadlines(old, UTC):
+    lost = [heading for heading in columns_of_extensions(old) if heading.casefold() not in new.titles]
+    if lost and "deadline" not in new.titles:
         raise RaftLabError(
-            f"{given} lacks the column Deadline, so students would lose their extensions. "
+            f"{given} lacks the column {lost[0]}, so students would lose their extensions. "
             f"Move these to [extensions] in {SETTINGS_FILE}, and delete that column in {kept}."
         )
     in_moodle = moodles_dates(old, deadline) if deadline else None

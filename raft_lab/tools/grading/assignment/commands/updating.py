@@ -5,7 +5,7 @@ answers that have no saved mark. The rest is arithmetic.
 """
 
 import os
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from contextlib import contextmanager, suppress
@@ -16,9 +16,10 @@ from typing import NamedTuple, Self
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import FrozenMap
+from raft_lab.tools.grading.assignment.arithmetic.doubts import Circumstances
+from raft_lab.tools.grading.assignment.arithmetic.gaps import lines_in
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
 from raft_lab.tools.grading.assignment.arithmetic.scoring import owners_of, scored, sender_of, students_in_table
-from raft_lab.tools.grading.assignment.arithmetic.surprises import with_surprises
 from raft_lab.tools.grading.assignment.commands.wrong_folder import STUDENTS
 from raft_lab.tools.grading.assignment.received.hand_ins import HandIns
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Settings
@@ -40,7 +41,6 @@ from raft_lab.tools.grading.seeds import failed_tasks, unfair_tasks, warnings_ab
 from raft_lab.tools.grading.submissions.forms import code_cells
 from raft_lab.tools.grading.submissions.left_out import Reason
 from raft_lab.tools.grading.submissions.names import plain
-from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.workers import start_workers
 from raft_lab.tools.grading.written.answers import AnswerId, Given, text_in
@@ -62,6 +62,7 @@ class Facts(NamedTuple):
         home: the folder that the paths in the settings are relative to. For a quiz, this is where its secret is.
         given: the instructor's points for written answers.
         old_ids: the written answers whose ids do not depend on their pictures.
+        held: since when we have held each hand-in, by its id.
     """
 
     settings: Settings
@@ -70,6 +71,7 @@ class Facts(NamedTuple):
     home: Path
     given: Mapping[AnswerId, Given] = FrozenMap()
     old_ids: Collection[AnswerId] = ()
+    held: Mapping[str, str] = FrozenMap()
 
     @property
     def roster(self) -> Roster | None:
@@ -109,30 +111,25 @@ class Facts(NamedTuple):
     def scored(self, marked: Sequence[Result]) -> ScoredResults:
         """Return the grades that follow from the result of each hand-in."""
         wording = wording_in(self.home / STUDENTS, self.settings.written) if self.settings.written else {}
-        doubtful = self.handed_in.doubtful_times
-        results = scored(
-            self.hand_ins, marked, self.settings, self.roster, self.course, self.given, wording, doubtful, self.old_ids
+        work = self.handed_in
+        known = Circumstances(
+            self.held,
+            work.doubtful_times,
+            work.may_be_earlier,
+            work.missing_uploads,
+            self._skipped_by_student(),
+            self._lines_handed_out() if self.settings.written else (),
         )
-        return with_surprises(results, self._skipped_by_student(), self._unchanged_by_student(), self.settings.part)
+        return scored(
+            self.hand_ins, marked, self.settings, self.roster, self.course, self.given, wording, known, self.old_ids
+        )
 
-    def _unchanged_by_student(self) -> dict[str, set[str]]:
-        """Return the names of the notebooks that have only the code of `students/`, in all of a student's hand-ins."""
-
-        def code_of(notebook: Notebook) -> list[str]:
-            return [cell.source for cell in notebook.without_progress().cells]
-
-        handed_out = []
+    def _lines_handed_out(self) -> set[str]:
+        lines = set()
         for file in (self.home / STUDENTS).glob("*.ipynb"):
             with suppress(Unreadable, OSError):
-                handed_out.append(code_of(Notebook(file.name, code_cells(file.name, file.read_bytes()))))
-        unchanged: dict[str, set[str]] = defaultdict(set)
-        changed: dict[str, set[str]] = defaultdict(set)
-        owners = self.owners()
-        for hand_in in self.hand_ins:
-            for notebook, student in product(hand_in.notebooks, owners[hand_in.student]):
-                names = unchanged if code_of(notebook) in handed_out else changed
-                names[student].add(notebook.name)
-        return {student: names - changed[student] for student, names in unchanged.items()}
+                lines |= {line for cell in code_cells(file.name, file.read_bytes()) for line in lines_in(cell.above)}
+        return lines
 
     def _skipped_by_student(self) -> dict[str, list[str]]:
         """Return the skipped files that students have made. Many hand in the whole folder that they were given."""

@@ -7,6 +7,8 @@ The files:
     causes.py               why they have changed
     changed_on_platform.py  which grades an import must leave alone
     typed_points.py         points that were typed where they do not count
+    waiting_table.py        the table of all who wait, and the instructor's entries in it
+    own_files.py            which files grading may replace
     outputs.py              the tables and pages
     transaction.py          change all files together, or none
 """

@@ -36,7 +36,7 @@ from raft_lab.tools.grading.assignment.publishing.typed_points import Typed
 from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.classroom.tables import as_csv, number, read_table
 from raft_lab.tools.grading.long_lists import listed
-from raft_lab.tools.grading.scores import NO_ANSWERS, ScoredResults
+from raft_lab.tools.grading.scores import ScoredResults
 
 _MAX_EDITS_NAMED = 5
 _NO_ROW = StudentRow({})
@@ -106,7 +106,6 @@ def record_changes(
         *_about_maximum(old_rows, rows),
         *_about_reweighted_corrections(old_rows, rows),
         *_about_reweighted_marks(old_rows, rows),
-        *_about_hidden_answers(old_rows, rows, settings),
         *_about_withdrawn_grades(students, rows),
         *_keep_edits(transaction, table, last.rows, rows),
     ]
@@ -210,24 +209,6 @@ def _about_withdrawn_grades(changes: Collection[StudentChange], rows: dict[str, 
             f"These students no longer have a grade: {', '.join(students)}. "
             "If you have imported their points into your platform, remove them there. A new import will not."
         )
-
-
-def _about_hidden_answers(
-    old_rows: dict[str, StudentRow], new_rows: dict[str, StudentRow], settings: Settings
-) -> Iterator[str]:
-    """Yield a remark if a student's only answer is newer than a correction that the instructor wrote by hand.
-
-    Such a correction does not record the answers, so only the last table can tell. `correcting.py` has all other cases.
-    """
-    by_hand = {(correction.task, correction.points) for correction in settings.corrections if not correction.answers}
-    for student, task, before, now in _corrected_in_both(old_rows, new_rows):
-        answer, *others = now.account.all_answers.split()
-        is_new = answer not in (NO_ANSWERS, *before.account.all_answers.split())
-        if is_new and not others and (task, now.points) in by_hand:
-            yield (
-                f"{student} has handed in a new answer to {task} since your correction. The correction still gives "
-                f"{now.points:g}; without it, the points would be {now.account.before_correction:g}."
-            )
 
 
 def _opening_lines(last: Table) -> Iterator[Line]:

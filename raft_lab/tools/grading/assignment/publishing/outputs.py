@@ -75,7 +75,7 @@ def stage(
         transaction.write(outputs.table.with_name(WRITTEN_PAGE), answers)
     counted = results.handed_in()
     if lecture := lecture_page(counted, outputs.title):
-        transaction.write(outputs.lecture, lecture)
+        transaction.write(outputs.lecture, sealed(outputs.lecture.name, lecture))
     elif outputs.lecture.exists():
         transaction.remove(outputs.lecture)
     pages = {result.student: student_page(result, results.course, outputs.title) for result in counted.results}

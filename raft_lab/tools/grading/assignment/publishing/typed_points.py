@@ -31,7 +31,7 @@ def with_typed_points(
     saved: Path,
     results: ScoredResults,
     new: Iterable[Typed],
-    corrected: tuple[str, str] | None,
+    corrected: Iterable[tuple[str, str]],
     renamed: Mapping[str, str],
 ) -> ScoredResults:
     """Add a doubt for all typed points that still differ from the grade. Stage what to remember.
@@ -41,13 +41,13 @@ def with_typed_points(
         saved: the folder in which the points are remembered.
         results: the new grades.
         new: what was typed since the last command.
-        corrected: the student and the task of this command's correction, which settles what was typed for them.
+        corrected: the student and the task of each correction in this command, which settles what was typed for them.
         renamed: the new names of students, by the old ones.
     """
     typed = {(renamed.get(one.student, one.student), one.task): one.points for one in (*_read(saved / _FILE), *new)}
-    if corrected:
-        typed.pop(corrected, None)
-        typed.pop((corrected[0], TOTAL), None)
+    for student, task in corrected:
+        typed.pop((student, task), None)
+        typed.pop((student, TOTAL), None)
     by_name = {result.student: result for result in results.results}
     unsettled = [
         Typed(student, task, points)
@@ -56,7 +56,16 @@ def with_typed_points(
     ]
     if unsettled or (saved / _FILE).exists():
         transaction.write(saved / _FILE, FORMAT.text({"typed": unsettled}))
-    return results.with_waits((one.student, Wait(Kind.TYPED, (one.task, f"{one.points:g}"))) for one in unsettled)
+    return results.with_waits((one.student, _doubt_about(one, by_name[one.student])) for one in unsettled)
+
+
+def _doubt_about(typed: Typed, result: ScoredResult) -> Wait:
+    _, task, points = typed
+    marks = [mark for mark in result.marks if task in (TOTAL, mark.exercise)]
+    total = result.points - sum(mark.points for mark in marks) + points
+    why = f"You typed {points:g} for {'the total' if task == TOTAL else task} into a table where it does not count."
+    tasks = tuple(mark.exercise for mark in marks)
+    return Wait(Kind.TYPED, (task, f"{points:g}"), why, f"{total:g} as typed", tasks)
 
 
 def _differs(result: ScoredResult, task: str, points: float) -> bool:

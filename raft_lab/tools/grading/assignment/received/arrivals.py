@@ -3,12 +3,13 @@
 Moodle's file names have no times. Its worksheet has one time for each student: that of the latest change. So a
 worksheet dates only the download that it came with, or one that still lacks a worksheet that fits. If a student has
 files but no time, the worksheet is older than the download, and any of its times may be out of date. A time
-long after the newest date in a zip file is that of an upload which the download lacks.
+after the newest date in a zip file may be that of an upload which the download lacks. If no time zone can explain the
+difference, it is such a time.
 """
 
 import re
 from collections import defaultdict
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import NamedTuple
@@ -39,6 +40,8 @@ class Arrival(NamedTuple):
         download: where they are.
         is_from_worksheet: whether Moodle's worksheet has given the time.
         is_stale: whether that worksheet is older than the download.
+        may_be_earlier: whether the worksheet's time is after the zip file's newest date.
+        is_entered: whether the instructor has entered the time for just these files.
     """
 
     submission: Submission
@@ -46,6 +49,8 @@ class Arrival(NamedTuple):
     download: Download
     is_from_worksheet: bool = False
     is_stale: bool = False
+    may_be_earlier: bool = False
+    is_entered: bool = False
 
 
 def is_from_moodle(submission: Submission) -> bool:
@@ -70,9 +75,10 @@ def arrivals(
         yield Arrival(_dated(submission, download.handed_in), download.handed_in, download)
         return
     on_worksheets = {_time_on(worksheet, submission.student) for worksheet in worksheets}
-    if times := {time for time in on_worksheets if time and not _is_after(time, packed)}:
+    if times := {time for time in on_worksheets if time and not _is_after(time, packed, _BETWEEN_ZONES)}:
         for time in {time for time in times if not is_unreadable_time(time)} or times:
-            yield Arrival(_dated(submission, time), time, download, is_from_worksheet=True, is_stale=are_stale)
+            arrival = Arrival(_dated(submission, time), time, download, is_from_worksheet=True, is_stale=are_stale)
+            yield arrival._replace(may_be_earlier=_is_after(time, packed, timedelta(0)))
         return
     for in_name in {file.handed_in for file in (*submission.notebooks, *submission.skipped)}:
         notebooks = tuple(file for file in submission.notebooks if file.handed_in == in_name)
@@ -82,9 +88,9 @@ def arrivals(
         yield Arrival(_dated(replace(submission, notebooks=notebooks, skipped=skipped), time), time, download)
 
 
-def _is_after(time: str, packed: datetime | None) -> bool:
+def _is_after(time: str, packed: datetime | None, margin: timedelta) -> bool:
     when = read_time(time)
-    return packed is not None and isinstance(when, datetime) and when > packed + _BETWEEN_ZONES
+    return packed is not None and isinstance(when, datetime) and when > packed + margin
 
 
 def _dated(submission: Submission, time: str) -> Submission:
@@ -109,6 +115,28 @@ def has_newer_work(worksheet: Roster, student: str, own: Sequence[Arrival]) -> b
     return bool(known) and _sortable(_time_on(worksheet, student)) > max(known)
 
 
+def missing_upload(worksheet: Roster, student: str, own: Sequence[Arrival]) -> str:
+    """Return the time of a student's latest upload in Moodle if no download is known to have it, or else ''."""
+    time = _time_on(worksheet, student)
+    known = [_sortable(arrival.time) for arrival in own if not arrival.may_be_earlier]
+    has_worksheets = any(arrival.download.worksheets for arrival in own)
+    return time if has_worksheets and _sortable(time) > max(known, default="") else ""
+
+
+def id_of(hand_in: Submission) -> str:
+    """Return how settings and saved files know a hand-in. It begins with a letter, so it is never read as a number."""
+    return f"h{hand_in.digest()[:12]}"
+
+
+def with_entered_time(arrival: Arrival, times: Mapping[str, datetime]) -> Arrival:
+    """Apply the time that the settings have for a hand-in. Only --handed-in for one student's files beats it."""
+    entered = {key.rpartition(" ")[2]: time.isoformat() for key, time in times.items()}
+    time = entered.get(id_of(arrival.submission)) if entered else None
+    if not time or (arrival.download.handed_in and arrival.download.student):
+        return arrival
+    return Arrival(_dated(arrival.submission, time), time, arrival.download, is_entered=True)
+
+
 def reconciled(own: Sequence[Arrival]) -> list[Arrival]:
     """Return one student's different hand-ins, in an order that does not depend on that of the downloads.
 
@@ -117,7 +145,7 @@ def reconciled(own: Sequence[Arrival]) -> list[Arrival]:
     """
     if len(own) == 1:
         return list(own)
-    doubtful = in_conflict(own) + [arrival for arrival in own if arrival.is_stale]
+    doubtful = in_conflict(own) + [arrival for arrival in own if arrival.is_stale or arrival.may_be_earlier]
     exact = [arrival for arrival in own if arrival.is_from_worksheet or arrival.download.handed_in]
     well_dated = {_works(arrival) for arrival in exact if arrival not in doubtful}
     believed = [arrival for arrival in own if arrival not in doubtful or _works(arrival) not in well_dated]

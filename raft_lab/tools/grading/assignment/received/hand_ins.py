@@ -4,20 +4,23 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from datetime import datetime
 from itertools import product
 from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import FrozenMap
 from raft_lab.tools.grading.assignment.received.arrivals import (
     Arrival,
     arrivals,
     has_newer_work,
-    in_conflict,
     is_from_moodle,
     is_stale,
+    missing_upload,
     reconciled,
     with_doubtful_time,
+    with_entered_time,
 )
 from raft_lab.tools.grading.assignment.received.downloads import Download
 from raft_lab.tools.grading.classroom.roster import Roster
@@ -33,7 +36,7 @@ from raft_lab.tools.grading.submissions.left_out import LeftOut, Reason, never_l
 from raft_lab.tools.grading.submissions.listing import is_single_file
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.one_student import files_of, names_of_work
-from raft_lab.tools.grading.submissions.submission import Submission, refuse_packed_class
+from raft_lab.tools.grading.submissions.submission import Submission, has_any_task, refuse_packed_class
 
 MAX_NAMED = 5  # files or students in one remark
 
@@ -57,6 +60,8 @@ class HandIns(NamedTuple):
         skipped: all files that are not graded.
         doubtful_times: the hand-ins whose time comes from a worksheet that does not fit them.
         without_worksheet: the downloads from Moodle that have no worksheet, or only stale ones.
+        may_be_earlier: the hand-ins whose time from a worksheet is after the dates in their zip file.
+        missing_uploads: by student, the time of an upload in Moodle that the downloads may lack.
     """
 
     by_student: dict[str, list[Submission]]
@@ -65,6 +70,8 @@ class HandIns(NamedTuple):
     skipped: list[Skipped]
     doubtful_times: list[Submission]
     without_worksheet: list[Path]
+    may_be_earlier: list[Submission]
+    missing_uploads: dict[str, str]
 
     def skipped_table(self) -> str:
         """Return the skipped files as CSV."""
@@ -88,6 +95,7 @@ def hand_ins(
     roster: Roster | None,
     cache: Path | None = None,
     stamps: Collection[str] = (),
+    times: Mapping[str, datetime] = FrozenMap(),
 ) -> HandIns:
     """Read all downloads. Their order does not matter.
 
@@ -99,6 +107,7 @@ def hand_ins(
         roster: the class list.
         cache: a folder in which to remember what was read.
         stamps: those of this assignment. A notebook that has only others is set aside.
+        times: the setting of that name.
 
     Raises:
         RaftLabError: a download cannot be read or names no student, or a new one belongs to another assignment.
@@ -131,11 +140,11 @@ def hand_ins(
 
     names = sorted({arrival.submission.student for arrival in everything})
     roster = roster.among(names) if roster else None
-    by_student = _by_student(everything, roster)
+    found = _by_student(everything, roster)
+    by_student = {student: [with_entered_time(one, times) for one in own] for student, own in found.items()}
     if roster:
         skipped = [file._replace(student=roster.listed_as(file.student)) if file.student else file for file in skipped]
         remarks += _about_names(names, roster)
-        remarks += _about_worksheets(by_student, roster)
     remarks += _about_double_owners(downloads)
     remarks += _about_skipped(skipped)
     submissions = {student: [arrival.submission for arrival in own] for student, own in by_student.items()}
@@ -143,19 +152,25 @@ def hand_ins(
         arrival.submission
         for student, own in by_student.items()
         for arrival in (own if roster and has_newer_work(roster, student, own) else with_doubtful_time(own))
+        if not arrival.is_entered
     ]
-    return HandIns(submissions, roster, list(dict.fromkeys(remarks)), skipped, doubtful, without_worksheet)
+    earlier = [arrival.submission for own in by_student.values() for arrival in own if arrival.may_be_earlier]
+    missing = {student: missing_upload(roster, student, own) for student, own in found.items()} if roster else {}
+    remarks = list(dict.fromkeys(remarks))
+    return HandIns(submissions, roster, remarks, skipped, doubtful, without_worksheet, earlier, missing)
 
 
 def _for_this_assignment(
     work: Submission, stamps: Collection[str], course: Course, exercises: Collection[str]
 ) -> Submission:
-    """Set aside files with tasks of this assignment and the stamp of another. Drop progress that cannot count."""
+    """Set aside files with the stamp of another assignment. Drop progress that cannot count."""
 
     def kept(file: Notebook) -> Notebook:
         found = stamps_in(cell.source for cell in file.cells)
         if found and set(found).isdisjoint(stamps) and file in work.notebooks_for(exercises, course):
-            return replace(file, cells=(), trouble="it is from another assignment", other_stamps=found)
+            foreign = replace(file, cells=(), trouble="it is from another assignment", is_foreign=True)
+            # No stamp could make the lesson's other part count.
+            return replace(foreign, other_stamps=found) if has_any_task(file, exercises, course) else foreign
         return file if SHIFTS.keys() & exercises else file.without_progress()
 
     return replace(work, notebooks=tuple(map(kept, work.notebooks)), skipped=tuple(map(kept, work.skipped)))
@@ -254,23 +269,6 @@ def _about_names(names: Sequence[str], roster: Roster) -> Iterator[str]:
     if matched_by_id := roster.matched_by_id(names):
         pairs = ", ".join(f"{name} is {student}" for name, student in matched_by_id.items())
         yield f"These submissions match the class list, although their names differ from it: {pairs}."
-
-
-def _about_worksheets(by_student: Mapping[str, Sequence[Arrival]], roster: Roster) -> Iterator[str]:
-    """Yield remarks about kept downloads for which Moodle's worksheet is from another moment."""
-    conflicts = {student: found for student, own in by_student.items() if (found := in_conflict(own))}
-    if conflicts:
-        places = sorted({str(arrival.download.kept_at) for found in conflicts.values() for arrival in found})
-        yield (
-            "These students have changed their files, but Moodle's worksheet gives both versions the same time, so "
-            f"one time is wrong: {listed(list(conflicts), MAX_NAMED)}. The files are in {' and '.join(places)}. "
-            "Grade each download with --roster and the worksheet that was exported with it."
-        )
-    if changed := [student for student, own in by_student.items() if has_newer_work(roster, student, own)]:
-        yield (
-            "Moodle's worksheet shows that these students have changed their submissions since your download: "
-            f"{listed(changed, MAX_NAMED)}. Download the files and the worksheet again, and grade them together."
-        )
 
 
 def _about_double_owners(downloads: Sequence[Download]) -> Iterator[str]:

@@ -82,12 +82,14 @@ class Settings(Value):
         quiz: whether this is a quiz with personal puzzles. Its secret is in the assignment's folder.
         stamps: the stamps of the notebooks that count. `assign` puts the first into those that it hands out.
         unknown_times_are_on_time: whether a file whose time is in doubt counts as early as it can be, without waiting.
+        release_answers: whether the feedback explains the mistakes even if students may still hand in.
         import_anyway: the doubts in spite of which the instructor imports our grades.
         leave_out: the doubts because of which the platform keeps what it has.
         written: the questions that students answer in words, by name. Their points are in written.csv.
         points: other weights, by task. 0 leaves a task out.
         late: how late files count. None means that they do not count.
         extensions: later deadlines with their time zones, by a student's name, ID or email address.
+        times: when hand-ins came, by their ids. The student's name before an id is only there to be read.
         corrections: the points that the instructor has changed.
     """
 
@@ -109,12 +111,14 @@ class Settings(Value):
     quiz: bool = False
     stamps: tuple[str, ...] = ()
     unknown_times_are_on_time: bool = False
+    release_answers: bool = False
     import_anyway: tuple[str, ...] = ()
     leave_out: tuple[str, ...] = ()
     written: FrozenMap[str, str] = FrozenMap()
     points: FrozenMap[str, float] = FrozenMap()
     late: Late | None = None
     extensions: FrozenMap[str, datetime] = FrozenMap()
+    times: FrozenMap[str, datetime] = FrozenMap()
     corrections: tuple[Correction, ...] = ()
 
     @property

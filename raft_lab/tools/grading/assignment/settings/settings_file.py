@@ -124,6 +124,7 @@ def _settings(toml: TomlFile) -> Settings:
         points=FrozenMap(_by_name(toml, "points", settings_values.points)),
         late=_late(toml),
         extensions=_extensions(toml, settings.zone),
+        times=FrozenMap(_by_name(toml, "times", settings_values.minute)),
         corrections=_corrections(toml),
     )
 

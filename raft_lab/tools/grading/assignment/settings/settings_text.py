@@ -35,6 +35,7 @@ _COMMENTS = {
     "last_day": "later files do not count",
     "if_time_unknown": "Canvas only marks a file as LATE; count this many days",
     "[extensions]": "later deadlines, by name, ID or email address",
+    "[times]": "when files came, as you have entered it in waiting.csv",
 }
 _ABOUT_CORRECTIONS = "# `raft-lab correct` adds your corrections below. To take one back, delete its lines."
 _EXAMPLE_OF_DEADLINE = datetime(2026, 10, 5, 23, 59)
@@ -105,6 +106,21 @@ def with_correction(text: str, correction: Correction, replaces: Collection[Corr
     else:
         return f"{text.rstrip()}\n\n{_correction(correction)}\n"
     return tomlkit.dumps(document)
+
+
+def with_entry(text: str, table: str, key: str, value: object) -> str:
+    """Return the text of valid settings with this value for a key in a table, which may be new."""
+    document: Any = tomlkit.parse(text)
+    if table in document:
+        document[table][key] = _for_toml(value)
+        return tomlkit.dumps(document)
+    lines = text.rstrip().split("\n")
+    example = next((number for number, line in enumerate(lines) if line.startswith(f"# [{table}]")), None)
+    if example is None:
+        lines += ["", _table(f"[{table}]", {key: value}, example={})]
+    else:  # otherwise, the table would be there twice once the instructor removes the #
+        lines[example] = _table(f"[{table}]", {key: value}, example={})
+    return "\n".join(lines) + "\n"
 
 
 def statement(key: str, value: object) -> str:

@@ -127,6 +127,7 @@ TOP_LEVEL: dict[str, Reader] = {
     "group_work": _switch,
     "unknown_times_are_on_time": _switch,
     "stamps": _names,
+    "release_answers": _switch,
     "import_anyway": _texts,
     "leave_out": _texts,
 }
@@ -137,4 +138,4 @@ LATE: dict[str, Reader] = {
     "if_time_unknown": _count,
 }
 CORRECTION: dict[str, Reader] = {"student": _text, "task": _text, "points": points, "reason": _text, "answers": _text}
-TABLES = ("written", "points", "late", "extensions", "corrections")
+TABLES = ("written", "points", "late", "extensions", "times", "corrections")

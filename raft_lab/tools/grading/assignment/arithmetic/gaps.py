@@ -1,0 +1,93 @@
+"""Find where a student's answers may be, although the grader has not read them. Such a grade waits.
+
+A task that the student has left as it was handed out is no gap: there is nothing to find, so its zero is final.
+"""
+
+import textwrap
+from collections.abc import Collection, Iterator, Sequence
+from typing import NamedTuple
+
+from raft_lab.base.words import names
+from raft_lab.tools.grading.assignment.arithmetic.choosing import Dated
+from raft_lab.tools.grading.long_lists import listed
+from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.results import Mark, is_written
+from raft_lab.tools.grading.submissions.forms import READ
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import has_any_task
+
+_MAX_FILES_NAMED = 3
+_MAX_QUOTED_CHARS = 80
+
+
+class Gap(NamedTuple):
+    """Work that we may lack.
+
+    Attributes:
+        cause: a word that saved decisions know it by.
+        why: a sentence about it.
+        tasks: those that it may answer.
+    """
+
+    cause: str
+    why: str
+    tasks: list[str]
+
+
+def in_unreadable_files(hand_ins: Sequence[Dated]) -> Iterator[Gap]:
+    """A damaged notebook may have a better answer to any task. A document may have those that its hand-in lacks."""
+    for one in hand_ins:
+        if not one.may_count or was_replaced(one, hand_ins):
+            continue
+        for file in one.files.notebooks:
+            if file.trouble and not file.other_stamps:
+                tasks = [mark.exercise for mark in one.result.marks if _may_answer(file, mark)]
+                yield Gap("unreadable", file.complaint(), tasks)
+
+
+def _may_answer(unreadable: Notebook, mark: Mark) -> bool:
+    if unreadable.is_foreign:  # it has none of the tasks, so it matters only in place of the right notebook
+        return not mark.notebook
+    return bool(READ.search(unreadable.name)) or not (mark.started and mark.notebook)
+
+
+def was_replaced(hand_in: Dated, hand_ins: Sequence[Dated]) -> bool:
+    """Return whether later files that count have every task that this hand-in lacks. Then its damage is repaired."""
+    later = [one for one in hand_ins if one.lateness.counts and one.is_after(hand_in)]
+    found = [mark for one in later for mark in one.result.marks if mark.notebook]
+    lacking = {mark.exercise for mark in hand_in.result.marks if not mark.passed}
+    has_more_than_drafts = any(mark.started for mark in found)
+    return has_more_than_drafts and lacking.issubset(mark.exercise for mark in found)
+
+
+def in_skipped_files(files: Sequence[str], unanswered: Sequence[str]) -> Iterator[Gap]:
+    """A picture or a text may have the answers that the notebooks lack."""
+    if files:
+        yield Gap("skipped", f"These files were not graded: {listed(files, _MAX_FILES_NAMED)}.", list(unanswered))
+
+
+def in_missing_notebooks(hand_ins: Sequence[Dated], marks: Sequence[Mark], course: Course) -> Iterator[Gap]:
+    """A platform's download has only the last upload, so an earlier one may have the notebook that is missing."""
+    files = [file for one in hand_ins for file in one.files.notebooks]
+    for lesson in filter(None, dict.fromkeys(course.lesson_of(mark.exercise) for mark in marks)):
+        own = [mark for mark in marks if course.lesson_of(mark.exercise) == lesson]
+        tasks = [mark.exercise for mark in own]
+        is_begun = any(mark.started and mark.notebook for mark in own)
+        if not (is_begun or any(has_any_task(file, tasks, course) for file in files)):
+            yield Gap("missing", f"The notebook of {lesson} with {names(tasks)} is missing.", tasks)
+
+
+def above_questions(hand_ins: Sequence[Dated], marks: Sequence[Mark], handed_out: Collection[str]) -> Iterator[Gap]:
+    """If a question has no text below it, any line that students were not `handed_out` may be the answer."""
+    empty = [mark.exercise for mark in marks if is_written(mark) and mark.notebook and not mark.started]
+    if not empty:
+        return
+    cells = (cell for one in hand_ins if one.may_count for file in one.files.notebooks for cell in file.cells)
+    if added := [line for cell in cells for line in lines_in(cell.above) if line not in handed_out]:
+        quoted = textwrap.shorten(max(added, key=len), _MAX_QUOTED_CHARS, placeholder="…")
+        yield Gap("above", f"There is no text below {names(empty)}, but the notebook has new words: “{quoted}”", empty)
+
+
+def lines_in(text: str) -> list[str]:
+    """Return the lines that are not blank, without their layout."""
+    return [" ".join(line.split()) for line in text.splitlines() if line.strip()]

@@ -1,0 +1,116 @@
+"""Write `waiting.csv`, which lists all who wait, and read what the instructor has entered there.
+
+The table keeps nothing. A command moves its entries into the settings, and writes it again with those who still wait.
+"""
+
+from collections.abc import Iterator
+from datetime import datetime
+from pathlib import Path
+from typing import NamedTuple
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.tools.grading.classroom.dates import in_a_clear_form, read_deadline
+from raft_lab.tools.grading.classroom.tables import as_quoted_csv, number, read_rows, unescaped
+from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, points_to_import
+from raft_lab.tools.grading.waiting import Kind, Wait
+
+WAITING = "waiting.csv"
+
+_TIMES = ("handed in", "extension")
+_TO_FILL_IN = ("points", "comment", *_TIMES)
+_COLUMNS = ("student", "reason", "task or file", *_TO_FILL_IN, "now", "otherwise", "why", "id")
+# A spreadsheet rewrites all dates in its own form. This one then shows whether the day or the month comes first.
+_EXAMPLE = {
+    "student": "(for example)",
+    "points": "1.5",
+    "handed in": "2026-10-25 09:30",
+    "extension": "2026-10-28 23:59",
+}
+_BEFORE_ANSWERS = "answers "
+
+
+class Entry(NamedTuple):
+    """What the instructor has entered in one line. None stands for an empty cell.
+
+    Attributes:
+        student: the name in the table.
+        task: the task that the points are for.
+        points: its final points.
+        comment: what the student reads beside them.
+        answers: the hashes of the answers that the student had when the line was written.
+        hand_in: the id of the files that the time is for.
+        handed_in: when these came.
+        extension: the student's own deadline.
+    """
+
+    student: str
+    task: str
+    points: float | None
+    comment: str
+    answers: str
+    hand_in: str
+    handed_in: datetime | None
+    extension: datetime | None
+
+
+def waiting_table(results: ScoredResults) -> str:
+    """Return the table as CSV, or '' if no grade waits. It has a line for each task or file in doubt."""
+    lines = [line for result in results.results for wait in result.waits for line in _lines_for(result, wait)]
+    lines.sort(key=lambda line: line["reason"] == Kind.WRITTEN)  # these need nothing here
+    rows = ([line.get(column, "") for column in _COLUMNS] for line in (_EXAMPLE, *lines))
+    return as_quoted_csv([_COLUMNS, *rows], ",") if lines else ""
+
+
+def _lines_for(result: ScoredResult, wait: Wait) -> Iterator[dict[str, str]]:
+    line = {"student": result.student, "reason": wait.kind, "otherwise": wait.otherwise, "why": wait.why}
+    line["now"] = points_to_import(result)
+    for mark in result.marks:
+        if mark.exercise in wait.tasks:
+            yield line | {"task or file": mark.exercise, "id": _BEFORE_ANSWERS + mark.account.all_answers}
+    for hand_in, files in wait.files.items():
+        yield line | {"task or file": files, "id": hand_in}
+    if not (wait.tasks or wait.files):
+        yield line
+
+
+def entries_in(file: Path, encoding: str) -> list[Entry]:
+    """Return the lines in which the instructor has entered something. A spreadsheet may have sorted the table.
+
+    Raises:
+        RaftLabError: a column is missing, or an entry is not clear or does not fit its line.
+    """
+    if not (file.is_file() and file.read_bytes().strip()):
+        return []
+    _, rows = read_rows(file, _COLUMNS.count, encoding)
+    header = max(rows, key=lambda row: sum(map(_COLUMNS.count, row)))
+    if missing := [column for column in _COLUMNS if column not in header]:
+        raise RaftLabError(f"{file} lacks the column {missing[0]}. Undo that edit, or delete the file for a new one.")
+    cells = (zip(header, map(unescaped, row), strict=False) for row in rows if row != header)
+    lines = [dict.fromkeys(_COLUMNS, "") | dict(pairs) for pairs in cells]
+    clear = in_a_clear_form([line[column] for line in lines for column in _TIMES])
+    entries = []
+    for line in lines:
+        if line["student"] != _EXAMPLE["student"] and any(line[column] for column in _TO_FILL_IN):
+            try:
+                entries.append(_entry_in(line | {column: clear[line[column]] for column in _TIMES}))
+            except RaftLabError as error:
+                raise RaftLabError(f"In {file}, check the line for {line['student']}: {error}.") from None
+    return entries
+
+
+def _entry_in(line: dict[str, str]) -> Entry:
+    points, is_about_task = number(line["points"]), line["id"].startswith(_BEFORE_ANSWERS)
+    if (line["points"] or line["comment"]) and not is_about_task:
+        raise RaftLabError("it is about no task, so it takes no points. Give them in written.csv, or with `correct`")
+    if (line["points"] or line["comment"]) and points is None:
+        raise RaftLabError("it needs points such as 2 or 1.5")
+    if line["handed in"] and (is_about_task or not line["id"]):
+        raise RaftLabError("it is about no file's time, so leave the column `handed in` empty")
+    try:
+        handed_in, extension = (read_deadline(line[column]) if line[column] else None for column in _TIMES)
+    except RaftLabError:
+        raise RaftLabError(f"a time is not clear. Write it like {_EXAMPLE['handed in']}") from None
+    answers = line["id"].removeprefix(_BEFORE_ANSWERS)
+    return Entry(
+        line["student"], line["task or file"], points, line["comment"], answers, line["id"], handed_in, extension
+    )
