@@ -105,6 +105,8 @@ class Doubts:
     def _about_points(self, kind: Kind, about: tuple[str, ...], why: str, marks: Sequence[Mark]) -> Wait:
         most = self._result.points + sum(mark.max_points - mark.points for mark in marks)
         otherwise = f"up to {most:g}" if most > self._result.points else "fewer points"
+        if self._result.was_late:
+            why += " This work was late, and no penalty lowers the points that you give."
         return Wait(kind, about, why, otherwise, _tasks_of(marks))
 
     def _gaps(self) -> Iterator[gaps.Gap]:
