@@ -84,7 +84,7 @@ def download(files, name="all.zip"):
 
 
 def from_ada(name, upload=1, late=""):
-    return f"okaforada_{late}1000_{upload}_{name}"
+    return f"okaforada_{late}1000_500{upload}_{name}"
 
 
 # --- Answers in other places ---

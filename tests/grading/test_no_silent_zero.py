@@ -12,7 +12,7 @@ from raft_lab.course.lessons.answer_cells import between
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.marks.drafts import handed_out, is_the_draft
 from raft_lab.tools.grading.marks.marking import grade_answer
-from raft_lab.tools.grading.results import SKIPPED, UNTESTED, Result, Results
+from raft_lab.tools.grading.results import SKIPPED, Result, Results
 from raft_lab.tools.grading.sandbox.definitions import NoAnswer, find
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
@@ -142,12 +142,11 @@ PASSING = {
     "remembers infinity": {OWN: filled("seen = [*(seen or [-1e999]), token]; return token == max(seen), seen")},
 }
 LISTED = {  # each with words from its reason
-    "note": ({OWN: f"{RIGHT}\nI worked with Ben."}, "not valid Python"),
-    "note beside draft": ({OWN: DRAFT, "a": f"{RIGHT}\nI worked with Ben."}, "cell 2 is not valid Python"),
     "renamed": ({OWN: UNCHECKED}, "should define may_write"),
     "renamed beside draft": ({OWN: DRAFT, "a": UNCHECKED}, "fence looks like an answer"),
+    "helper in a broken cell": ({"a": f"{HELPER}\nIt works.", OWN: HELPED}, "is_new, which is not defined"),
+    "helper from another file": ({"a": "%run helpers.py", OWN: HELPED}, "is_new, which is not defined"),
     "hides max": ({"a": "max = 14", OWN: RIGHT}, "Python's max"),
-    "deleted helper": ({OWN: filled("allowed = is_new(seen, token)")}, "is_new, which is not defined"),
     "overwritten helper": ({"a": HELPER, "b": "is_new = is_new(1, 2)", OWN: HELPED}, "cell 2 gives that name"),
     "overwritten module": ({"a": "import math", "b": "math = 3", OWN: filled("allowed = math.e")}, "uses math"),
     "invalid helper": ({"a": HELPER.replace(">=", ">"), "b": f"{HELPER}\nIt works.", OWN: HELPED}, "is_new again"),
@@ -158,6 +157,10 @@ LISTED = {  # each with words from its reason
 }
 NOT_LISTED = {
     "draft": {OWN: DRAFT},
+    "note": {OWN: f"{RIGHT}\nI worked with Ben."},
+    "slip beside draft": {OWN: DRAFT, "a": filled("allowed = (")},
+    "returns outside": {OWN: f"{RIGHT}\nif may_write:\n    may_write = may_write\n    return"},
+    "misspelt": {OWN: filled("allowed = tokn >= seen")},
     "wrong": {OWN: WRONG},
     "pass": {OWN: filled("pass")},
     "wrong with a star import": {"a": "from math import *", OWN: WRONG},
@@ -188,9 +191,16 @@ def test_the_instructor_is_told_of_exactly_the_zeros_that_no_case_explains():
 
 @pytest.mark.slow
 @needs_a_sandbox
-def test_a_handler_whose_helper_was_deleted_is_listed():
-    mark = grade_answer(submission("request-vote", VOTE.format("helper()")), "request-vote")
-    assert mark.shown.startswith(f"{UNTESTED} It uses helper")
+def test_a_slip_is_listed_only_if_a_tick_contradicts_it_or_the_notebook_never_ran_it():
+    def is_listed(*cells):
+        return grade_answer(Submission("ada", (Notebook("hw.ipynb", cells),)), TASK.name).needs_a_look()
+
+    assert not is_listed(Cell((OWN,), HELPED))
+    assert is_listed(Cell((OWN,), HELPED, shown="✓ It works."))
+    assert is_listed(Cell((OWN,), filled("allowed = ("), shown="✓ It works."))
+    assert is_listed(Cell((OWN,), f"```python\n{RIGHT}\n```", is_text=True))
+    assert is_listed(Cell((), f"{RIGHT}\nIn [2]: the next cell of a script"))
+    assert not grade_answer(submission("request-vote", VOTE.format("helper()")), "request-vote").needs_a_look()
 
 
 @pytest.mark.slow

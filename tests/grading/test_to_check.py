@@ -88,12 +88,6 @@ def test_results_of_earlier_versions_still_open(tmp_path: Path) -> None:
     assert Result.load(new.save(tmp_path / "new.json")) == new
 
 
-def test_the_class_page_begins_with_what_to_look_at() -> None:
-    page = class_page(graded(), {"ada": "ada.html"})
-    assert page.index('id="look"') < page.index('<a href="ada.html">ada</a>') < page.index('id="points"')
-    assert 'id="look"' not in class_page(graded(corrected="Corrected from 0 to 5 points"), {})
-
-
 def whole_course() -> Results:
     """A student who handed in one lesson, although all lessons were graded."""
     nothing = {

@@ -108,7 +108,7 @@ def counting_mark(hand_ins: Sequence[Dated], name: str, course: Course, weight: 
         best = _best_marked_text(attempts, texts, latest)
     else:
         best = _best(_chosen_for_each_sender(attempts, task, latest))
-    unreadable = {one.hand_in.digest[:8] for one in attempts if one.mark.summary in one.hand_in.result.unread}
+    unreadable = {one.digest[:8] for one in hand_ins if one.result.unread}  # these may have further answers
     hashes = sorted({_hash_of(attempt) for attempt in attempts if attempt.has_answer} | unreadable)
     given = {f"{one.mark.points:g}" for one in attempts if _is_marked_text(one)}
     mark = _scored(best, weight, all_answers=" ".join(hashes) or NO_ANSWERS, given=" ".join(sorted(given)))

@@ -13,7 +13,6 @@ from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import Mark, is_written
 from raft_lab.tools.grading.submissions.forms import READ
-from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import has_any_task
 
 _MAX_FILES_NAMED = 3
@@ -39,16 +38,11 @@ def in_unreadable_files(hand_ins: Sequence[Dated]) -> Iterator[Gap]:
     for one in hand_ins:
         if not one.may_count or was_replaced(one, hand_ins):
             continue
+        unanswered = [mark for mark in one.result.marks if not (mark.started and mark.notebook)]
         for file in one.files.notebooks:
-            if file.trouble and not file.other_stamps:
-                tasks = [mark.exercise for mark in one.result.marks if _may_answer(file, mark)]
-                yield Gap("unreadable", file.complaint(), tasks)
-
-
-def _may_answer(unreadable: Notebook, mark: Mark) -> bool:
-    if unreadable.is_foreign:  # it has none of the tasks, so it matters only in place of the right notebook
-        return not mark.notebook
-    return bool(READ.search(unreadable.name)) or not (mark.started and mark.notebook)
+            if file.trouble and not file.is_foreign:
+                marks = one.result.marks if READ.search(file.name) else unanswered
+                yield Gap("unreadable", file.complaint(), [mark.exercise for mark in marks])
 
 
 def was_replaced(hand_in: Dated, hand_ins: Sequence[Dated]) -> bool:
@@ -69,12 +63,13 @@ def in_skipped_files(files: Sequence[str], unanswered: Sequence[str]) -> Iterato
 def in_missing_notebooks(hand_ins: Sequence[Dated], marks: Sequence[Mark], course: Course) -> Iterator[Gap]:
     """A platform's download has only the last upload, so an earlier one may have the notebook that is missing."""
     files = [file for one in hand_ins for file in one.files.notebooks]
+    foreign = "".join(f" {file.name} is from another assignment." for file in files if file.is_foreign)
     for lesson in filter(None, dict.fromkeys(course.lesson_of(mark.exercise) for mark in marks)):
         own = [mark for mark in marks if course.lesson_of(mark.exercise) == lesson]
         tasks = [mark.exercise for mark in own]
         is_begun = any(mark.started and mark.notebook for mark in own)
         if not (is_begun or any(has_any_task(file, tasks, course) for file in files)):
-            yield Gap("missing", f"The notebook of {lesson} with {names(tasks)} is missing.", tasks)
+            yield Gap("missing", f"The notebook of {lesson} with {names(tasks)} is missing.{foreign}", tasks)
 
 
 def above_questions(hand_ins: Sequence[Dated], marks: Sequence[Mark], handed_out: Collection[str]) -> Iterator[Gap]:
