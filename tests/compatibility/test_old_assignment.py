@@ -59,7 +59,7 @@ def test_a_marked_table_keeps_its_points_and_comments_and_takes_more(version, tm
     saved = release(version) / "saved" / "assignment"
     folder = shutil.copytree(saved, tmp_path / "hw")
 
-    command(tmp_path, "grade", "hw", "--workers", "1")
+    command(tmp_path, "grade", "hw", "--workers", "1", "--release-answers")
 
     assert column(folder / "grades.csv", "points") == {"Ada": "6", "Ben": "4.5", "Cleo": "5", "Dan": "3"}
     for name in ("points", "comment"):

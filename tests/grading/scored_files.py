@@ -1,6 +1,7 @@
 """Score files or finished results, without the command."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -38,4 +39,7 @@ def on_the_list(roster: Roster, results: Results, group_work: bool = False) -> S
     names = [result.student for result in results.results]
     points = {mark.exercise: mark.max_points for mark in results.results[0].marks}
     settings = Settings(exercises=tuple(points), points=points, group_work=group_work)
-    return scored([Submission(name, ()) for name in names], results.results, settings, roster.among(names), OURS)
+    in_files = [
+        replace(one, marks=tuple(replace(mark, notebook="a.ipynb") for mark in one.marks)) for one in results.results
+    ]
+    return scored([Submission(name, ()) for name in names], in_files, settings, roster.among(names), OURS)

@@ -56,9 +56,14 @@ def succeed(*words: object) -> str:
 
 
 def write_assignment(folder: Path | str = "hw1", **settings: object) -> Path:
-    """Make an assignment's folder, or replace its settings. This is faster than `assign`, which copies the lessons."""
+    """Make an assignment's folder, or replace its settings. This is faster than `assign`, which copies the lessons.
+
+    Unless a test says otherwise, the reports have all explanations.
+    """
     Path(folder, "students").mkdir(parents=True, exist_ok=True)
-    text = tomlkit.dumps({"title": "Homework 1", "version": THIS_VERSION, "seed": 0, **settings})
+    text = tomlkit.dumps(
+        {"title": "Homework 1", "version": THIS_VERSION, "seed": 0, "release_answers": True, **settings}
+    )
     Path(folder, "assignment.toml").write_text(text, encoding="utf-8")
     return Path(folder)
 

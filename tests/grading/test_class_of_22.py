@@ -40,7 +40,11 @@ LATE = {"Rosa": "2026-10-06 08:00", "Sam": "2026-10-07 21:00", "Tess": "2026-10-
 GRADES = {
     **dict.fromkeys(["Ada", "Ben", "Cleo", "Dan", "Eva", "Finn", "Kai", "Lena", "Omar", "Pia", "Uma"], "60"),
     **dict.fromkeys(["Gus", "Hana", "Ivo", "Jia", "Mo"], "30"),
-    **{"Nils": "0", "Quinn": "40", "Rosa": "54", "Sam": "48", "Tess": "0"},
+    "Nils": "0",
+    "Quinn": "40",
+    "Rosa": "54",
+    "Sam": "48",
+    "Tess": "0",
 }
 
 

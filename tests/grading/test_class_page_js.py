@@ -11,7 +11,9 @@ from raft_lab import Cluster
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.reporting.lecture import lecture_page
 from raft_lab.tools.grading.reporting.reports import class_page
-from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.results import Mark, Result, fields_of
+from raft_lab.tools.grading.scores import ScoredMark, ScoredResult, ScoredResults
+from raft_lab.tools.grading.waiting import Kind, Wait
 from raft_lab.view.lab.page import recording
 
 pytestmark = pytest.mark.browser
@@ -25,8 +27,13 @@ def results():
     """The class has had every task of the course, and the files of 20 students are unreadable."""
     passed = tuple(Mark(name, 1, 1, True, "Right.") for name in GRADED if name != "request-vote")
     students = [Result(f"Student {n}", str(n), (wrong(RULES[n % 10]), *passed)) for n in range(100)]
-    unread = ("01-leader-election.pdf could not be read: it is a PDF; hand in the notebook itself (.ipynb).",)
-    return Results((*students[:80], *(replace(student, unread=unread) for student in students[80:])))
+    unread = "01-leader-election.pdf could not be read: it is a PDF; hand in the notebook itself (.ipynb)."
+    waits = (Wait(Kind.FILE, why=unread, otherwise="up to 91"),)
+    scores = [
+        ScoredResult(one.student, one.key, tuple(ScoredMark(**fields_of(mark, Mark)) for mark in one.marks))
+        for one in students
+    ]
+    return ScoredResults((*scores[:80], *(replace(student, waits=waits) for student in scores[80:])))
 
 
 def test_the_top_mistakes_and_all_doubtful_grades_are_within_two_screens(browser, results):
@@ -35,8 +42,8 @@ def test_the_top_mistakes_and_all_doubtful_grades_are_within_two_screens(browser
 
     expect(page.locator(".top-mistakes li")).to_contain_text([ONCE, OLD_LOG, OLD_TERM])
     expect(page.locator(".top-mistakes")).to_be_in_viewport(ratio=1)
-    expect(page.locator(".cases summary")).to_have_count(20)
-    cases = page.locator(".cases").bounding_box()
+    expect(page.locator(".waiting code")).to_have_count(20)
+    cases = page.locator(".waiting").bounding_box()
     assert cases["y"] + cases["height"] <= 2 * LAPTOP["height"]
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from grading.handed_in import cell, notebook
 from grading.scored_files import due_at, scored_folder
-from grading.term_files import DEADLINE, RIGHT, succeed, write_assignment
+from grading.term_files import DEADLINE, RIGHT, succeed, waiting, write_assignment
 from raft_lab import RaftLabError
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assignment.arithmetic.choosing import THE_LATEST
@@ -186,7 +186,7 @@ def test_the_command_names_the_students_whose_time_is_not_known(
     write_assignment(exercises=["may-write"])
     assert "not known" not in succeed("grade", "hw1", "work", "--roster", "class.csv")
     said = succeed("grade", write_assignment(exercises=["may-write"], class_list="class.csv", deadline=DEADLINE))
-    assert "Bo Li, Cy Wu: the time of a file decides the points" in said
+    assert waiting() == {"Bo Li": ["time"], "Cy Wu": ["time"]}
     assert "The time “10/6/2026 9:30” cannot be read" in said
 
 

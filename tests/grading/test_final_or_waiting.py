@@ -54,7 +54,7 @@ def prepared(monkeypatch):
 
 
 def assign(class_list="class.csv", **settings):
-    write_assignment(title="HW", class_list="class.csv", **settings)
+    write_assignment(title="HW", class_list="class.csv", release_answers=False, **settings)
     shutil.copyfile(REPORTED / class_list, "hw1/class.csv")
 
 
@@ -157,7 +157,7 @@ def test_a_missing_notebook_waits_and_is_called_missing(prepared, written):
     assign(exercises=["revisions", TASK], written=written)
     said = grade(download({from_ada(NOTEBOOK): answered(RIGHT[TASK])}))
     assert waiting() == {ADA: ["file"]}
-    assert "06-etcd with revisions is missing" in said
+    assert "06-etcd.ipynb is missing" in said
 
 
 def test_the_other_part_of_a_lesson_is_not_mended_by_its_stamp(prepared):

@@ -12,7 +12,7 @@ import pytest
 from course.answer_cells import solved
 from course.student import new_kernel
 from grading.played import STATE, played
-from grading.term_files import lines_of, raft_lab, succeed
+from grading.term_files import lines_of, raft_lab, succeed, waiting
 from raft_lab.base.page_links import links_in
 from raft_lab.course.exercises.withholding import is_assigned
 from raft_lab.course.lessons.graded import GRADED
@@ -310,7 +310,8 @@ def test_the_whole_public_lesson_counts_too(prep):
 
 def test_a_first_part_of_another_assignment_waits(prep, plays):
     hand_in({ELECTION: re.sub(r"(assignment) \w{8}", r"\1 0000aaaa", json.dumps(plays["finished"].notebook))})
-    assert "a notebook is from another assignment" in raft_lab("grade", prep, "in").text
+    succeed("grade", prep, "in")
+    assert waiting(prep) == {"ada": ["notebook"]}
 
 
 @needs_a_sandbox
@@ -326,7 +327,8 @@ def test_the_other_part_beside_it_causes_no_doubt_and_the_puzzle_counts_in_part_
     second = read(assigned / "second/students/03-log-compaction-part-2.ipynb")
     hand_in({"03-log-compaction.ipynb": notebook, "03-log-compaction-part-2.ipynb": second})
     row = row_after(part, "in")
-    assert (row["unread"], "not final" in row["remarks"]) == ("", False)
+    assert row["unread"] == ""
+    assert all("01-leader-election" in line["why"] for line in lines_of(Path(part, "waiting.csv"))[1:])  # it is missing
     assert float(row["points"]) == (2 + puzzle.points if part == "first" else 0)
     assert ("left-behind" in row, "compact" in row) == (part == "first", part == "second")
 
@@ -353,4 +355,4 @@ def test_a_missing_second_part_has_the_name_of_its_file(assigned, tmp_path, monk
     next(cell for cell in notebook["cells"] if cell["id"] == task.cell)["source"] = solved(task)
     hand_in({"01-leader-election-part-2.ipynb": notebook})
     succeed("grade", "second", "in")
-    assert "03-log-compaction-part-2 is missing" in Path("second/reports/index.html").read_text(encoding="utf-8")
+    assert "03-log-compaction-part-2.ipynb is missing" in Path("second/reports/index.html").read_text(encoding="utf-8")

@@ -372,7 +372,7 @@ def test_what_needs_a_persons_eye_is_told_at_the_end(tmp_path):
     said = succeed("grade", write_assignment(tmp_path / "hw1", exercises=["increment"]), tmp_path / "class")
     assert "07-kubernetes (1).ipynb" in said
     assert "list.csv" in said
-    assert "2 grades need a look" in said
+    assert "2 grades wait" in said
     assert "alice.ipynb could not be read" in said
     assert "bob.zip could not be read" in said
 

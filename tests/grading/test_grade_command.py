@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from grading.handed_in import cell, notebook
+from grading.term_files import waiting
 from raft_lab.cli import main
 from raft_lab.cli.grade_news import changed_grades
 from raft_lab.course.lessons.graded import GRADED
@@ -31,6 +32,7 @@ version = "{THIS_VERSION}"
 seed = 738104562
 deadline = 2026-10-05T23:59:00-05:00
 class_list = "class.csv"
+release_answers = true
 
 [late]
 percent_per_day = 10
@@ -101,21 +103,25 @@ def test_a_time_without_a_zone_is_read_on_the_clock_of_the_extension():
     assert points()["Cleo"] == points()["Ada"]
 
 
-def test_the_first_summary_says_what_to_look_at_and_what_to_import():
+def test_the_first_summary_says_who_waits_and_what_to_do():
     assert Path("first.txt").read_text(encoding="utf-8").splitlines() == [
         "Homework 1: 3 of 4 students handed in.",
         "The median is 0 of 3 points. See hw1/reports/index.html.",
-        "1 grade needs a look (hw1/reports/index.html#look):",
-        "  Noor   0 of 3   07.pdf could not be read: it is a PDF; hand in the notebook itself (.ipynb).",
-        "No readable submission matches these students, so the import gives them no grade, not even 0: Cleo, Noor.",
+        "No readable submission matches these students, so the import gives them no grade, not even 0: Cleo.",
         "",
-        "Next, import hw1/gradebook.csv into your gradebook, and then send the students their reports "
-        "from hw1/reports.",
+        "1 grade waits, so the import and the feedback are not complete:",
+        "  student   reason   now        otherwise   why",
+        "  Noor      file     no grade   up to 3     "
+        "07.pdf could not be read: it is a PDF; hand in the notebook itself (.ipynb).",
+        "Read hw1/reports/index.html#waiting, and enter points, times or extensions in hw1/waiting.csv. "
+        'To accept the points under "now" instead, add --import-anyway REASON.',
+        "Then run: raft-lab grade hw1",
     ]
 
 
 def test_a_correction_runs_no_answer_and_replaces_the_earlier_one(monkeypatch):
     monkeypatch.delattr(updating, "start_workers")
+    run("correct hw1 noor may-write 0")
     assert run("correct hw1 ben may-write 1 'In class'").startswith("Ben: may-write 0 -> 1, in total 0 -> 1.")
     assert run("correct hw1 ben@uni.edu may-write 1,5 In office hours").startswith("Ben: may-write 1 -> 1.5,")
 
@@ -133,14 +139,13 @@ def test_a_later_download_lists_its_changes_and_names_a_correction_that_hides_a_
 
     said = run("grade hw1 --handed-in 2026-10-07T09:00 later --workers 1")
 
-    assert said.splitlines()[:5] == [
+    assert said.splitlines()[:4] == [
         "Homework 1: 1 submission is new, 1 has changed, and 2 are unchanged.",
         "The median is 1.7 of 3 points. 1 correction still applies. See hw1/reports/index.html.",
         "1 grade has changed:",
         "  Cleo   none -> 2.4   3 points, 2 days late",
-        "1 grade needs a look (hw1/reports/index.html#look):",
     ]
-    assert "Ben has handed in another answer to may-write since your correction" in said
+    assert waiting()["Ben"] == ["correction"]
 
 
 @pytest.mark.parametrize("command", ["grade hw1 --student ben", "correct hw1 ben may-write 1"])

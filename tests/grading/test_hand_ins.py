@@ -130,7 +130,7 @@ def test_a_worksheet_dates_only_the_download_that_it_came_with():
     assert [path.name for path in forgotten.without_worksheet] == ["new.zip"]
 
     stale = add("new.zip", worksheet=worksheet(MONDAY))
-    assert "one time is wrong: Ben Ott" in stale.remarks[0]
+    assert len(stale.doubtful_times) == 2
 
     repaired = add("new.zip", worksheet=worksheet(FRIDAY))
     assert sorted(answers(repaired)) == [("first", MONDAY), ("second", FRIDAY)]
@@ -141,7 +141,7 @@ def test_a_worksheet_tells_of_a_resubmission_that_was_not_downloaded():
     write({"old.zip": zipped({IN_MOODLE: FIRST})})
     add("old.zip", worksheet=worksheet(MONDAY))
     shutil.copy(worksheet(FRIDAY), "class.csv")
-    assert "have changed their submissions since your download: Ben Ott" in add().remarks[0]
+    assert add().missing_uploads == {"Ben Ott": FRIDAY}
 
 
 def test_programs_keep_the_order_of_their_uploads_to_canvas():

@@ -11,7 +11,7 @@ from raft_lab.tools.grading.assignment.publishing import last_table
 from raft_lab.tools.grading.assignment.publishing.causes import UNKNOWN
 from raft_lab.tools.grading.assignment.publishing.changes import Changes, record_changes
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
-from raft_lab.tools.grading.assignment.settings.settings import Correction, Settings
+from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.scores import Account, ScoredMark, ScoredResult, ScoredResults
 
 pytestmark = pytest.mark.slow
@@ -61,13 +61,6 @@ def test_work_that_the_class_list_moves_to_another_row_is_not_called_new(tmp_pat
 def test_a_new_maximum_is_named_although_no_points_change(tmp_path: Path) -> None:
     publish(tmp_path, result(0))
     assert publish(tmp_path, result(0, weight=6)).remarks == ("The possible points have changed from 4 to 6.",)
-
-
-def test_a_new_answer_behind_a_handwritten_correction_is_named(tmp_path: Path) -> None:
-    corrections = (Correction("ada", "tally", 1),)
-    publish(tmp_path, result(1, corrected="Corrected"), corrections=corrections)
-    [remark] = publish(tmp_path, result(1, corrected="Corrected", answer="b"), corrections=corrections).remarks
-    assert remark.startswith("ada has handed in a new answer to tally since your correction.")
 
 
 @pytest.mark.parametrize("lost", [[".saved/table.json"], [".saved/table.json", "changes.csv"], ["changes.csv"]])

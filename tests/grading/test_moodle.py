@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from grading.handed_in import cell, notebook
-from grading.term_files import NOTEBOOK, RIGHT, lines_of, raft_lab, succeed
+from grading.term_files import NOTEBOOK, RIGHT, lines_of, raft_lab, succeed, waiting
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
@@ -68,10 +68,10 @@ def test_the_instructors_own_date_wins_even_if_it_is_earlier():
 
 def test_moodles_date_for_the_class_does_not_replace_the_deadline():
     settings = replace(DECEMBER_10, deadline=datetime.fromisoformat("2026-12-08T12:00-05:00"))
-    remarks = remarks_before_grading([hand_in_of("Ontime")], settings, Roster(WORKSHEET), OURS)
+    doubt = Deadlines(settings, Roster(WORKSHEET), []).doubt_about(hand_in_of("Ontime"), False, False)
 
     assert (lateness_of("Ontime", settings).days_late, lateness_of("Uover", settings).days_late) == (1, 0)
-    assert "but on time in Moodle: Ontime Student." in remarks[-1]
+    assert [lateness.days_late for lateness in doubt.possibilities] == [0, 1]
 
 
 @pytest.mark.parametrize(
@@ -173,7 +173,8 @@ class TestTheCommand:
         said = succeed("grade", "hw", "--roster", newer)
 
         assert uploaded_grades() == {"6": "50", "4": "100", "10": "100"}
-        assert "Is Late (86.00): the platform has a grade that we did not give" in said
+        assert waiting("hw") == {"Is Late": ["platform"]}
+        assert "86.00" in said
         succeed("grade", "hw", "--leave-out", "platform")
         assert succeed("grade", "hw").startswith(
             "Nothing has changed.\nAs you have decided, the import leaves out Is Late"
@@ -182,16 +183,16 @@ class TestTheCommand:
         assert "the import leaves out Is Late" in succeed("correct", "hw", "Is Late", "may-write", 1)
         assert "11" not in uploaded_grades()
 
-    def test_an_unreadable_extension_needs_a_look_until_the_instructor_gives_the_date(self):
+    def test_an_unreadable_extension_waits_until_the_instructor_gives_the_date(self):
         worksheet = edited("moodle-4.3.csv", Path("class.csv"), "until: Wednesday, 23 December", "until: 23 Dezember")
 
         said = graded(worksheet, "With Extension_4")
-        assert "1 grade needs a look" in said
+        assert waiting("hw") == {"With Extension": ["time"]}
         assert "“23 Dezember 2026, 11:59 PM” cannot be read" in said
 
         settings = Path("hw/assignment.toml")
         settings.write_text(f'{settings.read_text("utf-8")}\n[extensions]\n"s11@example.com" = 2026-12-21\n', "utf-8")
-        assert "needs a look" not in succeed("grade", "hw")
+        succeed("grade", "hw")
         assert uploaded_grades() == {"4": "0"}
 
     def test_a_list_without_the_extensions_is_refused(self):

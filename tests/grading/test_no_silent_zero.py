@@ -159,7 +159,7 @@ NOT_LISTED = {
     "draft": {OWN: DRAFT},
     "note": {OWN: f"{RIGHT}\nI worked with Ben."},
     "slip beside draft": {OWN: DRAFT, "a": filled("allowed = (")},
-    "returns outside": {OWN: f"{RIGHT}\nif may_write:\n    may_write = may_write\n    return"},
+    "breaks outside a loop": {OWN: "def may_write(seen, token):\n    break"},
     "misspelt": {OWN: filled("allowed = tokn >= seen")},
     "wrong": {OWN: WRONG},
     "pass": {OWN: filled("pass")},

@@ -26,7 +26,7 @@ from grading.term_model import DAY, STUDENTS, TASKS, USUAL_POINTS, Download, Fac
 from repetitions import repetitions
 
 TIMES = (-DAY, -30, 10, DAY + 1, 9 * DAY)
-KINDS = ("time", "untested", "notebook", "typed", "platform")
+KINDS = ("time", "untested", "file", "notebook", "typed", "platform")
 BY_HAND = "12.34"
 
 

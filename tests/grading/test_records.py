@@ -19,9 +19,12 @@ from raft_lab.course.lessons.graded import GRADED, called
 from raft_lab.course.records.program import program_of, run_program
 from raft_lab.course.records.recording import MAY_GET_NO_POINTS
 from raft_lab.kv import KeyValue
+from raft_lab.tools.grading.assignment.arithmetic.scoring import scored
+from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.marks.marking import FROM_THE_RECORD, grade_answer
+from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.reporting.reports import class_page, student_page
-from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.results import Mark, Result
 from raft_lab.tools.grading.submissions.forms import code_cells
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
@@ -302,7 +305,8 @@ def test_a_forged_record_earns_nothing_and_is_listed_with_its_code():
     assert "an instructor should look" in mark.shown
     assert "Python 3.99, which is newer" in mark.shown
     result = Result("ada", "key", (mark,))
-    for page in (student_page(result), class_page(Results((result,)), {})):
+    scores = scored([Submission("ada", ())], [result], Settings(exercises=("may-write",)), None, OURS)
+    for page in (student_page(result), class_page(scores, {})):
         assert "allowed = &#39;&lt;b&gt;&#39;" in page
 
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from grading.term_files import lines_of, succeed
+from grading.term_files import lines_of, succeed, waiting
 from lessons.using import cell_in, editing
 from raft_lab.course.copies.notebook_files import code_cell, source_of
 from raft_lab.course.lessons.graded import GRADED
@@ -47,11 +47,11 @@ def grade():
 
 
 @pytest.mark.usefixtures("_translated")
-def test_a_translation_is_no_answer_and_untouched_work_needs_a_look():
-    said = grade()
+def test_a_translation_is_no_answer_and_untouched_work_is_final():
+    grade()
     assert [(line["student"], line["answer"].strip("“”")) for line in lines_of(TABLE)] == [("ada", ANSWER)]
-    assert "No task is answered in what we received" in said
-    assert "The notebook 07-kubernetes has no answer to may-write." in said
+    assert waiting("hw") == {"ada": ["written"]}
+    assert "No task is answered in what we received" in Path("hw/reports/ben.html").read_text(encoding="utf-8")
 
 
 @pytest.mark.usefixtures("_translated")
@@ -83,7 +83,8 @@ def test_a_cell_that_the_instructor_has_added_is_no_attempt():
     with editing(HANDED_OUT) as notebook:
         notebook["cells"].append(code_cell("hers", "may_write(0, 1)", {}))
     shutil.copy(HANDED_OUT, "in/ben")
-    assert "The notebook 07-kubernetes has no answer to may-write." in grade()
+    grade()
+    assert waiting("hw") == {}
 
 
 def test_a_word_that_begins_like_a_line_of_the_question_stays_whole():

@@ -9,12 +9,15 @@ from pathlib import Path
 
 import pytest
 
+from grading.handed_in import cell, notebook
 from grading.scored_files import on_the_list
 from grading.term_files import succeed, write_assignment
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import as_csv, read_table
+from raft_lab.tools.grading.marks.drafts import handed_out
 from raft_lab.tools.grading.reporting.gradebook import as_table
 from raft_lab.tools.grading.reporting.reports import class_page, page_name
 from raft_lab.tools.grading.results import Mark, Result, Results
@@ -383,10 +386,10 @@ def homework(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Two submissions without an answer, a class list, and an assignment."""
     monkeypatch.chdir(tmp_path)
     write_assignment(title="HW 1", exercises=["revisions"])
-    notebook = '{"cells": [], "metadata": {}, "nbformat": 4, "nbformat_minor": 5}'
+    draft = notebook([cell(GRADED["revisions"].cell, handed_out("revisions").answer_cell)])
     for name in ("turingalan_1235_5679_06-etcd.ipynb", "Ada Núñez_502_assignsubmission_file_06-etcd.ipynb"):
         Path("handed-in").mkdir(exist_ok=True)
-        Path("handed-in", name).write_text(notebook, encoding="utf-8")
+        Path("handed-in", name).write_text(draft, encoding="utf-8")
     Path("class.csv").write_text(CANVAS, encoding="utf-8")
     return tmp_path
 
@@ -451,7 +454,7 @@ def test_a_name_in_another_encoding_stops_nobody(homework: Path) -> None:
 def test_no_name_stops_the_class(homework: Path) -> None:
     for name in ("index", "a" * 252):
         Path("handed-in", name).mkdir()
-    assert grade("--gradescope", "results") == 0
+    assert grade("--gradescope", "results", "--import-anyway", "file") == 0
     assert len([*Path("hw1/reports").iterdir()]) == 5
     assert len([*Path("results").glob("*/results.json")]) == 4
 

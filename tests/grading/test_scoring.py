@@ -136,11 +136,10 @@ def test_days_count_from_a_students_own_deadline(roster, extension, when, points
     assert ada(answer(when), roster=roster, extensions={"ada@uni.edu": at(extension)}).points == points
 
 
-@pytest.mark.parametrize(("when", "is_named"), [("23:30-06:00", True), ("22:30-06:00", False), ("23:30", False)])
-def test_a_penalty_that_may_come_from_a_clock_change_is_named(when, is_named):
-    settings = replace(SETTINGS, extensions={"ada": at("2026-11-08T23:59-05:00")})
-    remarks = remarks_before_grading([answer(f"2026-11-08T{when}")[0]], settings, None, OURS)
-    assert ("that hour decides how late they are: Ada." in remarks[-1]) == is_named
+@pytest.mark.parametrize(("when", "waits"), [("23:30-06:00", True), ("22:30-06:00", False), ("23:30", False)])
+def test_a_penalty_that_may_come_from_a_clock_change_waits(when, waits):
+    result = ada(answer(f"2026-11-08T{when}"), extensions={"ada": at("2026-11-08T23:59-05:00")})
+    assert bool(result.waits) == waits
 
 
 @pytest.mark.parametrize(("when", "is_named"), [(DAY_1, True), (IN_TIME, False)])
@@ -246,18 +245,22 @@ def test_a_correction_gives_final_points():
 
 
 @pytest.mark.parametrize("before", [answer(EARLY, 0), pdf(EARLY)])
-def test_a_new_answer_after_a_correction_is_named(before):
+def test_only_a_better_answer_after_a_correction_waits(before):
     corrections = (Correction("ada", TASK, 1, answers=ada(before).marks[0].account.all_answers),)
-    assert not grades(before, corrections=corrections).remarks
-    assert grades(before, answer(DAY_1), corrections=corrections).remarks == (
-        "Ada has handed in another answer to request-vote since your correction. "
-        "The correction still gives 1 of 5; without it, the points would be 4.5.",
-    )
+    assert not ada(before, corrections=corrections).waits
+    assert not ada(before, answer(DAY_1, 0.5), corrections=corrections).waits
+    [wait] = ada(before, answer(DAY_1), corrections=corrections).waits
+    assert (wait.kind, wait.otherwise) == ("correction", "up to 4.5")
+
+
+@pytest.mark.parametrize(("points", "waits"), [(0, False), (5, True)])
+def test_a_correction_that_names_no_answers_waits_if_it_lowers_the_points(points, waits):
+    assert bool(ada(answer(EARLY, points), corrections=(Correction("ada", TASK, 1),)).waits) == waits
 
 
 def test_the_same_answer_in_a_new_file_is_no_new_answer():
-    corrections = (Correction("ada", TASK, 1, answers=ada(answer(EARLY, 0)).marks[0].account.all_answers),)
-    assert not grades(answer(EARLY, 0), answer(DAY_1, 0, file="b.ipynb"), corrections=corrections).remarks
+    corrections = (Correction("ada", TASK, 1, answers=ada(answer(EARLY)).marks[0].account.all_answers),)
+    assert not ada(answer(EARLY), answer(DAY_1, file="b.ipynb"), corrections=corrections).waits
 
 
 @pytest.mark.parametrize(
@@ -300,10 +303,10 @@ def test_a_sum_has_no_floating_point_error():
     assert json.loads(Result("Ada", "key", marks).gradescope())["score"] == 9.6
 
 
-def test_the_class_page_has_the_title_and_the_place_to_look():
+def test_the_class_page_has_the_title_and_says_why_a_grade_waits():
     page = class_page(grades(pdf(EARLY), title="<b> Homework"), {})
     assert "<h1>&lt;b&gt; Homework: 1 submission</h1>" in page
-    assert 'id="look"' in page
+    assert "it is a PDF" in page
 
 
 def test_a_crash_is_not_called_a_broken_property():

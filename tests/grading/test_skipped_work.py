@@ -11,7 +11,6 @@ from grading.term_files import succeed, write_assignment
 from raft_lab import RaftLabError
 from raft_lab.tools.grading.levels.programs import LevelVerdict
 from raft_lab.tools.grading.marks import marking
-from raft_lab.tools.grading.reporting.reports import class_page
 from raft_lab.tools.grading.results import TOO_MANY, Result, Results
 from raft_lab.tools.grading.submissions.notebooks import MAX_NOTEBOOKS, TOO_MANY_FILES, Notebook
 from raft_lab.tools.grading.submissions.submission import Submission, submission_of, submissions
@@ -91,7 +90,6 @@ def test_the_instructor_is_told_of_answers_that_were_not_graded(monkeypatch):
 
     assert results.to_check() == ["Look at these answers, because there are too many to grade them all: ada (level-1)."]
     assert TOO_MANY in results.csv()
-    assert TOO_MANY in class_page(results, {})
 
 
 @pytest.mark.parametrize("path", ["{}/01-leader-election.ipynb", "{}_01-leader-election.ipynb"])

@@ -1,4 +1,4 @@
-"""A zero that no check explains needs a look, and the command still fits on a screen."""
+"""A zero that no check explains waits, and the command still fits on a screen."""
 
 import json
 import os
@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from grading.handed_in import cell, notebook
-from grading.term_files import NOTEBOOK, RIGHT, WRONG, lines_of, succeed
+from grading.term_files import NOTEBOOK, RIGHT, WRONG, lines_of, succeed, waiting
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.submissions.forms import code_cells
@@ -29,13 +29,7 @@ def filled_in(code, in_words):
     )
 
 
-def reasons_on_class_page():
-    page = Path("hw/reports/index.html").read_text(encoding="utf-8")
-    summaries = [part.partition("</summary>")[0] for part in page.split("<summary><b>")[1:]]
-    return dict(summary.split("</b>: ") for summary in summaries)
-
-
-def test_a_missing_or_untouched_notebook_an_empty_answer_and_a_skipped_file_need_a_look(tmp_path, monkeypatch):
+def test_a_missing_notebook_and_a_skipped_file_wait_but_untouched_work_does_not(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     succeed("assign", "hw", "--exercises=revisions,may-write", "--written=why-07")
     draft, complete = Path("hw/students", ETCD).read_text(encoding="utf-8"), filled_in(RIGHT["may-write"], "A fence.")
@@ -55,20 +49,16 @@ def test_a_missing_or_untouched_notebook_an_empty_answer_and_a_skipped_file_need
 
     said = succeed("grade", "hw", "all.zip")
 
-    assert reasons_on_class_page() == {
-        "cleo": "There is no text below the question why-07.",
-        "dan": "Some answers are missing, and these files were not graded: answers.txt.",
-        "eve": "The notebook 06-etcd has no answer to revisions.",
-        **{student: "The notebook 06-etcd is missing." for student in files if "-" in student},
-    }
-    printed = said[said.index("Homework: ") :].splitlines()
-    assert printed[2] == "19 grades need a look (hw/reports/index.html#look), such as:"
-    assert len(printed) == 14  # and the progress bar
+    def with_a_gap():
+        return [student for student, reasons in waiting("hw").items() if "file" in reasons]
+
+    assert with_a_gap() == ["dan", *(student for student in files if "-" in student)]
+    assert len(said[said.index("Homework: ") :].splitlines()) <= 24
     assert [(line["exercise"], line["who"]) for line in lines_of(Path("hw/mistakes.csv"))] == [("may-write", "ben")]
 
-    for student, task in {"cleo": "why-07", "dan": "revisions", "eve": "revisions", "forgetful-a": "revisions"}.items():
-        succeed("correct", "hw", student, task, 0)
-    assert min(reasons_on_class_page()) == "forgetful-b"
+    for student in ("dan", "forgetful-a"):
+        succeed("correct", "hw", student, "revisions", 0)
+    assert min(with_a_gap()) == "forgetful-b"
 
 
 def mark_for_figure_8(text):

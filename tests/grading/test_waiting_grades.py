@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import zipfile
 from pathlib import Path
@@ -10,7 +11,17 @@ import pytest
 
 from grading.handed_in import cell, notebook
 from grading.prepared_marks import use_prepared_marks
-from grading.term_files import DEADLINE, NOTEBOOK, RIGHT, WRONG, lines_of, read_settings, succeed, write_assignment
+from grading.term_files import (
+    DEADLINE,
+    NOTEBOOK,
+    RIGHT,
+    WRONG,
+    lines_of,
+    read_settings,
+    succeed,
+    waiting,
+    write_assignment,
+)
 from raft_lab.course.lessons.graded import GRADED
 
 LISTS = Path(__file__).with_name("exports") / "doubts"
@@ -87,7 +98,7 @@ def test_work_from_moodle_waits_for_a_fresh_worksheet(assign, first_list, again)
     assign("moodle-before.csv")
     said = grade(download(dict.fromkeys(IN_MOODLE, GOOD)), *first_list)
     assert (imported(), feedback()) == ({}, [])
-    assert "Ada Adler, Ben Brandt, Cleo Costa: the time" in said
+    assert list(waiting().values()) == [["time"]] * 3
     assert "Next, import" not in said + grade()
 
     assert "Next, import" in grade(*again, "--roster", LISTS / "moodle-fresh.csv")
@@ -138,7 +149,8 @@ def test_grades_that_were_given_by_hand_outlast_the_first_import(assign, decisio
     assign("canvas-graded-by-hand.csv")
     said = grade(download({ADA: GOOD, BEN: BAD, LATE_CLEO: GOOD}))
     assert imported() == {"0": "100"}
-    assert "Ben Brandt (75.00), Cleo Costa (90.00)" in said
+    assert waiting() == {"Ben Brandt": ["platform"], "Cleo Costa": ["platform"]}
+    assert re.search("Ben Brandt.*75.00.*\n.*Cleo Costa.*90.00", said)
     assert "Next, import" in grade(decision, "platform")
     grade()
     assert imported() == grades
@@ -149,7 +161,8 @@ def test_a_grade_that_version_1_listed_as_replaceable_waits(assign):
     old = {"format": "raft_lab replaceable grades", "version": 1, "grades": {"Ben Brandt": ["75.00", "0"]}}
     Path("hw1/.saved").mkdir()
     Path("hw1/.saved/replaceable.json").write_text(json.dumps(old), encoding="utf-8")
-    assert "Ben Brandt (75.00)" in grade(download({ADA: GOOD, BEN: BAD}))
+    grade(download({ADA: GOOD, BEN: BAD}))
+    assert waiting() == {"Ben Brandt": ["platform"]}
 
 
 def test_a_grade_that_was_held_back_never_becomes_ours(assign):
@@ -172,7 +185,7 @@ def test_a_student_stays_left_out_until_the_instructor_names_them(assign):
     assert "still counts for Ben Brandt" in grade("--leave-out", "platform")
 
 
-def test_points_typed_into_the_gradebook_wait_and_name_their_student_once(assign):
+def test_points_typed_into_the_gradebook_wait(assign):
     assign("canvas.csv")
     grade(download({ADA: GOOD, BEN: BAD}))
     table = Path("hw1/gradebook.csv")
@@ -180,20 +193,21 @@ def test_points_typed_into_the_gradebook_wait_and_name_their_student_once(assign
     type_into_grades("Ben Brandt,0,0,", "Ben Brandt,0,1,")
     type_into_grades("Ada Adler,3,3,", "Ada Adler,2,2,")
     said = grade()
-    assert (said.splitlines()[-2].count("Ada"), imported()) == (1, {})
-    assert "points 1.5" in said
+    assert (waiting(), imported()) == ({"Ada Adler": ["typed"], "Ben Brandt": ["typed"]}, {})
+    assert "1.5 as typed" in said
 
 
 def test_a_worksheet_does_not_date_a_download_from_before_its_times(assign):
     assign("moodle-before.csv")
     grade(download(dict.fromkeys(IN_MOODLE[:2], GOOD), day=6))
-    assert "Ben Brandt: the time" in grade("--roster", LISTS / "moodle-fresh.csv")
+    grade("--roster", LISTS / "moodle-fresh.csv")
+    assert waiting() == {"Ben Brandt": ["time"]}
     assert imported() == {"1": "10"}
 
 
 def test_accepting_a_time_accepts_only_the_present_points(assign):
     assign("canvas.csv", late=PENALTY)
-    assert "a LATE file counts as 1 day late" in grade(download({LATE_CLEO: GOOD}))
+    assert "counts as 1 day late" in grade(download({LATE_CLEO: GOOD}))
     grade("--import-anyway", "time")
     assert imported() == {"2": "90"}
     with Path("hw1/assignment.toml").open("a", encoding="utf-8") as settings:
@@ -206,7 +220,8 @@ def test_an_answer_waits_if_our_own_solution_fails_with_the_seed(assign, monkeyp
     assign("canvas.csv", seed=7)
     monkeypatch.setattr("raft_lab.tools.grading.seeds._our_solution_passes", lambda *_: False)
     for new in ([download({ADA: GOOD, BEN: BAD})], []):
-        assert f'correct hw1 "Ben Brandt" {TASK} POINTS' in grade(*new)
+        grade(*new)
+        assert waiting() == {"Ben Brandt": ["untested"]}
         assert imported() == {"0": "100"}
 
 
@@ -232,7 +247,8 @@ def test_typed_points_wait_for_a_correction(assign, typed):
     grade(download({ADA: GOOD, BEN: BAD}))
     type_into_grades("Ben Brandt,0,0,", typed)
     for _ in range(2):
-        assert 'correct hw1 "Ben Brandt"' in grade()
+        grade()
+        assert waiting() == {"Ben Brandt": ["typed"]}
         assert imported() == {"0": "100"}
     succeed("correct", "hw1", "Ben Brandt", TASK, 1.5)
     assert imported() == {"0": "100", "1": "50"}

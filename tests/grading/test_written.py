@@ -101,7 +101,7 @@ def homework(tmp_path):
         archive.writestr(f"ada_101_9001_{LESSON}", filled_in(folder, "A <b>fence</b> costs $5 or $6."))
         archive.writestr(f"ben_102_9002_{LESSON}", filled_in(folder, PLACEHOLDER))
         archive.write(folder / "students" / LESSON, f"cleo_103_9003_{LESSON}")
-    succeed("grade", folder, download)
+    succeed("grade", folder, download, "--release-answers")
     return folder
 
 
@@ -138,7 +138,6 @@ def test_a_total_is_incomplete_until_the_answer_has_points(homework):
 @needs_a_sandbox
 def test_nobody_gets_a_silent_zero_and_canvas_gets_all_pages(homework):
     received = f"No task is answered in what we received: cleo_103_9003_{LESSON}."
-    assert f"<b>Cleo</b>: {received}" in page(homework, "index")
     assert received in page(homework, "Cleo")
     assert "<h1>Dan: excused</h1>" in page(homework, "Dan")
 
@@ -203,7 +202,7 @@ def test_the_best_answer_of_a_group_counts_and_no_member_gets_the_page_of_anothe
     table = folder / "written.csv"
     text = table.read_text(encoding="utf-8").replace('fence.”",""', 'fence.”","3"').replace('”",""', '”","1"')
     table.write_text(text, encoding="utf-8")
-    assert "Send them their reports" in succeed("grade", folder)
+    assert "Send them their reports" in succeed("grade", folder, "--release-answers")
 
     assert [line["why-07"] for line in lines_of(folder / "grades.csv")] == ["3", "3", "1"]
     assert "A fence." in page(folder, "Ben")

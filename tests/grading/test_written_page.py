@@ -126,7 +126,7 @@ def test_the_page_has_each_line_of_the_table_beside_the_model_answer(folder, tmp
     hand_in(folder, tmp_path / "in/cleo" / LESSON, PLACEHOLDER)
     (tmp_path / "in/cleo/drawing.png").write_bytes(base64.b64decode(PNG))
 
-    assert f"Next, read {folder / 'written.html'}" in succeed("grade", folder, tmp_path / "in")
+    assert f"Read {folder / 'written.html'}" in succeed("grade", folder, tmp_path / "in")
 
     page = (folder / "written.html").read_text(encoding="utf-8")
     lines = [(line["student"], line["id"]) for line in lines_of(folder / "written.csv")]

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from grading.handed_in import cell, notebook
-from grading.term_files import NOTEBOOK, lines_of, raft_lab, succeed
+from grading.term_files import NOTEBOOK, lines_of, raft_lab, succeed, waiting
 from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of
 
@@ -175,11 +175,13 @@ def test_an_older_copy_undoes_no_newer_mark(in_older_copy, waits):
     succeed("grade", "hw")
 
     save(older_copy)
-    assert ("ben (why 0.5)" in succeed("grade", "hw")) == waits
+    succeed("grade", "hw")
+    assert waiting("hw") == ({"ben": ["typed"]} if waits else {})
     assert points()["ben"] == "2"
 
     save([line | {"points": "0.5"} if line["student"] == "ben" else line for line in lines_of(TABLE)])
-    assert "ben (why" not in succeed("grade", "hw")
+    succeed("grade", "hw")
+    assert waiting("hw") == {}
     assert points()["ben"] == "0.5"
 
 
@@ -187,7 +189,8 @@ def test_a_second_marker_does_not_replace_the_first_one_unasked():
     second = with_points({"ben": "0.5", "cleo": "1.5"})
     mark({"ada": "3", "ben": "2"})
     save(second)
-    assert "ben (why 0.5)" in succeed("grade", "hw")
+    succeed("grade", "hw")
+    assert waiting("hw") == {"ben": ["typed"]}
     assert (points()["ben"], points()["cleo"]) == ("2", "1.5")
 
 
@@ -203,7 +206,7 @@ def test_the_penalty_applies_to_the_table_but_not_to_a_correction():
 
 
 @pytest.mark.parametrize(("counts", "final_points"), [("best", "1.5"), ("latest", "1")])
-def test_a_changed_answer_needs_a_look_and_an_unchanged_one_keeps_its_mark(counts, final_points):
+def test_a_changed_answer_waits_and_an_unchanged_one_keeps_its_mark(counts, final_points):
     edit_settings("seed", f'counts = "{counts}"\nseed')
     mark(MARKS)
 
@@ -212,12 +215,12 @@ def test_a_changed_answer_needs_a_look_and_an_unchanged_one_keeps_its_mark(count
     assert points() == MARKS
     assert "1 written answer in" in said
     assert "1 answer waits for your points" in Path("hw/reports/index.html").read_text(encoding="utf-8")
-    assert "another version of it has no points yet" in Path("hw/reports/index.html").read_text(encoding="utf-8")
+    assert waiting("hw") == {"cleo": ["written"]}
     assert lines_of(TABLE)[-1]["note"] == "Another version of this answer has 1.5 points."
 
     mark({"cleo": "1"})
     assert points()["cleo"] == final_points
-    assert "another version" not in Path("hw/reports/index.html").read_text(encoding="utf-8")
+    assert waiting("hw") == {}
 
 
 def test_marks_outlast_a_class_list_with_other_names_and_a_download_that_is_withdrawn():

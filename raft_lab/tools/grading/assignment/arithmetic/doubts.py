@@ -124,7 +124,7 @@ class Doubts:
         if self._stamps:  # that doubt is about all tasks
             return
         explained = {task for gap in unreadable for task in gap.tasks}
-        missing = gaps.in_missing_notebooks(hand_ins, marks, self._course)
+        missing = gaps.in_missing_notebooks(hand_ins, marks, self._course, self._settings.part)
         yield from (gap for gap in missing if not explained.issuperset(gap.tasks))
         for mark in filter(is_written, marks):
             if mark.shown not in ("", UNMARKED_VERSION):

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from raft_lab.base.words import names
 from raft_lab.tools.grading.assignment.arithmetic.choosing import Dated
 from raft_lab.tools.grading.long_lists import listed
+from raft_lab.tools.grading.parts import file_for
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import Mark, is_written
 from raft_lab.tools.grading.submissions.forms import READ
@@ -60,7 +61,7 @@ def in_skipped_files(files: Sequence[str], unanswered: Sequence[str]) -> Iterato
         yield Gap("skipped", f"These files were not graded: {listed(files, _MAX_FILES_NAMED)}.", list(unanswered))
 
 
-def in_missing_notebooks(hand_ins: Sequence[Dated], marks: Sequence[Mark], course: Course) -> Iterator[Gap]:
+def in_missing_notebooks(hand_ins: Sequence[Dated], marks: Sequence[Mark], course: Course, part: int) -> Iterator[Gap]:
     """A platform's download has only the last upload, so an earlier one may have the notebook that is missing."""
     files = [file for one in hand_ins for file in one.files.notebooks]
     foreign = "".join(f" {file.name} is from another assignment." for file in files if file.is_foreign)
@@ -69,7 +70,7 @@ def in_missing_notebooks(hand_ins: Sequence[Dated], marks: Sequence[Mark], cours
         tasks = [mark.exercise for mark in own]
         is_begun = any(mark.started and mark.notebook for mark in own)
         if not (is_begun or any(has_any_task(file, tasks, course) for file in files)):
-            yield Gap("missing", f"The notebook of {lesson} with {names(tasks)} is missing.{foreign}", tasks)
+            yield Gap("missing", f"The notebook {file_for(lesson, part)} is missing.{foreign}", tasks)
 
 
 def above_questions(hand_ins: Sequence[Dated], marks: Sequence[Mark], handed_out: Collection[str]) -> Iterator[Gap]:

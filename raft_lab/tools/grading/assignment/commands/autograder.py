@@ -42,4 +42,4 @@ def grade_upload(facts: Facts, results_folder: Path, machines: Machines) -> tupl
     with tempfile.TemporaryDirectory(prefix="raft-lab-") as staging, Transaction(Path(staging)) as transaction:
         stage_gradescope(transaction, results_folder, results, ME)
         transaction.commit()
-    return results, [*remarks, *about_marking, *results.remarks]
+    return results, [*remarks, *about_marking]
