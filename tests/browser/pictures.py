@@ -229,7 +229,7 @@ def grading(studio: Studio) -> Image.Image:
     folder.mkdir(parents=True)
     (folder / "01-leader-election.ipynb").write_text(notebook(cells), encoding="utf-8")
     studio.command("assign hw1 --lessons 01 --seed 0")
-    studio.command("grade hw1 class")
+    studio.command("grade hw1 class --release-answers")
     return studio.shoot_page("hw1/reports/Dara.html", down_to="em:has-text('One vote per term')")
 
 

@@ -186,7 +186,7 @@ def test_the_command_names_the_students_whose_time_is_not_known(
     write_assignment(exercises=["may-write"])
     assert "not known" not in succeed("grade", "hw1", "work", "--roster", "class.csv")
     said = succeed("grade", write_assignment(exercises=["may-write"], class_list="class.csv", deadline=DEADLINE))
-    assert waiting() == {"Bo Li": ["time"], "Cy Wu": ["time"]}
+    assert waiting() == {"Ada Lee": ["time"], "Bo Li": ["time"], "Cy Wu": ["time"]}  # the worksheet is stale
     assert "The time “10/6/2026 9:30” cannot be read" in said
 
 

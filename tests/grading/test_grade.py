@@ -239,7 +239,7 @@ def test_the_command_grades_on_a_dask_cluster_and_says_what_is_unprotected_there
 
     hw1 = write_assignment(tmp_path / "hw1", exercises=THESE)
     command = ["grade", str(hw1), str(handed_in), "--gradescope", str(tmp_path / "scope")]
-    settled = ["--import-anyway", "untested"]
+    settled = ["--import-anyway", "untested", "file"]
     with distributed.LocalCluster(n_workers=1, threads_per_worker=1, dashboard_address=None) as cluster:
         monkeypatch.setattr(workers, "unprotected", _no_network)  # what a worker says, which is another process
         assert main([*command, "--dask", cluster.scheduler_address, "--without-sandbox", *settled]) == 0

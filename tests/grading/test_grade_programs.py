@@ -77,7 +77,7 @@ def test_a_class_gets_points_and_reasons(monkeypatch):
         "fay_6_17_raft.py": "def (",
         "gus_7_18_my-raft": b"\xcf\xfa\xed\xfe built for macOS",
     })  # fmt: skip
-    assert grade("--gradescope", "scope", deadline=DEADLINE) == 0
+    assert grade("--gradescope", "scope", "--import-anyway", "untested", "file", deadline=DEADLINE) == 0
     succeed("correct", "hw1", "fay_6", "level-1", 2, "a typo")
     assert {student: own for student, own in points().items() if own != "0"} == {"ada_1": "5", "fay_6": "2"}
     reasons = {

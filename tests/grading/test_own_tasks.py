@@ -97,7 +97,7 @@ def term(tmp_path_factory: pytest.TempPathFactory) -> Path:
         if cell["id"] in ("own-majority-answer", "own-campaign-answer"):
             cell["source"] = "# deleted after the check"
     hand_in(submissions / "dan_homework-1.ipynb", saved)
-    printed = command(folder, "raft-lab grade course/ submissions/ --gradescope scope --workers 1")
+    printed = command(folder, "raft-lab grade course/ submissions/ --gradescope scope --release-answers --workers 1")
     (folder / "printed.txt").write_text(printed, encoding="utf-8")
     return folder
 

@@ -132,7 +132,7 @@ def test_a_missing_program_is_not_called_a_notebook(capsys):
 
     said = capsys.readouterr().out
     assert "has no raft.py, only raft.go" in said
-    assert "These programs are missing" in read("hw1/reports/index.html")
+    assert "has no raft.py, only raft.go" in read("hw1/reports/index.html")
     for text in (said, read("hw1/grades.csv"), read("hw1/mistakes.csv")):
         assert "notebook" not in text
 

@@ -345,7 +345,7 @@ def test_the_sheet_of_another_student_earns_nothing_and_is_named(quiz, tmp_path)
 def test_only_the_instructor_learns_whose_sheet_it_is(quiz, tmp_path):
     filled_in(quiz.kim.file, tmp_path / "in", solutions(quiz.kim), name=quiz.ada.file.name)
     assert grade(quiz, tmp_path, "--gradescope", tmp_path / "scope", "--import-anyway", "untested") == 0
-    assert "made for Kim Lee" in (tmp_path / "reports/index.html").read_text(encoding="utf-8")
+    assert "made for Kim Lee" in (tmp_path / "grades.csv").read_text(encoding="utf-8")
     for name in ("reports/Ada Lovelace.html", "scope/Ada Lovelace/results.json"):
         text = (tmp_path / name).read_text(encoding="utf-8")
         assert "from another sheet" in text
@@ -460,8 +460,8 @@ def test_the_results_reach_the_table_the_reports_and_the_gradebook(quiz, tmp_pat
     assert grade(quiz, tmp_path, corrections=[correction]) == 0
 
     said = capsys.readouterr().out
-    assert re.search(r"Kim Lee \(kim@uni.edu\) +9 of 9 +quiz-puzzle-1", said)
-    assert re.search(r"Kim Lee \(lee@uni.edu\) +0 of 9 .*could not be read", said)
+    assert re.search(r"Kim Lee \(kim@uni.edu\) +untested +9 of 9 .*quiz-puzzle-1", said)
+    assert re.search(r"Kim Lee \(lee@uni.edu\) +file +no grade .*could not be read", said)
     assert "does not know" not in said
     assert [row["points"] for row in table(tmp_path / "grades.csv")] == ["7", "9", "0"]
     assert [row["Quiz"] for row in table(tmp_path / "gradebook.csv")] == ["7"]  # Kim's changed sheet waits

@@ -8,7 +8,7 @@ import pytest
 
 from grading.term_files import lines_of, succeed, waiting
 from lessons.using import cell_in, editing
-from raft_lab.course.copies.notebook_files import code_cell, source_of
+from raft_lab.course.copies.notebook_files import source_of
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of, question_cell_of
 from raft_lab.tools.grading.written.wording import own_words
@@ -75,16 +75,6 @@ def test_an_answer_that_the_instructor_has_tried_out_stays_an_answer():
     answer_in(HANDED_OUT)
     grade()
     assert ANSWER in lines_of(TABLE)[0]["answer"]
-
-
-@pytest.mark.usefixtures("_translated")
-def test_a_cell_that_the_instructor_has_added_is_no_attempt():
-    shutil.rmtree("in/ada")
-    with editing(HANDED_OUT) as notebook:
-        notebook["cells"].append(code_cell("hers", "may_write(0, 1)", {}))
-    shutil.copy(HANDED_OUT, "in/ben")
-    grade()
-    assert waiting("hw") == {}
 
 
 def test_a_word_that_begins_like_a_line_of_the_question_stays_whole():

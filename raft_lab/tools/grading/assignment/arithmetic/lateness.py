@@ -197,12 +197,13 @@ class Deadlines:
         on_time = Lateness(due=lateness.due)
         any_time = [on_time._replace(time=as_text(datetime.max)), at_worst]
         day = read_time(reported)
+        if lateness.unclear_date:
+            without_extension = self._lateness_with(self._extension_for(hand_in.student), reported)
+            is_dated = lateness.time and not is_misdated
+            return TimeInDoubt(f"{lateness.unclear_date}.", [without_extension] if is_dated else any_time)
         if is_misdated:
             why = "Moodle's worksheet does not fit the download. Download both again, and grade them together."
             return TimeInDoubt(why, any_time)
-        if lateness.unclear_date:
-            without_extension = self._lateness_with(self._extension_for(hand_in.student), reported)
-            return TimeInDoubt(f"{lateness.unclear_date}.", [without_extension] if lateness.time else any_time)
         if day and not isinstance(day, datetime):
             at_its_end = self._lateness(hand_in.student, as_text(datetime.combine(day, time(23, 59))))
             return TimeInDoubt(f"Only the day is known, {day}.", [at_its_end])
