@@ -46,7 +46,10 @@ def test_written_answers_keep_their_marks_and_the_rest_can_still_be_marked(tmp_p
     folder = shutil.copytree(saved, tmp_path / "hw")
 
     command(tmp_path, "grade", "hw", "--workers", "1")
-    assert rows_in(folder / "grades.csv") == rows_in(saved / "grades.csv")
+    for name in ("may-write", "why-07", "points", "max_points"):
+        assert column(folder / "grades.csv", name) == column(saved / "grades.csv", name)
+    # The archive lacks the students' copies, so Ben's answer may be any text in his notebook.
+    assert column(folder / "waiting.csv", "reason").items() >= {("Ben", "file"), ("Cleo", "written")}
 
     command(tmp_path, "correct", "hw", "Cleo", "why-07", "3", "Well put")
     points = {row["student"]: row["points"] for row in rows_in(folder / "grades.csv")}

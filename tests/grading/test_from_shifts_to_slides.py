@@ -36,7 +36,7 @@ def test_the_report_and_the_slides_show_what_a_class_believes(tmp_path, monkeypa
             for number in range(count):
                 notebook.save(Path("class", f"Zelda {kind}-{number}", file.name))
 
-    assert main(["grade", "prep", "class", "--workers", "1"]) == 0
+    assert main(["grade", "prep", "class", "--release-answers", "--workers", "1"]) == 0
 
     assert "lecture.html" in capsys.readouterr().out
     report = Path("prep/reports/index.html").read_text(encoding="utf-8")

@@ -36,7 +36,8 @@ def _small_class(tmp_path, monkeypatch):
 
 
 def check_that_all_outputs_name_the_version(**settings: object) -> None:
-    succeed("grade", write_assignment(class_list="../class.csv", **settings), "in", "--gradescope", "scope")
+    options = ["--gradescope", "scope", "--import-anyway", "file"]  # Ada's file is neither a program nor a quiz
+    succeed("grade", write_assignment(class_list="../class.csv", **settings), "in", *options)
 
     for page in ("index", "ada", "bob"):
         assert SENTENCE in Path(f"hw1/reports/{page}.html").read_text(encoding="utf-8")

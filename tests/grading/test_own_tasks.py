@@ -206,6 +206,7 @@ def test_corrections_and_the_gradebook_know_own_tasks(term, tmp_path):
         exercises=["on-disk"],
         stamps=list(read_settings(term / "course").stamps),
     )
+    shutil.copytree(term / "course/students", hw1 / "students", dirs_exist_ok=True)  # cleo hands all of it back
     command(term, f"raft-lab grade {hw1} submissions --roster {tmp_path}/class.csv --workers 2")
     succeed("correct", hw1, "ben", "on-disk", 1, "half right")
     assert (hw1 / "gradebook.csv").read_text(encoding="utf-8").splitlines()[1:] == ["ada,2", "ben,1", "cleo,0", "dan,2"]

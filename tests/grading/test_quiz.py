@@ -256,13 +256,13 @@ def test_typed_moves_count_in_a_cell_that_was_turned_into_markdown(quiz, tmp_pat
     assert marks_in(tmp_path, quiz)[0].passed
 
 
-def test_mistyped_moves_and_sheets_without_moves_are_named(quiz, tmp_path, capsys):
+def test_mistyped_moves_wait_and_a_sheet_without_moves_does_not(quiz, tmp_path, capsys):
     filled_in(quiz.ada.file, tmp_path / "in", ["timr S1", "", ""], typed=True)
     filled_in(quiz.kim.file, tmp_path / "in", ["", "", ""])
     assert grade(quiz, tmp_path) == 0
     said = capsys.readouterr().out
-    assert re.search(r"Ada Lovelace +0 of 9 +quiz-puzzle-1", said)
-    assert re.search(r"Kim Lee \(kim@uni.edu\) +0 of 9 ", said)
+    assert re.search(r"Ada Lovelace +untested +0 of 9 .*quiz-puzzle-1", said)
+    assert [row["Quiz"] for row in table(tmp_path / "gradebook.csv")] == ["0"]  # Kim's
     assert "what the student meant: “timr S1”; quiz-puzzle-2" in table(tmp_path / "grades.csv")[0]["remarks"]
 
 

@@ -14,7 +14,7 @@ from raft_lab.tools.grading.assignment.settings.settings_text import statement
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.result_keys import hash_of
 from raft_lab.tools.grading.results import UNTESTED, Mark, is_written, waits_for_points
-from raft_lab.tools.grading.scores import NO_ANSWERS, ScoredMark, ScoredResult, ScoredResults
+from raft_lab.tools.grading.scores import ScoredMark, ScoredResult, ScoredResults
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.waiting import REASONS, Kind, Wait
 from raft_lab.tools.grading.written.answers import UNMARKED_VERSION
@@ -118,7 +118,7 @@ class Doubts:
             return
         unreadable = list(gaps.in_unreadable_files(hand_ins))
         yield from unreadable
-        unanswered = [mark.exercise for mark in marks if mark.account.all_answers == NO_ANSWERS]
+        unanswered = [mark.exercise for mark in marks if not (mark.started and mark.notebook)]
         yield from gaps.in_skipped_files(self._known.skipped.get(self._result.student, ()), unanswered)
         yield from gaps.above_questions(hand_ins, marks, self._known.handed_out)
         if self._stamps:  # that doubt is about all tasks

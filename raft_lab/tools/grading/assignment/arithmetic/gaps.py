@@ -65,12 +65,14 @@ def in_missing_notebooks(hand_ins: Sequence[Dated], marks: Sequence[Mark], cours
     """A platform's download has only the last upload, so an earlier one may have the notebook that is missing."""
     files = [file for one in hand_ins for file in one.files.notebooks]
     foreign = "".join(f" {file.name} is from another assignment." for file in files if file.is_foreign)
+    if course.is_quiz and not any(mark.notebook for mark in marks):
+        yield Gap("missing", "The quiz's sheet is missing.", [mark.exercise for mark in marks])
     for lesson in filter(None, dict.fromkeys(course.lesson_of(mark.exercise) for mark in marks)):
         own = [mark for mark in marks if course.lesson_of(mark.exercise) == lesson]
         tasks = [mark.exercise for mark in own]
         is_begun = any(mark.started and mark.notebook for mark in own)
         if not (is_begun or any(has_any_task(file, tasks, course) for file in files)):
-            yield Gap("missing", f"The notebook {file_for(lesson, part)} is missing.{foreign}", tasks)
+            yield Gap("missing", f"The notebook {file_for(lesson, part)} is missing, or has no tasks.{foreign}", tasks)
 
 
 def above_questions(hand_ins: Sequence[Dated], marks: Sequence[Mark], handed_out: Collection[str]) -> Iterator[Gap]:
