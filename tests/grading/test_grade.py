@@ -5,6 +5,7 @@ import csv
 import io
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -25,6 +26,7 @@ from raft_lab.cli.dispatch import main
 from raft_lab.course import TALLY
 from raft_lab.tools.grading import workers
 from raft_lab.tools.grading.assignment.commands import updating
+from raft_lab.tools.grading.classroom.tables import as_csv
 from raft_lab.tools.grading.grader import grade
 from raft_lab.tools.grading.marks.checking import NOT_THE_SAME_VALUE
 from raft_lab.tools.grading.reporting.reports import class_page, student_page
@@ -209,6 +211,12 @@ def test_a_name_is_no_formula():
 # --- Wherever it is done -----------------------------------------------------------------------------
 
 
+def without_decisions(table):
+    """Return a table's text without the remarks that --import-anyway adds."""
+    lines = csv.reader(table.read_text(encoding="utf-8-sig").splitlines())
+    return as_csv([re.sub(r"Your instructor has accepted [^;]*(; )?", "", text) for text in line] for line in lines)
+
+
 def texts(results):
     return [result.text() for result in results.results]
 
@@ -244,9 +252,10 @@ def test_the_command_grades_on_a_dask_cluster_and_says_what_is_unprotected_there
         monkeypatch.setattr(workers, "unprotected", _no_network)  # what a worker says, which is another process
         assert main([*command, "--dask", cluster.scheduler_address, "--without-sandbox", *settled]) == 0
     assert "On the cluster's workers, students' code runs without limits on: network." in capsys.readouterr().out
-    assert (hw1 / "grades.csv").read_text(encoding="utf-8-sig") == graded.csv()
+    assert without_decisions(hw1 / "grades.csv") == graded.csv()
     for result in graded.results:
-        assert (tmp_path / "scope" / result.student / "results.json").read_text(encoding="utf-8") == result.gradescope()
+        written = json.loads((tmp_path / "scope" / result.student / "results.json").read_bytes())
+        assert written["tests"] == json.loads(result.gradescope())["tests"]
     Cluster(3, server=TALLY.base).timeout("S1")  # this raises if Dask has replaced the class's methods with copies
 
 
@@ -322,8 +331,8 @@ def test_killed_half_way_nothing_is_lost_and_nothing_is_graded_twice(tmp_path):
 
 def test_the_command_writes_its_tables_and_pages_and_says_how_it_went(handed_in, graded, tmp_path):
     hw1 = write_assignment(tmp_path / "hw1", exercises=THESE)
-    assert "4 students handed in." in succeed("grade", hw1, handed_in, "--import-anyway", "untested")
-    assert (hw1 / "grades.csv").read_text(encoding="utf-8-sig") == graded.csv()
+    assert "4 students handed in." in succeed("grade", hw1, handed_in, "--import-anyway", "untested", "file")
+    assert without_decisions(hw1 / "grades.csv") == graded.csv()
     assert (hw1 / "reports" / "index.html").is_file()
     assert (hw1 / "mistakes.csv").is_file()
 

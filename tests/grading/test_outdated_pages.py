@@ -97,7 +97,7 @@ def test_an_interrupted_run_changes_nothing_and_the_next_one_tidies_up(monkeypat
 
 @pytest.mark.slow
 def test_moodles_feedback_loses_outdated_pages_and_gradescopes_results_are_named(capsys):
-    outputs = ("--gradescope", "scope")
+    outputs = ("--gradescope", "scope", "--import-anyway", "file")  # the sheets have no puzzles
     grade_and_rename_bens_folder(*outputs)
     shutil.rmtree("in/ada")
     assert grade(*outputs) == 0

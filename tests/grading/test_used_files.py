@@ -216,8 +216,8 @@ def test_a_lesson_with_a_module_is_handed_out_solved_and_graded():
                 cell["outputs"] = kernel.run(cell["source"])["outputs"]
     hand_in(Path("in/ben/week.ipynb"), bens)
     shutil.copytree(students, "in/cleo")
-    said = succeed("grade", "hw", "in", "--workers", "1")
+    succeed("grade", "hw", "in", "--workers", "1")
 
     rows = Path("hw/grades.csv").read_text(encoding="utf-8").splitlines()[1:]
     assert [row.split(",")[:2] for row in rows] == [["ada", "2"], ["ben", "2"], ["cleo", "0"]]
-    assert "No task is answered in what we received: week.ipynb." in said
+    assert "No task is answered in what we received: week.ipynb." in Path("hw/reports/cleo.html").read_text("utf-8")
