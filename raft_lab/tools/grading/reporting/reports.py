@@ -170,9 +170,7 @@ def _notes_on(result: Result) -> list[str]:
             notes.append("late")
     if any(mark.corrected and not is_written(mark) for mark in result.marks):
         notes.append("corrected")
-    if any(map(waits_for_points, result.marks)):
-        notes.append("incomplete")
-    elif waits_of(result):
+    if waits_of(result):
         notes.append("waiting")
     return notes
 
