@@ -3,11 +3,13 @@
 import functools
 import itertools
 import os
+from datetime import UTC, datetime
 
 import pytest
 
 from raft_lab.cli import dispatch
 from raft_lab.tools.grading import seeds
+from raft_lab.tools.grading.assignment.received import held
 from raft_lab.tools.grading.own import trial
 
 _FIRST_SEED = 738104562001
@@ -28,6 +30,14 @@ def _without_slow_precautions():
 def _with_a_new_seed_for_each_draw(monkeypatch):
     """Let each test draw the same series of seeds. With a constant one, no test could notice that a seed is lost."""
     monkeypatch.setattr(seeds, "_random_seed", itertools.count(_FIRST_SEED).__next__)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _on_a_fixed_day():
+    """Grade after the deadlines of all tests. The clock decides what was held in time, and what feedback tells."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(held, "now", lambda: datetime(2028, 1, 1, tzinfo=UTC))
+        yield
 
 
 @pytest.fixture(scope="module", autouse=True)

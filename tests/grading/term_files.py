@@ -56,9 +56,14 @@ def succeed(*words: object) -> str:
 
 
 def write_assignment(folder: Path | str = "hw1", **settings: object) -> Path:
-    """Make an assignment's folder, or replace its settings. This is faster than `assign`, which copies the lessons."""
+    """Make an assignment's folder, or replace its settings. This is faster than `assign`, which copies the lessons.
+
+    Unless a test says otherwise, the reports have all explanations.
+    """
     Path(folder, "students").mkdir(parents=True, exist_ok=True)
-    text = tomlkit.dumps({"title": "Homework 1", "version": THIS_VERSION, "seed": 0, **settings})
+    text = tomlkit.dumps(
+        {"title": "Homework 1", "version": THIS_VERSION, "seed": 0, "release_answers": True, **settings}
+    )
     Path(folder, "assignment.toml").write_text(text, encoding="utf-8")
     return Path(folder)
 
@@ -168,3 +173,21 @@ def points_in_log(folder: Path) -> Points:
         assert points.get(key, "") == line["old"] != line["new"], line
         points[key] = line["new"]
     return {key: float(text) for key, text in points.items() if text}
+
+
+def waiting(folder: Path | str = "hw1") -> dict[str, list[str]]:
+    """Return the reasons for which each student waits. The table's first line is an example."""
+    reasons: dict[str, dict[str, None]] = {}
+    for line in lines_of(Path(folder, "waiting.csv"))[1:]:
+        reasons.setdefault(line["student"], {})[line["reason"]] = None
+    return {student: list(own) for student, own in reasons.items()}
+
+
+def enter(student: str, about: str = "", folder: Path | str = "hw1", **cells: str) -> None:
+    """Fill in a student's only line of waiting.csv, or the only one that is `about` this task or file."""
+    file = Path(folder, "waiting.csv")
+    lines = lines_of(file)
+    [line] = [line for line in lines if line["student"] == student and about in ("", line["task or file"])]
+    line.update({column.replace("_", " "): text for column, text in cells.items()})
+    with file.open("w", encoding="utf-8", newline="") as table:
+        csv.writer(table).writerows([line.keys(), *(one.values() for one in lines)])

@@ -97,7 +97,7 @@ def term(tmp_path_factory: pytest.TempPathFactory) -> Path:
         if cell["id"] in ("own-majority-answer", "own-campaign-answer"):
             cell["source"] = "# deleted after the check"
     hand_in(submissions / "dan_homework-1.ipynb", saved)
-    printed = command(folder, "raft-lab grade course/ submissions/ --gradescope scope --workers 1")
+    printed = command(folder, "raft-lab grade course/ submissions/ --gradescope scope --release-answers --workers 1")
     (folder / "printed.txt").write_text(printed, encoding="utf-8")
     return folder
 
@@ -206,6 +206,7 @@ def test_corrections_and_the_gradebook_know_own_tasks(term, tmp_path):
         exercises=["on-disk"],
         stamps=list(read_settings(term / "course").stamps),
     )
+    shutil.copytree(term / "course/students", hw1 / "students", dirs_exist_ok=True)  # cleo hands all of it back
     command(term, f"raft-lab grade {hw1} submissions --roster {tmp_path}/class.csv --workers 2")
     succeed("correct", hw1, "ben", "on-disk", 1, "half right")
     assert (hw1 / "gradebook.csv").read_text(encoding="utf-8").splitlines()[1:] == ["ada,2", "ben,1", "cleo,0", "dan,2"]

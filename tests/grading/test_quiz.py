@@ -256,13 +256,13 @@ def test_typed_moves_count_in_a_cell_that_was_turned_into_markdown(quiz, tmp_pat
     assert marks_in(tmp_path, quiz)[0].passed
 
 
-def test_mistyped_moves_and_sheets_without_moves_are_named(quiz, tmp_path, capsys):
+def test_mistyped_moves_wait_and_a_sheet_without_moves_does_not(quiz, tmp_path, capsys):
     filled_in(quiz.ada.file, tmp_path / "in", ["timr S1", "", ""], typed=True)
     filled_in(quiz.kim.file, tmp_path / "in", ["", "", ""])
     assert grade(quiz, tmp_path) == 0
     said = capsys.readouterr().out
-    assert re.search(r"Ada Lovelace +0 of 9 +quiz-puzzle-1", said)
-    assert re.search(r"Kim Lee \(kim@uni.edu\) +0 of 9 ", said)
+    assert re.search(r"Ada Lovelace +untested +0 of 9 .*quiz-puzzle-1", said)
+    assert [row["Quiz"] for row in table(tmp_path / "gradebook.csv")] == ["0"]  # Kim's
     assert "what the student meant: “timr S1”; quiz-puzzle-2" in table(tmp_path / "grades.csv")[0]["remarks"]
 
 
@@ -345,7 +345,7 @@ def test_the_sheet_of_another_student_earns_nothing_and_is_named(quiz, tmp_path)
 def test_only_the_instructor_learns_whose_sheet_it_is(quiz, tmp_path):
     filled_in(quiz.kim.file, tmp_path / "in", solutions(quiz.kim), name=quiz.ada.file.name)
     assert grade(quiz, tmp_path, "--gradescope", tmp_path / "scope", "--import-anyway", "untested") == 0
-    assert "made for Kim Lee" in (tmp_path / "reports/index.html").read_text(encoding="utf-8")
+    assert "made for Kim Lee" in (tmp_path / "grades.csv").read_text(encoding="utf-8")
     for name in ("reports/Ada Lovelace.html", "scope/Ada Lovelace/results.json"):
         text = (tmp_path / name).read_text(encoding="utf-8")
         assert "from another sheet" in text
@@ -460,8 +460,8 @@ def test_the_results_reach_the_table_the_reports_and_the_gradebook(quiz, tmp_pat
     assert grade(quiz, tmp_path, corrections=[correction]) == 0
 
     said = capsys.readouterr().out
-    assert re.search(r"Kim Lee \(kim@uni.edu\) +9 of 9 +quiz-puzzle-1", said)
-    assert re.search(r"Kim Lee \(lee@uni.edu\) +0 of 9 .*could not be read", said)
+    assert re.search(r"Kim Lee \(kim@uni.edu\) +untested +9 of 9 .*quiz-puzzle-1", said)
+    assert re.search(r"Kim Lee \(lee@uni.edu\) +file +no grade .*could not be read", said)
     assert "does not know" not in said
     assert [row["points"] for row in table(tmp_path / "grades.csv")] == ["7", "9", "0"]
     assert [row["Quiz"] for row in table(tmp_path / "gradebook.csv")] == ["7"]  # Kim's changed sheet waits

@@ -68,9 +68,7 @@ def notebook_of(homework: Homework, module: str, points: Sequence[tuple[OwnTask,
         elif name in unplaced:
             cells += unplaced.pop(name)
         else:
-            raise RaftLabError(
-                f"a cell says 'TASK: {name}', but the lesson has no such task, or has placed it before"
-            )
+            raise RaftLabError(f"a cell says 'TASK: {name}', but the lesson has no such task, or has placed it before")
     for task_cells in unplaced.values():
         cells += task_cells
     return json.dumps(new_notebook(cells))
