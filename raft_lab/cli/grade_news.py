@@ -136,7 +136,7 @@ def _is_only_a_first_mark(change: StudentChange) -> bool:
 
 
 def _result_of(update: Update, student: str) -> Result:
-    return next(result for result in update.results.handed_in().results if result.student == student)
+    return next(result for result in update.results.results if result.student == student)
 
 
 # --- The submissions ---
@@ -187,7 +187,7 @@ def _what_arrived(update: Update) -> str:
 
 
 def _overview(update: Update) -> Iterator[str]:
-    results = update.results.handed_in()
+    results = update.results
     graded = [result for result in results.results if result.has_submission]
     sentences = []
     if update.new_marks:

@@ -268,7 +268,11 @@ def test_unless_it_is_named_the_total_stays_and_the_instructor_is_told(handed_in
 
 @pytest.mark.parametrize(
     ("settings", "points", "most"),
-    [({"lessons": ["01"]}, None, "12"), ({"lessons": ["01", "14"]}, "4", "32"), ({"exercises": ["your-raft"]}, "4", "20")],
+    [
+        ({"lessons": ["01"]}, None, "12"),
+        ({"lessons": ["01", "14"]}, "4", "32"),
+        ({"exercises": ["your-raft"]}, "4", "20"),
+    ],
 )
 @pytest.mark.usefixtures("_few_runs")
 def test_the_command_counts_it_or_says_how(handed_in, tmp_path, settings, points, most):

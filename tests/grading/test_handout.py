@@ -176,6 +176,16 @@ def test_a_deleted_question_stops_grading_too():
     assert "why-07 = 0" in raft_lab("grade", "hw1", "in").text
 
 
+def test_a_blank_written_answer_is_a_final_zero_even_without_the_students_folder():
+    succeed("assign", "hw1", "--lessons", "07", "--written")
+    hand_in("ada")
+    shutil.copy("hw1/students/manual/course.md", "in/ada")
+    shutil.rmtree("hw1/students")
+
+    assert "wait" not in succeed("grade", "hw1", "in")
+    assert grades() == {"ada": (6, 9)}
+
+
 def test_a_lesson_that_is_added_to_the_settings_counts_once_it_is_handed_out():
     succeed("assign", "hw1", "--lessons", "01", "--part", 1)
     settings = Path("hw1/assignment.toml")

@@ -97,13 +97,11 @@ def whole_course() -> Results:
     return Results((Result("ada", "key", tuple((nothing | begun).values())),))
 
 
-def test_pages_count_only_lessons_that_somebody_handed_in() -> None:
+def test_lessons_that_nobody_handed_in_are_left_out_only_on_request() -> None:
     results = whole_course()
-    page = class_page(results, {})
-    assert "0 of 12" in page
-    assert LEFT_OUT in page
+    assert "0 of 91" in class_page(results, {})
+    assert "0 of 12" in class_page(results.handed_in(), {})
     assert LEFT_OUT in student_page(results.handed_in().results[0])
-    assert ",91,0.0%," in results.csv()  # the table's columns do not depend on the submissions
 
 
 def test_lessons_that_the_instructor_chose_always_count() -> None:

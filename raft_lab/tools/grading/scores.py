@@ -151,16 +151,10 @@ class ScoredResults(Results):
 
     Attributes:
         title: the title of the assignment, or ''.
-        has_chosen_tasks: whether the instructor has named the lessons or tasks.
     """
 
     results: tuple[ScoredResult, ...]
     title: str = ""
-    has_chosen_tasks: bool = False
-
-    def handed_in(self) -> Results:
-        """Leave out the lessons that nobody handed in, unless the instructor has assigned them."""
-        return self if self.has_chosen_tasks else Results.handed_in(self)
 
     def with_waits(self, waits: Iterable[tuple[str, Wait]]) -> "ScoredResults":
         """Return the results with more doubts, each of which follows its student's name."""

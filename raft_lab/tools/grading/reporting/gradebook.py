@@ -92,14 +92,14 @@ def present_grades(class_list: ClassList, title: str) -> dict[str, str]:
 def new_grades(class_list: ClassList, results: Results, title: str) -> dict[str, str]:
     """Return our grades as the platform would get them, including those that wait."""
     column = column_for(class_list, title)
-    return {one.student: _scaled_points(one, column) for one in _graded(class_list, results.handed_in(), column)}
+    return {one.student: _scaled_points(one, column) for one in _graded(class_list, results, column)}
 
 
 def totals_in(
     lines: Iterable[Mapping[str, str]], class_list: ClassList, results: Results, title: str
 ) -> Iterator[tuple[str, float]]:
     """Yield the student in each of these lines of `as_table`, and the total that its grade stands for."""
-    column, max_points = column_for(class_list, title), results.handed_in().results[0].max_points
+    column, max_points = column_for(class_list, title), results.results[0].max_points
     identifying = {class_list.header[place]: place for place in (*class_list.name_columns, *class_list.id_columns)}
     for line in lines:
         grade = number(line.get(column.header, [*line.values()][-1]))
@@ -115,7 +115,7 @@ def as_on_platform(class_list: ClassList, results: ScoredResults, title: str) ->
     """Return the results with who is excused from the assignment with this title, and with what the others import."""
     column = column_for(class_list, title)
     excused = excused_in(class_list, column)
-    imported = _points_to_import(class_list, results.handed_in(), column)
+    imported = _points_to_import(class_list, results, column)
 
     def of_student(result: ScoredResult) -> ScoredResult:
         if result.student in excused:

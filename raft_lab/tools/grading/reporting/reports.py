@@ -15,15 +15,7 @@ from raft_lab.tools.grading.reporting.beliefs import is_excused
 from raft_lab.tools.grading.reporting.misconceptions import misconceptions
 from raft_lab.tools.grading.reporting.similar import BY_CHANCE, equal_to_published, same_answers
 from raft_lab.tools.grading.reporting.templating import rendered, style_of
-from raft_lab.tools.grading.results import (
-    LEFT_OUT,
-    Mark,
-    Result,
-    Results,
-    broken_property,
-    is_written,
-    waits_for_points,
-)
+from raft_lab.tools.grading.results import Mark, Result, Results, broken_property, is_written, waits_for_points
 from raft_lab.tools.grading.scores import (
     ScoredResult,
     about_empty_hand_in,
@@ -101,22 +93,19 @@ def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool 
     """
     from raft_lab.view.lab import page
 
-    counted = results.handed_in()
     title = assignment_title(results)
-    not_excused = replace(counted, results=tuple(result for result in counted.results if not is_excused(result)))
+    not_excused = replace(results, results=tuple(result for result in results.results if not is_excused(result)))
     graded = [result for result in not_excused.results if _has_work(result)]
     submission_count = sum(result.has_submission for result in results.results)
     body = rendered(
         "class.html",
         title=title,
         submissions=f"{submission_count} {inflected(submission_count, 'submission')}",
-        has_left_out_lessons=counted is not results,
-        left_out=LEFT_OUT,
         questions=results.course.questions,
         title_of=results.course.title_of,
         graded=graded,
         median=statistics.median(result.points for result in graded) if graded else 0,
-        note_counts=Counter(note for result in counted.results for note in _notes_on(result)),
+        note_counts=Counter(note for result in results.results for note in _notes_on(result)),
         passed_by=Counter(mark.exercise for result in graded for mark in result.marks if mark.passed),
         beliefs=beliefs.commonest_beliefs(counted),
         tallies=beliefs.tallies(counted),
@@ -124,13 +113,13 @@ def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool 
         predictions=beliefs.wrong_predictions(counted),
         misconceptions=misconceptions(not_excused),
         has_lecture=has_lecture,
-        waiting=[(one, wait) for one in counted.results for wait in waits_of(one) if wait.kind is not Kind.WRITTEN],
-        unmarked=[one.student for one in counted.results if any(wait.kind is Kind.WRITTEN for wait in waits_of(one))],
+        waiting=[(one, wait) for one in results.results for wait in waits_of(one) if wait.kind is not Kind.WRITTEN],
+        unmarked=[one.student for one in results.results if any(wait.kind is Kind.WRITTEN for wait in waits_of(one))],
         points_to_import=points_to_import,
         too_late=[one.student for one in graded if isinstance(one, ScoredResult) and one.has_uncounted_files],
         written=_written_answers(not_excused),
         exercises=counted.exercises,
-        results=counted.results,
+        results=results.results,
         points_of=_points_of,
         notes_on=_notes_on,
         is_excused=is_excused,

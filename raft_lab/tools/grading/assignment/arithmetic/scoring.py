@@ -82,7 +82,6 @@ def scored(
         tuple(_result_of(student, own, weights, settings, course) for student, own in by_student.items()),
         course,
         title=settings.title,
-        has_chosen_tasks=bool(settings.lessons or settings.exercises),
     )
     results = corrected(results, settings, roster)
     final = (with_own_words(_with_what_is_missing(result), wording) for result in results.results)

@@ -17,6 +17,7 @@ from raft_lab.base.values import FrozenMap
 from raft_lab.tools.grading.assign import seed_in_sources
 from raft_lab.tools.grading.assignment.commands.handed_out import with_handout
 from raft_lab.tools.grading.assignment.commands.own_copy import copied_tasks
+from raft_lab.tools.grading.assignment.commands.students_folder import StudentsFolder
 from raft_lab.tools.grading.assignment.commands.updating import SAVED
 from raft_lab.tools.grading.assignment.commands.wrong_folder import STUDENTS, refuse_part_of_assignment
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
@@ -66,13 +67,14 @@ class Plan:
 
     def save(self) -> None:
         """Write the settings and the copies together."""
-        file = self.folder / SETTINGS_FILE
-        with Transaction(self.folder / SAVED, home=self.folder) as transaction:
+        file, saved = self.folder / SETTINGS_FILE, self.folder / SAVED
+        with Transaction(saved, home=self.folder) as transaction:
             transaction.watch(file)
             if _text_in(self.folder) != self.earlier_text:
                 raise RaftLabError(f"{file} was changed while this command ran, so run it again")
             for path, content in self.files.items():
                 transaction.write(path, content)
+            StudentsFolder.read(self.folder / STUDENTS, saved, self.settings.written).save(transaction, saved)
             transaction.commit()
             self.remarks += transaction.remarks
 

@@ -32,6 +32,7 @@ from raft_lab.tools.grading.assignment.commands.handed_out import (
     refuse_tasks_that_students_lack,
 )
 from raft_lab.tools.grading.assignment.commands.own_copy import edited_originals
+from raft_lab.tools.grading.assignment.commands.students_folder import StudentsFolder
 from raft_lab.tools.grading.assignment.commands.updating import (
     CHANGES,
     SAVED,
@@ -44,6 +45,7 @@ from raft_lab.tools.grading.assignment.commands.updating import (
     remarks_on_seed,
     remarks_on_uncertain_marks,
 )
+from raft_lab.tools.grading.assignment.commands.wrong_folder import STUDENTS
 from raft_lab.tools.grading.assignment.publishing.changed_on_platform import PlatformGrades
 from raft_lab.tools.grading.assignment.publishing.changes import (
     Changes,
@@ -175,6 +177,7 @@ class Assignment:
         if self.settings.names_no_tasks and not self.settings.handed_out and (folder / GRADES).exists():
             self._keep_lessons_of_last_grading()
         refuse_tasks_that_students_lack(self.settings, self.course, folder)
+        StudentsFolder.read(folder / STUDENTS, folder / SAVED, self.settings.written).save(transaction, folder / SAVED)
 
     def _keep_lessons_of_last_grading(self) -> None:
         """Write these lessons into the settings. The weights of other lessons' tasks had no effect, and go."""
@@ -345,7 +348,7 @@ class Assignment:
         if roster and outputs.gradebook:
             results = self._settled_with_platform(results, roster, renamed)
             results = gradebook.as_on_platform(roster, results, outputs.title)
-            about_gradebook = gradebook.remarks(roster, results.handed_in(), outputs.title)
+            about_gradebook = gradebook.remarks(roster, results, outputs.title)
         else:
             results = self._settled(results)
         remarks = [*remarks, *remarks_on_uncertain_marks(facts, marked)]

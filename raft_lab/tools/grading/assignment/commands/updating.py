@@ -8,18 +8,17 @@ import os
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from itertools import product
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple, Self
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.files import Unreadable
 from raft_lab.base.values import FrozenMap
 from raft_lab.tools.grading.assignment.arithmetic.doubts import Circumstances
-from raft_lab.tools.grading.assignment.arithmetic.gaps import lines_in
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
 from raft_lab.tools.grading.assignment.arithmetic.scoring import owners_of, scored, sender_of, students_in_table
+from raft_lab.tools.grading.assignment.commands.students_folder import StudentsFolder
 from raft_lab.tools.grading.assignment.commands.wrong_folder import STUDENTS
 from raft_lab.tools.grading.assignment.received.hand_ins import HandIns
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Settings
@@ -38,13 +37,12 @@ from raft_lab.tools.grading.sandbox.consent import has_consent, refuse_unprotect
 from raft_lab.tools.grading.sandbox.fork_server import NOT_HERE
 from raft_lab.tools.grading.scores import ScoredResults
 from raft_lab.tools.grading.seeds import failed_tasks, unfair_tasks, warnings_about, with_doubted_failures
-from raft_lab.tools.grading.submissions.forms import code_cells
 from raft_lab.tools.grading.submissions.left_out import Reason
 from raft_lab.tools.grading.submissions.names import plain
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.workers import start_workers
 from raft_lab.tools.grading.written.answers import AnswerId, Given, text_in
-from raft_lab.tools.grading.written.wording import own_words, wording_in
+from raft_lab.tools.grading.written.wording import own_words
 
 SAVED = ".saved"
 CHANGES = "changes.csv"
@@ -110,30 +108,30 @@ class Facts(NamedTuple):
 
     def scored(self, marked: Sequence[Result]) -> ScoredResults:
         """Return the grades that follow from the result of each hand-in."""
-        wording = wording_in(self.home / STUDENTS, self.settings.written) if self.settings.written else {}
+        handout = StudentsFolder.read(self.home / STUDENTS, self.home / SAVED, self.settings.written)
         work = self.handed_in
         known = Circumstances(
             self.held,
             work.doubtful_times,
             work.may_be_earlier,
             work.missing_uploads,
-            self._skipped_by_student(),
-            self._lines_handed_out() if self.settings.written else (),
+            self._skipped_by_student(set(handout.files)),
+            set(handout.lines),
         )
         return scored(
-            self.hand_ins, marked, self.settings, self.roster, self.course, self.given, wording, known, self.old_ids
+            self.hand_ins,
+            marked,
+            self.settings,
+            self.roster,
+            self.course,
+            self.given,
+            handout.wording,
+            known,
+            self.old_ids,
         )
 
-    def _lines_handed_out(self) -> set[str]:
-        lines = set()
-        for file in (self.home / STUDENTS).glob("*.ipynb"):
-            with suppress(Unreadable, OSError):
-                lines |= {line for cell in code_cells(file.name, file.read_bytes()) for line in lines_in(cell.above)}
-        return lines
-
-    def _skipped_by_student(self) -> dict[str, list[str]]:
+    def _skipped_by_student(self, handed_out: Collection[str]) -> dict[str, list[str]]:
         """Return the skipped files that students have made. Many hand in the whole folder that they were given."""
-        handed_out = {file.name for file in (self.home / STUDENTS).rglob("*")}
         by_student: dict[str, list[str]] = {}
         for _, sender, file, reason in self.handed_in.skipped:
             if sender and reason is not Reason.HIDDEN and PurePosixPath(file).name not in handed_out:

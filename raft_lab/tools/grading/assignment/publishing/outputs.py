@@ -61,7 +61,7 @@ class Outputs(NamedTuple):
             self.mistakes: BYTE_ORDER_MARK + table_of_misconceptions(results),
         }
         if self.gradebook and roster:
-            texts[self.gradebook] = gradebook.as_table(roster, results.handed_in(), self.title)
+            texts[self.gradebook] = gradebook.as_table(roster, results, self.title)
         return texts
 
 
@@ -73,19 +73,18 @@ def stage(
         transaction.write(file, text)
     if answers := written_page(results):
         transaction.write(outputs.table.with_name(WRITTEN_PAGE), answers)
-    counted = results.handed_in()
-    if lecture := lecture_page(counted, outputs.title):
+    if lecture := lecture_page(results, outputs.title):
         transaction.write(outputs.lecture, sealed(outputs.lecture.name, lecture))
     elif outputs.lecture.exists():
         transaction.remove(outputs.lecture)
-    pages = {result.student: student_page(result, results.course, outputs.title) for result in counted.results}
+    pages = {result.student: student_page(result, results.course, outputs.title) for result in results.results}
     remarks = _stage_reports(transaction, outputs.reports, results, pages, has_lecture=bool(lecture))
     if outputs.gradescope:
         remarks += stage_gradescope(transaction, outputs.gradescope, results, student)
     if outputs.feedback_zip and roster and roster.platform is Platform.CANVAS:
-        _stage_zip(transaction, outputs.feedback_zip, files_for_canvas(counted, pages))
+        _stage_zip(transaction, outputs.feedback_zip, files_for_canvas(results, pages))
     elif outputs.feedback_zip and roster:
-        _stage_zip(transaction, outputs.feedback_zip, _files_for_moodle(counted, roster, pages))
+        _stage_zip(transaction, outputs.feedback_zip, _files_for_moodle(results, roster, pages))
     return remarks
 
 
