@@ -3,6 +3,8 @@
 The files:
 
     creating.py          `assign`: which settings and copies it writes
+    handed_out.py        which tasks students get; no other may count
+    students_folder.py   what else their folder has
     own_copy.py          the copy of an instructor's own tasks
     file_names.py        the names that the commands use in the folder
     folder.py            `grade` and `correct` in an assignment's folder
