@@ -7,10 +7,10 @@ from typing import NamedTuple
 
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import FrozenMap
+from raft_lab.tools.grading.assignment.arithmetic.gaps import lines_in
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 from raft_lab.tools.grading.submissions.forms import code_cells
-from raft_lab.tools.grading.submissions.written_cells import lines_in
 from raft_lab.tools.grading.written.wording import Wording, wording_in
 
 FORMAT = JsonFormat("raft_lab students' folder", version=1)
