@@ -93,7 +93,11 @@ def from_ada(name, upload=1, late=""):
 @pytest.mark.slow
 @needs_a_sandbox
 def test_a_written_answer_in_a_pdf_waits_for_its_points():
-    succeed("assign", "hw1", "--title=HW", "--exercises=up-to-date", "--written", "--roster", REPORTED / "class.csv")
+    as_in_2_0 = (
+        "Why is your rule for granting a vote safe? "
+        "Name each condition that it checks, and say what could happen to Ben's ticket without it."
+    )
+    assign(exercises=["up-to-date"], written={"why-01": as_in_2_0})
     assert "written-answer.pdf" in grade(REPORTED / "1-answer-elsewhere")
     assert (waiting(), imported()) == ({ADA: ["file"]}, [])
     enter(ADA, "why-01", points="3")
@@ -119,6 +123,8 @@ ELSEWHERE = {
     "in a comment": {NOTEBOOK: with_question(f"{RIGHT[TASK]}\n# Because of the fence.")},
     "in a photo": {NOTEBOOK: with_question(), "photo.jpg": "JFIF"},
     "in a text": {NOTEBOOK: with_question(), "answer.txt": "Because of the fence."},
+    "in a script": {NOTEBOOK: with_question(), "answer.py": "# Because of the fence.\nx = 1"},
+    "in a document that it names": {NOTEBOOK: with_question(below="See the PDF."), "answer.pdf": "%PDF"},
     "in a document": {NOTEBOOK: with_question(), "answer.docx": "PK"},
     "without its question": {NOTEBOOK: answered(RIGHT[TASK])},
 }
@@ -279,6 +285,16 @@ def test_a_time_after_the_dates_in_the_zip_file_waits():
     assert (waiting(), imported()) == ({}, ["10", "10", "10"])
 
 
+def test_an_unzipped_download_keeps_its_dates():
+    with zipfile.ZipFile(REPORTED / "3-moodle.zip") as archive:
+        for entry in archive.infolist():
+            written = datetime(*entry.date_time).timestamp()
+            os.utime(archive.extract(entry, "unzipped"), (written, written))
+    assign_shift("3-moodle-worksheet.csv", deadline=JANUARY_5)
+    grade("unzipped", "--roster", REPORTED / "3-moodle-worksheet.csv")
+    assert list(waiting()) == [BEN]
+
+
 def test_a_wrong_answer_waits_if_moodle_has_a_newer_upload_that_would_count(prepared):
     assign("3-moodle-worksheet.csv", exercises=[TASK], deadline="2027-01-10T23:59+00:00")
     with zipfile.ZipFile("all.zip", "w") as archive:
@@ -356,6 +372,22 @@ def test_an_unclear_entry_stops_the_command_and_stays_in_the_table(late_ada, ent
     before = Path("hw1/waiting.csv").read_bytes()
     assert f"check the line for {ADA}" in raft_lab("grade", "hw1").text
     assert Path("hw1/waiting.csv").read_bytes() == before
+
+
+@pytest.mark.parametrize("time", ["2025-10-07 09:30", "2029-10-07 09:30"])
+def test_a_time_in_another_year_is_refused(late_ada, time):
+    enter(ADA, handed_in=time)
+    assert "check the year" in raft_lab("grade", "hw1").text
+
+
+def test_notes_in_the_table_or_in_a_report_are_never_replaced(late_ada):
+    for file, old, new in (("waiting.csv", '"id"', '"id","notes"'), (f"reports/{ADA}.html", "</h1>", "</h1>Call her")):
+        path = Path("hw1", file)
+        before = path.read_bytes()
+        edited = before.replace(old.encode(), new.encode()).rstrip() + (b',"Call her"' if "csv" in file else b"\n")
+        path.write_bytes(edited)
+        assert (raft_lab("grade", "hw1").exit_code, path.read_bytes()) == (1, edited)
+        path.write_bytes(before)
 
 
 # --- Feedback ---

@@ -167,6 +167,37 @@ def test_a_task_that_is_deleted_from_the_students_folder_stops_grading_until_it_
     assert grades() == {"ada": (GRADED["may-take-over"].points,) * 2}
 
 
+def test_a_new_copy_brings_no_deleted_task_back():
+    succeed("assign", "hw1", "--lessons", "07")
+    delete(Path("hw1/students", KUBERNETES), "may-write")
+    succeed("assign", "hw1")
+    shutil.rmtree("hw1/students")
+
+    succeed("assign", "hw1")
+
+    assert counting() == ["may-take-over"]
+
+
+def test_a_grade_waits_for_a_task_that_may_have_been_deleted_unnoticed():
+    succeed("assign", "hw1", "--lessons", "07", "--tasks", "my_tasks.py")
+    delete(Path("hw1/students", KUBERNETES), "may-write")
+    hand_in("ada")
+    shutil.rmtree("hw1/students")
+
+    succeed("grade", "hw1", "in")
+
+    assert [line["task or file"] for line in lines_of(Path("hw1/waiting.csv"))][1:] == ["may-write"]
+
+
+def test_a_shift_that_is_commented_out_does_not_count():
+    succeed("assign", "hw1", "--lessons", "01", "--part", 1)
+    file = Path("hw1/students", ELECTION)
+    file.write_text(file.read_text(encoding="utf-8").replace("course.practice(", "# course.practice("), "utf-8")
+    hand_in("ada")
+
+    assert "shift-voter = 0" in raft_lab("grade", "hw1", "in").text
+
+
 def test_a_deleted_question_stops_grading_too():
     succeed("assign", "hw1", "--lessons", "07", "--written")
     with editing(Path("hw1/students", KUBERNETES)) as notebook:

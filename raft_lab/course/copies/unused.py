@@ -99,7 +99,7 @@ def _describe_changes(original: Json, handed_out: list[Json], file: Path, say: C
             say(f"Students do not get your code {_beginning(cell)} in {file.name}, unless you tag its cell {HAND_OUT}.")
     known = order_of_cells(file.stem)
     for cell in handed_out:
-        if cell["id"] not in known and source_of(cell).strip():
+        if cell["id"] not in known and source_of(cell).strip() and not source_of(cell).upper().startswith("TASK:"):
             say(f"Students get the cell {_beginning(cell)}, which you added to {file.name}.")
 
 

@@ -4,19 +4,23 @@ Only a task that students get can count. So `assign` and `grade` both ask the no
 """
 
 import json
+import re
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.course.copies.notebook_files import Json, source_of
+from raft_lab.course.copies.notebook_files import Json, source_of, without_comment
 from raft_lab.course.copies.unused import notebook_to_hand_out
 from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.lessons.answer_cells import BEGIN
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.nbgrader_cells import plays
 from raft_lab.tools.grading.own.notebook import task_of_cell, task_placed_by
 from raft_lab.tools.grading.parts import only_part
 from raft_lab.tools.grading.register import FIRST_PARTS, Course
 from raft_lab.tools.grading.submissions.progress import shifts_in
+
+_CONFLICT = re.compile(r"^(<span[^>]*>)?<{7} ", re.MULTILINE)  # as nbdime leaves it inside a cell
 
 
 def lesson_for_students(file: Path, part: int, say: Callable[[str], object]) -> Json:
@@ -26,22 +30,29 @@ def lesson_for_students(file: Path, part: int, say: Callable[[str], object]) -> 
         RaftLabError: the file cannot be read, for example because Git has left a conflict in it.
     """
     notebook = notebook_to_hand_out(file, say, repairs=False)
+    if any(_CONFLICT.search(source_of(cell)) for cell in notebook["cells"]):
+        raise RaftLabError(f"a cell of {file} has the marks of a conflict. Resolve it first")
     return only_part(notebook, file.stem, part) if part and file.stem in FIRST_PARTS else notebook
 
 
 def tasks_in(notebook: Json, course: Course) -> list[str]:
     """Return the names of the shifts and tasks that students can do in a notebook."""
     cells = [cell for cell in notebook["cells"] if cell["cell_type"] == "code"]
-    shifts = [shift for cell in cells for shift in shifts_in(source_of(cell))]
+    shifts = [shift for cell in cells for shift in shifts_in(_code_of(cell))]
     return shifts + [name for name, task in course.tasks.items() if any(_offers(cell, task) for cell in cells)]
 
 
 def _offers(cell: Json, task: Task) -> bool:
     """Return whether a cell has a puzzle's lab, or the place for an answer. Some editors save no ids."""
     if isinstance(task.exercise, RunExercise):
-        return plays(task, source_of(cell))
+        return plays(task, _code_of(cell))
     grade_id = cell.get("metadata", {}).get("nbgrader", {}).get("grade_id")
-    return task.cell == cell.get("id") or task.name == grade_id
+    has_marks_and_check = BEGIN in source_of(cell) and f"{task.called}.check(" in _code_of(cell)
+    return task.cell == cell.get("id") or task.name == grade_id or has_marks_and_check
+
+
+def _code_of(cell: Json) -> str:
+    return "\n".join(map(without_comment, source_of(cell).splitlines()))
 
 
 def places_in(notebooks: Mapping[str, Json], course: Course) -> dict[str, str]:

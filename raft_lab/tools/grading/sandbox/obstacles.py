@@ -24,7 +24,8 @@ def obstacle_behind(error: BaseException) -> str:
 
 def obstacle_in_loading(error: BaseException) -> str:
     """Return a sentence about an answer that cannot be defined, or ''. `return` outside a function fails only now."""
-    return NOT_PYTHON if isinstance(error, SyntaxError) else obstacle_behind(error)
+    runs_in_a_notebook = "await" in str(error) or "async" in str(error)  # there, a cell may wait
+    return NOT_PYTHON if isinstance(error, SyntaxError) and not runs_in_a_notebook else obstacle_behind(error)
 
 
 def silent_obstacle(statements: Sequence[Statement], namespace: Mapping[str, object]) -> str:

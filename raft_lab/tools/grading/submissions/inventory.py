@@ -124,7 +124,7 @@ def _digest(content: Path | Zipped | None) -> str:
 def pack(folder: Path, target: Path, follow_links: bool) -> None:
     """Copy a folder into a zip file. Of links and hidden files, only the names are kept.
 
-    Unlike a folder, a zip file survives Git and other systems with all of its names, line endings and empty folders.
+    Unlike a folder, a zip file survives Git and other systems with its names, dates, line endings and empty folders.
 
     Args:
         folder: the download.
@@ -143,7 +143,9 @@ def pack(folder: Path, target: Path, follow_links: bool) -> None:
         for item in items:
             header = zipfile.ZipInfo("/".join(item.parts))
             if isinstance(item.content, Path):
-                with item.content.open("rb") as source, archive.open(header.filename, "w", force_zip64=True) as copy:
+                header.date_time = zipfile.ZipInfo.from_file(item.content, strict_timestamps=False).date_time
+                header.compress_type, header.compress_level = archive.compression, archive.compresslevel
+                with item.content.open("rb") as source, archive.open(header, "w", force_zip64=True) as copy:
                     shutil.copyfileobj(source, copy)
             elif item.parts[-1]:
                 header.external_attr = ((stat.S_IFLNK if item.is_link else stat.S_IFREG) | 0o600) << 16

@@ -20,6 +20,7 @@ INSTRUCTION = "Answer in a few sentences, in the cell below. Your instructor rea
 PLACEHOLDER = "*Double-click here, and replace this line with your answer.*"
 CLOSING_CALL = re.compile(r"""(?:\b\w{1,20}\.)?course_map\(["']\d\d["']\)""")
 
+_MAX_PICTURE_CHARS = 300  # enough to tell it from those of the lesson
 _MARKER = re.compile(rf"<!-- The grader reads your answer to ({NAME}) from here on\. -->")
 _QUESTION_CELL = re.compile(rf"question-({NAME})-in-words")
 _ANSWER_CELL = re.compile(rf"answer-({NAME})-in-words")
@@ -69,9 +70,10 @@ def answers_as_written(cells: Iterable[tuple[str, str]]) -> dict[str, str]:
 
 
 def above_the_questions(cells: Iterable[tuple[str, str]]) -> str:
-    """Return the text of the cells above the first question, with a sentence in place of each picture."""
+    """Return the text of the cells above the first question, and the beginning of each picture's address."""
     above = takewhile(lambda cell: not (_MARKER.search(cell[1]) or _QUESTION_CELL.fullmatch(cell[0])), cells)
-    return "\n".join(_PICTURE.sub(_FOR_A_PICTURE, source) for _, source in above).encode(errors="replace").decode()
+    texts = (_PICTURE.sub(lambda picture: picture[0][:_MAX_PICTURE_CHARS], source) for _, source in above)
+    return "\n".join(texts).encode(errors="replace").decode()
 
 
 def with_pasted_pictures(source: str, attachments: object) -> str:

@@ -84,6 +84,8 @@ class Doubts:
     def all(self) -> Iterator[Wait]:
         """Yield the doubts."""
         unmarked = [mark for mark in self._open if waits_for_points(mark) or mark.shown == UNMARKED_VERSION]
+        if self._settings.counts == "best":  # then no further version can change full points
+            unmarked = [mark for mark in unmarked if mark.points < mark.max_points]
         if tasks := _tasks_of(unmarked):
             yield Wait(Kind.WRITTEN, tasks, f"The answer to {names(tasks)} has no points in written.csv yet.")
         yield from self._about_times()
@@ -118,7 +120,7 @@ class Doubts:
             return
         unreadable = list(gaps.in_unreadable_files(hand_ins))
         yield from unreadable
-        unanswered = [mark.exercise for mark in marks if not (mark.started and mark.notebook)]
+        unanswered = [mark.exercise for mark in marks if is_written(mark) or not (mark.started and mark.notebook)]
         yield from gaps.in_skipped_files(self._known.skipped.get(self._result.student, ()), unanswered)
         yield from gaps.above_questions(hand_ins, marks, self._known.handed_out)
         if self._stamps:  # that doubt is about all tasks
@@ -126,6 +128,7 @@ class Doubts:
         explained = {task for gap in unreadable for task in gap.tasks}
         missing = gaps.in_missing_notebooks(hand_ins, marks, self._course, self._settings.part)
         yield from (gap for gap in missing if not explained.issuperset(gap.tasks))
+        yield from gaps.in_shortened_notebooks(hand_ins, marks, self._course)
         for mark in filter(is_written, marks):
             if mark.shown not in ("", UNMARKED_VERSION):
                 yield gaps.Gap("question", f"{mark.exercise}: {mark.shown}", [mark.exercise])

@@ -9,10 +9,12 @@ from typing import NamedTuple
 
 from raft_lab.base.words import names
 from raft_lab.tools.grading.assignment.arithmetic.choosing import Dated
+from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.parts import file_for
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import Mark, is_written
+from raft_lab.tools.grading.stamps import stamps_in
 from raft_lab.tools.grading.submissions.forms import READ
 from raft_lab.tools.grading.submissions.submission import has_any_task
 
@@ -35,11 +37,11 @@ class Gap(NamedTuple):
 
 
 def in_unreadable_files(hand_ins: Sequence[Dated]) -> Iterator[Gap]:
-    """A damaged notebook may have a better answer to any task. A document may have those that its hand-in lacks."""
+    """A damaged notebook may have a better answer to any task. A document may have missing or written ones."""
     for one in hand_ins:
         if not one.may_count or was_replaced(one, hand_ins):
             continue
-        unanswered = [mark for mark in one.result.marks if not (mark.started and mark.notebook)]
+        unanswered = [mark for mark in one.result.marks if is_written(mark) or not (mark.started and mark.notebook)]
         for file in one.files.notebooks:
             if file.trouble and not file.is_foreign:
                 marks = one.result.marks if READ.search(file.name) else unanswered
@@ -75,6 +77,18 @@ def in_missing_notebooks(hand_ins: Sequence[Dated], marks: Sequence[Mark], cours
             yield Gap("missing", f"The notebook {file_for(lesson, part)} is missing, or has no tasks.{foreign}", tasks)
 
 
+def in_shortened_notebooks(hand_ins: Sequence[Dated], marks: Sequence[Mark], course: Course) -> Iterator[Gap]:
+    """If a notebook from `assign` has no trace of a task, the instructor may have deleted it before handing it out."""
+    files = [file for one in hand_ins for file in one.files.notebooks]
+    stamped = [file for file in files if stamps_in(cell.source for cell in file.cells)]
+    for task in (mark.exercise for mark in marks if not mark.started and course.lesson_of(mark.exercise)):
+        of_lesson = [name for name in course.points if course.lesson_of(name) == course.lesson_of(task)]
+        has_lesson = any(has_any_task(file, of_lesson, course) for file in stamped)
+        if has_lesson and not any(has_any_task(file, [task], course) for file in files):
+            advice = f"If students did not get it, write {task} = 0 below [points] in {SETTINGS_FILE}."
+            yield Gap("deleted", f"The notebook has no cell for {task}. {advice}", [task])
+
+
 def above_questions(hand_ins: Sequence[Dated], marks: Sequence[Mark], handed_out: Collection[str]) -> Iterator[Gap]:
     """If a question has no text below it, any line that students were not `handed_out` may be the answer."""
     empty = [mark.exercise for mark in marks if is_written(mark) and mark.notebook and not mark.started]
@@ -84,6 +98,9 @@ def above_questions(hand_ins: Sequence[Dated], marks: Sequence[Mark], handed_out
     if added := [line for cell in cells for line in lines_in(cell.above) if line not in handed_out]:
         quoted = textwrap.shorten(max(added, key=len), _MAX_QUOTED_CHARS, placeholder="…")
         yield Gap("above", f"There is no text below {names(empty)}, but the notebook has new words: “{quoted}”", empty)
+    files = (file.name for one in hand_ins if one.may_count for file in one.files.notebooks)
+    if scripts := [name for name in files if name.lower().endswith(".py")]:
+        yield Gap("script", f"There is no text below {names(empty)}, but it may be in {scripts[0]}.", empty)
 
 
 def lines_in(text: str) -> list[str]:

@@ -6,7 +6,7 @@ Every command computes the whole table from all facts. So the table never depend
 import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from pathlib import Path
 from typing import NamedTuple
 
@@ -92,6 +92,7 @@ from raft_lab.tools.grading.written.page import WRITTEN_PAGE
 from raft_lab.tools.grading.written.table import WRITTEN, WrittenTable
 
 _OUR_COPY = re.compile(r"class(-\d+)?\.csv")  # as `free_name_for_class_list` names it
+_LONGEST_ASSIGNMENT = timedelta(days=183)
 _MAX_NAMES = 10  # in a remark about the class list
 
 
@@ -257,6 +258,7 @@ class Assignment:
                 comment = printable(" ".join(entry.comment.split()))
                 self._save(Correction(name, entry.task, entry.points, comment, entry.answers), student, students)
             if entry.handed_in:
+                self._refuse_impossible(entry.handed_in, student)
                 self._edit_settings(with_entry(self._text, "times", f"{name} {entry.hand_in}", entry.handed_in))
             if entry.extension and not self.settings.deadline:
                 raise RaftLabError(f"{folder / WAITING} has an extension for {student}, but there is no deadline.")
@@ -267,6 +269,12 @@ class Assignment:
             self._news.append(
                 f"Your entries in {counted(len(entries), 'line')} of {WAITING} are now in {SETTINGS_FILE}."
             )
+
+    def _refuse_impossible(self, handed_in: datetime, student: str) -> None:
+        """A wrong year, or a day in place of a month, would silently decide the grade."""
+        time, deadline = zoned(handed_in, self.settings.zone), self.settings.deadline
+        if time > held.now() or (deadline and time < deadline - _LONGEST_ASSIGNMENT):
+            raise RaftLabError(f"In {self.folder / WAITING}, check the year, month and day of {student}'s file.")
 
     def release_answers(self) -> None:
         """Let the feedback explain the mistakes from now on."""

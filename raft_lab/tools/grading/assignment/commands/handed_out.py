@@ -11,6 +11,7 @@ from raft_lab.base.values import FrozenMap
 from raft_lab.course.copies.edited import lessons_to_hand_out
 from raft_lab.course.copies.notebook_files import DamagedNotebook, Json, source_of, versions_in
 from raft_lab.tools.grading.assignment.commands.wrong_folder import STUDENTS
+from raft_lab.tools.grading.assignment.received.downloads import DOWNLOADS
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Settings
 from raft_lab.tools.grading.handout import lesson_for_students, own_lesson, places_in, tasks_in
 from raft_lab.tools.grading.parts import file_for
@@ -42,13 +43,28 @@ def with_handout(settings: Settings, course: Course, folder: Path) -> Settings:
     own = [written_already(lesson) or own_lesson(lesson, course) for lesson in lessons & course.handouts.keys()]
     with_named_challenges = course.handed_out(settings.exercises)
     found = {name for one in (*ours.values(), *own) if one for name in tasks_in(one, with_named_challenges)}
-    handed_out = tuple(name for name in course.points if name in found or name in course.places)
+    found = {*found, *course.places} - _deleted_earlier(settings, course, folder)
+    handed_out = tuple(name for name in course.points if name in found)
     settings = replace(settings, handed_out=handed_out, places=FrozenMap(course.places))
     for gap in _gaps(settings, course):
         raise RaftLabError(
             f"{gap}. Put it back into the lesson, and into any copy in {folder / STUDENTS}, or do not assign it"
         )
     return settings
+
+
+def _deleted_earlier(settings: Settings, course: Course, folder: Path) -> set[str]:
+    """Return the tasks that the earlier record lacks. A new copy may have them, but students may have the old one.
+
+    A task that `exercises` names can be added, and so can an own one, until there are submissions.
+    """
+    recorded = set(map(course.lesson_of, settings.handed_out))
+    is_open = not (folder / DOWNLOADS).exists()
+    may_be_added = {*settings.exercises, *(name for name, task in course.tasks.items() if is_open and not task.is_ours)}
+    return {name for name in course.points if course.lesson_of(name) in recorded} - {
+        *settings.handed_out,
+        *may_be_added,
+    }
 
 
 def _silently(_remark: str) -> None:
@@ -75,13 +91,17 @@ def refuse_tasks_that_students_lack(settings: Settings, course: Course, folder: 
     Raises:
         RaftLabError: a task is missing, or the settings do not say which tasks count.
     """
-    file = folder / SETTINGS_FILE
+    file, assign = folder / SETTINGS_FILE, own_command("assign", folder)
     if settings.quiz or settings.program:
         return
     if settings.names_no_tasks:
         raise RaftLabError(f'Which lessons count? Write them at the top of {file}, as in: lessons = ["01"]')
     for gap in _gaps(settings, course) if settings.handed_out else ():
-        raise RaftLabError(f"{gap}. Change {file} back, or hand out more with: {own_command('assign', folder)}")
+        raise RaftLabError(f"{gap}. Change {file} back, or hand out more with: {assign}")
+    lessons = set(map(course.lesson_of, settings.chosen(course)))
+    for name, task in course.tasks.items():
+        if name in settings.handed_out and not task.is_ours and course.lesson_of(name) not in lessons:
+            raise RaftLabError(f"{file} does not say which lesson has {name}. To repair that, run: {assign}")
     counting = settings.max_points(course)
     if not counting:
         raise RaftLabError(f"In {file}, all tasks that were handed out have 0 points, so there is nothing to grade")
@@ -91,7 +111,7 @@ def refuse_tasks_that_students_lack(settings: Settings, course: Course, folder: 
         raise RaftLabError(
             f"No notebook in {folder / STUDENTS} has these tasks, but they count: {', '.join(gone)}. "
             f"If students did not get them, write a line such as {gone[0]} = 0 below [points] in {file}. "
-            f"If they did, move {folder / STUDENTS} away."
+            "If they did, put their notebook back."
         )
 
 

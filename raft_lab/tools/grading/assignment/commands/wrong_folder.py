@@ -32,7 +32,8 @@ def refuse_part_of_assignment(folder: Path) -> None:
 def refuse_students_code(folder: Path) -> None:
     """Check that a folder looks like an instructor's if its settings name code to run."""
     file = folder / SETTINGS_FILE
-    if not is_handed_out(folder) and unchecked_settings_in(read_text(folder), file).own_tasks:
+    was_handed_out = is_handed_out(folder) or (folder / ".saved" / "students.json").is_file()
+    if not was_handed_out and unchecked_settings_in(read_text(folder), file).own_tasks:
         raise RaftLabError(
             f"{folder} has no folder {STUDENTS}, so it may be a student's work. Its {SETTINGS_FILE} names code that "
             f"would run outside the sandbox. If you wrote that file yourself, create {folder / STUDENTS}."

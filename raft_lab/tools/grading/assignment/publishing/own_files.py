@@ -41,7 +41,7 @@ def _is_ours(file: Path, saved: Path) -> bool:
     if not text.strip():
         return True
     if file.parent != saved.parent:  # it is a report
-        return bool(OWN_PAGE.matches(text)) and '<div class="report' in text
+        return bool(OWN_PAGE.matches(text)) and '<div class="report' in text and not has_a_broken_seal(file.name, data)
     copy = saved / file.name
     match file.name:
         case "lecture.html":

@@ -5,6 +5,7 @@ The table keeps nothing. A command moves its entries into the settings, and writ
 
 from collections.abc import Iterator
 from datetime import datetime
+from itertools import combinations
 from pathlib import Path
 from typing import NamedTuple
 
@@ -23,6 +24,7 @@ _COLUMNS = ("student", "reason", "task or file", *_TO_FILL_IN, "now", "otherwise
 _EXAMPLE = {
     "student": "(for example)",
     "points": "1.5",
+    "comment": "The points are for this line's task.",
     "handed in": "2026-10-25 09:30",
     "extension": "2026-10-28 23:59",
 }
@@ -88,6 +90,8 @@ def entries_in(file: Path, encoding: str) -> list[Entry]:
     cells = (zip(header, map(unescaped, row), strict=False) for row in rows if row != header)
     lines = [dict.fromkeys(_COLUMNS, "") | dict(pairs) for pairs in cells]
     clear = in_a_clear_form([line[column] for line in lines for column in _TIMES])
+    if notes := [column for column in header if column not in _COLUMNS and any(one.get(column) for one in lines)]:
+        raise RaftLabError(f"{file} is written anew, so your column {notes[0]!r} would be lost. Move it elsewhere.")
     entries = []
     for line in lines:
         if line["student"] != _EXAMPLE["student"] and any(line[column] for column in _TO_FILL_IN):
@@ -95,7 +99,20 @@ def entries_in(file: Path, encoding: str) -> list[Entry]:
                 entries.append(_entry_in(line | {column: clear[line[column]] for column in _TIMES}))
             except RaftLabError as error:
                 raise RaftLabError(f"In {file}, check the line for {line['student']}: {error}.") from None
+    for one, other in combinations(entries, 2):
+        if one.student == other.student and (twice := _given_twice(one, other)):
+            raise RaftLabError(f"In {file}, two lines for {one.student} have different {twice}. Keep one of them.")
     return entries
+
+
+def _given_twice(one: Entry, other: Entry) -> str:
+    """Return what two lines of a student contradict each other about, or ''."""
+    values = {
+        "points": (one.points, other.points) if one.task == other.task else (),
+        "times": (one.handed_in, other.handed_in) if one.hand_in == other.hand_in else (),
+        "extensions": (one.extension, other.extension),
+    }
+    return next((what for what, pair in values.items() if len(set(pair) - {None}) > 1), "")
 
 
 def _entry_in(line: dict[str, str]) -> Entry:
