@@ -58,6 +58,8 @@ def test_a_missing_notebook_and_a_skipped_file_wait_but_untouched_work_does_not(
 
     for student in ("dan", "forgetful-a"):
         succeed("correct", "hw", student, "revisions", 0)
+    assert min(with_a_gap()) == "dan"  # his text may also belong to his written answer
+    succeed("correct", "hw", "dan", "why-07", 2)
     assert min(with_a_gap()) == "forgetful-b"
 
 

@@ -16,6 +16,7 @@ from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import Mark, is_written
 from raft_lab.tools.grading.stamps import stamps_in
 from raft_lab.tools.grading.submissions.forms import READ
+from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import has_any_task
 
 _MAX_FILES_NAMED = 3
@@ -78,15 +79,21 @@ def in_missing_notebooks(hand_ins: Sequence[Dated], marks: Sequence[Mark], cours
 
 
 def in_shortened_notebooks(hand_ins: Sequence[Dated], marks: Sequence[Mark], course: Course) -> Iterator[Gap]:
-    """If a notebook from `assign` has no trace of a task, the instructor may have deleted it before handing it out."""
+    """If a notebook from `assign` has no cell for a task, the instructor may have deleted it before handing it out."""
     files = [file for one in hand_ins for file in one.files.notebooks]
     stamped = [file for file in files if stamps_in(cell.source for cell in file.cells)]
     for task in (mark.exercise for mark in marks if not mark.started and course.lesson_of(mark.exercise)):
         of_lesson = [name for name in course.points if course.lesson_of(name) == course.lesson_of(task)]
         has_lesson = any(has_any_task(file, of_lesson, course) for file in stamped)
-        if has_lesson and not any(has_any_task(file, [task], course) for file in files):
+        if has_lesson and not any(_has_place_for(task, file, course) for file in files):
             advice = f"If students did not get it, write {task} = 0 below [points] in {SETTINGS_FILE}."
             yield Gap("deleted", f"The notebook has no cell for {task}. {advice}", [task])
+
+
+def _has_place_for(task: str, file: Notebook, course: Course) -> bool:
+    if task not in course.tasks:
+        return file.has_shift(task)
+    return any(name in (task, course.tasks[task].cell) for cell in file.cells for name in cell.names)
 
 
 def above_questions(hand_ins: Sequence[Dated], marks: Sequence[Mark], handed_out: Collection[str]) -> Iterator[Gap]:
