@@ -39,6 +39,7 @@ def test_a_sale_that_has_reached_every_server_is_a_dead_end(level, line, obstacl
     assert Play(LEVELS[level], line).obstacle == obstacle
 
 
+@pytest.mark.at_night(6)
 @pytest.mark.sample(3)
 @pytest.mark.parametrize("games", [3, pytest.param(60, marks=pytest.mark.nightly)])
 @pytest.mark.parametrize("number", [0, 2, 3, 5, 6, 8, 9, 10, 14], ids="level {}".format)

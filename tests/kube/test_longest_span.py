@@ -164,6 +164,7 @@ def nightly(*values: Any) -> Any:
     return pytest.param(*values, marks=pytest.mark.nightly)
 
 
+@pytest.mark.at_night(5)
 @pytest.mark.parametrize(
     ("deadline", "retry", "timeout", "release", "cuts", "slack"),
     [

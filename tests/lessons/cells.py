@@ -104,7 +104,7 @@ def experiment(number, first_seed=0, change=()):
     return names
 
 
-FIRST_SEEDS = [0, *repetitions(100, 200)]
+FIRST_SEEDS = [0, 100, *repetitions(200)]
 
 
 @functools.cache
