@@ -27,6 +27,7 @@ from grading.term_files import (
     points_in_log,
     points_in_table,
     raft_lab,
+    read_settings,
     succeed,
     write_class_list,
     write_download,
@@ -34,6 +35,8 @@ from grading.term_files import (
 )
 from grading.term_model import DAY, STUDENTS, TASKS, Download, Facts, Penalty, Work
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.assignment.settings.settings_file import read_text
+from raft_lab.tools.grading.assignment.settings.settings_text import with_correction
 from repetitions import repetitions
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="grading needs the sandbox")]
@@ -231,7 +234,12 @@ class Term:
 
     def grade_in_new_folder(self, folder: Path) -> None:
         """Grade the same facts without any history. Only downloads with their own options need their own command."""
-        write_settings(folder, self.facts, with_corrections=True)
+        write_settings(folder, self.facts)
+        # Only the saved corrections say which answers they were about. `run` has compared their points with the model.
+        text = read_text(folder)
+        for correction in read_settings(self.folder).corrections:
+            text = with_correction(text, correction)
+        (folder / "assignment.toml").write_text(text, encoding="utf-8")
         downloads = [arguments for download, arguments in self.arguments.items() if download in self.facts.downloads]
         for arguments in downloads:
             if len(arguments) > 1:
