@@ -245,6 +245,17 @@ def test_entered_points_do_not_cover_an_answer_that_comes_with_the_same_command(
     assert 'reason = "Half of it"' in Path("hw1/assignment.toml").read_text(encoding="utf-8")
 
 
+def test_an_old_copy_of_the_table_undoes_no_correction(prepared):
+    assign(exercises=[TASK])
+    grade(download({from_ada(NOTEBOOK): answered("untested")}))
+    enter(ADA, TASK, points="1")
+    old_copy = Path("hw1/waiting.csv").read_bytes()
+    grade()
+    succeed("correct", "hw1", ADA, TASK, 2)
+    Path("hw1/waiting.csv").write_bytes(old_copy)
+    assert "old copy" in raft_lab("grade", "hw1").text
+
+
 # --- Times ---
 
 

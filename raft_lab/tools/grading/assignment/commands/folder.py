@@ -60,7 +60,7 @@ from raft_lab.tools.grading.assignment.publishing.own_files import refuse_foreig
 from raft_lab.tools.grading.assignment.publishing.renaming import new_names, under_new_names
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.assignment.publishing.typed_points import TOTAL, Typed, with_typed_points
-from raft_lab.tools.grading.assignment.publishing.waiting_table import WAITING, entries_in, waiting_table
+from raft_lab.tools.grading.assignment.publishing.waiting_table import WAITING, Entry, entries_in, waiting_table
 from raft_lab.tools.grading.assignment.received import held
 from raft_lab.tools.grading.assignment.received.downloads import all_downloads
 from raft_lab.tools.grading.assignment.received.hand_ins import hand_ins
@@ -255,6 +255,7 @@ class Assignment:
             name = lasting_name(student, roster)
             if entry.points is not None:
                 self._refuse_unknown(entry.task)
+                self._refuse_outdated(entry, name)
                 comment = printable(" ".join(entry.comment.split()))
                 self._save(Correction(name, entry.task, entry.points, comment, entry.answers), student, students)
             if entry.handed_in:
@@ -269,6 +270,16 @@ class Assignment:
             self._news.append(
                 f"Your entries in {counted(len(entries), 'line')} of {WAITING} are now in {SETTINGS_FILE}."
             )
+
+    def _refuse_outdated(self, entry: Entry, student: str) -> None:
+        """A spreadsheet that is still open may save an old entry again, which would undo a later correction."""
+        for saved in self.settings.corrections if entry.reason != Kind.TYPED else ():
+            is_settled = (saved.student, saved.task, saved.answers) == (student, entry.task, entry.answers)
+            if is_settled and saved.points != entry.points:
+                raise RaftLabError(
+                    f"{self.folder / WAITING} gives {entry.student} other points for {entry.task} than you have saved. "
+                    "It seems to be an old copy, so delete it. To change the points, use `correct`."
+                )
 
     def _refuse_impossible(self, handed_in: datetime, student: str) -> None:
         """A wrong year, or a day in place of a month, would silently decide the grade."""

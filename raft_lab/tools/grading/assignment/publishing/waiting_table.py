@@ -43,6 +43,7 @@ class Entry(NamedTuple):
         hand_in: the id of the files that the time is for.
         handed_in: when these came.
         extension: the student's own deadline.
+        reason: the kind of doubt that the line is about.
     """
 
     student: str
@@ -53,6 +54,7 @@ class Entry(NamedTuple):
     hand_in: str
     handed_in: datetime | None
     extension: datetime | None
+    reason: str
 
 
 def waiting_table(results: ScoredResults) -> str:
@@ -128,6 +130,5 @@ def _entry_in(line: dict[str, str]) -> Entry:
     except RaftLabError:
         raise RaftLabError(f"a time is not clear. Write it like {_EXAMPLE['handed in']}") from None
     answers = line["id"].removeprefix(_BEFORE_ANSWERS)
-    return Entry(
-        line["student"], line["task or file"], points, line["comment"], answers, line["id"], handed_in, extension
-    )
+    student, task = line["student"], line["task or file"]
+    return Entry(student, task, points, line["comment"], answers, line["id"], handed_in, extension, line["reason"])
