@@ -65,7 +65,7 @@ def opened(folder: Path, encoding: str) -> Iterator[tuple[Assignment, list[str]]
             say(remark)
         lines: list[str] = []
         try:
-            refuse_students_code(folder)
+            refuse_students_code(folder, folder / SAVED)
             yield Assignment(folder, transaction, encoding), lines
         except RaftLabError as error:
             message = str(error).removesuffix(_NOTHING_CHANGED).rstrip()

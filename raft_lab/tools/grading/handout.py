@@ -4,7 +4,6 @@ Only a task that students get can count. So `assign` and `grade` both ask the no
 """
 
 import json
-import re
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
@@ -18,9 +17,8 @@ from raft_lab.course.lessons.nbgrader_cells import plays
 from raft_lab.tools.grading.own.notebook import task_of_cell, task_placed_by
 from raft_lab.tools.grading.parts import only_part
 from raft_lab.tools.grading.register import FIRST_PARTS, Course
+from raft_lab.tools.grading.submissions.forms import CONFLICT
 from raft_lab.tools.grading.submissions.progress import shifts_in
-
-_CONFLICT = re.compile(r"^(<span[^>]*>)?<{7} ", re.MULTILINE)  # as nbdime leaves it inside a cell
 
 
 def lesson_for_students(file: Path, part: int, say: Callable[[str], object]) -> Json:
@@ -30,7 +28,7 @@ def lesson_for_students(file: Path, part: int, say: Callable[[str], object]) -> 
         RaftLabError: the file cannot be read, for example because Git has left a conflict in it.
     """
     notebook = notebook_to_hand_out(file, say, repairs=False)
-    if any(_CONFLICT.search(source_of(cell)) for cell in notebook["cells"]):
+    if any(CONFLICT.search(source_of(cell)) for cell in notebook["cells"]):
         raise RaftLabError(f"a cell of {file} has the marks of a conflict. Resolve it first")
     return only_part(notebook, file.stem, part) if part and file.stem in FIRST_PARTS else notebook
 

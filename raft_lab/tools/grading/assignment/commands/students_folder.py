@@ -14,7 +14,7 @@ from raft_lab.tools.grading.submissions.forms import code_cells
 from raft_lab.tools.grading.written.wording import Wording, wording_in
 
 FORMAT = JsonFormat("raft_lab students' folder", version=1)
-_FILE = "students.json"
+RECORD = "students.json"
 
 
 class StudentsFolder(NamedTuple):
@@ -36,7 +36,7 @@ class StudentsFolder(NamedTuple):
         notebooks = list(folder.glob("*.ipynb"))
         if not notebooks:
             with suppress(FileNotFoundError, *DAMAGE):
-                fields = FORMAT.fields_in((saved / _FILE).read_bytes())
+                fields = FORMAT.fields_in((saved / RECORD).read_bytes())
                 return cls(*(fields[name] for name in cls._fields))
         lines: set[str] = set()
         for file in notebooks if questions else ():
@@ -47,4 +47,4 @@ class StudentsFolder(NamedTuple):
 
     def save(self, transaction: Transaction, saved: Path) -> None:
         """Stage these facts for later commands."""
-        transaction.write(saved / _FILE, FORMAT.text(self._asdict()))
+        transaction.write(saved / RECORD, FORMAT.text(self._asdict()))

@@ -7,6 +7,7 @@ folder that imitates a whole assignment, because a real one may have come from a
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.tools.grading.assignment.commands.students_folder import RECORD
 from raft_lab.tools.grading.assignment.received.downloads import DOWNLOADS
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, read_text, unchecked_settings_in
@@ -29,10 +30,10 @@ def refuse_part_of_assignment(folder: Path) -> None:
             )
 
 
-def refuse_students_code(folder: Path) -> None:
-    """Check that a folder looks like an instructor's if its settings name code to run."""
+def refuse_students_code(folder: Path, saved: Path) -> None:
+    """Check that a folder looks like an instructor's if its settings name code to run. `saved` is our folder in it."""
     file = folder / SETTINGS_FILE
-    was_handed_out = is_handed_out(folder) or (folder / ".saved" / "students.json").is_file()
+    was_handed_out = is_handed_out(folder) or (saved / RECORD).is_file()
     if not was_handed_out and unchecked_settings_in(read_text(folder), file).own_tasks:
         raise RaftLabError(
             f"{folder} has no folder {STUDENTS}, so it may be a student's work. Its {SETTINGS_FILE} names code that "
