@@ -6,7 +6,7 @@ Every command computes the whole table from all facts. So the table never depend
 import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import datetime
 from pathlib import Path
 from typing import NamedTuple
 
@@ -27,10 +27,9 @@ from raft_lab.tools.grading.assignment.commands.file_names import (
     REPORTS,
     RESULT_TABLES,
 )
-from raft_lab.tools.grading.assignment.commands.handed_out import (
-    lessons_of_last_grading,
-    refuse_tasks_that_students_lack,
-)
+from raft_lab.tools.grading.assignment.commands.handed_out import refuse_tasks_that_students_lack
+from raft_lab.tools.grading.assignment.commands.list_changes import list_changes
+from raft_lab.tools.grading.assignment.commands.old_folders import lessons_of_last_grading
 from raft_lab.tools.grading.assignment.commands.own_copy import edited_originals
 from raft_lab.tools.grading.assignment.commands.students_folder import StudentsFolder
 from raft_lab.tools.grading.assignment.commands.updating import (
@@ -60,7 +59,12 @@ from raft_lab.tools.grading.assignment.publishing.own_files import refuse_foreig
 from raft_lab.tools.grading.assignment.publishing.renaming import new_names, under_new_names
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.assignment.publishing.typed_points import TOTAL, Typed, with_typed_points
-from raft_lab.tools.grading.assignment.publishing.waiting_table import WAITING, Entry, entries_in, waiting_table
+from raft_lab.tools.grading.assignment.publishing.waiting_table import (
+    WAITING,
+    entries_in,
+    refuse_unfitting,
+    waiting_table,
+)
 from raft_lab.tools.grading.assignment.received import held
 from raft_lab.tools.grading.assignment.received.downloads import all_downloads
 from raft_lab.tools.grading.assignment.received.hand_ins import hand_ins
@@ -73,11 +77,9 @@ from raft_lab.tools.grading.assignment.settings.settings_text import (
     without_weights,
 )
 from raft_lab.tools.grading.classroom.dates import zoned
-from raft_lab.tools.grading.classroom.deadlines import columns_of_extensions
 from raft_lab.tools.grading.classroom.earlier_names import EarlierNames
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name, students_meant
-from raft_lab.tools.grading.classroom.moodle_dates import moodles_dates
-from raft_lab.tools.grading.classroom.newer_list import NewerList, merged
+from raft_lab.tools.grading.classroom.newer_list import merged
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import in_utf_8
 from raft_lab.tools.grading.grader import Marked
@@ -92,8 +94,7 @@ from raft_lab.tools.grading.written.page import WRITTEN_PAGE
 from raft_lab.tools.grading.written.table import WRITTEN, WrittenTable
 
 _OUR_COPY = re.compile(r"class(-\d+)?\.csv")  # as `free_name_for_class_list` names it
-_LONGEST_ASSIGNMENT = timedelta(days=183)
-_MAX_NAMES = 10  # in a remark about the class list
+_MAX_NAMES = 10  # in a remark
 
 
 class Update(NamedTuple):
@@ -199,7 +200,7 @@ class Assignment:
         if self._roster:
             newer = merged(self._roster, file, self._encoding)
             kept = self.folder / self.settings.class_list
-            self._news += _differences(self._roster, newer, file, kept, self.settings.deadline)
+            self._news += list_changes(self._roster, newer, file, kept, self.settings.deadline)
             self._renamed = newer.renamed
             roster, content = newer.roster, newer.content
         else:
@@ -253,16 +254,13 @@ class Assignment:
         for entry in entries:
             student = find_student(entry.student, roster, students)
             name = lasting_name(student, roster)
+            refuse_unfitting(entry, name, self.settings, folder / WAITING)
             if entry.points is not None:
                 self._refuse_unknown(entry.task)
-                self._refuse_outdated(entry, name)
                 comment = printable(" ".join(entry.comment.split()))
                 self._save(Correction(name, entry.task, entry.points, comment, entry.answers), student, students)
             if entry.handed_in:
-                self._refuse_impossible(entry.handed_in, student)
                 self._edit_settings(with_entry(self._text, "times", f"{name} {entry.hand_in}", entry.handed_in))
-            if entry.extension and not self.settings.deadline:
-                raise RaftLabError(f"{folder / WAITING} has an extension for {student}, but there is no deadline.")
             if entry.extension:
                 due = zoned(entry.extension, self.settings.zone)
                 self._edit_settings(with_entry(self._text, "extensions", name, due))
@@ -270,22 +268,6 @@ class Assignment:
             self._news.append(
                 f"Your entries in {counted(len(entries), 'line')} of {WAITING} are now in {SETTINGS_FILE}."
             )
-
-    def _refuse_outdated(self, entry: Entry, student: str) -> None:
-        """A spreadsheet that is still open may save an old entry again, which would undo a later correction."""
-        for saved in self.settings.corrections if entry.reason != Kind.TYPED else ():
-            is_settled = (saved.student, saved.task, saved.answers) == (student, entry.task, entry.answers)
-            if is_settled and saved.points != entry.points:
-                raise RaftLabError(
-                    f"{self.folder / WAITING} gives {entry.student} other points for {entry.task} than you have saved. "
-                    "It seems to be an old copy, so delete it. To change the points, use `correct`."
-                )
-
-    def _refuse_impossible(self, handed_in: datetime, student: str) -> None:
-        """A wrong year, or a day in place of a month, would silently decide the grade."""
-        time, deadline = zoned(handed_in, self.settings.zone), self.settings.deadline
-        if time > held.now() or (deadline and time < deadline - _LONGEST_ASSIGNMENT):
-            raise RaftLabError(f"In {self.folder / WAITING}, check the year, month and day of {student}'s file.")
 
     def release_answers(self) -> None:
         """Let the feedback explain the mistakes from now on."""
@@ -551,35 +533,3 @@ def _about_foreign(grades: tuple[str, ...]) -> Wait:
 
 def _text_in(file: Path) -> str:
     return file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
-
-
-def _differences(old: Roster, newer: NewerList, given: Path, kept: Path, deadline: datetime | None) -> Iterator[str]:
-    """Yield what a newer class list changes. Refuse one that seems to be for another class."""
-    new, gone, added = newer.roster, newer.kept, newer.added
-    is_a_section = new.titles == old.titles and len(added) < len(old.rows) - len(gone)
-    if len(gone) > len(old.rows) / 2 and not is_a_section:
-        raise RaftLabError(
-            f"{given} lacks {len(gone)} of the {len(old.rows)} students, such as {gone[0]}. "
-            f"If it really is the whole class, copy it to {kept}."
-        )
-    if added:
-        yield f"The new class list adds {listed(added, _MAX_NAMES)}."
-    if gone:
-        yield (
-            f"The new class list lacks {listed(gone, _MAX_NAMES)}. They stay in the table and keep their grades. "
-            "If the import does not know a student who has left, skip that line."
-        )
-    if renamed := [f"{before} is now {now}" for before, now in newer.renamed.items()]:
-        yield f"The new class list has other names: {listed(renamed, _MAX_NAMES)}."
-    lost = [heading for heading in columns_of_extensions(old) if heading.casefold() not in new.titles]
-    if lost and "deadline" not in new.titles:
-        raise RaftLabError(
-            f"{given} lacks the column {lost[0]}, so students would lose their extensions. "
-            f"Move these to [extensions] in {SETTINGS_FILE}, and delete that column in {kept}."
-        )
-    in_moodle = moodles_dates(old, deadline) if deadline else None
-    if in_moodle and (in_moodle.personal or in_moodle.unclear) and not new.is_worksheet:
-        raise RaftLabError(
-            f"{given} is not Moodle's grading worksheet, so students would lose their extensions. "
-            'Choose "Download grading worksheet" in this assignment, and give that file.'
-        )

@@ -16,7 +16,6 @@ from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, S
 from raft_lab.tools.grading.handout import lesson_for_students, own_lesson, places_in, tasks_in
 from raft_lab.tools.grading.parts import file_for
 from raft_lab.tools.grading.register import Course
-from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.submissions.written_cells import written_answers
 
 
@@ -124,17 +123,3 @@ def _notebooks_in(students: Path) -> Iterator[Json]:
 
 def _questions_in(notebook: Json) -> Iterable[str]:
     return written_answers((str(cell.get("id")), source_of(cell)) for cell in notebook["cells"])
-
-
-def lessons_of_last_grading(settings: Settings, course: Course, hand_ins: Iterable[Submission]) -> tuple[str, ...]:
-    """Return the lessons that have counted so far, in a folder from before version 2.1 that names no tasks.
-
-    These were the lessons that anyone had handed in. With a part, a written question or a weight of 0, all have.
-    """
-    chosen = settings.chosen(course)
-    counted = {correction.task for correction in settings.corrections}
-    counted |= {name for hand_in in hand_ins for name in chosen if hand_in.notebooks_for([name], course)}
-    if settings.part or settings.written or 0 in settings.points.values():
-        counted = set(chosen)
-    lessons = set(map(course.lesson_of, counted))
-    return tuple(course.short_name(lesson) for lesson in course.lessons if lesson in lessons)

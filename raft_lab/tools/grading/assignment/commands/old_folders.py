@@ -1,4 +1,4 @@
-"""Convert what version 1 has stored in a folder, and today's readers would refuse.
+"""Convert what earlier versions have stored in a folder, and today's readers would refuse.
 
 Version 1 guessed the encoding of each file, and repaired typing errors in assignment.toml. This module makes the same
 guesses once, so that the names and settings stay those behind the last grades.
@@ -6,6 +6,7 @@ guesses once, so that the names and settings stay those behind the last grades.
 
 import re
 import tomllib
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
@@ -20,6 +21,7 @@ from raft_lab.tools.grading.assignment.settings.settings import (
     SETTINGS_FILE,
     THIS_VERSION,
     VERSIONS_WITH_THESE_TASKS,
+    Settings,
     free_name_for_class_list,
 )
 from raft_lab.tools.grading.assignment.settings.settings_file import MAX_SETTINGS_BYTES, has_settings, read_text
@@ -27,7 +29,9 @@ from raft_lab.tools.grading.assignment.settings.settings_text import with_settin
 from raft_lab.tools.grading.classroom.tables import in_utf_8, is_utf_8
 from raft_lab.tools.grading.quiz.owners import SHEETS
 from raft_lab.tools.grading.quiz.secret import FILE_NAME, read_secret
+from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.submissions.forms import as_version_1_read_it
+from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.written.table import WRITTEN
 
 _AS_TYPED = str.maketrans("“”„‘’‚–−\xa0", "\"\"\"'''-- ")  # undoes what editors and word processors replace
@@ -48,6 +52,20 @@ def add_settings_to_quiz(folder: Path, roster: Path | None, encoding: str) -> st
     read_secret(folder)
     plan_for(folder, {"quiz": True}, roster, tasks=None, encoding=encoding).save()
     return f"The quiz now has its settings in {folder / SETTINGS_FILE}."
+
+
+def lessons_of_last_grading(settings: Settings, course: Course, hand_ins: Iterable[Submission]) -> tuple[str, ...]:
+    """Return the lessons that have counted so far, in a folder from before version 2.1 that names no tasks.
+
+    These were the lessons that anyone had handed in. With a part, a written question or a weight of 0, all have.
+    """
+    chosen = settings.chosen(course)
+    counted = {correction.task for correction in settings.corrections}
+    counted |= {name for hand_in in hand_ins for name in chosen if hand_in.notebooks_for([name], course)}
+    if settings.part or settings.written or 0 in settings.points.values():
+        counted = set(chosen)
+    lessons = set(map(course.lesson_of, counted))
+    return tuple(course.short_name(lesson) for lesson in course.lessons if lesson in lessons)
 
 
 def converted_settings(folder: Path) -> str:

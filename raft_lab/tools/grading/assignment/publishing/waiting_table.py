@@ -4,13 +4,15 @@ The table keeps nothing. A command moves its entries into the settings, and writ
 """
 
 from collections.abc import Iterator
-from datetime import datetime
+from datetime import datetime, timedelta
 from itertools import combinations
 from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.tools.grading.classroom.dates import in_a_clear_form, read_deadline
+from raft_lab.tools.grading.assignment.received import held
+from raft_lab.tools.grading.assignment.settings.settings import Settings
+from raft_lab.tools.grading.classroom.dates import in_a_clear_form, read_deadline, zoned
 from raft_lab.tools.grading.classroom.tables import as_quoted_csv, number, read_rows, unescaped
 from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, points_to_import
 from raft_lab.tools.grading.waiting import Kind, Wait
@@ -28,6 +30,7 @@ _EXAMPLE = {
     "handed in": "2026-10-25 09:30",
     "extension": "2026-10-28 23:59",
 }
+_LONGEST_ASSIGNMENT = timedelta(days=183)  # a file from before that has the wrong year
 _BEFORE_ANSWERS = "answers "
 
 
@@ -105,6 +108,30 @@ def entries_in(file: Path, encoding: str) -> list[Entry]:
         if one.student == other.student and (twice := _given_twice(one, other)):
             raise RaftLabError(f"In {file}, two lines for {one.student} have different {twice}. Keep one of them.")
     return entries
+
+
+def refuse_unfitting(entry: Entry, student: str, settings: Settings, file: Path) -> None:
+    """Check an entry of this `file` against the settings, which know its student by the name `student`.
+
+    Raises:
+        RaftLabError: it would undo a later correction, its time is impossible, or it extends no deadline.
+    """
+    # A spreadsheet that is still open may save an old entry again.
+    if entry.points is not None and entry.reason != Kind.TYPED:
+        for saved in settings.corrections:
+            is_settled = (saved.student, saved.task, saved.answers) == (student, entry.task, entry.answers)
+            if is_settled and saved.points != entry.points:
+                raise RaftLabError(
+                    f"{file} seems to be an old copy, because you have given {entry.student} other points for "
+                    f"{entry.task}. Delete the file. To change these points, use `correct`."
+                )
+    if entry.handed_in:
+        time = zoned(entry.handed_in, settings.zone)
+        is_too_early = settings.deadline and time < settings.deadline - _LONGEST_ASSIGNMENT
+        if is_too_early or time > held.now():
+            raise RaftLabError(f"In {file}, check the year, month and day of {entry.student}'s file.")
+    if entry.extension and not settings.deadline:
+        raise RaftLabError(f"{file} has an extension for {entry.student}, but there is no deadline.")
 
 
 def _given_twice(one: Entry, other: Entry) -> str:
