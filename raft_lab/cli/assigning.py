@@ -189,7 +189,7 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
     if not wanted:
         lines.append("Students get the capstone, too. It counts only if you assign it with --lessons 14.")
     if gone := [name for name in settings.chosen(course) if name not in settings.handed_out]:
-        lines.append(f"These tasks are not in the students' notebooks, so they do not count: {', '.join(gone)}.")
+        lines.append(f"You have deleted these tasks, so they do not count: {', '.join(gone)}.")
     uncounted = [task for task in tasks if task.name not in counting]
     uncounted = [task for task in uncounted if task.is_challenge or task.name in settings.handed_out]
     if left_out := [task.name for task in uncounted if task.is_challenge]:

@@ -120,7 +120,8 @@ class ScoredResult(Result):
 
 
 def _only_points(mark: ScoredMark) -> ScoredMark:
-    summary, layer = mark.summary if waits_for_points(mark) else "", mark.layer if is_written(mark) else ""
+    summary = mark.summary if waits_for_points(mark) else ""
+    layer = mark.layer if is_written(mark) else ""
     return ScoredMark(mark.exercise, mark.points, mark.max_points, mark.passed, summary, layer, started=mark.started)
 
 

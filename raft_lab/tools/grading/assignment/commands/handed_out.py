@@ -45,7 +45,7 @@ def with_handout(settings: Settings, course: Course, folder: Path) -> Settings:
     found = {*found, *course.places} - _deleted_earlier(settings, course, folder)
     handed_out = tuple(name for name in course.points if name in found)
     settings = replace(settings, handed_out=handed_out, places=FrozenMap(course.places))
-    for gap in _gaps(settings, course):
+    if gap := _first_gap(settings, course):
         raise RaftLabError(
             f"{gap}. Put it back into the lesson, and into any copy in {folder / STUDENTS}, or do not assign it"
         )
@@ -58,28 +58,28 @@ def _deleted_earlier(settings: Settings, course: Course, folder: Path) -> set[st
     A task that `exercises` names can be added, and so can an own one, until there are submissions.
     """
     recorded = set(map(course.lesson_of, settings.handed_out))
-    is_open = not (folder / DOWNLOADS).exists()
-    may_be_added = {*settings.exercises, *(name for name, task in course.tasks.items() if is_open and not task.is_ours)}
-    return {name for name in course.points if course.lesson_of(name) in recorded} - {
-        *settings.handed_out,
-        *may_be_added,
-    }
+    lacking = {name for name in course.points if course.lesson_of(name) in recorded} - set(settings.handed_out)
+    may_be_added = set(settings.exercises)
+    if not (folder / DOWNLOADS).exists():
+        may_be_added |= {name for name, task in course.tasks.items() if not task.is_ours}
+    return lacking - may_be_added
 
 
 def _silently(_remark: str) -> None:
     """Drop a remark that `assign` makes anyway, when it writes the notebooks."""
 
 
-def _gaps(settings: Settings, course: Course) -> Iterator[str]:
-    """Say which of the instructor's choices the recorded handout does not have."""
+def _first_gap(settings: Settings, course: Course) -> str:
+    """Say which of the instructor's choices the recorded handout does not have, or return ''."""
     for name in settings.exercises:
         if name not in settings.handed_out and settings.points.get(name) != 0:
-            yield f"The students' notebooks lack the task {name}"
+            return f"The students' notebooks lack the task {name}"
     chosen = settings.chosen(course)
     for lesson in course.chosen(settings.lessons) if settings.lessons else ():
         of_lesson = [name for name in chosen if course.lesson_of(name) == lesson]
         if of_lesson and set(of_lesson).isdisjoint(settings.handed_out):
-            yield f"The students' notebooks have no task of {lesson}, such as {of_lesson[0]}"
+            return f"The students' notebooks have no task of {lesson}, such as {of_lesson[0]}"
+    return ""
 
 
 def refuse_tasks_that_students_lack(settings: Settings, course: Course, folder: Path) -> None:
@@ -95,7 +95,7 @@ def refuse_tasks_that_students_lack(settings: Settings, course: Course, folder: 
         return
     if settings.names_no_tasks:
         raise RaftLabError(f'Which lessons count? Write them at the top of {file}, as in: lessons = ["01"]')
-    for gap in _gaps(settings, course) if settings.handed_out else ():
+    if settings.handed_out and (gap := _first_gap(settings, course)):
         raise RaftLabError(f"{gap}. Change {file} back, or hand out more with: {assign}")
     lessons = set(map(course.lesson_of, settings.chosen(course)))
     for name, task in course.tasks.items():

@@ -96,7 +96,7 @@ def entries_in(file: Path, encoding: str) -> list[Entry]:
     lines = [dict.fromkeys(_COLUMNS, "") | dict(pairs) for pairs in cells]
     clear = in_a_clear_form([line[column] for line in lines for column in _TIMES])
     if notes := [column for column in header if column not in _COLUMNS and any(one.get(column) for one in lines)]:
-        raise RaftLabError(f"{file} is written anew, so your column {notes[0]!r} would be lost. Move it elsewhere.")
+        raise RaftLabError(f"Grading replaces {file}, so your column {notes[0]!r} would be lost. Move it.")
     entries = []
     for line in lines:
         if line["student"] != _EXAMPLE["student"] and any(line[column] for column in _TO_FILL_IN):
