@@ -17,7 +17,7 @@ from raft_lab.tools.grading.submissions.submission import Submission
 
 _NOT_SAVED = (
     "{file} does not show how the shift went: it was exported, cleared, damaged, or saved without its widgets. "
-    "Run the shift's cell again in JupyterLab, save the notebook, and hand in the .ipynb file."
+    "The student should run the shift's cell again in JupyterLab, save the notebook, and hand in the .ipynb file."
 )
 _ONLY_THE_TICK = "{file} says that the shift is finished, but lacks some of its decisions."
 
