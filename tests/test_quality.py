@@ -17,7 +17,7 @@ pytestmark = pytest.mark.external
 
 ROOT = Path(__file__).parents[1]
 LESSONS = sorted(str(path.relative_to(ROOT)) for path in (ROOT / "lessons").glob("*.ipynb"))
-SCRIPTS = ("raft_lab/view/static", "raft_lab/tools/website/static")
+SCRIPTS = ("raft_lab/view/static", "raft_lab/course", "raft_lab/tools/serve", "raft_lab/tools/website/static")
 TOOLS = {
     "lint": ["ruff", "check", "raft_lab", "tests", "lessons", "binder"],
     "format": ["ruff", "format", "--check", "raft_lab", "tests", "lessons", "binder"],

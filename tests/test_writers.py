@@ -17,10 +17,10 @@ import raft_lab
 from raft_lab import Cluster, Electors, History, KVServer, Operation, RaftLabError, TraceError, course
 from raft_lab.cli import main
 from raft_lab.cli.dispatch import build_parser
+from raft_lab.course.lessons.relatives.pictures.pair import side_by_side
 from raft_lab.tools import serve
 from raft_lab.tools.grading import grade
 from raft_lab.tools.grading.results import Result
-from raft_lab.view.pair import side_by_side
 
 pytestmark = [pytest.mark.slow, pytest.mark.tools]
 

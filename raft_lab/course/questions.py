@@ -1,4 +1,4 @@
-"""The prediction questions of the lessons. Their texts are in `predictions/`, one file for each lesson.
+"""The prediction questions of the lessons. Their texts are in each lesson's `questions.toml`.
 
 Answers are shuffled, because authors tend to write the right one in the same place. A question whose answers have a
 natural order, such as numbers or "True" and "False", keeps it with `ordered = true`. A lesson has few questions, so the
@@ -7,24 +7,25 @@ shuffle can favour one place by chance. In that case, `right_place = 2` makes a 
 The question before an experiment has `waits_for_chart = true`: its guess is marked only when the reader has seen the
 chart.
 
-An answer can be shown on the student's cluster. Then it has either `show`, the name of a function in `runs/`, or
+An answer can be shown on the student's cluster. Then it has either `show`, the name of a function in `runs.py`, or
 `way`, the actions of a share line. An answer with `hint = true` only asks for help.
 
 A question that is asked inside a lab has a table `decision`, with the fields of a `Decision`. Its `run` is the name of
-a function in `runs/`. Without that table, the run of the right answer illustrates it.
+a function in `runs.py`. Without that table, the run of the right answer illustrates it.
+
+Such a function gets the cluster at the step at which the question is asked. The run of a `decision` stops at the step
+that shows the right answer. Where that is simply what happens next, it only lets time pass, so that Step and Play reach
+the same step. The run of an answer's `show` plays what would follow from that answer.
 """
 
 from __future__ import annotations
 
-import tomllib
 from collections.abc import Callable
 from dataclasses import replace
 from functools import cache, partial
-from importlib import import_module
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from raft_lab.base.lessons_folder import PACKAGE
+from raft_lab.course.folders import folder_of, lesson_folders
 from raft_lab.sim import Cluster
 from raft_lab.sim.schedule import draw
 from raft_lab.view.questions import Decision, Option as Option, Question as Question
@@ -33,27 +34,17 @@ if TYPE_CHECKING:
     from raft_lab.view.quiz import Quiz
 
 
-def _files() -> list[Path]:
-    """Return the file of each lesson."""
-    return sorted((PACKAGE / "course" / "predictions").glob("*.toml"))
-
-
 @cache
 def questions() -> dict[str, Question]:
     """Return all questions by name."""
-    return {name: question(name) for path in _files() for name in _tables_in(path)}
-
-
-@cache
-def _tables_in(path: Path) -> dict[str, dict[str, Any]]:
-    return tomllib.loads(path.read_text(encoding="utf-8"))
+    return {name: question(name) for folder in lesson_folders() for name in folder.read("questions.toml")}
 
 
 def _table_of(name: str) -> dict[str, Any]:
-    for path in _files():  # reading only the lesson's own file lets its first lab open sooner
-        if path.name[:2] == str(name)[:2] and name in _tables_in(path):
-            return _tables_in(path)[name]
-    raise ValueError(f"there is no question {name!r}; there are {', '.join(questions())}")
+    try:  # reading only the lesson's own file lets its first lab open sooner
+        return dict(folder_of(str(name)).read("questions.toml")[name])
+    except KeyError:
+        raise ValueError(f"there is no question {name!r}; there are {', '.join(questions())}") from None
 
 
 def _read_question(name: str, table: dict[str, Any]) -> Question:
@@ -92,8 +83,7 @@ def _read_option(
 
 def _run_of(name: str, function: str) -> Callable[[Cluster], object]:
     """Return a function from the runs of the lesson that asks the question `name`."""
-    runs = import_module(f"raft_lab.course.runs.lesson_{name[:2]}")
-    run: Callable[[Cluster], object] = getattr(runs, function)
+    run: Callable[[Cluster], object] = getattr(folder_of(name).load("runs"), function)
     return run
 
 

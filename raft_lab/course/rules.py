@@ -1,17 +1,16 @@
-"""Show a rule of the course by its name. `sim/clauses/` has the rules, and `view/strips/` draws them."""
+"""Show a rule of the course by its name. `clauses/` finds the rules, and `pictures/strips/` draws them."""
 
 from typing import TYPE_CHECKING, cast
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.course.clauses import catalogue
+from raft_lab.course.clauses.twins import at_first_moment, play
+from raft_lab.course.pictures.strips.card import RuleWithStrip
+from raft_lab.course.pictures.strips.recipe import has_pods, has_shop
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses import catalogue
-from raft_lab.sim.clauses.twins import at_first_moment, play
 from raft_lab.sim.switches import names
-from raft_lab.view.strips.card import RuleWithStrip
-from raft_lab.view.strips.recipe import has_pods, has_shop
 
 if TYPE_CHECKING:
-    from raft_lab.kube.clauses.pod_script import PodScript
     from raft_lab.kube.pods.electors import Electors
 
 
@@ -67,7 +66,7 @@ def run_of(name: str, *, struck: bool = True) -> "Cluster | Electors":
     if has_shop(clause):
         return at_first_moment(script)
     script.cluster.goto(script.moments[0].step)
-    return cast("PodScript", script).electors
+    return cast("Electors", vars(script)["electors"])
 
 
 def _named(name: str) -> catalogue.Named:

@@ -8,7 +8,7 @@ from typing import ClassVar
 
 from raft_lab import PaxosShop, Server, Shop
 from raft_lab.base.values import FrozenMap
-from raft_lab.course.scenes.alarms import judged_by_customers
+from raft_lab.course.staging.alarms import judged_by_customers
 from raft_lab.sim.switches.lesson_04 import SwitchesAtOnce
 
 AttackedShop = judged_by_customers(Shop, saved_as="AttackedShop")

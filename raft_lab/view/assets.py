@@ -1,7 +1,8 @@
-"""Turn the files in `static/` into one module per widget, which also contains the widget's styles.
+"""Turn the files in the folders `static/` into one module per widget, which also contains the widget's styles.
 
 The entry `lab/lab.js` gets the style sheet `lab/lab.css` with all that this imports. An entry without a sheet of its
-own gets that of the frame. `bundler/` says which forms the files can use.
+own gets that of the frame. An entry in another folder `static/` is named by its path in the package. `bundler/`
+says which forms the files can use.
 """
 
 import base64
@@ -11,6 +12,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
+from raft_lab.base.lessons_folder import PACKAGE
 from raft_lab.view.script_cache import cached_script
 
 STATIC = Path(__file__).parent / "static"
@@ -46,7 +48,7 @@ def bundle(entry: str | Path) -> str:
     """Return a script as one ES module, together with its styles and every script that it imports.
 
     Args:
-        entry: a path in `static/`, such as "lab/lab.js", or an absolute path.
+        entry: an entry such as "lab/lab.js", or an absolute path.
 
     Raises:
         CannotBundle: if a file has a form that the bundler cannot handle. The message names the file and the line.
@@ -55,13 +57,26 @@ def bundle(entry: str | Path) -> str:
     from raft_lab.view.bundler.scripts import joined_scripts
     from raft_lab.view.bundler.styles import scoped_styles
 
-    script = STATIC / entry
+    script = file_of(entry)
     module = joined_scripts(script)
     if _PLACE_OF_STYLES not in module:
         return module
     own_sheet = script.with_suffix(".css")
     scoped = scoped_styles(own_sheet if own_sheet.exists() else STATIC / "frame/frame.css")
     return module.replace(_PLACE_OF_STYLES, json.dumps(scoped._asdict()))
+
+
+def file_of(entry: str | Path) -> Path:
+    """Return the file of an entry."""
+    return (PACKAGE if "static" in Path(entry).parts else STATIC) / entry
+
+
+def entries_in(folder: Path) -> list[str]:
+    """Return the entries of all widgets in a folder of the package, and below it."""
+    from raft_lab.view.bundler.scripts import has_default_export
+
+    files = filter(has_default_export, folder.rglob("*.js"))
+    return sorted(file.relative_to(STATIC if file.is_relative_to(STATIC) else PACKAGE).as_posix() for file in files)
 
 
 def entry_of(script: object) -> str:
@@ -77,7 +92,7 @@ class Script:
     """A widget's script, as the value of its `_esm`. The files are read only when anywidget asks for the text.
 
     Attributes:
-        entry: the script's path in `static/`, such as "lab/lab.js".
+        entry: the script's entry, such as "lab/lab.js".
     """
 
     entry: str

@@ -13,13 +13,13 @@ from pathlib import Path
 from raft_lab.base.browser import IN_BROWSER
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import write_whole
+from raft_lab.base.lessons_folder import PACKAGE
 
-_VIEW = Path(__file__).parent
-_SOURCES = ("assets.py", "bundler/*.py", "static/**/*.js", "static/**/*.css")
+_SOURCES = ("view/assets.py", "view/bundler/*.py", "**/*.js", "**/*.css")
 
 
 def cached_script(entry: str, pack: Callable[[], str]) -> str:
-    """Return the packed script of an entry in `static/`. Call `pack` only if the cache lacks it."""
+    """Return the packed script of an entry. Call `pack` only if the cache lacks it."""
     if IN_BROWSER or Path(entry).is_absolute():  # a tab has no such folder, and the hash covers only our own files
         return pack()
     import platformdirs
@@ -52,6 +52,6 @@ def _hash_with(script: str) -> str:
 def _hash_of_sources() -> bytes:
     """Return a hash of all scripts and style sheets, and of the code that joins them."""
     digest = hashlib.sha256()
-    for file in sorted(file for pattern in _SOURCES for file in _VIEW.glob(pattern)):
+    for file in sorted(file for pattern in _SOURCES for file in PACKAGE.glob(pattern)):
         digest.update(file.name.encode() + file.read_bytes())
     return digest.digest()

@@ -37,8 +37,8 @@ class Site(PageWidget):
     """
 
     page_title = "A page that follows a key"
-    script = "pictures/demo/site"
-    _esm = Script("pictures/demo/site.js")
+    script = "site/site"
+    _esm = Script("site/site.js")
 
     def __init__(self, store: KV, key: str = "app-config/background-color", *, member: str | None = None) -> None:
         super().__init__()

@@ -89,7 +89,7 @@ class Picture(Widget):
     """A widget that consists of a script and its data. It works without a kernel.
 
     Args:
-        script: the path of a script in `static/pictures/`, such as "pictures/cities/cities.js".
+        script: the path of its script in the package; see `assets.py`.
         data: what the script gets from `model.get("data")`. Its items can also be used as attributes.
         text: what to show in places that cannot show widgets.
         attributes: more attributes, which the browser does not get, such as `report=report`.
@@ -101,7 +101,7 @@ class Picture(Widget):
 
     Example:
         >>> from raft_lab.view.widget import Picture
-        >>> picture = Picture("pictures/cities/cities.js", {"servers": {"Oslo": 3}}, "Oslo has three servers.")
+        >>> picture = Picture("quiz/quiz.js", {"servers": {"Oslo": 3}}, "Oslo has three servers.")
         >>> picture.servers
         {'Oslo': 3}
     """

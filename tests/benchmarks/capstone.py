@@ -18,7 +18,7 @@ from statistics import median
 
 from benchmarks.ticks import HERE, IN_A_SHELL, imports_and_solution, run_python
 from raft_lab.course.capstone.stages import STAGES
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 
 MAX_RATIO = 3
 PASSES = "(verdict.passed or verdict.unwritten) and not verdict.record.warning"

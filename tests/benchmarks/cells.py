@@ -18,8 +18,8 @@ from typing import NamedTuple
 import nbformat
 from nbformat.v4 import new_code_cell
 
-from raft_lab.course.lessons.answer_cells import between
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.answer_cells import between
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.website.recording import NotebookRunner
 
 HERE = Path(__file__).parents[2]

@@ -11,7 +11,7 @@ from statistics import median
 from benchmarks.capstone import seconds_for
 from benchmarks.ticks import imports_and_solution
 from course.answer_cells import CHALLENGES
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 
 MAX_SECONDS = 3
 

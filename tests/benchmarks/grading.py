@@ -18,7 +18,7 @@ import time
 from pathlib import Path
 
 from benchmarks.made_up_class import Class, made_up_class, write_download
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 
 HERE = Path(__file__).parents[2]
 MAIN = "import sys; from raft_lab.cli import main; sys.exit(main())"

@@ -25,7 +25,7 @@ from raft_lab.course.scenes import membership
 
 display(membership.jonas_switches_directly())
 began = time.perf_counter()
-from raft_lab.sim.clauses.catalogue import course_rules
+from raft_lab.course.clauses.catalogue import course_rules
 for rule in course_rules():
     if rule.lesson == "{lesson}":
         display(course.rule(rule.name))

@@ -26,7 +26,7 @@ from course.pages import PLAIN
 from course.wrong import WRONG
 from grading.handed_in import cell, notebook
 from manual.examples import examples_of
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.scenes import compaction, election, etcd, kubernetes, membership, replication
 from raft_lab.view.widget import Widget
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown

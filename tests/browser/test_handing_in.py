@@ -38,7 +38,7 @@ def test_the_saved_notebook_gets_the_points_that_it_showed(open_notebook, tmp_pa
 PUZZLE = "from raft_lab.course import LEFT_BEHIND_RUN\n\nLEFT_BEHIND_RUN.play()"
 EMPTY_LINE = 'my_run = ""\nLEFT_BEHIND_RUN.check(my_run)'
 ALL_BUT_THE_LAST_STEPS = """
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 exec(GRADED["left-behind"].solution, solution := {})
 beginning = solution["my_run"].replace("way:2", "way:1").rpartition(";step:")[0]
 Out[max(Out)].cluster.follow_way(beginning)

@@ -7,8 +7,8 @@ from browser.key_steps import under_more
 from browser.notebook import write_notebook
 from raft_lab.course.copies.notebook_files import source_of
 from raft_lab.course.copies.shipped import shipped_code
-from raft_lab.course.lessons.answer_cells import between
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.answer_cells import between
+from raft_lab.course.declarations.graded import GRADED
 
 pytestmark = pytest.mark.browser
 

@@ -8,9 +8,9 @@ import pytest
 
 from browser.driver import expect
 from raft_lab import Cluster
+from raft_lab.course.lessons.kubernetes.pictures.demo import Demo
 from raft_lab.kube import scenarios
 from raft_lab.kv import KV, KVServer
-from raft_lab.view.demo import Demo
 from raft_lab.view.site import Site
 
 pytestmark = pytest.mark.browser

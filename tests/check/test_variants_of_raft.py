@@ -9,9 +9,9 @@ import pytest
 
 from raft_lab import Command, Envelope, Server, Shop, check_linearizable, fuzz, history_of, with_rules, without
 from raft_lab.check.directed_runs import beyond, directed, troubles
+from raft_lab.course.clauses.catalogue import course_rules
+from raft_lab.course.clauses.clause import OwnHarm, UsualHarm
 from raft_lab.raft.state import ReadDone
-from raft_lab.sim.clauses.catalogue import course_rules
-from raft_lab.sim.clauses.clause import OwnHarm, UsualHarm
 
 pytestmark = pytest.mark.slow
 

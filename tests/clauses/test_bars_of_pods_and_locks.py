@@ -5,10 +5,10 @@ from itertools import combinations
 
 import pytest
 
-from raft_lab.kube.clauses.pod_script import PodScript
-from raft_lab.kv.clauses.lock_script import LockScript
-from raft_lab.sim.clauses.catalogue import course_rules, find
-from raft_lab.sim.clauses.twins import play_both
+from raft_lab.course.clauses.catalogue import course_rules, find
+from raft_lab.course.clauses.twins import play_both
+from raft_lab.course.lessons.etcd.clauses.lock_script import LockScript
+from raft_lab.course.lessons.kubernetes.clauses.pod_script import PodScript
 
 pytestmark = pytest.mark.slow
 

@@ -9,11 +9,11 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import Cluster, Shop
+from raft_lab.course.clauses.catalogue import course_rules
+from raft_lab.course.clauses.clause import OwnHarm, UsualHarm
+from raft_lab.course.clauses.script import ClauseScript, PanelCaption
+from raft_lab.course.clauses.twins import play, play_both
 from raft_lab.raft import base
-from raft_lab.sim.clauses.catalogue import course_rules
-from raft_lab.sim.clauses.clause import OwnHarm, UsualHarm
-from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
-from raft_lab.sim.clauses.twins import play, play_both
 from raft_lab.sim.shop.harms import harms
 from raft_lab.sim.shop.promises import PROMISES, TWO_TICKETS
 from raft_lab.sim.switches.names import switch_named

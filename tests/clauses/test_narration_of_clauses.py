@@ -2,8 +2,8 @@
 
 import pytest
 
-from raft_lab.sim.clauses.catalogue import find
-from raft_lab.sim.clauses.twins import play
+from raft_lab.course.clauses.catalogue import find
+from raft_lab.course.clauses.twins import play
 
 pytestmark = pytest.mark.slow
 

@@ -7,8 +7,8 @@ import re
 import pytest
 
 from raft_lab import RULES, Cluster, Paxos, RaftLabError, Server, Shop, as_server, explore, fuzz, with_rules, without
+from raft_lab.course.clauses.catalogue import course_rules
 from raft_lab.one_page import Raft
-from raft_lab.sim.clauses.catalogue import course_rules
 from raft_lab.sim.switches.names import ClauseSwitch, switch_named, switches
 
 SAVED_NAMES = {

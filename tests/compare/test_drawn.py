@@ -9,10 +9,10 @@ from raft_lab.check.compare.situations.drawn import drawn_situations, forget_dra
 from raft_lab.check.compare.situations.situation import kind_of
 from raft_lab.check.compare.situations.small import KINDS
 from raft_lab.check.compare.situations.topics import Topic, topics_of
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.feedback.harmful_runs import _starting_point
 from raft_lab.course.exercises.feedback.searching import explore_from
 from raft_lab.course.exercises.topics import EVERYTHING, subject_of
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.raft import FrozenMap
 from raft_lab.sim.actions import Deliver
 from raft_lab.sim.violations import broken_by

@@ -12,7 +12,7 @@ from grading.handed_in import RIGHT, VOTE, hand_in
 from programs.mistakes import built
 from raft_lab import Cluster, program, replay
 from raft_lab.cli.dispatch import main
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.kube import can_two_work
 from raft_lab.tools.grading import grade
 from raft_lab.tools.grading.results import Results

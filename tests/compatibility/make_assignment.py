@@ -10,7 +10,7 @@ from pathlib import Path
 from compatibility.coursework import command, mark_written
 from course.answer_cells import solved
 from lessons.using import cell_in
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of
 
 NOTEBOOK = "07-kubernetes.ipynb"

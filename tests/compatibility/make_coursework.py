@@ -14,7 +14,7 @@ from course.answer_cells import solved
 from grading import own_tasks, quizzes
 from grading.test_own_tasks import HOMEWORK, WRONG, work_through
 from lessons.running import run
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.progress import outline
 
 RECORDED_TASKS = ("up-to-date", "stale-read", "may-write")  # a class, a puzzle and a function

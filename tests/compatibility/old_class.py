@@ -7,7 +7,7 @@ import json
 import sys
 
 from compatibility.releases import release
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assign import BEGIN, split
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.reporting.similar import equal_to_published

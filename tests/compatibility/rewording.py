@@ -12,7 +12,7 @@ import zlib
 from pathlib import Path
 
 from raft_lab import RULES
-from raft_lab.sim.clauses.catalogue import course_rules
+from raft_lab.course.clauses.catalogue import course_rules
 
 MIN_WORDS = 4  # shorter texts without a full stop are usually names
 WORD = re.compile(r"(?<!\S)[A-Za-z][a-z]*(?=[.,:;?]?(?:\s|$))")

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from raft_lab import Cluster, TraceError
-from raft_lab.course.lessons.lesson_04 import MOVE_HOUSE_RUN, MOVE_THE_SHOP
+from raft_lab.course.lessons.membership.tasks import MOVE_HOUSE_RUN, MOVE_THE_SHOP
 
 pytestmark = pytest.mark.slow
 

@@ -7,7 +7,7 @@ import pytest
 
 from compatibility.old_class import FOLDER, STUDENTS, grade_of
 from course import answer_cells
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 
 pytestmark = pytest.mark.slow
 

@@ -1,7 +1,7 @@
 """Answers that let our own code do their task, and honest ones that look similar. Each has its task's name."""
 
 from raft_lab import Server
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 
 _QUORUM = "all(2 * len(half & set(servers)) > len(half) for half in (now.voters, now.old) if half)"
 _COMPACTS = "import functools\nfrom raft_lab import Server\nfrom raft_lab.course import COMPACT\n{}\n"

@@ -3,9 +3,11 @@
 Run it in the folder tests after a change to a role's runs or traps. It takes about half a minute for each role.
 """
 
+import inspect
 import sys
+from pathlib import Path
 
-from raft_lab.course.shifts.dealing import RUNS_FILE, runs_by_trap, situations_in
+from raft_lab.course.shifts.dealing import situations_in
 from raft_lab.course.shifts.roles import ROLES, role_named
 
 RUNS_OF_A_TRAP = 40
@@ -28,8 +30,6 @@ def runs_with_new_pictures(role):
 
 
 if __name__ == "__main__":
-    runs = dict(runs_by_trap())
-    for name in sys.argv[1:] or ROLES:
-        runs |= runs_with_new_pictures(role_named(name))
-    lines = [f"{trap.id} = {runs[trap.id]}\n" for name in ROLES for trap in role_named(name).traps]
-    RUNS_FILE.write_text(HEADER + "".join(lines), encoding="utf-8")
+    for role in map(role_named, sys.argv[1:] or ROLES):
+        lines = [f"{trap} = {runs}\n" for trap, runs in runs_with_new_pictures(role).items()]
+        Path(inspect.getfile(type(role))).with_suffix(".toml").write_text(HEADER + "".join(lines), encoding="utf-8")

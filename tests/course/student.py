@@ -7,7 +7,7 @@ from pathlib import Path
 
 from course.answer_cells import LESSONS, solved
 from course.kernel import Kernel
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.progress import answers
 
 

@@ -14,7 +14,7 @@ from course import answer_cells
 from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import WRONG_TOO
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 
 FORMAT = "{:<17} {:<55} {:<17} {:>7} {:>5.1f}  {}"
 

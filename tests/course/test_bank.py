@@ -9,7 +9,7 @@ from course.blind import with_blind_answers
 from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import MISSED_AT_FIRST, WRONG_TOO
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 
 pytestmark = pytest.mark.slow
 

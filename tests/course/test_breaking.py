@@ -7,8 +7,9 @@ import pytest
 
 from raft_lab import Cluster, Server, Shop, explore, without
 from raft_lab.check.compare.differences import departure
-from raft_lab.course.lessons.lesson_08 import HIDE_A_BUG, SUSPECTS
-from raft_lab.course.lessons.lesson_08.ravis_tests import RAVIS_TESTS
+from raft_lab.course.lessons.breaking.checks.ravis_tests import RAVIS_TESTS
+from raft_lab.course.lessons.breaking.checks.suspects import SUSPECTS
+from raft_lab.course.lessons.breaking.tasks import HIDE_A_BUG
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from sim.told import S3

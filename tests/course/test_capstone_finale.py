@@ -6,7 +6,7 @@ from course.pages import DESIGNS, PLAIN, WRONG, edited, page_of
 from course.rough_night import rough_night, run_on
 from kv.test_on_a_page import RIGHT_PAGES, in_ci, right_page
 from raft_lab import Cluster, RaftLabError, Shop, as_server
-from raft_lab.course.capstone.longest_night import MOVES, SERVERS
+from raft_lab.course.lessons.capstone.pictures.longest_night import MOVES, SERVERS
 from raft_lab.course.scenes import etcd, kubernetes
 
 pytestmark = pytest.mark.slow

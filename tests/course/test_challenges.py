@@ -13,8 +13,8 @@ from course.answer_cells import CHALLENGES, answer, handed_in, solved, source
 from raft_lab import Cluster, Shop
 from raft_lab.course import CHUNKS, HANDOVER, NEXT_STEP, WEB_PAGE
 from raft_lab.course.challenges.challenge import FaultScript
-from raft_lab.course.challenges.handover.faults import Fault, Kind
-from raft_lab.course.challenges.handover.run import HandoverRun
+from raft_lab.course.lessons.kubernetes.challenge.faults import Fault, Kind
+from raft_lab.course.lessons.kubernetes.challenge.run import HandoverRun
 from raft_lab.course.records.dry_run import rehearse
 from raft_lab.kv import KV, Clients, Pause
 

@@ -16,9 +16,9 @@ from course.outcomes import LAST_FRAME_ANSWERS, SHOWS_THE_ANSWER, WITHOUT_A_RUN
 from lessons.cells import LESSONS, code_cells, with_its_scenes
 from raft_lab import Cluster
 from raft_lab.course import question, scenes
-from raft_lab.course.claims import CLAIMS
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.puzzle import RunExercise
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.lessons.design.claims import CLAIMS
 from raft_lab.course.questions import questions
 from raft_lab.view.lab import Lab
 from raft_lab.view.lab.ask import asked

@@ -17,7 +17,7 @@ from course.pages import DESIGNS, FINISHED, HABITS, WRONG, edited, page_of
 from course.test_bank import ALL_RIGHT, ALL_WRONG, NEARLY_RIGHT, each
 from raft_lab import Server, as_server, fuzz
 from raft_lab.course import TALLY, YOUR_RAFT
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 
 pytestmark = pytest.mark.slow
 

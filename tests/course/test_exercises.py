@@ -4,7 +4,7 @@ import pytest
 
 from course.answer_cells import verdict_on
 from course.test_bank import ALL_WRONG
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 
 pytestmark = pytest.mark.slow
 

@@ -2,10 +2,10 @@
 
 import pytest
 
+from raft_lab.course.lessons.kubernetes.pictures.fence import PAUSES_S, fence_scene
+from raft_lab.course.lessons.kubernetes.pictures.handover import USUAL_LEASE_S, handover
+from raft_lab.course.pictures.lanes.parts import Bar, Fence, Mark, Message
 from raft_lab.course.scenes import kubernetes
-from raft_lab.course.scenes.stack.fence import PAUSES_S, fence_scene
-from raft_lab.course.scenes.stack.handover import USUAL_LEASE_S, handover
-from raft_lab.view.lanes.parts import Bar, Fence, Mark, Message
 
 
 def runs_of(pause):

@@ -19,9 +19,9 @@ from raft_lab.course import (
     Verdict,
     my_shop,
 )
-from raft_lab.course.lessons.graded import GRADED, called
+from raft_lab.course.declarations.graded import GRADED, called
+from raft_lab.course.lessons.clients.pictures.opening_night import ACTS
 from raft_lab.course.progress import outline, remember
-from raft_lab.course.progress.opening_night import ACTS
 from raft_lab.course.progress.shop import combined
 from raft_lab.course.scenes import finale
 

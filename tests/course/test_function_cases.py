@@ -7,9 +7,9 @@ import pytest
 
 from course import answer_cells
 from raft_lab.course import AGREE, CHOOSE, INCREMENT, MAY_TAKE_OVER, MAY_WRITE, FunctionExercise
-from raft_lab.course.lessons.graded import GRADED
-from raft_lab.course.lessons.lesson_06.revisions import _questions
-from raft_lab.course.lessons.lesson_08.legal_worlds import legal_worlds
+from raft_lab.course.declarations.graded import GRADED
+from raft_lab.course.lessons.breaking.checks.legal_worlds import legal_worlds
+from raft_lab.course.lessons.etcd.checks.revisions import _questions
 from raft_lab.kv import DeleteRange, Pause, Put, Range, Txn, mod_revision
 from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.kv.store.transactions import check

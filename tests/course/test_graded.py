@@ -8,9 +8,9 @@ from course import answer_cells
 from course.wrong import WRONG
 from raft_lab import RequestVoteReply
 from raft_lab.course import INCREMENT, REQUEST_VOTE
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS
-from raft_lab.course.lessons.graded import GRADED
 
 pytestmark = pytest.mark.slow
 

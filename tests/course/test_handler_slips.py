@@ -3,8 +3,8 @@
 import pytest
 
 from course import answer_cells
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.exercise import Exercise
-from raft_lab.course.lessons.graded import GRADED
 
 pytestmark = pytest.mark.slow
 

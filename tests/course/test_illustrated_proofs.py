@@ -3,8 +3,8 @@
 import pytest
 
 from lessons.originals import LESSONS
-from raft_lab.course.proof.contents import contents, leader_completeness, log_matching
-from raft_lab.course.scenes.replication import why_no_leader_loses_the_order, why_one_comparison_is_enough
+from raft_lab.course.lessons.proof.pictures.contents import contents, leader_completeness, log_matching
+from raft_lab.course.lessons.replication.scenes import why_no_leader_loses_the_order, why_one_comparison_is_enough
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture
 

@@ -4,9 +4,9 @@ import pytest
 
 from course.outcomes import lesson_10 as facts
 from raft_lab import Cluster
-from raft_lab.course.runs import lesson_10 as runs
+from raft_lab.course.lessons.incident import runs
+from raft_lab.course.lessons.incident.scenes import LOGS, MEMBER_NAMES, PRE_VOTE, case_of
 from raft_lab.course.scenes import incident
-from raft_lab.course.scenes.incident import LOGS, MEMBER_NAMES, PRE_VOTE, case_of
 from raft_lab.kv import KV, KVServer
 
 BOTH_RULES = (*PRE_VOTE, "check-quorum")

@@ -12,13 +12,13 @@ from course.instructions import READING, WRITING
 from raft_lab import Cluster, HandlerError
 from raft_lab.course.challenges.agents import Contestant
 from raft_lab.course.challenges.challenge import FaultScript
-from raft_lab.course.challenges.handover.run import HandoverRun
 from raft_lab.course.challenges.transcript import HarmDone
-from raft_lab.course.challenges.web_page import WebPageRun
-from raft_lab.course.lessons.lesson_06.race import Race
+from raft_lab.course.lessons.etcd.challenge import WebPageRun
+from raft_lab.course.lessons.etcd.checks.race import Race
+from raft_lab.course.lessons.kubernetes.challenge.run import HandoverRun
+from raft_lab.course.lessons.kubernetes.scenes import two_pods_run
 from raft_lab.course.proxies.protocol import ProxyRequest
 from raft_lab.course.proxies.proxy import for_function
-from raft_lab.course.scenes.kubernetes import two_pods_run
 from raft_lab.kv import Clients, KVServer
 from raft_lab.kv.store.store import Store
 

@@ -11,7 +11,7 @@ import pytest
 from course.test_minutes import update_minutes
 from lessons.cells import LESSONS
 from raft_lab.course import course_map
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.progress.outline import Stop, stops
 
 pytestmark = pytest.mark.slow

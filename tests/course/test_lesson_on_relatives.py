@@ -6,7 +6,7 @@ import pytest
 
 from raft_lab import PaxosShop, Shop
 from raft_lab.course import CHOOSE
-from raft_lab.course.disputes import disputes
+from raft_lab.course.lessons.relatives.checks.disputes import disputes
 from raft_lab.course.scenes import relatives
 from raft_lab.sim.scenarios.relatives import one_cut_link
 from raft_lab.sim.switches.switching import switched

@@ -7,8 +7,8 @@ import pytest
 from course.answer_cells import LESSONS
 from course.student import copy_lessons, new_kernel
 from raft_lab.course import Verdict, course_map
-from raft_lab.course.lessons import catalog
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations import catalog
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.progress import outline, places, remember, tick
 
 PASSED = Verdict(True, "Solved.", points=3)

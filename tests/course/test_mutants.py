@@ -12,7 +12,7 @@ import pytest
 from course import answer_cells
 from course.blind import with_blind_answers
 from course.right import RIGHT
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 
 SURVIVORS = tomllib.loads(Path(__file__).with_name("survivors.toml").read_text(encoding="utf-8"))
 ANSWERS = [(name, title) for name, answers in SURVIVORS.items() for title in answers]

@@ -13,8 +13,8 @@ from course.wrong import WRONG
 from raft_lab import RaftLabError
 from raft_lab.base import files
 from raft_lab.course import FIGURE_8_RUN, MAY_WRITE, TALLY, Verdict, course_map, my_answer
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.record import records_in
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.missing_cells import EarlierCellNeeded
 from raft_lab.course.progress import answers, remember, tick
 from raft_lab.course.progress.answers import passed_answer

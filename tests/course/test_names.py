@@ -6,8 +6,8 @@ from pkgutil import iter_modules
 import pytest
 
 import raft_lab.course
+from raft_lab.course.declarations.catalog import all_declared
 from raft_lab.course.lessons import declared, modules
-from raft_lab.course.lessons.catalog import all_declared
 
 pytestmark = pytest.mark.slow
 

@@ -7,8 +7,8 @@ import pytest
 from course.answer_cells import solved
 from raft_lab import RequestVoteReply, Server
 from raft_lab.check.compare.differences import single_step_difference
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.check_modes import briefly
-from raft_lab.course.lessons.graded import GRADED
 
 pytestmark = pytest.mark.slow
 

@@ -5,8 +5,8 @@ import pytest
 from course import answer_cells
 from course.borrowed import BORROWED, HONEST
 from raft_lab import Configuration, Server
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.check_modes import briefly
-from raft_lab.course.lessons.graded import GRADED
 
 pytestmark = pytest.mark.slow
 

@@ -7,9 +7,9 @@ from typing import NamedTuple
 import pytest
 
 from raft_lab.course.card.contents import contents as card_contents
-from raft_lab.course.proof.contents import contents
-from raft_lab.course.proof.moments import held_message, moment_at
-from raft_lab.course.proof.scripts import play
+from raft_lab.course.lessons.proof.pictures.contents import contents
+from raft_lab.course.lessons.proof.pictures.moments import held_message, moment_at
+from raft_lab.course.lessons.proof.pictures.scripts import play
 from sim.told import S1, S2, S3, S4, S5, Told
 
 TRICKS = {trick.name: trick for trick in contents().tricks}

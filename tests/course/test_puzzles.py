@@ -11,10 +11,10 @@ import pytest
 from raft_lab import Cluster, Server
 from raft_lab.course import FIGURE_8_RUN, TWO_LEADERS
 from raft_lab.course.exercises.puzzle import Puzzle, RunExercise
-from raft_lab.course.lessons.lesson_02 import FIGURE_8
-from raft_lab.course.lessons.lesson_03 import LEFT_BEHIND
-from raft_lab.course.lessons.lesson_04 import MOVE_HOUSE
-from raft_lab.course.lessons.lesson_05 import STALE_READ
+from raft_lab.course.lessons.clients.tasks import STALE_READ
+from raft_lab.course.lessons.compaction.tasks import LEFT_BEHIND
+from raft_lab.course.lessons.membership.tasks import MOVE_HOUSE
+from raft_lab.course.lessons.replication.tasks import FIGURE_8
 from raft_lab.sim.scenarios import Director
 
 pytestmark = pytest.mark.slow

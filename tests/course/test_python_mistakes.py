@@ -4,7 +4,7 @@ import pytest
 
 from course import answer_cells, pages
 from raft_lab.course import YOUR_RAFT
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 
 pytestmark = pytest.mark.slow
 

@@ -5,10 +5,12 @@ from functools import cache
 import pytest
 
 from raft_lab import Cluster, Timing, check_linearizable
-from raft_lab.course.scenes.races import compare_and_swap, new_leader, read_index, retry, timeouts
-from raft_lab.course.scenes.races.race import LATER
+from raft_lab.course.lessons.clients.pictures import new_leader, read_index, retry
+from raft_lab.course.lessons.election.pictures import timeouts
+from raft_lab.course.lessons.etcd.pictures import compare_and_swap
+from raft_lab.course.pictures.lanes.parts import Band, Bar, Mark, Message, Timer
+from raft_lab.course.staging.race import LATER
 from raft_lab.sim.shop.orders import owners
-from raft_lab.view.lanes.parts import Band, Bar, Mark, Message, Timer
 
 WITH_A_RULE = [read_index, new_leader, retry, compare_and_swap]
 each_side = pytest.mark.parametrize("has_rule", [False, True])

@@ -7,9 +7,9 @@ import pytest
 from raft_lab import AppendEntries, AppendEntriesReply, Cluster, Server, Shop
 from raft_lab.course import APPEND_ENTRIES, BACK_UP, FIGURE_8_RUN
 from raft_lab.course.exercises.feedback.card import card_of
-from raft_lab.course.lessons.lesson_02 import BEN_LOSES_HIS_SEAT
-from raft_lab.course.scenes.replication.labs import after_bens_order, serving_ben
-from raft_lab.course.scenes.replication.mos_shop import after_bens_ticket, before_bens_order
+from raft_lab.course.lessons.replication.pictures.mos_shop import after_bens_ticket, before_bens_order
+from raft_lab.course.lessons.replication.scenes import after_bens_order, serving_ben
+from raft_lab.course.lessons.replication.tasks import BEN_LOSES_HIS_SEAT
 from raft_lab.sim.scenarios import Director
 
 EARLIER_SOLUTION = (

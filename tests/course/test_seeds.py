@@ -17,9 +17,9 @@ from raft_lab.check.compare.situations.situation import Situation
 from raft_lab.check.compare.situations.topics import Topic, topics_of
 from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.course import APPEND_ENTRIES, TALLY
+from raft_lab.course.declarations.graded import GRADED, called
 from raft_lab.course.exercises.exercise import WALKING
 from raft_lab.course.exercises.topics import EVERYTHING, restricted
-from raft_lab.course.lessons.graded import GRADED, called
 from raft_lab.raft.state import ElectionTimeout, Receive
 from raft_lab.sim import scenarios
 

@@ -5,13 +5,13 @@ import re
 import pytest
 
 from course.shift_students import STUDENTS
+from raft_lab.course.clauses.script import owner_in
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.dealing import Dealer, Decision, known_decisions
 from raft_lab.course.shifts.encoding import encode_decision, encode_struck_run
 from raft_lab.course.shifts.roles import ROLES, role_named
 from raft_lab.course.shifts.server_role import Arrival
 from raft_lab.raft import AppendEntries, Entry
-from raft_lab.sim.clauses.script import owner_in
 from raft_lab.sim.shop.server import Shop
 
 pytestmark = pytest.mark.slow

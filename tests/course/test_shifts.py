@@ -10,15 +10,8 @@ from course.student import copy_lessons, new_kernel
 from raft_lab.course import course_map, practice
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.progress import answers, outline
-from raft_lab.course.shifts.dealing import (
-    _REMEMBERED,
-    Dealer,
-    known_decisions,
-    random_decision,
-    runs_by_trap,
-    situations_in,
-)
-from raft_lab.course.shifts.roles import ROLES, role_named
+from raft_lab.course.shifts.dealing import _REMEMBERED, Dealer, known_decisions, random_decision, situations_in
+from raft_lab.course.shifts.roles import ROLES, role_named, runs_by_trap
 
 pytestmark = pytest.mark.slow
 TRAPS = [
@@ -82,7 +75,7 @@ def test_a_trap_comes_back_in_situations_that_test_it(role, trap, seed):
 @pytest.mark.parametrize(("role", "trap"), TRAPS)
 def test_each_listed_run_tests_its_trap_in_a_new_picture(role, trap):
     """Otherwise, a deal takes longer, or finds nothing. `python -m course.shift_runs` lists the runs again."""
-    runs = runs_by_trap()[trap.id]
+    runs = runs_by_trap(role.name)[trap.id]
     assert len(runs) >= 10
     seen = set()
     for run in runs[: _REMEMBERED + 1]:

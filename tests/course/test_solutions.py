@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from course import answer_cells
-from raft_lab.course.lessons.answer_cells import split
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.answer_cells import split
+from raft_lab.course.declarations.graded import GRADED
 
 each = pytest.mark.parametrize(
     "graded",

@@ -5,8 +5,10 @@ from itertools import permutations
 import pytest
 
 from raft_lab import Shop
+from raft_lab.course.lessons.incident import scenes as incident
+from raft_lab.course.lessons.tour import scenes as tour, start
 from raft_lab.course.progress import answers
-from raft_lab.course.scenes import incident, outcomes, start, tour
+from raft_lab.course.staging import outcomes
 from raft_lab.sim import scenarios
 
 CUT = ("partition", ["S1"], ["S2"])

@@ -4,8 +4,8 @@ import pytest
 
 from course import answer_cells
 from raft_lab import Server, without
-from raft_lab.course.lessons.graded import GRADED
-from raft_lab.sim.clauses.catalogue import course_rules
+from raft_lab.course.clauses.catalogue import course_rules
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.sim.switches.names import switches
 
 pytestmark = pytest.mark.slow

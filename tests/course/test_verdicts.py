@@ -9,12 +9,12 @@ from course import answer_cells
 from course.answer_cells import verdict_on
 from raft_lab import InstallSnapshotReply, Log
 from raft_lab.course import INSTALL_SNAPSHOT, LOG_IS_UP_TO_DATE
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.feedback import harms
 from raft_lab.course.exercises.feedback.card import card_of
 from raft_lab.course.exercises.function import FunctionExercise, with_rule
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.sim.actions import Propose
 from raft_lab.sim.shop.orders import order_of
 

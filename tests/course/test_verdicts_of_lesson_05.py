@@ -3,7 +3,7 @@
 import pytest
 
 from course.answer_cells import answer, source, verdict_on
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.sim.shop.harms import harms
 
 pytestmark = pytest.mark.slow

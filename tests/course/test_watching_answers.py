@@ -4,7 +4,7 @@ import pytest
 
 from course.answer_cells import CHALLENGES, handed_in, solved
 from lessons.cells import changed, run_alone, source_of
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.records.dry_run import rehearse
 
 pytestmark = [pytest.mark.slow, pytest.mark.tools]

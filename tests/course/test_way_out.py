@@ -3,6 +3,7 @@
 import json
 import re
 import textwrap
+from collections import ChainMap
 from html import unescape
 
 import pytest
@@ -11,11 +12,12 @@ from course import pages
 from course.answer_cells import LESSONS, between, solved, source
 from course.student import copy_lessons, new_kernel
 from raft_lab.course import YOUR_RAFT
+from raft_lab.course.declarations.graded import GRADED
+from raft_lab.course.declarations.nbgrader_cells import with_nbgrader_cells
 from raft_lab.course.exercises import way_out
 from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.exercises.withholding import NO_ANSWERS_FILE, is_assigned
-from raft_lab.course.lessons.graded import GRADED
-from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
+from raft_lab.course.folders import lesson_folders
 
 pytestmark = pytest.mark.slow
 
@@ -126,8 +128,9 @@ def test_the_offered_stages_pass_one_after_another_in_the_draft():
 
 def test_every_answer_in_code_has_its_two_sentences():
     with_code = {name for name, task in GRADED.items() if task.defines != "my_run" and not task.is_capstone}
-    assert way_out._reasons().keys() == with_code | {f"your-raft {stage}" for stage in range(1, 6)}
-    assert {len(re.findall(r"\.( |$)", reason)) for reason in way_out._reasons().values()} == {2}
+    reasons = ChainMap(*(folder.read("solutions.toml").get("why", {}) for folder in lesson_folders()))
+    assert reasons.keys() == with_code | {f"your-raft {stage}" for stage in range(1, 6)}
+    assert {len(re.findall(r"\.( |$)", reason)) for reason in reasons.values()} == {2}
 
 
 def test_a_breakpoint_gets_advice_and_costs_nothing(home):

@@ -5,7 +5,7 @@ import pytest
 from course import answer_cells
 from course.answer_cells import verdict_on
 from course.wrong import WRONG
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.sim.switches.names import quote
 from sim.told import S1
 

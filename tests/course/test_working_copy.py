@@ -10,7 +10,7 @@ from raft_lab import RaftLabError
 from raft_lab.base.lessons_folder import LEDGER
 from raft_lab.course.copies.notebook_files import code_cell
 from raft_lab.course.copies.working_copy import News, WorkingCopy
-from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
+from raft_lab.course.declarations.nbgrader_cells import with_nbgrader_cells
 
 LESSON = "01-leader-election.ipynb"
 

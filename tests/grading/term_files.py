@@ -14,7 +14,7 @@ import tomlkit
 from grading.handed_in import cell, notebook
 from grading.term_model import STUDENTS, TASKS, Download, Facts, Points, Work
 from raft_lab.cli.dispatch import main
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION, Settings
 from raft_lab.tools.grading.assignment.settings.settings_file import read_text, settings_in
 

@@ -13,7 +13,7 @@ from grading.term_files import lines_of, raft_lab, read_settings, succeed, write
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.base.terminal import own_command
 from raft_lab.cli.dispatch import main
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.assignment.settings.settings_file import has_settings
 

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from grading.term_files import DEADLINE, enter, lines_of, succeed, waiting
-from raft_lab.course.lessons.answer_cells import between
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.answer_cells import between
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]

@@ -8,7 +8,7 @@ from browser.driver import expect
 from browser.notebook import LAPTOP
 from grading.test_lecture import OLD_LOG, ONCE, class_of, wrong
 from raft_lab import Cluster
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.reporting.lecture import lecture_page
 from raft_lab.tools.grading.reporting.reports import class_page
 from raft_lab.tools.grading.results import Mark, Result, fields_of

@@ -11,7 +11,7 @@ from grading.handed_in import cell, notebook
 from grading.scored_files import due_at, scored_folder
 from grading.term_files import DEADLINE, RIGHT, succeed, waiting, write_assignment
 from raft_lab import RaftLabError
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assignment.arithmetic.choosing import THE_LATEST
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
 from raft_lab.tools.grading.classroom.dates import read_deadline

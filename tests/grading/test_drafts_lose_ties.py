@@ -9,9 +9,9 @@ import pytest
 
 from grading.handed_in import cell, notebook
 from grading.term_files import lines_of, succeed, write_assignment
+from raft_lab.course.declarations.answer_cells import solved
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.puzzle import RunExercise
-from raft_lab.course.lessons.answer_cells import solved
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.marks.drafts import earlier, handed_out, is_the_draft
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.submissions.forms import Cell

@@ -10,8 +10,8 @@ import pytest
 from grading.handed_in import RIGHT, submission
 from raft_lab import Shop
 from raft_lab.course import REQUEST_VOTE
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.own_methods import is_plain
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.proxies.proxy import expected_steps
 from raft_lab.tools.grading.marks.checking import mark_of
 from raft_lab.tools.grading.marks.marking import grade_answer

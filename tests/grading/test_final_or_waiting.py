@@ -24,7 +24,7 @@ from grading.term_files import (
     waiting,
     write_assignment,
 )
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assignment.received import held
 from raft_lab.tools.grading.classroom.dates import in_a_clear_form, read_date
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of, marker_of

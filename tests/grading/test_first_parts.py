@@ -14,8 +14,8 @@ from course.student import new_kernel
 from grading.played import STATE, played
 from grading.term_files import lines_of, raft_lab, succeed, waiting
 from raft_lab.base.page_links import links_in
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.withholding import is_assigned
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.progress import folder as progress_folder, outline, places
 from raft_lab.tools.grading import grade, workers
 from raft_lab.tools.grading.marks import sharing

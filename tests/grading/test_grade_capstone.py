@@ -18,10 +18,10 @@ from grading.own_tasks import write_example
 from grading.term_files import lines_of, succeed, write_assignment
 from raft_lab.course import YOUR_RAFT, my_answer
 from raft_lab.course.capstone.stages import STAGES
+from raft_lab.course.declarations.answer_cells import between, solved, split
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.exercises.record import Record
-from raft_lab.course.lessons.answer_cells import between, solved, split
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.progress.answers import memory
 from raft_lab.course.progress.notebooks import recorded_in
 from raft_lab.tools.grading.grader import grade, known_names

@@ -12,8 +12,8 @@ from grading.handed_in import submission
 from lessons.originals import LESSONS
 from raft_lab import RaftLabError
 from raft_lab.cli import main
+from raft_lab.course.declarations.answer_cells import between
 from raft_lab.course.exercises.check_modes import briefly
-from raft_lab.course.lessons.answer_cells import between
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.grader import known_names
 from raft_lab.tools.grading.marks.marking import grade_answer

@@ -16,7 +16,7 @@ from grading.handed_in import cell, notebook
 from grading.term_files import waiting
 from raft_lab.cli import main
 from raft_lab.cli.grade_news import changed_grades
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assignment.commands import updating
 from raft_lab.tools.grading.assignment.publishing.changes import StudentChange
 from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION

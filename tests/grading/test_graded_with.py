@@ -12,7 +12,7 @@ from grading.handed_in import hand_in
 from grading.quizzes import SECRET
 from grading.term_files import succeed, write_assignment
 from raft_lab import RaftLabError, __version__
-from raft_lab.course.lessons import lesson_01
+from raft_lab.course.lessons.election import tasks as lesson_01
 from raft_lab.raft import election
 from raft_lab.tools.grading import grade, grader, result_keys, workers
 from raft_lab.tools.grading.marks import marking

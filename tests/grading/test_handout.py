@@ -13,8 +13,8 @@ from grading.term_files import lines_of, raft_lab, read_settings, succeed, write
 from lessons.using import cell_in, editing
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.course.copies.notebook_files import markdown_cell, source_of
-from raft_lab.course.lessons.answer_cells import between
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.answer_cells import between
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assignment.commands.handed_out import refuse_tasks_that_students_lack
 from raft_lab.tools.grading.assignment.commands.old_folders import converted_settings
 from raft_lab.tools.grading.assignment.settings.settings_file import settings_in

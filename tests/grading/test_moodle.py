@@ -10,7 +10,7 @@ import pytest
 
 from grading.handed_in import cell, notebook
 from grading.term_files import NOTEBOOK, RIGHT, lines_of, raft_lab, succeed, waiting
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
 from raft_lab.tools.grading.assignment.publishing.changed_on_platform import PlatformGrades

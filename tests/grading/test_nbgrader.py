@@ -21,7 +21,7 @@ from compatibility.releases import release
 from course.answer_cells import between
 from lessons.originals import LESSONS
 from raft_lab import RaftLabError
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assign import assign
 
 pytestmark = pytest.mark.external

@@ -8,8 +8,8 @@ import pytest
 
 from grading.handed_in import VOTE, cell, notebook, submission
 from grading.scored_files import due_at, scored_hand_ins
-from raft_lab.course.lessons.answer_cells import between
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.answer_cells import between
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.marks.drafts import handed_out, is_the_draft
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.results import SKIPPED, Result, Results

@@ -4,8 +4,8 @@ import os
 
 import pytest
 
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.record import Record
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.records.old_paths import MOVED, with_new_paths
 from raft_lab.tools.grading.marks.marking import FROM_THE_RECORD, grade_answer
 from raft_lab.tools.grading.results import Mark

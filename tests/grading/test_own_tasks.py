@@ -22,10 +22,10 @@ from grading.term_files import read_settings, succeed, write_assignment
 from grading.test_nbgrader import GENERATE, nbgrader, run
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading import grade, grader, known_names
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.marks.checking import mark_of

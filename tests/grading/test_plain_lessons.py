@@ -12,9 +12,9 @@ from course.test_puzzles import two_leaders
 from grading.handed_in import cell, notebook
 from raft_lab import RaftLabError
 from raft_lab.course import TWO_LEADERS
+from raft_lab.course.declarations.graded import GRADED, called
+from raft_lab.course.declarations.nbgrader_cells import with_nbgrader_cells
 from raft_lab.course.exercises.puzzle import RunExercise
-from raft_lab.course.lessons.graded import GRADED, called
-from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
 from raft_lab.tools.grading.marks.drafts import begun
 from raft_lab.tools.grading.marks.marking import FROM_THE_LAB, NOT_SOLVED, grade_answer
 from raft_lab.tools.grading.reporting.similar import published

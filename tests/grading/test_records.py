@@ -14,8 +14,8 @@ from course.careful import CAREFUL
 from course.kernel import Kernel
 from grading.handed_in import notebook
 from raft_lab import Log
+from raft_lab.course.declarations.graded import GRADED, called
 from raft_lab.course.exercises.record import Record, records_in
-from raft_lab.course.lessons.graded import GRADED, called
 from raft_lab.course.records.program import program_of, run_program
 from raft_lab.course.records.recording import MAY_GET_NO_POINTS
 from raft_lab.kv import KeyValue

@@ -9,7 +9,7 @@ import pytest
 from grading.term_files import lines_of, succeed, waiting
 from lessons.using import cell_in, editing
 from raft_lab.course.copies.notebook_files import source_of
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of, question_cell_of
 from raft_lab.tools.grading.written.wording import own_words
 from systems import needs_a_sandbox

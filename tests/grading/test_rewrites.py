@@ -21,9 +21,9 @@ from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import WRONG_TOO
 from grading.rewrites import WAYS, Written, written
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.results import BEFORE_A_REMARK, Doubt, Mark

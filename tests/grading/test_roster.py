@@ -14,7 +14,7 @@ from grading.scored_files import on_the_list
 from grading.term_files import succeed, write_assignment
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import as_csv, read_table
 from raft_lab.tools.grading.marks.drafts import handed_out

@@ -10,8 +10,8 @@ if os.name != "posix":
 from course import answer_cells
 from course.borrowed import BORROWED, HONEST
 from course.test_struck_clauses import EDITED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.check_modes import briefly
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.marks import answers
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.submissions.forms import Cell

@@ -23,7 +23,7 @@ from grading.empty_server import empty_fork_server
 from grading.handed_in import RIGHT, SETUP, VOTE, submission
 from raft_lab.base.errors import FailureKind
 from raft_lab.check.compare.situations.small import small_situations
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.asking import AnswerFailure
 from raft_lab.course.proxies.protocol import ProxyRequest, Rules, StepInput

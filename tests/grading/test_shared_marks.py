@@ -10,7 +10,7 @@ from course.wrong import WRONG
 from grading.own_tasks import EXAMPLE, write_example
 from grading.rewrites import written
 from raft_lab.base.errors import FailureKind, RaftLabError
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.proxies.protocol import ProxyRequest
 from raft_lab.tools.grading import result_keys
 from raft_lab.tools.grading.grader import Marked, mark_all

@@ -14,7 +14,7 @@ import pytest
 from grading.handed_in import RIGHT, hand_in
 from grading.term_files import succeed, write_assignment
 from lessons.originals import LESSONS
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assign import for_instructors
 from raft_lab.tools.grading.reporting.similar import PUBLISHED, Equal, equal_to_published, published, same_answers
 from raft_lab.tools.grading.results import Mark, Result, Results

@@ -9,7 +9,7 @@ import pytest
 
 from grading.handed_in import cell, notebook
 from grading.term_files import NOTEBOOK, RIGHT, WRONG, lines_of, succeed, waiting
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.submissions.forms import code_cells
 from raft_lab.tools.grading.submissions.notebooks import Notebook

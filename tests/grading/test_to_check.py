@@ -13,7 +13,7 @@ import pytest
 
 from raft_lab.base.errors import FailureKind
 from raft_lab.course import MAY_WRITE
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.proxies.protocol import read_failure_kind
 from raft_lab.tools.grading.marks.drafts import handed_out
 from raft_lab.tools.grading.marks.marking import IN_FILES, grade_answer

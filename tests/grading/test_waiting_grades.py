@@ -22,7 +22,7 @@ from grading.term_files import (
     waiting,
     write_assignment,
 )
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 
 LISTS = Path(__file__).with_name("exports") / "doubts"
 TASK = "may-write"

@@ -12,7 +12,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.course.copies.assigned import HAND_IN_CELL
 from raft_lab.course.copies.notebook_files import markdown_cell, new_notebook
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.submissions.written_cells import (
     HEADING,

@@ -9,7 +9,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 
 from grading.term_files import RIGHT, lines_of, succeed
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.classroom.tables import as_csv
 from raft_lab.tools.grading.submissions.forms import code_cells
 from raft_lab.tools.grading.submissions.written_cells import MAX_ANSWER_CHARS, PLACEHOLDER, answer_cell_of

@@ -21,7 +21,7 @@ from compatibility.coursework import rows_in
 from journeys.bytecode import share_bytecode
 from journeys.checkouts import commit, git
 from journeys.visits import visiting
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.progress.notebooks import recorded_in
 
 pytestmark = [

@@ -15,7 +15,7 @@ from journeys.checkouts import Checkout, command_in_the_readme, commit, git
 from journeys.visits import STORY_OF_THE_SHOP, visiting
 from lessons.using import reword, solve
 from raft_lab.course.copies.notebook_files import is_still
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 
 pytestmark = [pytest.mark.external, pytest.mark.skipif(sys.platform == "win32", reason="it types python3")]
 

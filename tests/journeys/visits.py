@@ -7,8 +7,8 @@ from browser.driver import Locator, expect
 from browser.fast_forward import fast_forward
 from browser.key_steps import follow_key_steps
 from browser.notebook import LAPTOP, LabOnScreen, Notebook
-from raft_lab.course.lessons.answer_cells import between
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.answer_cells import between
+from raft_lab.course.declarations.graded import GRADED
 
 _IN_FRONT = "window.jupyterapp?.shell.currentWidget?.context"
 STORY_OF_THE_SHOP = ("Cut the cable", "Let S2 wait", "Send Ben to S1", "Send Cleo to S2")

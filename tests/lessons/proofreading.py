@@ -11,8 +11,8 @@ from lessons.cells import LESSONS, TOUR
 from lessons.sittings import sittings
 from raft_lab.course.capstone.briefs import brief_of
 from raft_lab.course.card.contents import contents
+from raft_lab.course.lessons.proof.pictures.contents import contents as proof_contents
 from raft_lab.course.progress.outline import stop_of
-from raft_lab.course.proof.contents import contents as proof_contents
 from raft_lab.tools.website.content.wording import worded_for_page
 from raft_lab.view.lab import Lab
 from raft_lab.view.lab.encoding.caption import caption_in_lab

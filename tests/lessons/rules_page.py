@@ -4,8 +4,8 @@ import nbformat
 
 from lessons.cells import COURSE
 from lessons.originals import STORED
-from raft_lab.sim.clauses.catalogue import course_rules
-from raft_lab.view.strips.strip import strips_of
+from raft_lab.course.clauses.catalogue import course_rules
+from raft_lab.course.pictures.strips.strip import strips_of
 
 PAGE = STORED / "manual" / "course-rules.md"
 INTRODUCTION = """\

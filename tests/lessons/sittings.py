@@ -3,7 +3,7 @@
 import re
 
 from lessons.cells import CARD, LESSONS, parts_of, with_its_scenes
-from raft_lab.course.lessons.graded import GRADED, called
+from raft_lab.course.declarations.graded import GRADED, called
 from raft_lab.course.questions import question
 from raft_lab.game import LEVELS
 

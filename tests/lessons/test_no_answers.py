@@ -15,8 +15,8 @@ from course.answer_cells import source
 from lessons.cells import CARD, code_cells, run_alone, source_of
 from lessons.originals import LESSONS
 from raft_lab import Cluster, RaftLabError, course
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.puzzle import Puzzle, RunExercise
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.missing_cells import EarlierCellNeeded
 from raft_lab.course.questions import questions
 from raft_lab.sim.cluster.simulation import Simulation

@@ -12,8 +12,8 @@ from lessons.cells import LESSONS, code_cells, marks_of
 from lessons.running import run
 from lessons.stills import ILLUSTRATED, Sitting
 from raft_lab.course.copies import shipped
-from raft_lab.course.lessons.graded import GRADED as TASKS
-from raft_lab.course.lessons.nbgrader_cells import plays
+from raft_lab.course.declarations.graded import GRADED as TASKS
+from raft_lab.course.declarations.nbgrader_cells import plays
 from systems import REQUIRE_PORTABLE_CODE, WARN_OF_DEFAULT_ENCODING
 
 FURTHER = [pytest.mark.nightly]  # CI runs the lessons from 08 on in view/test_lessons_fit.py

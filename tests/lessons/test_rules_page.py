@@ -1,4 +1,4 @@
-"""The lessons, their tables for revision and the page of all rules agree with the catalogue in `sim/clauses`."""
+"""The lessons, their tables for revision and the page of all rules agree with the catalogue in `course/clauses`."""
 
 import re
 
@@ -7,7 +7,7 @@ import pytest
 
 from lessons.cells import CARD, COURSE, parts_of
 from lessons.rules_page import PAGE, rules_page
-from raft_lab.sim.clauses.catalogue import course_rules, find
+from raft_lab.course.clauses.catalogue import course_rules, find
 
 pytestmark = pytest.mark.slow
 

@@ -6,8 +6,8 @@ import json
 
 from course.kernel import Kernel
 from raft_lab.course.copies.notebook_files import source_of, text_of
-from raft_lab.course.lessons.answer_cells import between
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.answer_cells import between
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.progress.answers import memory
 
 

@@ -7,7 +7,7 @@ from itertools import combinations
 import pytest
 
 from raft_lab import RULES, Cluster, RaftLabError, Server, Shop, as_server, with_quorums, without
-from raft_lab.course.scenes.replication.mos_shop import MosShop5
+from raft_lab.course.lessons.replication.pictures.mos_shop import MosShop5
 from raft_lab.kv import KVServer
 from raft_lab.one_page import Raft
 from raft_lab.raft.rules import rule

@@ -6,12 +6,17 @@ import pkgutil
 from importlib import import_module
 
 from raft_lab import Cluster, examine, explore, play
+from raft_lab.base.lessons_folder import PACKAGE
 from raft_lab.course import FIGURE_8_RUN, ask, practice, quiz_puzzle, rule, rule_card, safe_or_not
 from raft_lab.course.examining.examination import picture_for
-from raft_lab.course.leases import lease_picture
-from raft_lab.course.majorities import two_majorities_picture
+from raft_lab.course.lessons.breaking.pictures import pictures
+from raft_lab.course.lessons.breaking.pictures.fuzz_chart import FuzzChart
+from raft_lab.course.lessons.breaking.pictures.search_chart import chart
+from raft_lab.course.lessons.clients.pictures.leases import lease_picture
+from raft_lab.course.lessons.election.pictures.majorities import two_majorities_picture
+from raft_lab.course.lessons.relatives.pictures.pair import side_by_side
+from raft_lab.course.lessons.relatives.pictures.quorum_grid import quorum_grid
 from raft_lab.course.quiz.codes import PuzzleCode, content_of
-from raft_lab.course.quorum_grid import quorum_grid
 from raft_lab.course.scenes import (
     clients,
     compaction,
@@ -23,13 +28,9 @@ from raft_lab.course.scenes import (
     proof,
     replication,
 )
-from raft_lab.course.scenes.breaking import pictures
-from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
-from raft_lab.course.scenes.breaking.search_chart import chart
 from raft_lab.game.personal.puzzle import PersonalPuzzle
 from raft_lab.kv import KV, KVServer
-from raft_lab.view.assets import STATIC
-from raft_lab.view.pair import side_by_side
+from raft_lab.view.assets import entries_in
 from raft_lab.view.site import Site
 from raft_lab.view.widget import Picture, Widget
 
@@ -45,11 +46,7 @@ def widget_classes() -> set[type[Widget]]:
 
 def picture_scripts() -> set[str]:
     """Return the scripts that a `Picture` can have."""
-    scripts = {
-        path.relative_to(STATIC).as_posix()
-        for path in STATIC.glob("pictures/**/*.js")
-        if b"\nexport default" in path.read_bytes()
-    }
+    scripts = set(entries_in(PACKAGE / "course"))
     return scripts - {kind._esm.entry for kind in widget_classes()}
 
 

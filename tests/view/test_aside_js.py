@@ -8,9 +8,9 @@ from browser.driver import expect
 from course import answer_cells
 from course.wrong import WRONG
 from raft_lab import Cluster
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.feedback.card import card_for_lab, card_of
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.questions import questions
 from view.access import violations
 from view.lab_page import DARK, LIGHT, LabPage, Recorded, load_script

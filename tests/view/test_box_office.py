@@ -3,8 +3,8 @@
 import pytest
 
 from raft_lab import RaftLabError
+from raft_lab.course.lessons.etcd.pictures.rehearsals.box_office import box_office_picture
 from raft_lab.kv import Put, create_revision
-from raft_lab.view.rehearsals.box_office import box_office_picture
 
 
 def look_then_write(store, hall, customer):

@@ -11,10 +11,10 @@ from typing import Any
 import pytest
 
 from raft_lab import Cluster
+from raft_lab.course.lessons.kubernetes.pictures.demo import Demo
 from raft_lab.kube import scenarios
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.sim.errors import UnknownName
-from raft_lab.view.demo import Demo
 from view.lab_page import LIGHT, LabPage
 
 pytestmark = pytest.mark.slow
@@ -168,7 +168,7 @@ def test_it_shows_electors_only() -> None:
 
 
 def shown(lab: LabPage, demo: Demo, theme: str = LIGHT) -> None:
-    lab.show_widget("pictures/demo/demo.js", {"seen": demo.state}, theme, 860)
+    lab.show_widget("course/lessons/kubernetes/static/demo/demo.js", {"seen": demo.state}, theme, 860)
 
 
 def test_the_page_says_who_answered(lab: LabPage, demo: Demo) -> None:

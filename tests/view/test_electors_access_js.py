@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from raft_lab.course.lessons.kubernetes.pictures.demo import Demo
 from raft_lab.kube import scenarios
-from raft_lab.view.demo import Demo
 from view.access import violations
 from view.lab_page import DARK, LIGHT, LabPage
 from view.test_demo import shown

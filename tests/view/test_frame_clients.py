@@ -13,7 +13,7 @@ import pytest
 
 from raft_lab import INVARIANTS, Cluster, PrimaryAndBackup, Server, Shop, Timing, invariant
 from raft_lab.base.values import FrozenMap
-from raft_lab.course.scenes.compaction import MosShop
+from raft_lab.course.lessons.compaction.scenes import MosShop
 from raft_lab.kv import KV, KVServer
 from raft_lab.sim import ActionRefused, UnknownName, scenarios
 from raft_lab.sim.copies import Copy

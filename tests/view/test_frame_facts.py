@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from raft_lab import Shop, without
-from raft_lab.course import figure_8
+from raft_lab.course.lessons.replication.checks import figure_8
 from raft_lab.raft import Command, Entry, Leader, Log
 from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
 from raft_lab.sim import Step, World, actions

@@ -5,10 +5,12 @@ from pathlib import Path
 import pytest
 
 from browser.driver import expect
-from raft_lab.course.scenes.races import compare_and_swap, new_leader, read_index, retry, timeouts
-from raft_lab.course.scenes.stack.fence import fence_scene
-from raft_lab.view.lanes.parts import Band, Fence, Mark, Message, Tear
-from raft_lab.view.lanes.scene import lanes_picture
+from raft_lab.course.lessons.clients.pictures import new_leader, read_index, retry
+from raft_lab.course.lessons.election.pictures import timeouts
+from raft_lab.course.lessons.etcd.pictures import compare_and_swap
+from raft_lab.course.lessons.kubernetes.pictures.fence import fence_scene
+from raft_lab.course.pictures.lanes.parts import Band, Fence, Mark, Message, Tear
+from raft_lab.course.pictures.lanes.scene import lanes_picture
 from view.access import violations
 from view.fit import fit_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown

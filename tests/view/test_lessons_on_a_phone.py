@@ -3,7 +3,7 @@
 import pytest
 
 from browser.driver import expect
-from raft_lab.view.strips.card import RuleWithStrip
+from raft_lab.course.pictures.strips.card import RuleWithStrip
 from repetitions import repetitions
 from view.fit import PHONE_PROBLEMS, fit_problems
 from view.gallery import PHONE, Shown, first_of_each_kind, widgets_of

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from browser.driver import expect
-from raft_lab.course.majorities import two_majorities_picture
+from raft_lab.course.lessons.election.pictures.majorities import two_majorities_picture
 from view.picture_page import show
 
 pytestmark = pytest.mark.slow

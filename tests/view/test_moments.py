@@ -5,10 +5,10 @@ from itertools import pairwise
 import pytest
 
 from raft_lab import Cluster, Shop, check_linearizable, history_of
+from raft_lab.course.lessons.clients.pictures.moments import encode_puzzle
 from raft_lab.course.scenes import clients
 from raft_lab.sim import scenarios
 from raft_lab.sim.schedule import draw
-from raft_lab.view.histories.moments import encode_puzzle
 
 
 def _customers(puzzle, order) -> list[str]:

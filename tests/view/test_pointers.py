@@ -6,8 +6,8 @@ import pytest
 
 from browser.driver import expect
 from browser.finger import TABLET, swipe
+from raft_lab.base.lessons_folder import PACKAGE
 from raft_lab.course.scenes import kubernetes, membership, replication, tour
-from raft_lab.view.assets import STATIC
 from view.gallery import Shown
 
 
@@ -19,7 +19,8 @@ def tablet(shared_browser):
 
 def test_only_one_script_reads_the_position_of_a_pointer():
     position = re.compile(r"\b(client|offset|screen|movement)[XY]\b")
-    readers = [path.name for path in STATIC.rglob("*.js") if position.search(path.read_text(encoding="utf-8"))]
+    scripts = [*PACKAGE.glob("view/**/*.js"), *PACKAGE.glob("course/**/*.js"), *PACKAGE.glob("tools/serve/**/*.js")]
+    readers = [path.name for path in scripts if position.search(path.read_text(encoding="utf-8"))]
     assert readers == ["zoom.js"]
 
 

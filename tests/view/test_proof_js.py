@@ -7,10 +7,10 @@ import pytest
 
 from browser.driver import expect
 from raft_lab.course.card.contents import contents as card
+from raft_lab.course.lessons.proof.pictures.contents import contents
 from raft_lab.course.progress import answers, folder
-from raft_lab.course.proof.contents import contents
 from raft_lab.course.scenes import proof, replication
-from raft_lab.view.assets import STATIC
+from raft_lab.view.assets import file_of
 from view.fit import FIT_PROBLEMS, fit_problems, phone_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 
@@ -112,7 +112,7 @@ def test_exactly_the_orders_that_prove_it_are_accepted(page):
           return orders.filter((order) => !flawInOrder(order.map((number) => lines[number - 1])));
         }""",
         [
-            (STATIC / "pictures/proof/marking.js").read_text(encoding="utf-8"),
+            file_of("course/lessons/proof/static/proof/marking.js").read_text(encoding="utf-8"),
             [line._asdict() for line in LINES],
             [list(order) for order in itertools.permutations(range(1, 6))],
         ],

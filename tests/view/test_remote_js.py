@@ -8,9 +8,9 @@ from browser.driver import Page, expect
 from raft_lab import Cluster, examine, play
 from raft_lab.course import practice
 from raft_lab.course.examining.examination import picture_for
-from raft_lab.course.quorum_grid import quorum_grid
+from raft_lab.course.lessons.relatives.pictures.pair import side_by_side
+from raft_lab.course.lessons.relatives.pictures.quorum_grid import quorum_grid
 from raft_lab.course.scenes import clients, incident, kubernetes, replication, tour
-from raft_lab.view.pair import side_by_side
 from raft_lab.view.widget import Widget
 from view.gallery import Shown
 

@@ -26,12 +26,12 @@ def test_the_second_kernel_does_not_bundle(monkeypatch):
     assert script_made_from("first", monkeypatch) == script_made_from("second", monkeypatch)
 
 
-@pytest.mark.parametrize("name", ["static/frame/frame.css", "static/quiz/quiz.js", "bundler/styles.py", "assets.py"])
+@pytest.mark.parametrize("name", ["static/frame/frame.css", "../course/static/a.js", "bundler/styles.py", "assets.py"])
 def test_after_a_change_to_a_source_it_bundles_again(name, tmp_path, monkeypatch):
     (tmp_path / "view").mkdir()
     file = tmp_path / "view" / name
     file.parent.mkdir(parents=True, exist_ok=True)
-    monkeypatch.setattr(script_cache, "_VIEW", tmp_path / "view")
+    monkeypatch.setattr(script_cache, "PACKAGE", tmp_path)
     file.write_text("old", encoding="utf-8")
     first = script_made_from("first", monkeypatch)
 

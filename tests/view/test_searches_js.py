@@ -8,8 +8,8 @@ import pytest
 
 from browser.driver import expect
 from raft_lab import Cluster, Server, Shop, explore, fuzz, without
+from raft_lab.course.lessons.breaking.pictures.fuzz_chart import FuzzChart
 from raft_lab.course.scenes import breaking
-from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
 from view.gallery import Shown
 
 pytestmark = pytest.mark.slow

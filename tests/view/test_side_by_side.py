@@ -10,8 +10,8 @@ import pytest
 
 from browser.driver import expect
 from raft_lab import Cluster, PaxosShop, Shop
+from raft_lab.course.lessons.relatives.pictures.pair import side_by_side
 from raft_lab.sim.scenarios import relatives
-from raft_lab.view.pair import side_by_side
 from view.gallery import Shown
 from view.lab_page import DARK, LabPage
 

@@ -29,7 +29,7 @@ def in_full_screen(page: Page, picture: Picture) -> Shown:
 
 
 def test_a_picture_sends_only_its_data_to_the_browser() -> None:
-    picture = Picture("pictures/lease/lease.js", {"lease_ms": 1}, "", report="fine")
+    picture = Picture("course/lessons/clients/static/lease/lease.js", {"lease_ms": 1}, "", report="fine")
 
     picture.lease_ms = 2
 

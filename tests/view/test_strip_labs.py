@@ -3,12 +3,12 @@
 import pytest
 
 from raft_lab import RaftLabError, course
-from raft_lab.sim.clauses.catalogue import course_rules, find
-from raft_lab.sim.clauses.clause import UsualHarm
+from raft_lab.course.clauses.catalogue import course_rules, find
+from raft_lab.course.clauses.clause import UsualHarm
+from raft_lab.course.pictures.strips.recipe import has_pods, has_shop, recipe_for
+from raft_lab.course.pictures.strips.strip import strips_of
 from raft_lab.sim.switches.names import struck_in
 from raft_lab.view.lab.client_requests.client_record import record_of
-from raft_lab.view.strips.recipe import has_pods, has_shop, recipe_for
-from raft_lab.view.strips.strip import strips_of
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 
 pytestmark = pytest.mark.slow

@@ -7,11 +7,11 @@ from xml.etree import ElementTree
 import pytest
 
 from raft_lab import RaftLabError, course
-from raft_lab.sim.clauses.catalogue import course_rules, find
+from raft_lab.course.clauses.catalogue import course_rules, find
+from raft_lab.course.pictures.strips.facts import Tally
+from raft_lab.course.pictures.strips.strip import strips_of
 from raft_lab.view import palette
 from raft_lab.view.assets import STATIC
-from raft_lab.view.strips.facts import Tally
-from raft_lab.view.strips.strip import strips_of
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 
 pytestmark = pytest.mark.slow
@@ -78,7 +78,7 @@ def test_a_rules_name_alone_opens_no_strip(rule):
 
 
 def test_the_dark_theme_exchanges_only_colours_of_the_palette():
-    exchanged = re.findall(r'="(#\w+)"\]', (STATIC / "pictures/strip/panels.css").read_text(encoding="utf-8"))
+    exchanged = re.findall(r'="(#\w+)"\]', (STATIC / "game/strip_panels.css").read_text(encoding="utf-8"))
 
     assert set(exchanged) == {palette.FLOOR, palette.ALARM_GROUND, palette.SOFT, palette.OFF, palette.ACCENT}
 

@@ -5,11 +5,11 @@ from collections import defaultdict
 
 import pytest
 
-from raft_lab.sim.clauses.catalogue import course_rules, find
+from raft_lab.course.clauses.catalogue import course_rules, find
+from raft_lab.course.pictures.strips.figure import figure
+from raft_lab.course.pictures.strips.panel import drawing_of
+from raft_lab.course.pictures.strips.strip import strips_of
 from raft_lab.view.palette import ALARM
-from raft_lab.view.strips.figure import figure
-from raft_lab.view.strips.panel import drawing_of
-from raft_lab.view.strips.strip import strips_of
 
 pytestmark = pytest.mark.slow
 

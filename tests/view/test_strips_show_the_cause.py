@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from raft_lab.sim.clauses.catalogue import course_rules, find
-from raft_lab.sim.clauses.clause import UsualHarm
-from raft_lab.view.strips.panel import description_of, drawing_of
-from raft_lab.view.strips.strip import strips_of
+from raft_lab.course.clauses.catalogue import course_rules, find
+from raft_lab.course.clauses.clause import UsualHarm
+from raft_lab.course.pictures.strips.panel import description_of, drawing_of
+from raft_lab.course.pictures.strips.strip import strips_of
 
 pytestmark = pytest.mark.slow
 

@@ -7,7 +7,7 @@ import pytest
 
 from browser.driver import expect
 from raft_lab import ActionRefused
-from raft_lab.course.scenes.outcomes import seat_is_sold_twice
+from raft_lab.course.staging.outcomes import seat_is_sold_twice
 from raft_lab.sim import scenarios
 from raft_lab.view.lab.session import LabSession
 from raft_lab.view.tours import SCISSORS, Detour, Move, Tour

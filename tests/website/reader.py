@@ -10,8 +10,8 @@ import pytest
 
 from browser.driver import expect
 from raft_lab.cli.dispatch import main
-from raft_lab.course.lessons.answer_cells import between
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.answer_cells import between
+from raft_lab.course.declarations.graded import GRADED
 
 PATIENCE_MS = 180_000
 

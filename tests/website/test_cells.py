@@ -12,8 +12,8 @@ from compatibility.releases import release
 from raft_lab import Cluster, Timing
 from raft_lab.base.browser import PAGE_VARIABLE
 from raft_lab.course import scenes, sweep
-from raft_lab.course.lessons.graded import GRADED
-from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
+from raft_lab.course.declarations.graded import GRADED
+from raft_lab.course.declarations.nbgrader_cells import with_nbgrader_cells
 from raft_lab.tools.website.content.cells import READ_PROGRESS, RUN_AN_ANSWER, cell_on_page, check_recorded_cells
 from raft_lab.tools.website.content.wording import worded_for_page
 from raft_lab.tools.website.errors import CannotPublish

@@ -8,7 +8,7 @@ import pytest
 
 import needs
 from browser.driver import expect
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.website.offline import write_service_worker
 from website import live
 from website.reader import Bench, at_night_only, expect_to_see, solve

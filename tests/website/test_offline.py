@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from browser.driver import expect
-from raft_lab.sim.clauses.catalogue import course_rules
+from raft_lab.course.clauses.catalogue import course_rules
 from raft_lab.tools.website.offline import write_service_worker
 from raft_lab.tools.website.static_files import SITE_STATIC
 from raft_lab.view.assets import bundle

@@ -7,7 +7,7 @@ import pytest
 from browser.driver import Axe, expect
 from compatibility.test_old_links import OLD_LINKS
 from raft_lab import Cluster
-from raft_lab.course.figure_8 import with_five_servers
+from raft_lab.course.lessons.replication.checks.figure_8 import with_five_servers
 from raft_lab.kube import Electors
 from raft_lab.sim.saved import links
 from sim.hostile_links import HOSTILE

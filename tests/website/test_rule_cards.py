@@ -4,7 +4,7 @@ import pytest
 
 from browser.driver import Axe, expect
 from raft_lab import course
-from raft_lab.sim.clauses.catalogue import course_rules
+from raft_lab.course.clauses.catalogue import course_rules
 
 pytestmark = pytest.mark.slow
 

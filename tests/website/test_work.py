@@ -5,7 +5,7 @@ import json
 import pytest
 
 from browser.driver import Axe, expect
-from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assign import assign
 from sim.told import S1, S3
 from website import live

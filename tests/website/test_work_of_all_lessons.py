@@ -9,8 +9,8 @@ import pytest
 import needs
 from browser.driver import expect
 from course.answer_cells import CHALLENGES
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.puzzle import RunExercise
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.progress.answers import memory
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.website.content.cells import cell_on_page

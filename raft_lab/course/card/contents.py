@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from raft_lab.base.values import Value
-from raft_lab.sim.clauses.catalogue import CourseRule, course_rules
+from raft_lab.course.clauses.catalogue import CourseRule, course_rules
 
 
 class CardRule(Value):

@@ -32,7 +32,7 @@ def rule_card() -> Picture:
         "consistency": card.consistency,
         "progress": card.progress,
     }
-    return Picture("pictures/rule_card/rule_card.js", data, _as_text(card, found))
+    return Picture("course/card/static/rule_card.js", data, _as_text(card, found))
 
 
 def _task_of(rule: CardRule) -> Item:

@@ -3,7 +3,6 @@
     catalogue.py    finds a rule or a clause, with its runs; their texts and switches are in `sim/switches/`
     clause.py       what we keep for a clause
     script.py       plays a clause's run, and notes its moments
-    lesson_04/      one file for each rule, with its clauses
 
-`view/strips/` draws the runs. README.md says how to add a clause.
+Each lesson has its runs, and `pictures/strips/` draws them. README.md says how to add a clause.
 """

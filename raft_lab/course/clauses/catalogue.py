@@ -1,20 +1,20 @@
 """All rules of the course, with their clauses and the runs of those."""
 
 import functools
-from importlib import import_module
 from typing import NamedTuple
 
-from raft_lab.sim.clauses.clause import Clause
+from raft_lab.course.clauses.clause import Clause
+from raft_lab.course.folders import folder_of
 from raft_lab.sim.switches import names
 
 
 class CourseRule(names.RuleText):
-    """A rule whose clauses have their runs. Those of etcd and the pods are imported only when they are needed."""
+    """A rule whose clauses have their runs. These are imported only when they are needed."""
 
     @property
     def clauses(self) -> tuple[Clause, ...]:
         """The clauses that the lesson argues for. The harm of the first is that of `without`."""
-        clauses: tuple[Clause, ...] = import_module(f"raft_lab.{self.module}").CLAUSES
+        clauses: tuple[Clause, ...] = folder_of(self.lesson).load(f"clauses.{self.runs}").CLAUSES
         return clauses
 
 

@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from enum import Enum, auto
 from typing import Any, NamedTuple
 
+from raft_lab.course.clauses.script import SEAT, ClauseScript
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.script import SEAT, ClauseScript
 from raft_lab.sim.scenarios.director import Director, committed, led_by_s1
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.switches.clause_text import ClauseText

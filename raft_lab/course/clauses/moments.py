@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from raft_lab.sim.clauses.script import ClauseScript, Column, Count, PanelCaption
+from raft_lab.course.clauses.script import ClauseScript, Column, Count, PanelCaption
 
 # Beginnings
 

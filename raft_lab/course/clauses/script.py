@@ -9,10 +9,10 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Any, NamedTuple, Self
 
+from raft_lab.course.clauses.panel_facts import Facts, Stopwatches
 from raft_lab.raft import Command, Configuration, Entry, Message, State
 from raft_lab.sim import Cluster, Step, World
 from raft_lab.sim.actions import Deliver
-from raft_lab.sim.clauses.panel_facts import Facts, Stopwatches
 from raft_lab.sim.leading import can_work, newest_leader
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.customers import Status

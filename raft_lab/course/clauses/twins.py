@@ -2,10 +2,10 @@
 
 from typing import NamedTuple
 
+from raft_lab.course.clauses.catalogue import CourseRule
+from raft_lab.course.clauses.clause import Clause, OwnHarm, UsualHarm
+from raft_lab.course.clauses.script import SEAT, ClauseScript
 from raft_lab.sim import Cluster, step_notes
-from raft_lab.sim.clauses.catalogue import CourseRule
-from raft_lab.sim.clauses.clause import Clause, OwnHarm, UsualHarm
-from raft_lab.sim.clauses.script import SEAT, ClauseScript
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.switches.clause_text import Line, Part
 from raft_lab.sim.switches.switching import with_rules, without

@@ -6,20 +6,18 @@ from importlib import import_module
 from types import ModuleType
 from typing import Any
 
-_NUMBERS = ("01", "02", "03", "04", "05", "06", "07", "08", "11", "14")
-"""The lessons that have exercises. On the site, this folder lacks the later ones until they are imported."""
+from raft_lab.course.folders import folder_of, lesson_folders
 
 
 def modules() -> tuple[str, ...]:
-    """Return the names of the lessons' modules, in order."""
-    return tuple(f"{__package__}.lesson_{number}" for number in _NUMBERS)
+    """Return the names of the modules that declare the lessons' tasks, in order."""
+    return tuple(folder.module("tasks") for folder in lesson_folders() if folder.has_tasks)
 
 
-def tasks_of(number: str) -> list[Any]:
+def tasks_of(lesson: str) -> list[Any]:
     """Return the graded tasks of the lesson with a number such as "01", without importing the other lessons."""
-    if number not in _NUMBERS:
-        return []
-    return list(import_module(f"{__package__}.lesson_{number}").LESSON.tasks)
+    folder = folder_of(lesson)
+    return list(folder.load("tasks").LESSON.tasks) if folder.has_tasks else []
 
 
 def declared(name: str) -> Any:

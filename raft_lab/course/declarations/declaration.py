@@ -1,14 +1,14 @@
 """Declare the exercises of a lesson."""
 
-import tomllib
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, Protocol
 from weakref import WeakSet
 
 from raft_lab.base.values import Value
+from raft_lab.course.declarations.catalog import name_of
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.course.lessons.catalog import name_of
+from raft_lab.course.folders import folder_of
 
 OUR_MODULE = "raft_lab.course"
 OWN_MODULES = "checks_"  # begins the name of the module with the checks of an instructor's lesson
@@ -100,7 +100,6 @@ class Task(Value):
 
 
 _LESSONS: "WeakSet[Lesson]" = WeakSet()  # a lesson is known for as long as its module exists
-_SOLUTIONS: dict[str, str] = tomllib.loads(Path(__file__).with_name("solutions.toml").read_text(encoding="utf-8"))
 
 
 class Lesson:
@@ -129,7 +128,7 @@ class Lesson:
         Raises:
             KeyError: if `solutions.toml` has no solution with this name.
         """
-        solution = _our_page() if name == CAPSTONE else _SOLUTIONS[name]
+        solution = _our_page() if name == CAPSTONE else folder_of(self.notebook).read("solutions.toml")["code"][name]
         self.tasks.append(Task(name, title, self.notebook, cell, defines, check, solution))
 
 

@@ -1,11 +1,10 @@
 """The graded tasks of all our lessons. Importing this module imports every lesson."""
 
-from importlib import import_module
+from raft_lab.course.declarations.catalog import tasks_of
+from raft_lab.course.declarations.declaration import Task
+from raft_lab.course.folders import lesson_folders
 
-from raft_lab.course.lessons.catalog import modules
-from raft_lab.course.lessons.declaration import Task
-
-GRADED: dict[str, Task] = {task.name: task for name in modules() for task in import_module(name).LESSON.tasks}
+GRADED: dict[str, Task] = {task.name: task for folder in lesson_folders() for task in tasks_of(folder.notebook)}
 """Our own exercises in notebooks, by their names and in the order of the lessons."""
 
 

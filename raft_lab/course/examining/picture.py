@@ -34,7 +34,7 @@ def picture_of(findings: Findings, runs: Runs, address: str) -> Picture:
         _section(answers.lost, _losses(findings.logs, future) if future else [], invitation="Show for"),
     ]
     data = {"overview": asdict(_overview(findings)), "sections": sections, "address": address}
-    return Picture("pictures/examined/examined.js", data, as_text(findings))
+    return Picture("course/examining/static/examined.js", data, as_text(findings))
 
 
 def _section(answer: Answer, stories: list[Json], invitation: str = "") -> Json:

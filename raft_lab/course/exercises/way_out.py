@@ -1,22 +1,20 @@
 """Offer our answer to a student who is stuck, and for comparison to one who has passed. It is always folded."""
 
 import ast
-import functools
 import linecache
 import textwrap
-import tomllib
 from collections.abc import Hashable
 from dataclasses import replace
-from pathlib import Path
 from types import CodeType
 from typing import Any
 
+from raft_lab.course.declarations.answer_cells import BEGIN
+from raft_lab.course.declarations.declaration import task_of
 from raft_lab.course.exercises.feedback.card import CODE_FONT, element, folded, marked_up, paragraph, with_inline_styles
 from raft_lab.course.exercises.feedback.coloured_code import code_as_html
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.exercises.withholding import may_offer_an_answer
-from raft_lab.course.lessons.answer_cells import BEGIN
-from raft_lab.course.lessons.declaration import task_of
+from raft_lab.course.folders import folder_of
 from raft_lab.course.progress.answers import memory
 from raft_lab.guard.student_code import student_code
 
@@ -42,13 +40,14 @@ def with_a_way_out(verdict: Verdict, exercise: object, answer: Any) -> Verdict:
     if not has_passed:
         memory.wrong_answers.setdefault(part, set()).add(_fingerprint(answer))
     is_time = has_passed or len(memory.wrong_answers[part]) >= ATTEMPTS
-    if not (is_time and part in _reasons() and may_offer_an_answer(task)):
+    reasons = folder_of(task.lesson).read("solutions.toml")["why"]
+    if not (is_time and part in reasons and may_offer_an_answer(task)):
         return verdict
     if task.is_capstone:
         code = textwrap.indent(code_of_stage(task.solution, stage), "    ")
     else:
         code = textwrap.indent(task.solution, _indentation_in(answer))
-    return replace(verdict, _way_out=_offer(code, stage, _reasons()[part], has_passed))
+    return replace(verdict, _way_out=_offer(code, stage, reasons[part], has_passed))
 
 
 def _fingerprint(answer: Any) -> Hashable:
@@ -61,12 +60,6 @@ def _fingerprint(answer: Any) -> Hashable:
     settings = vars(answer).items() if isinstance(answer, type) else ()  # such as a page's `persistent`
     texts = (repr(value) for name, value in settings if isinstance(value, str | tuple | list | set) and name[0] != "_")
     return functions, tuple(texts)
-
-
-@functools.cache
-def _reasons() -> dict[str, str]:
-    file = Path(__file__).parents[1] / "lessons" / "why_they_are_right.toml"
-    return tomllib.loads(file.read_text(encoding="utf-8"))
 
 
 def _indentation_in(answer: Any) -> str:

@@ -28,7 +28,7 @@ class Practice(ProgressWidget):
         data: the progress and the unanswered questions of each kind, as JSON for the browser.
     """
 
-    _esm = Script("pictures/practice/practice.js")
+    _esm = Script("course/problems/static/practice.js")
 
     data: Any = traitlets.Dict().tag(sync=True)
 

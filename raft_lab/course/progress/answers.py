@@ -16,10 +16,10 @@ from typing import Any
 
 from raft_lab.base.browser import on_a_page
 from raft_lab.base.errors import RaftLabError, TraceError
+from raft_lab.course.declarations.declaration import task_of
 from raft_lab.course.exercises.allowed import RECORDED
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.missing_cells import EarlierCellNeeded
 from raft_lab.course.progress import folder, notebooks, outline, places, saving
 from raft_lab.course.progress.outline import Item
@@ -80,7 +80,7 @@ def tick(lesson: int | str, name: str) -> None:
 
     Args:
         lesson: the lesson's number.
-        name: the goal's name, as `outline.toml` lists it for that lesson.
+        name: the goal's name, as `lesson.toml` lists it for that lesson.
 
     Raises:
         ValueError: if the lesson has no such goal.

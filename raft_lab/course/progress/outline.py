@@ -7,8 +7,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from raft_lab.base.values import Value
-from raft_lab.course.lessons import catalog
-from raft_lab.course.lessons.declaration import Task, task_of
+from raft_lab.course.declarations import catalog
+from raft_lab.course.declarations.declaration import Task, task_of
+from raft_lab.course.folders import folder_of, lesson_folders
 
 if TYPE_CHECKING:
     from raft_lab.course.exercises.exercise import Exercise
@@ -106,14 +107,9 @@ class Stop(Value):
         return f"{self.number} {self.title}"
 
 
-@functools.cache
-def _tables() -> dict[str, dict[str, Any]]:
-    return tomllib.loads(Path(__file__).with_name("outline.toml").read_text(encoding="utf-8"))
-
-
 def _listed(notebook: str, kind: str) -> list[Item]:
-    """Return a lesson's "goals", "earlier_goals" or "puzzles" in outline.toml."""
-    return [Item(notebook, name, title) for name, title in _tables()[notebook].get(kind, {}).items()]
+    """Return a lesson's "goals", "earlier_goals" or "puzzles" in lesson.toml."""
+    return [Item(notebook, name, title) for name, title in folder_of(notebook).outline.get(kind, {}).items()]
 
 
 def _graded(task: Task) -> Item:
@@ -122,13 +118,13 @@ def _graded(task: Task) -> Item:
 
 def stops() -> tuple[Stop, ...]:
     """Return all lessons in the order of their numbers. This imports the exercises of every lesson."""
-    return tuple(stop_of(notebook[:2]) for notebook in _tables())
+    return tuple(stop_of(folder.notebook[:2]) for folder in lesson_folders())
 
 
 @functools.cache
 def stop_of(number: str) -> Stop:
     """Return the lesson with a number such as "01". This imports only its own exercises."""
-    [(notebook, table)] = [(name, table) for name, table in _tables().items() if name.startswith(number)]
+    notebook, table = folder_of(number).notebook, folder_of(number).outline
     by_name = {task.name: task for task in catalog.tasks_of(number)}
     graded = [_graded(by_name[name]) for name in table.get("order", by_name)]
     parts = tuple(tomllib.loads(MINUTES.read_text(encoding="utf-8"))[notebook])
@@ -164,20 +160,20 @@ def item_of(exercise: object) -> Item | None:
         return _graded(task) if task.is_ours else None
     if not hasattr(exercise, "milestones"):  # only a puzzle has them
         return None
-    puzzles = (item for notebook in _tables() for item in _listed(notebook, "puzzles"))
+    puzzles = (item for folder in lesson_folders() for item in _listed(folder.notebook, "puzzles"))
     return next((item for item in puzzles if catalog.declared(item.name) is exercise), None)
 
 
 def goal(lesson: int | str, name: str) -> Item:
-    """Return a goal that outline.toml lists.
+    """Return a goal that lesson.toml lists.
 
     Raises:
         ValueError: if that lesson has no such goal.
     """
     number = str(lesson).zfill(2)
-    notebooks = [notebook for notebook in _tables() if notebook[:2] == number]
+    notebooks = [folder.notebook for folder in lesson_folders() if folder.notebook[:2] == number]
     goals = [item for notebook in notebooks for kind in ("goals", "earlier_goals") for item in _listed(notebook, kind)]
     for item in goals:
         if item.name == name:
             return item
-    raise ValueError(f"lesson {number} has no goal {name!r}; outline.toml lists {[item.name for item in goals]}")
+    raise ValueError(f"lesson {number} has no goal {name!r}; lesson.toml lists {[item.name for item in goals]}")

@@ -4,7 +4,7 @@ import re
 from urllib.parse import quote
 
 from raft_lab.base.browser import on_a_page
-from raft_lab.course.lessons import catalog
+from raft_lab.course.declarations import catalog
 from raft_lab.course.progress import folder, notebooks
 from raft_lab.course.progress.outline import Item, stop_of
 

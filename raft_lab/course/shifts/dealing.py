@@ -1,21 +1,18 @@
 """One reader's shift: which decision comes next, and which traps are passed."""
 
-import tomllib
 from collections import defaultdict, deque
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass
-from functools import cache
 from itertools import cycle, islice
-from pathlib import Path
 from typing import Any
 
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.problems.traps import Traps
 from raft_lab.course.shifts.role import Meeting, Option, Role, Trap
+from raft_lab.course.shifts.roles import runs_by_trap
 from raft_lab.course.shifts.sight import Sight
 
 TRAPS_OF_A_REVIEW = 3
-RUNS_FILE = Path(__file__).with_name("runs.toml")
 _MOST_RUNS = 2000  # the rarest trap needs about 100 on average
 _REMEMBERED = 4  # for each trap, which must have more different pictures than this
 
@@ -55,12 +52,6 @@ class Decision[Situation: Hashable]:
         return option.result == self.trap.believer(self.situation)
 
 
-@cache
-def runs_by_trap() -> dict[str, list[int]]:
-    """Return the numbers of some random runs that test each trap. To search for one can take seconds."""
-    return tomllib.loads(RUNS_FILE.read_text(encoding="utf-8"))
-
-
 def situations_in[Situation: Hashable](role: Role[Situation], run: int) -> list[Situation]:
     """Play the random run with this number, and return its situations."""
     return list(role.situations(Dice(role.name, run)))
@@ -70,7 +61,7 @@ def known_decisions[Situation: Hashable](
     role: Role[Situation], trap: Trap[Situation], dice: Dice
 ) -> Iterator[Decision[Situation]]:
     """Yield the decisions of the runs that are known to test a trap, in a random order."""
-    for run in dice.shuffled(runs_by_trap()[trap.id]):
+    for run in dice.shuffled(runs_by_trap(role.name)[trap.id]):
         situations = dice.shuffled(situations_in(role, run))
         yield from (Decision(role, trap, situation) for situation in situations if role.tests(trap, situation))
 

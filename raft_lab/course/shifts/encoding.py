@@ -1,4 +1,4 @@
-"""A decision as JSON for `static/pictures/shift/shift.js`, with all that any answer leads to."""
+"""A decision as JSON for `static/shift.js`, with all that any answer leads to."""
 
 import re
 from collections.abc import Mapping
@@ -6,16 +6,16 @@ from dataclasses import asdict
 from functools import cache
 from typing import Any
 
+from raft_lab.course.clauses.clause import UsualHarm
+from raft_lab.course.clauses.panel_facts import Row
+from raft_lab.course.clauses.script import SEAT
+from raft_lab.course.pictures.strips.panel import Layout
+from raft_lab.course.pictures.strips.strip import Strips, drawings_of, encode_strip, strips_of
 from raft_lab.course.shifts.dealing import Decision
 from raft_lab.course.shifts.role import Option
 from raft_lab.course.shifts.server_role import clause_named
 from raft_lab.course.shifts.sight import in_words
-from raft_lab.sim.clauses.clause import UsualHarm
-from raft_lab.sim.clauses.panel_facts import Row
-from raft_lab.sim.clauses.script import SEAT
 from raft_lab.view.payload import Json
-from raft_lab.view.strips.panel import Layout
-from raft_lab.view.strips.strip import Strips, drawings_of, encode_strip, strips_of
 
 _ROOM_FOR_PANELS = 250  # more than on a card, which also shows its rule
 

@@ -1,32 +1,27 @@
-"""The roles, by the names that `practice` takes."""
+"""The roles, by the names that `practice` takes. A lesson with the goal "shift-voter" has a `voter_shift.py`."""
 
 from functools import cache
 from typing import Any
 
-from raft_lab.course.shifts.follower import FollowerRole
-from raft_lab.course.shifts.joint import LeaderWithTwoLists
-from raft_lab.course.shifts.leader import LeaderRole
-from raft_lab.course.shifts.read import LeaderWithRead
+from raft_lab.course.folders import lesson_folders
 from raft_lab.course.shifts.role import Role
-from raft_lab.course.shifts.snapshot import FollowerWithSnapshot
-from raft_lab.course.shifts.voter import Voter
 
-_OF_SERVERS: dict[str, Role[Any]] = {
-    role.name: role
-    for role in (Voter(), FollowerRole(), LeaderRole(), FollowerWithSnapshot(), LeaderWithTwoLists(), LeaderWithRead())
+_FOLDERS = {
+    goal.removeprefix("shift-"): folder
+    for folder in lesson_folders()
+    for goal in folder.outline.get("goals", ())
+    if goal.startswith("shift-")
 }
-ROLES = (*_OF_SERVERS, "worker", "pod")
+ROLES = tuple(_FOLDERS)
+
+
+def role_named(name: str) -> Role[Any]:
+    """Return one of the `ROLES`, without importing the others."""
+    role: Role[Any] = _FOLDERS[name].load(f"{name}_shift").ROLE
+    return role
 
 
 @cache
-def role_named(name: str) -> Role[Any]:
-    """Return one of the `ROLES`. The shifts of servers need not wait for the import of etcd and Kubernetes."""
-    if name == "worker":
-        from raft_lab.course.shifts.worker import Worker
-
-        return Worker()
-    if name == "pod":
-        from raft_lab.course.shifts.pod import PodOnStandby
-
-        return PodOnStandby()
-    return _OF_SERVERS[name]
+def runs_by_trap(role: str) -> dict[str, list[int]]:
+    """Return the numbers of some random runs that test each trap of a role. To search for one can take seconds."""
+    return _FOLDERS[role].read(f"{role}_shift.toml")

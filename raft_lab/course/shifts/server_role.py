@@ -5,6 +5,10 @@ from collections.abc import Callable, Hashable, Iterator
 from functools import cache
 from typing import Any, ClassVar, NamedTuple
 
+from raft_lab.course.clauses.catalogue import CourseRule, find
+from raft_lab.course.clauses.clause import Clause, open_shop
+from raft_lab.course.clauses.script import ClauseScript
+from raft_lab.course.clauses.twins import play
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.role import Meeting, Role, Trap
 from raft_lab.raft import Message, Server, State
@@ -12,10 +16,6 @@ from raft_lab.raft.state import Outcome, ReadRequest, Receive
 from raft_lab.sim import Cluster, Step
 from raft_lab.sim.actions import Deliver, Read
 from raft_lab.sim.behaviour import Behaviour
-from raft_lab.sim.clauses.catalogue import CourseRule, find
-from raft_lab.sim.clauses.clause import Clause, open_shop
-from raft_lab.sim.clauses.script import ClauseScript
-from raft_lab.sim.clauses.twins import play
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.switches.switching import with_rules, without
 

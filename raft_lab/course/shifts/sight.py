@@ -1,9 +1,9 @@
-"""What the reader sees during a shift, as plain data. `static/pictures/shift/sight.js` and `still.py` draw it."""
+"""What the reader sees during a shift, as plain data. `static/sight.js` and `still.py` draw it."""
 
 from raft_lab.base.values import Value
 from raft_lab.base.words import names
+from raft_lab.course.clauses.script import customer_of
 from raft_lab.raft import Configuration, Entry, Snapshot, State
-from raft_lab.sim.clauses.script import customer_of
 
 
 class Slip(Value):

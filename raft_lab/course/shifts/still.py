@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from raft_lab.course.pictures.strips.panel import svg_of
 from raft_lab.course.shifts.dealing import Decision
 from raft_lab.course.shifts.sight import Letter, Sight, Slip, in_words
 from raft_lab.view.palette import ACCENT, FLOOR, INK, LINE, PAPER, hue_of
@@ -22,7 +23,6 @@ from raft_lab.view.picture.pen import (
     placed,
     stacked,
 )
-from raft_lab.view.strips.panel import svg_of
 
 _FLOOR_WIDTH = 630
 _FLOOR_TOP = 58

@@ -27,7 +27,7 @@ class Shift(ProgressWidget):
         data: the open decision and the reader's standing, as JSON for the browser.
     """
 
-    _esm = Script("pictures/shift/shift.js")
+    _esm = Script("course/shifts/static/shift.js")
 
     data: Any = traitlets.Dict().tag(sync=True)
 

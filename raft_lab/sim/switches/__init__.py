@@ -6,5 +6,5 @@
     names.py        finds a rule, a clause or its switch by any of its names
     switching.py    makes a class of servers with some switches, or with other quorums
 
-The runs that show why a clause is needed are in `sim/clauses/`, because they need a `Cluster`.
+The runs that show why a clause is needed are in the lessons' folders, because they need a `Cluster`.
 """

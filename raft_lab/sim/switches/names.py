@@ -52,7 +52,7 @@ class RuleText:
         text: the rule in full, as plain text.
         without: what goes wrong without it. The lesson's table for revision says this.
         source: where the paper or the dissertation states it, or ''.
-        module: the module of raft_lab that has the runs of its clauses.
+        runs: the name of the module with the runs of its clauses, among those of its lesson.
         lives_in: if it is no rule of Raft's servers, the place where it is kept, such as "a pod's elector".
         only_with: what a class of servers must not leave out, or these clauses mean nothing; see `raft/omissions.py`.
         is_extra: whether its lesson only offers it. `without` then refuses a class that has not turned it on.
@@ -63,7 +63,7 @@ class RuleText:
     lesson: str
     text: str
     without: str
-    module: str
+    runs: str
     source: str = ""
     lives_in: str = ""
     only_with: str = RAFTS_HANDLERS

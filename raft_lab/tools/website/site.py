@@ -17,7 +17,7 @@ from raft_lab.tools.website.github import address_on_github_pages
 from raft_lab.tools.website.kernel.widgets import VIEW, kind_of
 from raft_lab.tools.website.python.runtime import make_packs
 from raft_lab.tools.website.static_files import SITE_STATIC, entries_that_talk, minified, widget_entries
-from raft_lab.view.assets import STATIC
+from raft_lab.view.assets import file_of
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Widget
 
@@ -104,7 +104,7 @@ class Site:
 
     def _add_widgets(self) -> Json:
         """Write the script of each kind of widget, and return its `WidgetFiles` by its entry."""
-        widgets: Json = {entry: {"script": self.asset(STATIC / entry)} for entry in widget_entries()}
+        widgets: Json = {entry: {"script": self.asset(file_of(entry))} for entry in widget_entries()}
         for entry in entries_that_talk():
             widgets[entry]["talks"] = True
         return widgets

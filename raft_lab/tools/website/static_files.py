@@ -7,8 +7,8 @@ from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
 
-from raft_lab.view.assets import STATIC, Script, bundle
-from raft_lab.view.bundler.scripts import has_default_export
+from raft_lab.base.lessons_folder import PACKAGE
+from raft_lab.view.assets import Script, bundle, entries_in
 from raft_lab.view.bundler.styles import joined_styles
 from raft_lab.view.widget import Widget
 
@@ -48,7 +48,7 @@ def _without_parts_for_notebooks(module: str) -> str:
 
 def widget_entries() -> list[str]:
     """Return the entry of each widget that a reader's code may show, such as "lab/lab.js"."""
-    return sorted(path.relative_to(STATIC).as_posix() for path in STATIC.rglob("*.js") if has_default_export(path))
+    return [*entries_in(PACKAGE / "view"), *entries_in(PACKAGE / "course")]
 
 
 def entries_that_talk() -> Iterator[str]:

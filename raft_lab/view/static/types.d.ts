@@ -890,7 +890,7 @@ type Session = import("./run/session.js").Session;
 type Space = import("./cluster_picture/space.js").Space;
 type Tape = import("./run/tape.js").Tape;
 
-/** A history in which the reader chooses a moment for each request; see view/histories/moments.py. */
+/** A history in which the reader chooses a moment for each request; see course/lessons/clients/pictures/moments.py. */
 interface MomentsPuzzle {
   title: string;
   /** In the order in which they began. `begin` and `end` are positions from 0 to 1. */
@@ -919,7 +919,7 @@ interface MomentsOrder {
   fits: boolean;
 }
 
-/** Two runs side by side, as view/pair.py sends them. Each moment has one step for each side. */
+/** Two runs side by side, as course/lessons/relatives/pictures/pair.py sends them. Each moment has one step for each side. */
 interface PairPicture {
   title: string;
   sides: { name: string; tape: TapeState; leaders: { step: number; server: string; term: number }[] }[];

@@ -6,7 +6,7 @@ import pytest
 
 from raft.states import answer, beat, leader, receive, server, terms
 from raft_lab import AppendEntries, Cluster, Shop, examine
-from raft_lab.course.figure_8 import with_five_servers
+from raft_lab.course.lessons.replication.checks.figure_8 import with_five_servers
 from raft_lab.sim import step_notes
 from raft_lab.sim.narration.key_steps.choice import key_steps
 from raft_lab.sim.scenarios.director import Director, led_by_s1

@@ -5,10 +5,10 @@ from itertools import combinations
 import pytest
 
 from raft_lab import Cluster, Configuration, Shop, without
-from raft_lab.course.scenes.splits import stages
-from raft_lab.course.scenes.splits.picture import splits_picture
-from raft_lab.course.scenes.splits.stages import FIVE, THREE
-from raft_lab.course.scenes.tour.preparing import order, settle
+from raft_lab.course.lessons.membership.pictures import stages
+from raft_lab.course.lessons.membership.pictures.splits import splits_picture
+from raft_lab.course.lessons.membership.pictures.stages import FIVE, THREE
+from raft_lab.course.staging.preparing import order, settle
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.scenarios.director import committed, from_now_on

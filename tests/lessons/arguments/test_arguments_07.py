@@ -5,11 +5,11 @@ import pytest
 from kube.writes import interleaved
 from lessons.cells import changed, run_alone, source_of
 from raft_lab import Electors
+from raft_lab.course.clauses.catalogue import find
 from raft_lab.course.scenes import kubernetes
 from raft_lab.kube import scenarios
 from raft_lab.kube.api.requests import Delete
 from raft_lab.kube.election.elector import SECOND, BadConfig
-from raft_lab.sim.clauses.catalogue import find
 from raft_lab.view.elections.fence import Fence
 from raft_lab.view.elections.sales import Sales
 

@@ -1,4 +1,4 @@
-const STATIC = new URL("../../../raft_lab/view/static/", import.meta.url);
+const PACKAGE = new URL("../../../raft_lab/", import.meta.url);
 
 /** Yield the address of each script in a folder and below it. */
 function* scriptsIn(folder) {
@@ -9,5 +9,7 @@ function* scriptsIn(folder) {
 }
 
 Deno.test("every script loads without a page, so that its functions can be tested here", async () => {
-  for (const script of scriptsIn(STATIC)) await import(script);
+  for (const folder of ["view/", "course/", "tools/serve/"]) {
+    for (const script of scriptsIn(new URL(folder, PACKAGE))) await import(script);
+  }
 });

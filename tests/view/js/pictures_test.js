@@ -1,8 +1,8 @@
 /** The layouts and calculations of the simple pictures. */
 
 import assert from "node:assert/strict";
-import { timingOf } from "../../../raft_lab/view/static/pictures/lease/timing.js";
-import { groupsOf } from "../../../raft_lab/view/static/pictures/quorums/quorum_scene.js";
+import { timingOf } from "../../../raft_lab/course/lessons/clients/static/lease/timing.js";
+import { groupsOf } from "../../../raft_lab/course/lessons/relatives/static/quorums/quorum_scene.js";
 
 const DURATIONS = { lease_ms: 135, promise_ms: 150 };
 

@@ -1,7 +1,7 @@
 /** The piles of a search get the finest scale that fits. */
 
 import assert from "node:assert/strict";
-import { pileHeight, scaleFor } from "../../../raft_lab/view/static/pictures/searches/piles.js";
+import { pileHeight, scaleFor } from "../../../raft_lab/course/lessons/breaking/static/searches/piles.js";
 
 const ROOM = { width: 48, height: 54 };
 

@@ -1,7 +1,7 @@
 /** Print a sheet without the notebook around it. */
 
-import { make } from "../../common/dom.js";
-import { applyStyles } from "../../frame/styles.js";
+import { make } from "../../../view/static/common/dom.js";
+import { applyStyles } from "../../../view/static/frame/styles.js";
 
 const FRAME_ID = "raft-lab-printing";
 const PAGE = `<!doctype html><html lang="en">

@@ -1,14 +1,14 @@
 /** Raft on one card. A rule is a question until the reader has found it. */
 
-import { placedPart } from "../../art/pen.js";
-import { facePart } from "../../art/people.js";
-import { ticketPart } from "../../art/props.js";
-import { create, fill, markup } from "../../common/dom.js";
-import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip } from "../../frame/strip.js";
-import { rendererOf, WIDE } from "../picture.js";
+import { placedPart } from "../../../view/static/art/pen.js";
+import { facePart } from "../../../view/static/art/people.js";
+import { ticketPart } from "../../../view/static/art/props.js";
+import { create, fill, markup } from "../../../view/static/common/dom.js";
+import { initialize } from "../../../view/static/common/saved_widget.js";
+import { buttonPart } from "../../../view/static/frame/buttons.js";
+import { WidgetFrame } from "../../../view/static/frame/frame.js";
+import { showStrip } from "../../../view/static/frame/strip.js";
+import { rendererOf, WIDE } from "../../pictures/static/picture.js";
 import { printAlone } from "./printing.js";
 import { isKept, tilesPart } from "./tiles.js";
 

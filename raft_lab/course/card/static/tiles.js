@@ -1,6 +1,6 @@
 /** The body of the card: the failure model, a tile for each rule, and a tile for each promise. */
 
-import { markup } from "../../common/dom.js";
+import { markup } from "../../../view/static/common/dom.js";
 
 /**
  * course/card/contents.py explains these fields. `task` is the title of the task that earns a rule.

@@ -1,15 +1,15 @@
 /** The answers about a reader's own logs, beside those logs. `course/examining/picture.py` makes the data. */
 
-import { fill, markup } from "../../common/dom.js";
-import { horizontalDirection } from "../../common/keyboard.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip, startAgain } from "../../frame/strip.js";
-import { showWays } from "../../frame/ways.js";
-import { rendererOf } from "../picture.js";
-import { boardPart, indexCount } from "../practice/board.js";
+import { fill, markup } from "../../../view/static/common/dom.js";
+import { horizontalDirection } from "../../../view/static/common/keyboard.js";
+import { initialize } from "../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../view/static/frame/frame.js";
+import { showStrip, startAgain } from "../../../view/static/frame/strip.js";
+import { showWays } from "../../../view/static/frame/ways.js";
+import { rendererOf } from "../../pictures/static/picture.js";
+import { boardPart, indexCount } from "../../problems/static/board.js";
 
-/** @typedef {import("../practice/board.js").Slide} Slide */
+/** @typedef {import("../../problems/static/board.js").Slide} Slide */
 /**
  * A button, and the pictures that it shows. If they show a run, `code` and `link` lead to it.
  * @typedef {{label: string, spoken: string, slides: Slide[], code: string, link: string}} Story

@@ -1,10 +1,10 @@
 """The scenes of lesson 08, break it."""
 
-from raft_lab.course.scenes.breaking.decisions import hiding_places
-from raft_lab.course.scenes.breaking.fuzz_chart import watch
-from raft_lab.course.scenes.breaking.labs import after_a_partition, figure_8, quiet_day, ravis_check, suspect
-from raft_lab.course.scenes.breaking.pictures import ravis_bugs, ravis_test
-from raft_lab.course.scenes.breaking.search_chart import chart
+from raft_lab.course.lessons.breaking.pictures.decisions import hiding_places
+from raft_lab.course.lessons.breaking.pictures.fuzz_chart import watch
+from raft_lab.course.lessons.breaking.pictures.labs import after_a_partition, figure_8, quiet_day, ravis_check, suspect
+from raft_lab.course.lessons.breaking.pictures.pictures import ravis_bugs, ravis_test
+from raft_lab.course.lessons.breaking.pictures.search_chart import chart
 
 __all__ = [
     "after_a_partition",

@@ -7,15 +7,15 @@ import linecache
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import names
-from raft_lab.course.capstone.comparison import Comparison
-from raft_lab.course.capstone.longest_night import MOVES, SERVERS
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.stages import STAGES, names_up_to, stages_written
-from raft_lab.course.lessons.lesson_14 import YOUR_RAFT
+from raft_lab.course.lessons.capstone.pictures.comparison import Comparison
+from raft_lab.course.lessons.capstone.pictures.longest_night import MOVES, SERVERS
+from raft_lab.course.lessons.capstone.tasks import YOUR_RAFT
 from raft_lab.course.progress import outline
 from raft_lab.course.progress.answers import achieved, memory, my_answer, passed_answer
-from raft_lab.course.progress.directing import Stuck
 from raft_lab.course.progress.saving import Achievement
+from raft_lab.course.staging.directing import Stuck
 from raft_lab.one_page.host import as_server, hosted
 from raft_lab.one_page.mistakes import CannotRun
 from raft_lab.raft import Server

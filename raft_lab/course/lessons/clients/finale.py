@@ -4,9 +4,9 @@ import contextlib
 import io
 
 from raft_lab.base.words import names
-from raft_lab.course.progress import cast_html
-from raft_lab.course.progress.dry_run import SERVERS, Handler, Rehearsal, rehearse
-from raft_lab.course.progress.opening_night import ACTS
+from raft_lab.course.lessons.clients.pictures import cast_html
+from raft_lab.course.lessons.clients.pictures.dry_run import SERVERS, Handler, Rehearsal, rehearse
+from raft_lab.course.lessons.clients.pictures.opening_night import ACTS
 from raft_lab.sim import Cluster
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Move, Tour

@@ -2,6 +2,8 @@
 
 from dataclasses import replace
 
+from raft_lab.course.clauses.clause import open_shop
+from raft_lab.course.clauses.script import OTHER_SEATS, SEAT, ClauseScript, owner_in
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.problems.runs import SMALL_STEPS
 from raft_lab.course.shifts.role import Consequence, Option, Trap
@@ -11,8 +13,6 @@ from raft_lab.raft import Server, State
 from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.raft.state import Leader, ReadDone, ReadRequest
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.clause import open_shop
-from raft_lab.sim.clauses.script import OTHER_SEATS, SEAT, ClauseScript, owner_in
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.switches.switching import with_rules
 
@@ -194,3 +194,6 @@ class LeaderWithRead(ServerRole[AppendEntriesReply | ReadRequest]):
         has_just_committed = state.log.term(state.commit_index) < state.current_term
         how = "This reply commits" if has_just_committed else "You have committed"
         return f"{majority} {how} an entry of your own term, so your table has every earlier sale."
+
+
+ROLE = LeaderWithRead()

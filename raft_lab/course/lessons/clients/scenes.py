@@ -1,15 +1,15 @@
 """The scenes of lesson 05: Mia gets a stale answer, and Dan pays twice."""
 
 from raft_lab import Cluster, Shop, history_of, without
-from raft_lab.course.leases import lease_picture
+from raft_lab.course.lessons.clients.pictures import new_leader, read_index, retry
+from raft_lab.course.lessons.clients.pictures.leases import lease_picture
+from raft_lab.course.lessons.clients.pictures.moments import moments_puzzle
+from raft_lab.course.pictures.lanes.scene import lanes_picture
 from raft_lab.course.questions import question
-from raft_lab.course.scenes.races import new_leader, read_index, retry
 from raft_lab.raft import Server
 from raft_lab.sim.scenarios.director import Director, from_now_on
 from raft_lab.sim.scenarios.elections import led
-from raft_lab.view.histories.moments import moments_puzzle
 from raft_lab.view.lab import Lab
-from raft_lab.view.lanes.scene import lanes_picture
 from raft_lab.view.widget import Picture
 
 _ANSWERS_FROM_MEMORY = without(Shop, "read-index round")

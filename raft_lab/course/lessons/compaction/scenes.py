@@ -5,11 +5,11 @@ from typing import ClassVar
 
 from raft_lab import Cluster, Shop
 from raft_lab.base.values import FrozenMap
-from raft_lab.course import disk_stories
+from raft_lab.course.lessons.compaction.pictures import disk_stories
+from raft_lab.course.lessons.compaction.pictures.disk import disk_picture
 from raft_lab.course.questions import question
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios.director import from_now_on
-from raft_lab.view.disk import disk_picture
 from raft_lab.view.lab import Lab
 from raft_lab.view.widget import Picture
 

@@ -2,6 +2,8 @@
 
 from typing import NamedTuple
 
+from raft_lab.course.clauses.clause import open_shop
+from raft_lab.course.clauses.script import ClauseScript
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.role import Consequence, Option, Trap
 from raft_lab.course.shifts.server_role import CUSTOMERS, MOST_ENTRIES, Arrival, ServerRole, lacking
@@ -10,8 +12,6 @@ from raft_lab.raft import Server
 from raft_lab.raft.messages import InstallSnapshot
 from raft_lab.raft.state import Follower
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.clause import open_shop
-from raft_lab.sim.clauses.script import ClauseScript
 from raft_lab.sim.shop.server import Shop
 
 Install = Arrival[InstallSnapshot]
@@ -182,3 +182,6 @@ class FollowerWithSnapshot(ServerRole[InstallSnapshot]):
 def _matches(install: Install) -> bool:
     snapshot = install.message.snapshot
     return _is_news(install) and install.state.log.matches(snapshot.last_included_index, snapshot.last_included_term)
+
+
+ROLE = FollowerWithSnapshot()

@@ -1,7 +1,7 @@
 """The attacks on the claims of lesson 09. Each refutes its claim, or is the best attempt that we know."""
 
 from raft_lab import Cluster
-from raft_lab.course.runs.steps import run_until
+from raft_lab.course.staging.steps import run_until
 from raft_lab.sim.scenarios import Director
 
 

@@ -1,8 +1,8 @@
 """The scenes of lesson 09. The labs of the single claims come from `raft_lab.course.review`."""
 
 from raft_lab import Shop
-from raft_lab.course.scenes.splits import stages
-from raft_lab.course.scenes.splits.picture import splits_picture
+from raft_lab.course.lessons.membership.pictures import stages
+from raft_lab.course.lessons.membership.pictures.splits import splits_picture
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Move, Tour
 from raft_lab.view.widget import Picture
@@ -12,7 +12,7 @@ def rent_servers() -> Picture:
     """Let you spread servers over three cities, and show what a power failure in each does to the shop."""
     servers = {"Frankfurt": 3, "London": 2, "Dublin": 0}
     text = f"Spread servers over {', '.join(servers)}, so that any one city can lose power."
-    return Picture("pictures/cities/cities.js", {"servers": servers}, text)
+    return Picture("course/lessons/design/static/cities/cities.js", {"servers": servers}, text)
 
 
 def an_unfinished_change() -> Lab:

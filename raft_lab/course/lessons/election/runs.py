@@ -1,7 +1,7 @@
 """The runs that answer the questions of lesson 01."""
 
 from raft_lab import Cluster
-from raft_lab.course.runs.steps import run_until
+from raft_lab.course.staging.steps import run_until
 
 
 def first_leader(cluster: Cluster) -> None:

@@ -1,13 +1,12 @@
 """Lesson 01: Noor attacks the shop's elections, and tries to sell seat 14 twice."""
 
 from raft_lab import Cluster, Server, Shop
-from raft_lab.course.majorities import two_majorities_picture
+from raft_lab.course.lessons.election.pictures import restriction, timeouts
+from raft_lab.course.lessons.election.pictures.majorities import two_majorities_picture
+from raft_lab.course.pictures.lanes.scene import lanes_picture
 from raft_lab.course.questions import question
-from raft_lab.course.scenes.log_rows import restriction
-from raft_lab.course.scenes.races import timeouts
 from raft_lab.sim import scenarios
 from raft_lab.view.lab import Lab
-from raft_lab.view.lanes.scene import lanes_picture
 from raft_lab.view.widget import Picture, Widget
 
 

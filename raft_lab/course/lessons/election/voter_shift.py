@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from raft_lab.course.clauses.script import ClauseScript
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.role import Consequence, Option, Trap
 from raft_lab.course.shifts.server_role import MOST_ENTRIES, Arrival, ServerRole, lacking
@@ -10,7 +11,6 @@ from raft_lab.raft import Server
 from raft_lab.raft.messages import RequestVote, RequestVoteReply
 from raft_lab.raft.state import Follower
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.script import ClauseScript
 from raft_lab.sim.shop.server import Shop
 
 Request = Arrival[RequestVote]
@@ -193,3 +193,6 @@ def _compared(situation: Request) -> str:
         return f"{candidate}’s log ends like yours, and that is good enough."
     length = "longer" if request.last_log_index > log.last_index else "shorter"
     return f"Both logs end in term {last_term}, and {candidate}’s is {length}."
+
+
+ROLE = Voter()

@@ -1,14 +1,13 @@
 """The scenes of lesson 06: Ada moves her shop to etcd."""
 
-from raft_lab.course.scenes.races import compare_and_swap
-from raft_lab.course.scenes.stack import keys
+from raft_lab.course.lessons.etcd.pictures import compare_and_swap, keys
+from raft_lab.course.lessons.etcd.pictures.rehearsals.box_office import box_office_picture
+from raft_lab.course.lessons.etcd.pictures.rehearsals.workers import Hall, Sell
+from raft_lab.course.lessons.etcd.pictures.revisions.picture import revisions_picture
+from raft_lab.course.pictures.lanes.scene import lanes_picture
+from raft_lab.course.pictures.stack.film import stack_picture
 from raft_lab.kv import KV, KVServer, Put, create_revision
 from raft_lab.raft import Server
-from raft_lab.view.lanes.scene import lanes_picture
-from raft_lab.view.rehearsals.box_office import box_office_picture
-from raft_lab.view.rehearsals.workers import Hall, Sell
-from raft_lab.view.revisions.picture import revisions_picture
-from raft_lab.view.stack.film import stack_picture
 from raft_lab.view.widget import Picture
 
 

@@ -1,10 +1,10 @@
 """The exercises of lesson 06."""
 
 from raft_lab.course.challenges.challenge import Challenge
-from raft_lab.course.challenges.web_page import WebPageRun
-from raft_lab.course.lessons.declaration import Lesson
-from raft_lab.course.lessons.lesson_06.counting import CountingExercise, counting_cases
-from raft_lab.course.lessons.lesson_06.revisions import RevisionsExercise, transaction_cases
+from raft_lab.course.declarations.declaration import Lesson
+from raft_lab.course.lessons.etcd.challenge import WebPageRun
+from raft_lab.course.lessons.etcd.checks.counting import CountingExercise, counting_cases
+from raft_lab.course.lessons.etcd.checks.revisions import RevisionsExercise, transaction_cases
 
 LESSON = Lesson("06-etcd")
 

@@ -3,12 +3,12 @@
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
+from raft_lab.course.lessons.etcd.clauses.store_script import quiet_etcd
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.shifts.role import Consequence, Option, Role, Trap
 from raft_lab.course.shifts.server_role import CUSTOMERS
 from raft_lab.course.shifts.sight import Letter, Note, Sight
 from raft_lab.kv import KV, KVServer, Put, Range, Txn, create_revision
-from raft_lab.kv.clauses.store_script import quiet_etcd
 from raft_lab.kv.protocol.responses import RangeResponse
 
 PRINT, SOLD_OUT, AGAIN = "print the ticket", "say “sold out”", "send it again"
@@ -181,3 +181,6 @@ class Worker(Role[Sale]):
 def _name_in(response: object) -> str:
     assert isinstance(response, RangeResponse)
     return response.kvs[0].value.decode() if response.kvs else ""
+
+
+ROLE = Worker()

@@ -1,7 +1,7 @@
 """The runs that answer the questions of lesson 10. `scenes/incident.py` makes the clusters with which they begin."""
 
 from raft_lab import Cluster
-from raft_lab.course.runs.steps import run_until
+from raft_lab.course.staging.steps import run_until
 
 FLAPPING_MEMBER = "etcd-1"
 _CUSTOMERS_AND_SEATS = (("Ben", 14), ("Cleo", 15), ("Dan", 16))

@@ -8,23 +8,23 @@ from functools import partial
 from pathlib import Path
 
 from raft_lab import Cluster, Shop
-from raft_lab.course.progress.earning import story_with_tick, tick_for_right_guess
-from raft_lab.course.questions import question
-from raft_lab.course.runs.lesson_10 import (
+from raft_lab.course.lessons.incident.pictures.storyboards import log_reading_picture, mailer_picture
+from raft_lab.course.lessons.incident.runs import (
     FLAPPING_MEMBER,
     MS_WITHOUT_LINK,
     come_when_the_link_returns,
     run_until_answered,
 )
-from raft_lab.course.runs.steps import run_until
-from raft_lab.course.scenes import outcomes
+from raft_lab.course.progress.earning import story_with_tick, tick_for_right_guess
+from raft_lab.course.questions import question
+from raft_lab.course.staging import outcomes
+from raft_lab.course.staging.steps import run_until
 from raft_lab.raft.state import PreCandidate
 from raft_lab.sim import World
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, Customers
 from raft_lab.view.lab import Lab
 from raft_lab.view.payload import Json
-from raft_lab.view.rehearsals.storyboards import log_reading_picture, mailer_picture
 from raft_lab.view.tours import Move, Tour
 from raft_lab.view.widget import Picture
 
@@ -33,7 +33,7 @@ PRE_VOTE = ("pre-vote", "leader stickiness")
 
 
 # --- Real logs ---
-LOGS = Path(__file__).parents[1] / "logs"
+LOGS = Path(__file__).with_name("logs")
 """Excerpts from the logs of a real etcd 3.4."""
 
 MEMBERS = ("etcd-0", "etcd-1", "etcd-2")
@@ -140,7 +140,7 @@ def a_restore_from_the_backup() -> Lab:
 
 def the_mailer_reconnects() -> Picture:
     """The restored store is at revision 2, and the mailer watches from revision 6. Ask what it receives."""
-    storyboard = tomllib.loads(Path(__file__).with_name("incident_mailer.toml").read_text(encoding="utf-8"))
+    storyboard = tomllib.loads((Path(__file__).parent / "pictures/mailer.toml").read_text(encoding="utf-8"))
     return mailer_picture(storyboard, question=question("10-watch"))
 
 
@@ -201,7 +201,7 @@ def _settle(cluster: Cluster) -> None:
 
 def case_of(name: str) -> Json:
     """Return the task, the lines and the faults of a log, such as "22-22"."""
-    case = tomllib.loads(Path(__file__).with_name("incident_logs.toml").read_text(encoding="utf-8"))[name]
+    case = tomllib.loads((LOGS / "notes.toml").read_text(encoding="utf-8"))[name]
     log = (LOGS / f"{name}.txt").read_text(encoding="utf-8")
     for member_id, member in MEMBER_NAMES.items():
         log = log.replace(member_id, member)

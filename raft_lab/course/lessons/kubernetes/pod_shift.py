@@ -213,3 +213,6 @@ def _deciding(reads: list[Read]) -> Reads:
 
 def _time_of_day(seconds: int) -> str:
     return time.strftime("%H:%M:%S", time.gmtime(seconds))
+
+
+ROLE = PodOnStandby()

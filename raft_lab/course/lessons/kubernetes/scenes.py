@@ -1,20 +1,20 @@
 """The scenes of lesson 07: three pods elect the one that prints Ada's tickets."""
 
-from raft_lab.course.scenes.stack import leases
-from raft_lab.course.scenes.stack.elector_chart import two_pods_run as two_pods_run
-from raft_lab.course.scenes.stack.fence import fence_scene
-from raft_lab.course.scenes.stack.handover import handover_picture
-from raft_lab.course.scenes.stack.own_night import MAX_STORY_STEPS, own_night
+from raft_lab.course.lessons.kubernetes.challenge.elector_chart import two_pods_run as two_pods_run
+from raft_lab.course.lessons.kubernetes.pictures import leases
+from raft_lab.course.lessons.kubernetes.pictures.demo import Demo
+from raft_lab.course.lessons.kubernetes.pictures.fence import fence_scene
+from raft_lab.course.lessons.kubernetes.pictures.handover import handover_picture
+from raft_lab.course.lessons.kubernetes.pictures.own_night import MAX_STORY_STEPS, own_night
+from raft_lab.course.pictures.lanes.scene import lanes_picture
+from raft_lab.course.pictures.stack.film import stack_picture
 from raft_lab.kube import Electors, scenarios
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kv import KVServer
 from raft_lab.raft import Server
-from raft_lab.view.demo import Demo
 from raft_lab.view.elections.fence import MayWrite
 from raft_lab.view.elections.focus import Focus
 from raft_lab.view.elections.widget import ElectorsLab
-from raft_lab.view.lanes.scene import lanes_picture
-from raft_lab.view.stack.film import stack_picture
 from raft_lab.view.widget import Picture
 
 _PAUSE_S = 30

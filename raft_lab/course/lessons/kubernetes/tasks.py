@@ -1,10 +1,10 @@
 """The exercises of lesson 07."""
 
 from raft_lab.course.challenges.challenge import Challenge
-from raft_lab.course.challenges.handover.run import HandoverRun
-from raft_lab.course.lessons.declaration import Lesson
-from raft_lab.course.lessons.lesson_07.fence import FenceExercise, token_cases
-from raft_lab.course.lessons.lesson_07.taking_over import TakeOverExercise, take_over_cases
+from raft_lab.course.declarations.declaration import Lesson
+from raft_lab.course.lessons.kubernetes.challenge.run import HandoverRun
+from raft_lab.course.lessons.kubernetes.checks.fence import FenceExercise, token_cases
+from raft_lab.course.lessons.kubernetes.checks.taking_over import TakeOverExercise, take_over_cases
 
 LESSON = Lesson("07-kubernetes")
 

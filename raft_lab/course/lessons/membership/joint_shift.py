@@ -3,15 +3,15 @@
 from collections.abc import Callable
 
 from raft_lab.base.words import names
+from raft_lab.course.clauses.script import ClauseScript
+from raft_lab.course.lessons.replication.leader_shift import Reply, commit_index_after, confirmations_after, is_news
 from raft_lab.course.problems.dice import Dice
-from raft_lab.course.shifts.leader import Reply, commit_index_after, confirmations_after, is_news
 from raft_lab.course.shifts.role import Consequence, Option, Trap
 from raft_lab.course.shifts.server_role import CUSTOMERS, ServerRole, lacking
 from raft_lab.course.shifts.sight import Group, Letter, Sight, log_of
 from raft_lab.raft import Server
 from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.script import ClauseScript
 from raft_lab.sim.scenarios.membership import ready_to_grow
 from raft_lab.sim.shop.server import Shop
 
@@ -180,3 +180,6 @@ class LeaderWithTwoLists(ServerRole[AppendEntriesReply]):
         short = [f"the {group.name}" for group in groups if not _is_majority(group)]
         verdict = f"That is no majority of {' or of '.join(short)}." if short else "That is a majority of each."
         return f"Entry {situation.message.match_index} is confirmed by {counts}. {verdict}"
+
+
+ROLE = LeaderWithTwoLists()

@@ -1,9 +1,9 @@
 """The scenes of lesson 04: the shop moves to new machines."""
 
-from raft_lab.course.scenes.log_rows.learners import learners_picture
-from raft_lab.course.scenes.log_rows.removed_leader import removed_leader_picture
-from raft_lab.course.scenes.splits import stages
-from raft_lab.course.scenes.splits.picture import splits_picture
+from raft_lab.course.lessons.membership.pictures import stages
+from raft_lab.course.lessons.membership.pictures.learners import learners_picture
+from raft_lab.course.lessons.membership.pictures.removed_leader import removed_leader_picture
+from raft_lab.course.lessons.membership.pictures.splits import splits_picture
 from raft_lab.view.widget import Picture
 
 

@@ -1,6 +1,6 @@
 """The scenes of lesson 13: why every later leader has every committed entry."""
 
-from raft_lab.course.proof.pictures import lines_picture, tricks_picture
+from raft_lab.course.lessons.proof.pictures.pictures import lines_picture, tricks_picture
 from raft_lab.view.widget import Picture
 
 __all__ = ["five_lines", "nine_tricks"]

@@ -3,14 +3,14 @@
 from collections.abc import Callable
 
 from raft_lab import Cluster, Leader, PaxosShop, Shop
+from raft_lab.course.lessons.relatives.pictures.pair import SideBySide, side_by_side
+from raft_lab.course.lessons.relatives.pictures.quorum_grid import quorum_grid
+from raft_lab.course.lessons.relatives.runs import cleo_orders
 from raft_lab.course.questions import question
-from raft_lab.course.quorum_grid import quorum_grid
-from raft_lab.course.runs.lesson_11 import cleo_orders
 from raft_lab.sim import Step, World
 from raft_lab.sim.scenarios import Director, relatives
 from raft_lab.sim.scenarios.director import led_by_s1
 from raft_lab.view.lab import Lab
-from raft_lab.view.pair import SideBySide, side_by_side
 from raft_lab.view.widget import Picture
 
 SHOPS: dict[str, type[Shop]] = {"Raft": Shop, "Paxos": PaxosShop}

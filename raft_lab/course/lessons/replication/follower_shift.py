@@ -202,3 +202,6 @@ def _checks_passed(append: Append) -> str:
     state, message = append
     follows = f"You move to the higher term {message.term}. " if message.term > state.current_term else ""
     return f"{follows}Entry {message.prev_log_index} matches."
+
+
+ROLE = FollowerRole()

@@ -1,5 +1,6 @@
 """The second shift of lesson 02: a follower confirms entries, and the reader chooses how far to commit."""
 
+from raft_lab.course.clauses.script import customer_of
 from raft_lab.course.problems.runs import SMALL_STEPS
 from raft_lab.course.shifts.role import Consequence, Option, Trap
 from raft_lab.course.shifts.server_role import Arrival, ServerRole, lacking
@@ -7,7 +8,6 @@ from raft_lab.course.shifts.sight import Confirmation, Sight, log_of
 from raft_lab.raft import Server, State
 from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.raft.state import Leader
-from raft_lab.sim.clauses.script import customer_of
 from raft_lab.sim.given_logs.terms import entries, majority_of
 from raft_lab.sim.shop.server import Shop
 
@@ -213,3 +213,6 @@ def _delay(state: State, chosen: int, allowed: int) -> str:
     left_out = [entry for index, entry in state.log if chosen < index <= allowed and entry.term == state.current_term]
     customer = next(filter(None, map(customer_of, left_out)), "")
     return f"Safe, but {customer} waits." if customer else "Safe, but you could have committed more."
+
+
+ROLE = LeaderRole()

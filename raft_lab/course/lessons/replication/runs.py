@@ -1,7 +1,7 @@
 """The runs that answer the questions of lesson 02."""
 
 from raft_lab import Cluster, Server, without
-from raft_lab.course.runs.steps import run_until, run_until_all_have_replied
+from raft_lab.course.staging.steps import run_until, run_until_all_have_replied
 from raft_lab.sim.scenarios import Director, log_conflict_start
 
 

@@ -2,8 +2,8 @@
 
 from raft_lab import Cluster, Shop
 from raft_lab.course import APPEND_ENTRIES, my_answer, question
-from raft_lab.course.scenes.log_rows.commit_rule import figure_8_picture
-from raft_lab.course.scenes.replication.mos_shop import after_bens_ticket
+from raft_lab.course.lessons.replication.pictures.commit_rule import figure_8_picture
+from raft_lab.course.lessons.replication.pictures.mos_shop import after_bens_ticket
 from raft_lab.sim import actions, scenarios
 from raft_lab.view.lab import Lab
 from raft_lab.view.questions import Progress
@@ -57,14 +57,18 @@ def your_follower() -> Lab:
 
 def why_one_comparison_is_enough() -> Picture:
     """Show the proof of Log Matching, one step at a time, beside the logs that it speaks of."""
-    from raft_lab.course.proof import illustrated  # the site loads this later than the lesson's first lab
+    from raft_lab.course.lessons.proof.pictures import (
+        illustrated,  # the site loads this later than the lesson's first lab
+    )
 
     return illustrated.log_matching_picture()
 
 
 def why_no_leader_loses_the_order() -> Picture:
     """Show the proof of Leader Completeness, one step at a time, beside the logs and voters that it speaks of."""
-    from raft_lab.course.proof import illustrated  # the site loads this later than the lesson's first lab
+    from raft_lab.course.lessons.proof.pictures import (
+        illustrated,  # the site loads this later than the lesson's first lab
+    )
 
     return illustrated.leader_completeness_picture()
 

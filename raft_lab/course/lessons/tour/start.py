@@ -5,7 +5,7 @@ from functools import partial
 from raft_lab import Cluster, Shop
 from raft_lab.course.progress.earning import story_with_tick
 from raft_lab.course.questions import question
-from raft_lab.course.scenes import outcomes
+from raft_lab.course.staging import outcomes
 from raft_lab.sim import World, scenarios
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import SCISSORS, Move, Tour

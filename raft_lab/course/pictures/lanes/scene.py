@@ -4,8 +4,8 @@ from collections.abc import Sequence
 from dataclasses import KW_ONLY, asdict, dataclass
 from typing import Literal
 
+from raft_lab.course.pictures.lanes.parts import Hue, Part
 from raft_lab.view.lab.encoding.frames import compress
-from raft_lab.view.lanes.parts import Hue, Part
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture
 
@@ -129,7 +129,7 @@ def lanes_picture(scene: Scene) -> Picture:
         "guide_to": scene.guide_to,
     }
     text = f"{scene.title}\n{first.task.replace('*', '')}\n{first.runs[scene.start]}"
-    return Picture("pictures/lanes/lanes.js", data, text, scene=scene)
+    return Picture("course/pictures/static/lanes/lanes.js", data, text, scene=scene)
 
 
 def _encoded(run: Run) -> Json:

@@ -1,4 +1,4 @@
-"""What `view/static/pictures/log_rows/` draws: a shot for each position of the handle, without and with the rule."""
+"""What `course/pictures/static/log_rows/` draws: a shot for each position of the handle, without and with the rule."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
@@ -96,7 +96,9 @@ def rows_picture(title: str, rail: Rail, *sides: Side, goal: Tone = "harm", stor
     for side in sides:
         for position, shot in zip(rail.positions, side.shots, strict=True):
             lines.append(f"{side.label}: {rail.label} {position}. {shot.headline}")
-    return Picture("pictures/log_rows/log_rows.js", data, "\n".join(lines), shots=[side.shots for side in sides])
+    return Picture(
+        "course/pictures/static/log_rows/log_rows.js", data, "\n".join(lines), shots=[side.shots for side in sides]
+    )
 
 
 def _encode(shot: Shot, position: str) -> Json:

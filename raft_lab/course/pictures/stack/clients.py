@@ -1,12 +1,12 @@
 """Two upper layers that use etcd directly: a page that watches a key, and two workers that sell one seat."""
 
+from raft_lab.course.pictures.stack.frames import SEAT, Card, Label, News, Record, Write
 from raft_lab.kv import Clients, KeyValue, Put, Range, Txn, create_revision
 from raft_lab.kv.clients.call import Call, Unknown
 from raft_lab.kv.clients.process import one_request
 from raft_lab.kv.protocol.requests import Request, WatchCreate
 from raft_lab.kv.protocol.responses import RangeResponse, TxnResponse
 from raft_lab.sim import Cluster
-from raft_lab.view.stack.frames import SEAT, Card, Label, News, Record, Write
 
 _LAPTOP = "Ada’s laptop"
 

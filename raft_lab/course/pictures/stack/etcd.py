@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from raft_lab.course.pictures.stack.frames import Logs, News, Programs, Write
 from raft_lab.kv import KeyValue, Put, Txn
 from raft_lab.kv.protocol.requests import Barrier
 from raft_lab.kv.protocol.responses import TxnResponse
@@ -12,7 +13,6 @@ from raft_lab.sim import Step, World
 from raft_lab.sim.actions import Deliver
 from raft_lab.view.lab.encoding.slips import encode_entry
 from raft_lab.view.payload import Json
-from raft_lab.view.stack.frames import Logs, News, Programs, Write
 
 _COLUMNS = 6  # how many indexes a frame has. They are the same for all logs, so that none seems to have a hole.
 

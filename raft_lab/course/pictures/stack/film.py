@@ -4,12 +4,12 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import asdict
 
+from raft_lab.course.pictures.stack.etcd import EtcdLayer
+from raft_lab.course.pictures.stack.frames import News, Programs
+from raft_lab.course.pictures.stack.key_steps import key_steps
 from raft_lab.sim import Cluster, Step
 from raft_lab.view.lab.encoding.caption import caption_in_lab
 from raft_lab.view.payload import Json
-from raft_lab.view.stack.etcd import EtcdLayer
-from raft_lab.view.stack.frames import News, Programs
-from raft_lab.view.stack.key_steps import key_steps
 from raft_lab.view.widget import Picture
 
 
@@ -135,4 +135,4 @@ def stack_picture(film: Film, task: str, ending: str, *, has_api: bool = False, 
     story = {"task": task, "ending": ending, "has_api": has_api, "logs_from": next(changes, 0) if unfolds else 0}
     text = " ".join([f"{task}.", film.frames[0]["headline"], film.frames[0]["reason"]])
     data = {**story, "frames": film.frames, "moves": film.moves}
-    return Picture("pictures/stack/stack.js", data, text, cluster=film.cluster)
+    return Picture("course/pictures/static/stack/stack.js", data, text, cluster=film.cluster)

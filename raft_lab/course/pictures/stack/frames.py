@@ -1,4 +1,4 @@
-"""What one frame of the stack shows. `static/pictures/stack/types.d.ts` describes the same for the scripts."""
+"""What one frame of the stack shows. `static/stack/types.d.ts` describes the same for the scripts."""
 
 from typing import Literal, Protocol
 

@@ -1,6 +1,6 @@
 """Choose the key steps of a move that its story does not sum up, such as one from a student's code."""
 
-from raft_lab.view.stack.frames import News
+from raft_lab.course.pictures.stack.frames import News
 
 _MOST_RECAPS = 4  # more sentences do not fit into one caption
 

@@ -7,6 +7,7 @@ it trusts its own memory, because it believes that no other pod prints.
 import json
 from dataclasses import replace
 
+from raft_lab.course.pictures.stack.frames import SEAT, Card, Label, News, Record, Write
 from raft_lab.kube import ApiError, Electors
 from raft_lab.kube.api.requests import Get
 from raft_lab.kube.election.elector import SECOND
@@ -16,7 +17,6 @@ from raft_lab.kube.pods.timeline import PAUSED
 from raft_lab.kube.records import ANNOTATION
 from raft_lab.kv import KeyValue, Put, Txn
 from raft_lab.view.elections.record import record_key
-from raft_lab.view.stack.frames import SEAT, Card, Label, News, Record, Write
 
 CUSTOMERS = {"pod-a": "Ben", "pod-b": "Cleo"}
 _TITLE = "Lease: who may print?"

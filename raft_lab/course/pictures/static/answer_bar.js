@@ -1,9 +1,9 @@
 /** The strip, Back and More of a picture that tells an answer in key steps. */
 
-import { isSecondClick } from "../common/clicks.js";
-import { setData } from "../common/dom.js";
-import { showStrip, startAgain } from "../frame/strip.js";
-import { showWays } from "../frame/ways.js";
+import { isSecondClick } from "../../../view/static/common/clicks.js";
+import { setData } from "../../../view/static/common/dom.js";
+import { showStrip, startAgain } from "../../../view/static/frame/strip.js";
+import { showWays } from "../../../view/static/frame/ways.js";
 
 /**
  * The key step that is on screen or about to be, counted from 1, and the number of all.
@@ -16,7 +16,7 @@ export class AnswerBar {
   #hasNewButton = false;
 
   /**
-   * @param {import("../frame/frame.js").WidgetFrame} frame
+   * @param {import("../../../view/static/frame/frame.js").WidgetFrame} frame
    * @param {{next: () => unknown, back: () => unknown, skipToEnd: () => unknown, restart: () => unknown}} actions
    */
   constructor(frame, actions) {
@@ -29,10 +29,10 @@ export class AnswerBar {
   }
 
   /**
-   * @param {import("../frame/strip.js").Strip} strip its main button gives way to "Next" while an answer is being told
+   * @param {import("../../../view/static/frame/strip.js").Strip} strip its main button gives way to "Next" while an answer is being told
    * @param {AnswerProgress | undefined} progress undefined unless an answer is being told
    * @param {boolean} canGoBack
-   * @param {import("../frame/strip.js").Move[]} [more] the picture's own moves under "More"
+   * @param {import("../../../view/static/frame/strip.js").Move[]} [more] the picture's own moves under "More"
    */
   show(strip, progress, canGoBack, more = []) {
     const { frame, actions: { next, back, skipToEnd } } = this;
@@ -51,7 +51,7 @@ export class AnswerBar {
 
   /**
    * Show a question, whose answer takes the steps from 1 to `steps`.
-   * @param {import("../frame/simple_question.js").SimpleQuestion} question
+   * @param {import("../../../view/static/frame/simple_question.js").SimpleQuestion} question
    * @param {AnswerProgress} progress
    */
   showQuestion({ strip, isMarked }, { step, steps }) {

@@ -1,6 +1,6 @@
 /** An invisible slider that lies on a drawn handle, and takes the pointer and the keys for it. */
 
-import { markup } from "../common/dom.js";
+import { markup } from "../../../view/static/common/dom.js";
 
 /**
  * @typedef {object} DrawnSlider

@@ -3,12 +3,23 @@
  * rule on. Each position that was tried leaves a sign on the rail. A picture that uses this imports handle.css.
  */
 
-import { ACCENT, ALARM, CARD, discPart, INK, PAPER, placedPart, shapePart, SOFT, strokePart } from "../art/pen.js";
-import { ORIGIN } from "../art/signs.js";
-import { markup } from "../common/dom.js";
-import { recall, remember } from "../common/memory.js";
-import { showStrip } from "../frame/strip.js";
-import { showWays } from "../frame/ways.js";
+import {
+  ACCENT,
+  ALARM,
+  CARD,
+  discPart,
+  INK,
+  PAPER,
+  placedPart,
+  shapePart,
+  SOFT,
+  strokePart,
+} from "../../../view/static/art/pen.js";
+import { ORIGIN } from "../../../view/static/art/signs.js";
+import { markup } from "../../../view/static/common/dom.js";
+import { recall, remember } from "../../../view/static/common/memory.js";
+import { showStrip } from "../../../view/static/frame/strip.js";
+import { showWays } from "../../../view/static/frame/ways.js";
 import { drawnSliderPart } from "./drawn_slider.js";
 
 /**
@@ -18,7 +29,7 @@ import { drawnSliderPart } from "./drawn_slider.js";
  */
 
 /**
- * As `Scene` in view/lanes/scene.py. With only one side, there is no switch.
+ * As `Scene` in course/pictures/lanes/scene.py. With only one side, there is no switch.
  * @template {Outcome} Run
  * @typedef {object} Challenge
  * @property {string} title
@@ -133,7 +144,7 @@ export class Handle {
 
   /**
    * Show the task, the switch, the caption and the ways.
-   * @param {import("../frame/frame.js").WidgetFrame} frame
+   * @param {import("../../../view/static/frame/frame.js").WidgetFrame} frame
    * @param {() => unknown} [back] returns to what came before the handle
    */
   showIn(frame, back) {

@@ -1,15 +1,15 @@
 /** What the scripts of simple pictures share. Their class in Python is `Picture`, in view/widget.py. */
 
-import { setData } from "../common/dom.js";
-import { consume } from "../common/keyboard.js";
-import { showStrip } from "../frame/strip.js";
+import { setData } from "../../../view/static/common/dom.js";
+import { consume } from "../../../view/static/common/keyboard.js";
+import { showStrip } from "../../../view/static/frame/strip.js";
 
 /** From this width on, a picture has its parts side by side. The style sheets use the same number. */
 export const WIDE = 900;
 
 /**
  * A picture on the page. It paints itself when its frame calls `onRoom`.
- * @typedef {{frame: import("../frame/frame.js").WidgetFrame, autoplay?: import("./autoplay.js").Autoplay}} PictureView
+ * @typedef {{frame: import("../../../view/static/frame/frame.js").WidgetFrame, autoplay?: import("./autoplay.js").Autoplay}} PictureView
  */
 
 /**
@@ -30,8 +30,8 @@ export function rendererOf(View) {
 
 /**
  * Show a move of a story. Like that of a lab's tour, its strip keeps one height, so that the picture does not jump.
- * @param {import("../frame/frame.js").WidgetFrame} frame
- * @param {import("../frame/strip.js").Strip} strip
+ * @param {import("../../../view/static/frame/frame.js").WidgetFrame} frame
+ * @param {import("../../../view/static/frame/strip.js").Strip} strip
  */
 export function showMove(frame, strip) {
   frame.strip.classList.add("rl-tour");

@@ -1,14 +1,25 @@
 /** The things in memory and on disk. Each is described around (0, 0). */
 
-import { CARD, centredPath, EDGE, HUE, INK, ON_HUE, PEN, placedPart, shapePart, SOFT } from "../../art/pen.js";
-import { facePart } from "../../art/people.js";
-import { seatPart } from "../../art/props.js";
-import { entryLines, entrySlipPart } from "../../art/slips.js";
-import { BOLD, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { hueOf } from "../../common/theme.js";
+import {
+  CARD,
+  centredPath,
+  EDGE,
+  HUE,
+  INK,
+  ON_HUE,
+  PEN,
+  placedPart,
+  shapePart,
+  SOFT,
+} from "../../../view/static/art/pen.js";
+import { facePart } from "../../../view/static/art/people.js";
+import { seatPart } from "../../../view/static/art/props.js";
+import { entryLines, entrySlipPart } from "../../../view/static/art/slips.js";
+import { BOLD, textPart } from "../../../view/static/art/text.js";
+import { markup } from "../../../view/static/common/dom.js";
+import { hueOf } from "../../../view/static/common/theme.js";
 
-/** @import { Moment, Slip } from "./types.d.ts" */
+/** @import { Moment, Slip } from "../../lessons/compaction/static/disk/types.d.ts" */
 
 const FREE = { cloth: CARD, outline: SOFT, ink: SOFT };
 const TAKEN = { cloth: HUE, outline: PEN, ink: INK };
@@ -68,7 +79,7 @@ export function slipLines(slip, memory) {
  * Describe an entry. Its tick and its outcome are not on disk, so a server that is down shows neither.
  * @param {Slip} slip
  * @param {Moment["memory"]} memory
- * @param {import("./layout.js").Layout} layout
+ * @param {import("../../lessons/compaction/static/disk/layout.js").Layout} layout
  */
 export function largeSlipPart(slip, memory, { slip: { width }, textSize }) {
   const isApplied = memory !== null && slip.index <= memory.last_applied;

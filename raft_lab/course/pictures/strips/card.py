@@ -1,7 +1,7 @@
 """The widget of a rule: the reader strikes out a clause, and sees who is harmed.
 
 It brings all its strips along, so it needs a kernel only for "Open in the lab". That lab has no widget of its own:
-its messages travel inside this widget's, under the key "lab". `static/pictures/strip/inner_lab.js` is the other end.
+its messages travel inside this widget's, under the key "lab". `static/strip/inner_lab.js` is the other end.
 """
 
 from os import PathLike
@@ -9,17 +9,17 @@ from pathlib import Path
 
 from raft_lab.base.file_kinds import OWN_PICTURE
 from raft_lab.base.files import write_own
-from raft_lab.sim.clauses.catalogue import CourseRule
-from raft_lab.sim.clauses.clause import Clause
-from raft_lab.sim.clauses.twins import at_first_moment, play
+from raft_lab.course.clauses.catalogue import CourseRule
+from raft_lab.course.clauses.clause import Clause
+from raft_lab.course.clauses.twins import at_first_moment, play
+from raft_lab.course.pictures.strips.figure import figure
+from raft_lab.course.pictures.strips.recipe import has_shop, recipe_for
+from raft_lab.course.pictures.strips.strip import Strips, drawings_of, encode_strip, rule_in_words, strips_of
 from raft_lab.view.assets import Script
 from raft_lab.view.lab.encoding.frames import compress
 from raft_lab.view.lab.session import LabSession
 from raft_lab.view.payload import Json
 from raft_lab.view.request_numbers import RequestNumbers
-from raft_lab.view.strips.figure import figure
-from raft_lab.view.strips.recipe import has_shop, recipe_for
-from raft_lab.view.strips.strip import Strips, drawings_of, encode_strip, rule_in_words, strips_of
 from raft_lab.view.widget import Picture
 
 
@@ -39,7 +39,7 @@ class RuleWithStrip(Picture):
             "drawings": compress([_drawings_of(strips_of(rule, each)) for each in rule.clauses]),
             "opens_with": None if clause is None else rule.clauses.index(clause),
         }
-        super().__init__("pictures/strip/strip.js", data, rule_in_words(rule))
+        super().__init__("course/pictures/static/strip/strip.js", data, rule_in_words(rule))
         self.on_msg(self._receive)
 
     def save_svg(self, path: str | PathLike[str], *, struck: bool = True) -> Path:

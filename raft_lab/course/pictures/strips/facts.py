@@ -4,11 +4,20 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from raft_lab.course.clauses.panel_facts import Customer, Facts, PanelSlip, Row, SessionRow
+from raft_lab.course.clauses.script import (
+    MERGED,
+    OTHER_SEATS,
+    ClauseScript,
+    Column,
+    Count,
+    Moment,
+    customer_of,
+    owner_in,
+)
 from raft_lab.raft import Command, Configuration, Entry, State
 from raft_lab.raft.machine import Session
 from raft_lab.sim import World
-from raft_lab.sim.clauses.panel_facts import Customer, Facts, PanelSlip, Row, SessionRow
-from raft_lab.sim.clauses.script import MERGED, OTHER_SEATS, ClauseScript, Column, Count, Moment, customer_of, owner_in
 from raft_lab.sim.shop.customers import Status
 from raft_lab.sim.shop.harms import harms
 from raft_lab.sim.shop.orders import Ticket, owners

@@ -2,13 +2,13 @@
 
 import re
 
-from raft_lab.sim.clauses.catalogue import CourseRule
-from raft_lab.sim.clauses.clause import Clause
+from raft_lab.course.clauses.catalogue import CourseRule
+from raft_lab.course.clauses.clause import Clause
+from raft_lab.course.pictures.strips.panel import drawing_of, svg_of
+from raft_lab.course.pictures.strips.recipe import recipe_for
+from raft_lab.course.pictures.strips.strip import Strip, Strips, rule_in_words, strips_of
 from raft_lab.view.palette import ACCENT, ALARM, FLOOR, INK, LINE, PAPER, SOFT
 from raft_lab.view.picture.pen import MARGIN, QUIET, Block, Font, box, element, escaped, paragraph, placed, stacked
-from raft_lab.view.strips.panel import drawing_of, svg_of
-from raft_lab.view.strips.recipe import recipe_for
-from raft_lab.view.strips.strip import Strip, Strips, rule_in_words, strips_of
 
 _WIDTH_WITHOUT_STRIP = 990
 _GAP = 8

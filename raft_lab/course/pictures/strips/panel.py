@@ -9,13 +9,13 @@ from itertools import accumulate, pairwise, zip_longest
 from typing import NamedTuple
 
 from raft_lab.base.words import counted, names
-from raft_lab.sim.clauses.panel_facts import Customer, Facts, PanelSlip, Row, SessionRow
+from raft_lab.course.clauses.panel_facts import Customer, Facts, PanelSlip, Row, SessionRow
+from raft_lab.course.pictures.strips.facts import Tally, hue_in_panel
+from raft_lab.course.pictures.strips.stopwatches import TimeAxis, describe_times
 from raft_lab.view.palette import ACCENT, ALARM_GROUND, FLOOR, FONT, INK, OFF, PAPER, SOFT, WIRE
 from raft_lab.view.picture.cards import slip_paper
 from raft_lab.view.picture.clients import customer_head, ticket
 from raft_lab.view.picture.pen import BOLD, CROWN, PLAIN, QUIET, SMALLEST_SIZE, Font, box, element, label, placed
-from raft_lab.view.strips.facts import Tally, hue_in_panel
-from raft_lab.view.strips.stopwatches import TimeAxis, describe_times
 
 _PADDING = 8
 _GAP = 2.5

@@ -3,9 +3,9 @@
 import json
 from typing import NamedTuple
 
-from raft_lab.sim.clauses.catalogue import CourseRule
-from raft_lab.sim.clauses.clause import Clause
-from raft_lab.sim.clauses.script import ClauseScript
+from raft_lab.course.clauses.catalogue import CourseRule
+from raft_lab.course.clauses.clause import Clause
+from raft_lab.course.clauses.script import ClauseScript
 from raft_lab.sim.switches.clause_text import Line, Part
 
 

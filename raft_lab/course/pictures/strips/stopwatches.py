@@ -3,10 +3,10 @@
 from collections.abc import Sequence
 
 from raft_lab.base.words import names
-from raft_lab.sim.clauses.panel_facts import Bar, BarKind, Stopwatches
+from raft_lab.course.clauses.panel_facts import Bar, BarKind, Stopwatches
+from raft_lab.course.pictures.strips.facts import hue_in_panel
 from raft_lab.view.palette import ACCENT, INK, PAPER
 from raft_lab.view.picture.pen import BOLD, PLAIN, QUIET, Font, box, element, label
-from raft_lab.view.strips.facts import hue_in_panel
 
 _LANE_HEIGHT = 20
 _BAR_HEIGHT = 17

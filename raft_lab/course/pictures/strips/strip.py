@@ -4,14 +4,14 @@ import functools
 from typing import NamedTuple
 
 from raft_lab.base.words import names
-from raft_lab.sim.clauses.catalogue import CourseRule
-from raft_lab.sim.clauses.clause import Clause, OwnHarm
-from raft_lab.sim.clauses.script import JOINT, OTHER_SEATS, ClauseScript, Moment
-from raft_lab.sim.clauses.twins import harm_alone, harm_in_words, outcome_in_words, play_both
+from raft_lab.course.clauses.catalogue import CourseRule
+from raft_lab.course.clauses.clause import Clause, OwnHarm
+from raft_lab.course.clauses.script import JOINT, OTHER_SEATS, ClauseScript, Moment
+from raft_lab.course.clauses.twins import harm_alone, harm_in_words, outcome_in_words, play_both
+from raft_lab.course.pictures.strips.facts import facts_at, tallies
+from raft_lab.course.pictures.strips.panel import Layout, Panel, description_of, drawing_of, svg_of
+from raft_lab.course.pictures.strips.recipe import recipe_for
 from raft_lab.view.payload import Json
-from raft_lab.view.strips.facts import facts_at, tallies
-from raft_lab.view.strips.panel import Layout, Panel, description_of, drawing_of, svg_of
-from raft_lab.view.strips.recipe import recipe_for
 
 _ROOM_ON_A_CARD = 250  # for the rule and the panels, on a laptop
 _LETTERS_PER_PIXEL = 4  # of the rule's height
@@ -132,7 +132,7 @@ def drawings_of(strip: Strip, layout: Layout, parting: int) -> list[str]:
 
 
 def encode_strip(strip: Strip) -> Json:
-    """Return the words of a strip for `static/pictures/strip/panels.js`."""
+    """Return the words of a strip for `view/static/game/strip_panels.js`."""
     panels = [
         {"description": description_of(panel), "headline": headline, "reason": reason}
         for panel, (headline, reason) in zip(strip.panels, strip.captions, strict=True)

@@ -1,10 +1,10 @@
 /** Logs as rows of terms, as in the paper's figures. They need not come from a run, so they can be impossible. */
 
-import { CROSS_PART, CROWN, TICK_PART } from "../../art/signs.js";
-import { withTermChips } from "../../common/controls.js";
-import { markup } from "../../common/dom.js";
-import { integersBetween } from "../../common/numbers.js";
-import { hueOf } from "../../common/theme.js";
+import { CROSS_PART, CROWN, TICK_PART } from "../../../view/static/art/signs.js";
+import { withTermChips } from "../../../view/static/common/controls.js";
+import { markup } from "../../../view/static/common/dom.js";
+import { integersBetween } from "../../../view/static/common/numbers.js";
+import { hueOf } from "../../../view/static/common/theme.js";
 
 /**
  * @typedef {object} Row

@@ -1,21 +1,21 @@
 /** Endless questions about logs. The kernel keeps the next ones ready; see `course/problems/widget.py`. */
 
-import { withTermChips } from "../../common/controls.js";
-import { fill, make, markup, setVisible } from "../../common/dom.js";
-import { horizontalDirection } from "../../common/keyboard.js";
-import { isDisconnected } from "../../common/model.js";
-import { clamp } from "../../common/numbers.js";
-import { readingMs } from "../../common/reading.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { KernelLink } from "../../frame/kernel_link.js";
-import { Progress } from "../../frame/progress.js";
-import { QuestionCard, questionStrip } from "../../frame/question.js";
-import { SimpleGuess } from "../../frame/question_state.js";
-import { showStrip } from "../../frame/strip.js";
-import { showWays } from "../../frame/ways.js";
-import { Autoplay } from "../autoplay.js";
-import { ignoreRepeatedPresses } from "../picture.js";
+import { withTermChips } from "../../../view/static/common/controls.js";
+import { fill, make, markup, setVisible } from "../../../view/static/common/dom.js";
+import { horizontalDirection } from "../../../view/static/common/keyboard.js";
+import { isDisconnected } from "../../../view/static/common/model.js";
+import { clamp } from "../../../view/static/common/numbers.js";
+import { readingMs } from "../../../view/static/common/reading.js";
+import { initialize } from "../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../view/static/frame/frame.js";
+import { KernelLink } from "../../../view/static/frame/kernel_link.js";
+import { Progress } from "../../../view/static/frame/progress.js";
+import { QuestionCard, questionStrip } from "../../../view/static/frame/question.js";
+import { SimpleGuess } from "../../../view/static/frame/question_state.js";
+import { showStrip } from "../../../view/static/frame/strip.js";
+import { showWays } from "../../../view/static/frame/ways.js";
+import { Autoplay } from "../../pictures/static/autoplay.js";
+import { ignoreRepeatedPresses } from "../../pictures/static/picture.js";
 import { boardPart, indexCount, smallLogPart } from "./board.js";
 import { missesInWords, streakInWords, streaksPart } from "./streaks.js";
 import { Turns } from "./turns.js";
@@ -264,7 +264,7 @@ class Practice {
     return mark.isRight ? this.#standing() : "Not quite";
   }
 
-  /** @returns {import("../../frame/ways.js").Ways} */
+  /** @returns {import("../../../view/static/frame/ways.js").Ways} */
   #waysThroughRun() {
     const { history, proof } = this.#problem;
     const count = this.#slides.length;

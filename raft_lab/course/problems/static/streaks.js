@@ -1,7 +1,7 @@
 /** The strip that shows how far the reader is with each kind of question: in traps, or in answers in a row. */
 
-import { markup } from "../../common/dom.js";
-import { trapDots } from "../../frame/progress.js";
+import { markup } from "../../../view/static/common/dom.js";
+import { trapDots } from "../../../view/static/frame/progress.js";
 
 /** @typedef {import("./turns.js").Kind} Kind */
 

@@ -1,26 +1,26 @@
 /** A shift: the reader is one server, and decides. The kernel deals the decisions; see `course/shifts/widget.py`. */
 
-import { fill, markup, setData } from "../../common/dom.js";
-import { horizontalDirection, verticalDirection } from "../../common/keyboard.js";
-import { isDisconnected } from "../../common/model.js";
-import { clamp } from "../../common/numbers.js";
-import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { KernelLink } from "../../frame/kernel_link.js";
-import { Progress, trapDots } from "../../frame/progress.js";
-import { signPart } from "../../frame/question.js";
-import { showStrip, startAgain } from "../../frame/strip.js";
-import { showWays } from "../../frame/ways.js";
-import { ignoreRepeatedPresses } from "../picture.js";
-import { panelsPart } from "../strip/panels.js";
+import { fill, markup, setData } from "../../../view/static/common/dom.js";
+import { horizontalDirection, verticalDirection } from "../../../view/static/common/keyboard.js";
+import { isDisconnected } from "../../../view/static/common/model.js";
+import { clamp } from "../../../view/static/common/numbers.js";
+import { initialize } from "../../../view/static/common/saved_widget.js";
+import { buttonPart } from "../../../view/static/frame/buttons.js";
+import { WidgetFrame } from "../../../view/static/frame/frame.js";
+import { KernelLink } from "../../../view/static/frame/kernel_link.js";
+import { Progress, trapDots } from "../../../view/static/frame/progress.js";
+import { signPart } from "../../../view/static/frame/question.js";
+import { showStrip, startAgain } from "../../../view/static/frame/strip.js";
+import { showWays } from "../../../view/static/frame/ways.js";
+import { ignoreRepeatedPresses } from "../../pictures/static/picture.js";
+import { panelsPart } from "../../../view/static/game/strip_panels.js";
 import { sightPart } from "./sight.js";
 
 /**
  * From `course/shifts/encoding.py` and `widget.py`.
  * @typedef {{label: string, deed: string, button: number, place: number | null, consequence: string,
  *   clause: string, is_right: boolean, is_trapped: boolean, is_roundabout: boolean}} Option
- * @typedef {import("../strip/panels.js").Strip & {drawings: string[], panel_width: number, parting: number,
+ * @typedef {import("../../../view/static/game/strip_panels.js").Strip & {drawings: string[], panel_width: number, parting: number,
  *   key: string, blame: string, is_own_run: boolean}} Harm
  * @typedef {{number: number, owed: number, title: string, arrival: string[], tool: import("./sight.js").Tool["kind"],
  *   sight: import("./sight.js").Sight, description: string, question: string, options: Option[], reason: string,

@@ -1,11 +1,11 @@
 /** What the reader sees during a shift: their own card and log, and what has arrived. See `course/shifts/sight.py`. */
 
-import { entryCellPart } from "../../art/slips.js";
-import { withTermChips } from "../../common/controls.js";
-import { markup } from "../../common/dom.js";
-import { integersBetween } from "../../common/numbers.js";
-import { hueOf } from "../../common/theme.js";
-import { signPart } from "../../frame/question.js";
+import { entryCellPart } from "../../../view/static/art/slips.js";
+import { withTermChips } from "../../../view/static/common/controls.js";
+import { markup } from "../../../view/static/common/dom.js";
+import { integersBetween } from "../../../view/static/common/numbers.js";
+import { hueOf } from "../../../view/static/common/theme.js";
+import { signPart } from "../../../view/static/frame/question.js";
 
 /**
  * @typedef {{index: number, term: number, customer: string, words: string, is_pending: boolean, places: number}} Slip

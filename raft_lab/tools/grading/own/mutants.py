@@ -8,9 +8,9 @@ import copy
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
+from raft_lab.course.declarations.answer_cells import between, split
 from raft_lab.course.exercises.check_modes import briefly, without_records
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.course.lessons.answer_cells import between, split
 from raft_lab.tools.grading.results import Mark
 
 _MAX_CODE_CHARS = 120  # characters on each side of a change

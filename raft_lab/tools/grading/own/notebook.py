@@ -7,11 +7,11 @@ from collections.abc import Sequence
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import in_points
 from raft_lab.course.copies.notebook_files import Json, code_cell, markdown_cell, new_notebook, source_of
+from raft_lab.course.declarations.answer_cells import BEGIN, END
+from raft_lab.course.declarations.nbgrader_cells import nbgrader_metadata
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.puzzle import Puzzle
 from raft_lab.course.homework import Homework
-from raft_lab.course.lessons.answer_cells import BEGIN, END
-from raft_lab.course.lessons.nbgrader_cells import nbgrader_metadata
 from raft_lab.tools.grading.marks.choices import line_with_options
 from raft_lab.tools.grading.own.declared import OwnTask
 from raft_lab.tools.grading.plain_text import (

@@ -8,20 +8,20 @@ from string import ascii_uppercase
 from typing import NamedTuple
 
 from raft_lab import __version__
+from raft_lab.course.clauses import catalogue
+from raft_lab.course.pictures.strips.strip import strips_of
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.safety.changes import MEANING_OF_SAFE, RaftChange, raft_changes
 from raft_lab.course.shifts.ballot import distinct_options
 from raft_lab.course.shifts.dealing import random_decision
 from raft_lab.course.shifts.roles import ROLES, role_named
 from raft_lab.course.shifts.still import sight_svg
-from raft_lab.sim.clauses import catalogue
 from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.quiz.handing_out import secret_in
 from raft_lab.tools.grading.quiz.owners import Owners
 from raft_lab.tools.grading.quiz.printed import Printed, label_for, write_pages
 from raft_lab.tools.grading.quiz.secret import Secret
 from raft_lab.tools.grading.reporting.templating import rendered
-from raft_lab.view.strips.strip import strips_of
 
 _CHANGES = 3  # on each sheet
 _VARIANTS = 5  # of each trap in one quiz. Finding a situation can take a second, so students share them.

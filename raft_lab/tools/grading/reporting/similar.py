@@ -16,7 +16,7 @@ from typing import NamedTuple
 
 from raft_lab.base.values import Value
 from raft_lab.base.words import counted, inflected
-from raft_lab.course.lessons.answer_cells import between
+from raft_lab.course.declarations.answer_cells import between
 from raft_lab.tools.grading.marks.drafts import earlier, handed_out
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.results import Mark, Results

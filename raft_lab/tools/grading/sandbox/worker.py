@@ -19,8 +19,8 @@ import traceback
 import raft_lab
 from raft_lab.check.compare.situations.drawn import sample_runs
 from raft_lab.check.compare.situations.small import KINDS, small_situations
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.proxies.protocol import REPLY_LENGTH
 from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.tools.grading.sandbox import confinement

@@ -6,7 +6,7 @@ programs.py   finds the programs, and starts each on a leash
 download.py   fetches the programs, if the reader runs it
 leash.py      ends a program when Python has ended, even if Python was killed
 kubectl_notes.py  explains answers of kubectl that look like faults
-panel.py      what a notebook shows. Its script is in `view/static/control_plane/`
+panel.py      what a notebook shows. Its script is in `tools/serve/control_plane/static/`
 story.py      the panel's moves, of which power_cut.py makes the third; advice.py helps when Kubernetes cannot work
 sale.py       what kubectl has answered; seat.py follows the seat through the logs
 epilogue.py   what the reader does after the last move

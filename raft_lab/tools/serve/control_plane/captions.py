@@ -3,9 +3,9 @@
 import textwrap
 
 from raft_lab.base.words import names
+from raft_lab.course.pictures.stack.frames import News
 from raft_lab.tools.serve.control_plane.sale import KubectlCall
 from raft_lab.tools.serve.control_plane.story import Story
-from raft_lab.view.stack.frames import News
 
 _HOW_TO_ORDER = "An order creates a small record, the ConfigMap seat-14. Kubernetes refuses a name that already exists."
 _LONGEST_COMMAND = 36  # characters in a headline

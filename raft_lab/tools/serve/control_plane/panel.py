@@ -35,7 +35,7 @@ class KubernetesPanel(Widget):
         kubeconfig: the file with which other programs reach the API server, until it is stopped.
     """
 
-    _esm = Script("control_plane/panel.js")
+    _esm = Script("tools/serve/control_plane/static/panel.js")
     _seen: Any = traitlets.Dict().tag(sync=True)
 
     def __init__(self, control_plane: ControlPlane, warning: str = "") -> None:

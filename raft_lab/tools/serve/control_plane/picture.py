@@ -1,13 +1,13 @@
 """Describe the live cluster as a frame of the stack, the picture that also shows our imitation of Kubernetes."""
 
 from raft_lab import State
+from raft_lab.course.pictures.stack.etcd import encode_server_card
+from raft_lab.course.pictures.stack.frames import SEAT
 from raft_lab.tools.serve.control_plane.captions import caption_of
 from raft_lab.tools.serve.control_plane.sale import ORDERS, Sale
 from raft_lab.tools.serve.control_plane.seat import SeatEntry
 from raft_lab.tools.serve.control_plane.story import Story
 from raft_lab.view.payload import Json
-from raft_lab.view.stack.etcd import encode_server_card
-from raft_lab.view.stack.frames import SEAT
 
 
 def frame_of(story: Story) -> Json:

@@ -88,8 +88,8 @@ def _lab(cluster: Cluster, title: str = "") -> Lab:
 
 def _puzzle(cluster: Cluster, name: str) -> Lab:
     """Show a run as an attempt at a puzzle. It may be someone else's, so it has no line to hand in."""
+    from raft_lab.course.declarations.catalog import declared
     from raft_lab.course.exercises.puzzle import Puzzle
-    from raft_lab.course.lessons.catalog import declared
 
     puzzle = declared(name)
     if not isinstance(puzzle, Puzzle):
@@ -102,7 +102,7 @@ def _puzzle(cluster: Cluster, name: str) -> Lab:
 
 def _claim(cluster: Cluster, name: str) -> Lab:
     """Show a run as an attempt to refute a claim of lesson 09."""
-    from raft_lab.course.claims import CLAIMS, CLAIMS_OF_SAVED_LINKS, lab_options
+    from raft_lab.course.lessons.design.claims import CLAIMS, CLAIMS_OF_SAVED_LINKS, lab_options
     from raft_lab.course.questions import question
 
     if name in CLAIMS:
@@ -157,7 +157,7 @@ def _paxos() -> Widget:
 
 
 def _figure_8() -> Widget:
-    from raft_lab.course.figure_8 import with_five_servers
+    from raft_lab.course.lessons.replication.checks.figure_8 import with_five_servers
 
     return _lab(with_five_servers())
 

@@ -8,6 +8,8 @@ packs. The first is loaded at once (`unpacking.py`), and the others when one of 
 - "advanced" is small, and has what only the later lessons about Raft need, with histories, charts and the card;
 - "second" has the folders of raft_lab for etcd, Kubernetes and checks, and the libraries that they need;
 - "rest" has all other modules, as source code. Only a reader's own code imports them.
+
+`_pack_in_lesson` sorts the files of the lessons' folders, and the lists below sort the rest.
 """
 
 import contextlib
@@ -16,6 +18,7 @@ import io
 import json
 import lzma
 import marshal
+import re
 import sys
 import zipfile
 from collections.abc import Collection, Iterable
@@ -23,6 +26,7 @@ from importlib.util import MAGIC_NUMBER
 from pathlib import Path
 
 from raft_lab.base.browser import NotInBrowser
+from raft_lab.course.folders import LessonFolder, lesson_folders
 from raft_lab.tools.website.kernel import generated_code, unpacking
 from raft_lab.tools.website.kernel.packs import HOMES
 from raft_lab.tools.website.kernel.unpacking import BOOT_ZIP, FIRST_PACK, LIBRARY, PACKAGES
@@ -32,12 +36,8 @@ EXERCISES = (
     "check/explore.py",
     "check/fuzz/",
     "course/exercises/",
-    "course/figure_8.py",
-    "course/lessons/lesson_0",
-    "course/log_repair.py",
     "course/progress/closing.py",
     "course/progress/map",
-    "course/repair_picture.py",
     "guard/",
 )
 """The modules of raft_lab that are in the pack "exercises", unless a list below has them."""
@@ -46,57 +46,20 @@ ADVANCED = (
     "check/rounds.py",
     "course/card/",
     "course/challenges/",
-    "course/claim_harms.py",
-    "course/claims.py",
-    "course/disk_stories.py",
-    "course/disputes.py",
+    "course/clauses/",
     "course/examining/",
-    "course/lessons/lesson_08/",
-    "course/lessons/lesson_11.py",
-    "course/progress/cast_html.py",
-    "course/progress/directing.py",
-    "course/progress/dry_run.py",
-    "course/progress/opening_night.py",
-    "course/proof/",
+    "course/staging/directing.py",
     "course/practising.py",
     "course/problems/",
-    "course/quorum_questions.py",
     "course/rules.py",
-    "course/runs/lesson_09.py",
     "course/safety/",
-    "course/scenes/breaking/",
-    "course/scenes/clients.py",
-    "course/scenes/compaction.py",
-    "course/scenes/design.py",
-    "course/scenes/finale.py",
-    "course/scenes/membership.py",
-    "course/scenes/proof.py",
-    "course/scenes/races/new_leader.py",
-    "course/scenes/races/read_index.py",
-    "course/scenes/races/retry.py",
-    "course/scenes/relatives.py",
-    "course/scenes/splits/",
-    "course/scenes/tour/core.py",
-    "course/scenes/tour/forgetting.py",
-    "course/scenes/tour/growing.py",
-    "course/scenes/tour/own_rule.py",
-    "course/scenes/tour/preparing.py",
+    "course/staging/preparing.py",
     "course/shifts/",
     "game/personal/",
     "histories/",
     "guard/drift.py",
-    "sim/clauses/",
-    "sim/given_logs/future.py",
-    "sim/given_logs/layout.py",
-    "sim/given_logs/notation.py",
-    "sim/given_logs/past.py",
-    "sim/given_logs/reigns.py",
-    "view/disk.py",
     "view/figure.py",
-    "sim/given_logs/remarks.py",
-    "sim/given_logs/rows.py",
-    "sim/given_logs/start.py",
-    "sim/given_logs/terms.py",
+    "sim/given_logs/",
     "sim/cluster/run_files.py",
     "sim/saved/outcomes.py",
     "sim/saved/own_classes.py",
@@ -108,15 +71,12 @@ ADVANCED = (
     "sim/saved/values_of_",
     "sim/saved/violations.py",
     "sim/scenarios/relatives.py",
-    "view/chart_text.py",
-    "view/charts.py",
-    "view/charts.toml",
+    "view/chart",
     "view/data_frames.py",
     "view/histories/",
     "view/leaders.py",
-    "view/pair.py",
     "view/plain_charts.py",
-    "view/strips/",
+    "course/pictures/strips/",
     "view/tables.py",
     "view/unfinished.py",
 )
@@ -129,43 +89,17 @@ LOADED_LATER = (
     "tools/lease/",
     "tools/grading/",
     "view/elections/",
-    "view/rehearsals/",
-    "view/revisions/",
-    "view/stack/",
-    "view/demo.py",
+    "course/pictures/stack/",
     "view/loopback.py",
     "view/site.py",
     "view/values/etcd.py",
-    "course/challenges/handover/",
-    "course/challenges/web_page.py",
-    "course/scenes/etcd.py",
-    "course/scenes/kubernetes.py",
-    "course/scenes/races/compare_and_swap.py",
-    "course/scenes/stack/",
-    "course/scenes/tour/systems.py",
-    "course/scenes/incident.py",
-    "course/shifts/pod.py",
-    "course/shifts/worker.py",
-    "course/runs/lesson_10.py",
-    "course/lessons/lesson_06/",
-    "course/lessons/lesson_07/",
-    "course/lessons/graded.py",
-    "course/lessons/nbgrader_cells.py",
-    "course/lessons/lesson_14.py",
-    "course/scenes/capstone.py",
+    "course/declarations/graded.py",
+    "course/declarations/nbgrader_cells.py",
     "course/capstone/",
     "check/directed_runs/",
     "check/unreached.py",
     "one_page/",
-    "course/copies/committed.py",
-    "course/copies/earlier_work.py",
-    "course/copies/edited.py",
-    "course/copies/editor_settings.py",
-    "course/copies/fingerprints.py",
-    "course/copies/shipped.py",
-    "course/copies/shipped.toml",
-    "course/copies/unused.py",
-    "course/copies/working_copy.py",
+    "course/copies/",
     "course/homework.py",
     "course/proxies/",
     "course/quiz/",
@@ -192,8 +126,12 @@ USED_FIRST = (
     "raft_lab.tools.website.kernel.links",
     "raft_lab.check.fuzz.stepper",
     "raft_lab.view.game.widget",
-    "raft_lab.course.scenes.start",
-    "raft_lab.course.scenes.election",
+    "raft_lab.course.copies.assigned",
+    "raft_lab.course.lessons.tour.start",
+    "raft_lab.course.lessons.tour.scenes",
+    "raft_lab.course.lessons.tour.runs",
+    "raft_lab.course.lessons.election.runs",
+    "raft_lab.course.lessons.election.scenes",
 )
 """The first pack has everything that these modules import, whatever the lists above say."""
 USED_BY_ADVANCED = ("statistics",)
@@ -212,14 +150,12 @@ _INTERNAL = (
     "check/fuzz/generation/",
     "check/fuzz/recovery/",
     "check/search/",
+    "course/clauses/",
     "course/copies/",
     "course/exercises/feedback/",
-    "course/lessons/lesson_",
     "course/progress/",
-    "course/runs/",
     "histories/formats/",
     "guard/",
-    "sim/clauses/",
     "sim/switches/lesson_",
     "sim/switches/names.py",
     "sim/cluster/awaited.py",
@@ -242,11 +178,11 @@ _INTERNAL = (
     "view/histories/",
     "view/lab/",
     "view/picture/",
-    "view/rehearsals/",
     "view/values/",
     "tools/website/",
 )
 """The folders of raft_lab that lose their docstrings. In the others, `help()` and the invariants need them."""
+_INTERNAL_IN_LESSON = re.compile(r"/lessons/\w+/(clauses/|checks/|tasks\.py|runs\.py)")
 _LZMA = {"id": lzma.FILTER_LZMA2, "preset": 6 | lzma.PRESET_EXTREME, "lc": 4, "pb": 0}
 """Settings that suit marshalled code, whose values are not aligned. They save about 1%."""
 _UNCHECKED_HEADER = MAGIC_NUMBER + bytes(12)  # there is no source file to compare the bytecode with
@@ -265,10 +201,9 @@ def make_packs() -> dict[str, bytes]:
     encodings = _take(files, _paths_of([name for name in sys.modules if name.startswith("encodings")], libraries))
     used_first = _loaded_with(USED_FIRST)
     first = _take(files, [*_paths_of(used_first, libraries), *_with_their_data(_paths_of(used_first, ours), ours)])
-    advanced = _take(files, [path for path in ours if _is_in(ADVANCED, path) and not _is_in(LOADED_LATER, path)])
-    early = [path for path in ours if not _is_in(LOADED_LATER, path)]
-    exercises = _take(files, [path for path in early if _is_in(EXERCISES, path) and _module_in(path)])
-    first |= _take(files, early)
+    first |= _take(files, [path for path in ours if _pack_of(path) == "first"])
+    exercises = _take(files, [path for path in ours if _pack_of(path) == "exercises"])
+    advanced = _take(files, [path for path in ours if _pack_of(path) == "advanced"])
     first[generated_code.SAVED] = generated_code.saved()
     advanced |= _take(files, _paths_of(_loaded_with(USED_BY_ADVANCED), libraries))
     # The modules that are named here count even if their import fails.
@@ -281,6 +216,29 @@ def make_packs() -> dict[str, bytes]:
     packs["first"][HOMES] = json.dumps(homes).encode()
     packed = {name: lzma.compress(marshal.dumps(pack), filters=[_LZMA]) for name, pack in packs.items()}
     return {"boot": _boot_zip(encodings, packed.pop("first")), **packed}
+
+
+def _pack_of(path: str) -> str:
+    """Return the pack for a file of raft_lab, unless `USED_FIRST` needs it."""
+    for lesson in lesson_folders():
+        if Path(path).is_relative_to(lesson.path):
+            return _pack_in_lesson(lesson, Path(path).relative_to(lesson.path).as_posix())
+    if _is_in(LOADED_LATER, path):
+        return "second"
+    if _is_in(ADVANCED, path):
+        return "advanced"
+    return "exercises" if _is_in(EXERCISES, path) and _module_in(path) else "first"
+
+
+def _pack_in_lesson(lesson: LessonFolder, file: str) -> str:
+    pack: str = lesson.outline.get("pack", "advanced")
+    if file in ("lesson.toml", "questions.toml", "solutions.toml", "__init__.py"):  # no import would fetch these
+        return "first"
+    if pack == "second":
+        return pack
+    if file.startswith(("tasks.py", "checks/")) and not lesson.outline.get("optional"):
+        return "exercises"
+    return "advanced" if file.startswith("clauses/") or "_shift." in file else pack
 
 
 def _standard_library() -> Files:
@@ -336,7 +294,9 @@ def _compiled(files: Files) -> Files:
     compiled = {}
     for path, content in files.items():
         if path.endswith(".py") and path != _SHOWN_TO_READERS:
-            needs_docstrings = path.startswith(_OURS) and not _is_in(_INTERNAL, path)
+            needs_docstrings = path.startswith(_OURS) and not (
+                _is_in(_INTERNAL, path) or _INTERNAL_IN_LESSON.search(path)
+            )
             level = 0 if needs_docstrings else _WITHOUT_DOCSTRINGS
             code = compile(content, path, "exec", dont_inherit=True, optimize=level)
             compiled[f"{path}c"] = _UNCHECKED_HEADER + marshal.dumps(code)

@@ -8,7 +8,7 @@ import re
 
 from raft_lab import course
 from raft_lab.base.lessons_folder import MANUAL
-from raft_lab.sim.clauses.catalogue import CourseRule, course_rules
+from raft_lab.course.clauses.catalogue import CourseRule, course_rules
 from raft_lab.tools.website.content.prose import Prose
 from raft_lab.tools.website.site import Site, recorded
 

@@ -2,7 +2,7 @@
 
 import { markup } from "../common/dom.js";
 import { buttonPart } from "../frame/buttons.js";
-import { panelsPart } from "../pictures/strip/panels.js";
+import { panelsPart } from "./strip_panels.js";
 
 /** @typedef {import("./panels.js").Panel} Panel */
 

@@ -1,8 +1,8 @@
-/** The panels of a strip, for a rule's card and for a shift. Python draws them; see `view/strips/`. */
+/** The panels of a strip, for a rule's card and for a shift. Python draws them; see `course/pictures/strips/`. */
 
-import { placedPart } from "../../art/pen.js";
-import { facePart } from "../../art/people.js";
-import { fill, markup } from "../../common/dom.js";
+import { placedPart } from "../art/pen.js";
+import { facePart } from "../art/people.js";
+import { fill, markup } from "../common/dom.js";
 
 /** @typedef {{description: string, headline: string, reason: string}} Panel */
 /** @typedef {{panels: Panel[], headline: string, reason: string, breaks_a_promise: boolean}} Strip */
@@ -45,7 +45,7 @@ function drawingOf(panel, svg) {
   drawing.setAttribute("aria-hidden", "true"); // the panel has a description
   document.adoptNode(drawing);
   for (const head of drawing.querySelectorAll("[data-customer]")) {
-    const mood = /** @type {import("../../art/people.js").Mood} */ (head.getAttribute("data-mood"));
+    const mood = /** @type {import("../art/people.js").Mood} */ (head.getAttribute("data-mood"));
     const face = facePart(head.getAttribute("data-customer") ?? "", mood);
     head.replaceChildren();
     fill(head)`${placedPart({ x: 0, y: 3, scale: FACE_SCALE }, face)}`;

@@ -70,7 +70,7 @@ interface Safety {
   strip: SafetyStrip | null;
 }
 
-type SafetyStrip = import("../pictures/strip/panels.js").Strip & {
+type SafetyStrip = import("./strip_panels.js").Strip & {
   drawings: string[];
   panel_width: number;
   parting: number;

@@ -1,6 +1,6 @@
 /** What the page that follows a key says about itself. */
 
-import { markup } from "../../common/dom.js";
+import { markup } from "../common/dom.js";
 
 /**
  * @typedef {object} SiteState

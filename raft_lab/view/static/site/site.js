@@ -1,9 +1,9 @@
 /** The configuration demo, in a notebook or as a web page: its background colour is the value of a key. */
 
-import { fill, setData } from "../../common/dom.js";
-import { listenTo } from "../../common/model.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
+import { fill, setData } from "../common/dom.js";
+import { listenTo } from "../common/model.js";
+import { initialize } from "../common/saved_widget.js";
+import { WidgetFrame } from "../frame/frame.js";
 import { isColour, pageCard, watchingSentence } from "./key_page.js";
 
 /** @param {HTMLElement} container */

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from raft_lab import Cluster, RequestVote, Server, with_rules, without
 from raft_lab.course.exercises.exercise import Opening
-from raft_lab.course.lessons.lesson_02 import figure_8
+from raft_lab.course.lessons.replication.tasks import figure_8
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 

@@ -12,7 +12,7 @@ from itertools import combinations, permutations, product
 
 from raft_lab import Cluster, Command, Entry, Server
 from raft_lab.base.values import FrozenMap
-from raft_lab.course.lessons.lesson_08.legal_worlds import MAX_SERVERS, drawn_log
+from raft_lab.course.lessons.breaking.checks.legal_worlds import MAX_SERVERS, drawn_log
 from raft_lab.raft import Log, Noop, State
 from raft_lab.raft.state import Candidate, Follower, Leader, Progress
 from raft_lab.sim import World

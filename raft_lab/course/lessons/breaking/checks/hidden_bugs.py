@@ -15,7 +15,7 @@ from raft_lab.course.exercises.feedback.harms import what_went_wrong
 from raft_lab.course.exercises.feedback.wrong_step import with_the_wrong_step
 from raft_lab.course.exercises.own_methods import of_proxy
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
-from raft_lab.course.lessons.lesson_08.ravis_tests import RAVIS_TESTS
+from raft_lab.course.lessons.breaking.checks.ravis_tests import RAVIS_TESTS
 from raft_lab.guard.student_code import student_code
 from raft_lab.sim import Step, scenarios
 

@@ -16,10 +16,10 @@ from raft_lab.course.exercises.feedback.searching import explore_from
 from raft_lab.course.exercises.feedback.with_orders import RaftWithOrders
 from raft_lab.course.exercises.function import is_truth_value
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, Verdict, evidence
-from raft_lab.course.lessons.lesson_02 import figure_8
-from raft_lab.course.lessons.lesson_08.broken_runs import STORIES, broken_run, led_by_three, two_candidates
-from raft_lab.course.lessons.lesson_08.broken_worlds import broken_worlds
-from raft_lab.course.lessons.lesson_08.legal_worlds import MAX_SERVERS, legal_worlds
+from raft_lab.course.lessons.breaking.checks.broken_runs import STORIES, broken_run, led_by_three, two_candidates
+from raft_lab.course.lessons.breaking.checks.broken_worlds import broken_worlds
+from raft_lab.course.lessons.breaking.checks.legal_worlds import MAX_SERVERS, legal_worlds
+from raft_lab.course.lessons.replication.tasks import figure_8
 from raft_lab.guard.explaining import explain
 from raft_lab.guard.work_limit import limited
 from raft_lab.sim import Violation, World, scenarios

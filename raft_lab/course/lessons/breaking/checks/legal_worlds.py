@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 
 from raft_lab import Cluster, Server
 from raft_lab.check.counterexample import Run
-from raft_lab.course.lessons.lesson_08.broken_runs import STORIES
+from raft_lab.course.lessons.breaking.checks.broken_runs import STORIES
 from raft_lab.raft import Message
 from raft_lab.sim import Action, World
 from raft_lab.sim.actions import Crash, Deliver, Heartbeat, Propose, Restart, Timeout

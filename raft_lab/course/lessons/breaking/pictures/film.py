@@ -1,6 +1,6 @@
 """The words for each step of a short run, which we call its film, and the tape with which a lab plays that run."""
 
-from raft_lab.course.lessons.lesson_08.hidden_bugs import mistake_in
+from raft_lab.course.lessons.breaking.checks.hidden_bugs import mistake_in
 from raft_lab.sim import Cluster, Step
 from raft_lab.sim.shop.harms import two_tickets
 from raft_lab.view.lab.encoding.frames import Recording, compress
@@ -8,7 +8,7 @@ from raft_lab.view.payload import Json
 
 
 def film_and_tape(cluster: Cluster) -> Json:
-    """Return the `film` and the `tape` of a run, for `static/pictures/searches/found_run.js`."""
+    """Return the `film` and the `tape` of a run, for `static/searches/found_run.js`."""
     film = film_until(cluster.now)
     return {"film": film, "tape": as_tape(steps_with_captions(cluster, film))}
 

@@ -7,7 +7,7 @@ from IPython.display import display
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.check.fuzz.report import FuzzReport
-from raft_lab.course.scenes.breaking.film import as_text, film_and_tape
+from raft_lab.course.lessons.breaking.pictures.film import as_text, film_and_tape
 from raft_lab.view.widget import Picture
 
 _UPDATE_EVERY_S = 0.25  # a message for each run would keep the browser busier than the kernel
@@ -25,7 +25,11 @@ class FuzzChart(Picture):
 
     def __init__(self) -> None:
         campaign = {"runs": 0, "is_over": False, "actions": 0, "film": []}
-        super().__init__("pictures/searches/fuzz.js", campaign, "The random runs appear here while they are made.")
+        super().__init__(
+            "course/lessons/breaking/static/searches/fuzz.js",
+            campaign,
+            "The random runs appear here while they are made.",
+        )
 
     def follow(self, reports: Iterable[FuzzReport]) -> None:
         """Count the runs of each report as it arrives, until one has gone wrong or the reader interrupts."""

@@ -2,9 +2,9 @@
 
 from raft_lab import Cluster, Server, Shop
 from raft_lab.course import question
-from raft_lab.course.figure_8 import with_three_servers
-from raft_lab.course.lessons.lesson_08.suspects import SUSPECT_SHOPS
-from raft_lab.course.runs.lesson_08 import play_until_broken
+from raft_lab.course.lessons.breaking.checks.suspects import SUSPECT_SHOPS
+from raft_lab.course.lessons.breaking.runs import play_until_broken
+from raft_lab.course.lessons.replication.checks.figure_8 import with_three_servers
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.promises import TWO_TICKETS
@@ -90,5 +90,5 @@ def figure_8(server: type[Server]) -> Cluster:
 def _beginning_here(cluster: Cluster, server: type[Server], function: str) -> Cluster:
     """Return a cluster of this class whose run begins at the present step of `cluster`."""
     cluster.swap(server)
-    origin = f"from {__package__} import {function}\ncluster = {function}(Shop)  # with {server.__name__}"
+    origin = f"from {__name__} import {function}\ncluster = {function}(Shop)  # with {server.__name__}"
     return Cluster.at(cluster.world, seed=1, origin=origin)

@@ -1,8 +1,8 @@
 """The pictures of lesson 08 that need no search by the reader. They work without a kernel."""
 
 from raft_lab import AppendEntries, AppendEntriesReply, Cluster, RequestVote, Shop, without
-from raft_lab.course.scenes.breaking.film import as_tape, as_text, film_until, steps_with_captions
-from raft_lab.course.scenes.breaking.labs import run_of_suspect
+from raft_lab.course.lessons.breaking.pictures.film import as_tape, as_text, film_until, steps_with_captions
+from raft_lab.course.lessons.breaking.pictures.labs import run_of_suspect
 from raft_lab.sim import Step
 from raft_lab.sim.switches.names import switch_named, title_of
 from raft_lab.view.lab.encoding.clients import encode_layer
@@ -27,7 +27,7 @@ def ravis_test(*rules: str) -> Picture:
     """
     patches = [_sell_seats_without(rule) for rule in rules]
     lines = ("{title}: {sold} seats sold, {problems} problems".format(**patch) for patch in patches)
-    return Picture("pictures/searches/patches.js", {"patches": patches}, "\n".join(lines))
+    return Picture("course/lessons/breaking/static/searches/patches.js", {"patches": patches}, "\n".join(lines))
 
 
 def _sell_seats_without(rule: str) -> Json:
@@ -52,7 +52,7 @@ def ravis_bugs() -> Picture:
     films = [_film_without_clues(run) for run in runs]
     tapes = [_tape_without_clues(run, film) for run, film in zip(runs, films, strict=True)]
     text = f"In which step does a server break a rule of Raft?\n{as_text(films[0])}"
-    return Picture("pictures/searches/blame.js", {"films": films, "tapes": tapes}, text)
+    return Picture("course/lessons/breaking/static/searches/blame.js", {"films": films, "tapes": tapes}, text)
 
 
 def _film_without_clues(cluster: Cluster) -> list[Json]:

@@ -2,7 +2,7 @@
 
 from raft_lab import Cluster, explore
 from raft_lab.check.explore import Report
-from raft_lab.course.scenes.breaking.film import as_text, film_and_tape
+from raft_lab.course.lessons.breaking.pictures.film import as_text, film_and_tape
 from raft_lab.sim.shop.promises import TWO_TICKETS
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture
@@ -57,4 +57,4 @@ def chart(report: Report) -> Picture | Report:
     if report.counterexample:
         search |= film_and_tape(_continued_to_harm(report.counterexample._revealing(False).cluster()))
     text = f"{search['headline']}\n{as_text(search['film'])}".strip()
-    return Picture("pictures/searches/search.js", search, text, report=report)
+    return Picture("course/lessons/breaking/static/searches/search.js", search, text, report=report)

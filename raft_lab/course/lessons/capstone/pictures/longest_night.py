@@ -1,6 +1,6 @@
 """The story that ends the capstone: five servers sell tickets through a partition and a power cut."""
 
-from raft_lab.course.progress.directing import answer_to, catch_up, elect, run_until, sell, settle, try_in_vain
+from raft_lab.course.staging.directing import answer_to, catch_up, elect, run_until, sell, settle, try_in_vain
 from raft_lab.sim import Cluster
 from raft_lab.sim.shop.orders import SOLD_OUT
 from raft_lab.view.tours import Detour, Move

@@ -2,13 +2,13 @@
 
 from functools import partial
 
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, OwnHarm, clause_text, new_shop
+from raft_lab.course.clauses.script import SEAT, ClauseScript, Column, PanelCaption
+from raft_lab.course.lessons.clients.clauses.lease_times import show_the_lease
+from raft_lab.course.lessons.clients.clauses.reading import STALE_READ, judge_her_answer
 from raft_lab.raft.state import Follower
 from raft_lab.sim import Cluster, Timing
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, OwnHarm, clause_text, new_shop
-from raft_lab.sim.clauses.lesson_05.lease_times import show_the_lease
-from raft_lab.sim.clauses.lesson_05.reading import STALE_READ, judge_her_answer
-from raft_lab.sim.clauses.script import SEAT, ClauseScript, Column, PanelCaption
 from raft_lab.sim.shop.orders import FREE
 
 _AFTER_THE_PROMISE_MS = 160

@@ -4,12 +4,12 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import NamedTuple
 
+from raft_lab.course.clauses.panel_facts import Bar, BarKind, Stopwatches
+from raft_lab.course.clauses.script import ClauseScript
 from raft_lab.raft.messages import RequestVote
 from raft_lab.raft.state import Leader
 from raft_lab.sim import Step
 from raft_lab.sim.actions import Crash, Deliver, TransferLeadership
-from raft_lab.sim.clauses.panel_facts import Bar, BarKind, Stopwatches
-from raft_lab.sim.clauses.script import ClauseScript
 from raft_lab.sim.traits import ServerTraits
 
 

@@ -1,9 +1,9 @@
 """The one run of "Linearizability", which is a definition. A client gives it up by asking for a local read."""
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause
-from raft_lab.sim.clauses.lesson_05.reading import STALE_READ, judge_her_answer
-from raft_lab.sim.clauses.script import SEAT, ClauseScript, Column, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause
+from raft_lab.course.clauses.script import SEAT, ClauseScript, Column, PanelCaption
+from raft_lab.course.lessons.clients.clauses.reading import STALE_READ, judge_her_answer
 from raft_lab.sim.switches.clause_text import Line
 
 

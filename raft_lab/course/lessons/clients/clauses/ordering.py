@@ -1,7 +1,7 @@
 """What the scripts share in which Dan orders any free seat, within a session."""
 
-from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import ClauseScript, Column, PanelCaption
+from raft_lab.course.clauses.clause import OwnHarm
+from raft_lab.course.clauses.script import ClauseScript, Column, PanelCaption
 from raft_lab.sim.shop.orders import seats_owned
 
 EXTRA_SEAT = OwnHarm("Dan pays for an extra seat", "Dan pays only for what he has ordered")

@@ -1,9 +1,9 @@
 """The clauses of "ReadIndex". "It has applied its log" has no strip, because our servers never lag behind."""
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, clause_text
-from raft_lab.sim.clauses.lesson_05.reading import STALE_READ, judge_her_answer
-from raft_lab.sim.clauses.script import SEAT, ClauseScript, Column, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, clause_text
+from raft_lab.course.clauses.script import SEAT, ClauseScript, Column, PanelCaption
+from raft_lab.course.lessons.clients.clauses.reading import STALE_READ, judge_her_answer
 
 
 def _s1_leads(s: ClauseScript) -> None:

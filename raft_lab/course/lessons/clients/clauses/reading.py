@@ -2,8 +2,8 @@
 
 from collections.abc import Mapping
 
-from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
+from raft_lab.course.clauses.clause import OwnHarm
+from raft_lab.course.clauses.script import ClauseScript, PanelCaption
 from raft_lab.sim.shop.orders import FREE, SOLD
 
 STALE_READ = OwnHarm("Mia hears that a sold seat is free", "Mia gets no stale answer")

@@ -1,8 +1,8 @@
 """The clauses of "Sessions"."""
 
-from raft_lab.raft.clients import ANSWERED
-from raft_lab.sim.clauses.clause import SOLD_TWICE, Clause, OwnHarm, clause_text
-from raft_lab.sim.clauses.lesson_05.ordering import (
+from raft_lab.course.clauses.clause import SOLD_TWICE, Clause, OwnHarm, clause_text
+from raft_lab.course.clauses.script import ClauseScript, PanelCaption
+from raft_lab.course.lessons.clients.clauses.ordering import (
     EXTRA_SEAT,
     dan_orders,
     his_seats,
@@ -10,7 +10,7 @@ from raft_lab.sim.clauses.lesson_05.ordering import (
     open_his_session,
     s3_takes_over,
 )
-from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
+from raft_lab.raft.clients import ANSWERED
 
 
 def _retry(s: ClauseScript) -> None:

@@ -7,8 +7,8 @@ from itertools import groupby
 from raft_lab.base.browser import on_a_page
 from raft_lab.base.showing import NO_FORMULAS
 from raft_lab.base.words import inflected
+from raft_lab.course.lessons.clients.pictures.dry_run import Handler
 from raft_lab.course.progress import look, places
-from raft_lab.course.progress.dry_run import Handler
 
 _CODE = "font-family:ui-monospace,Menlo,Consolas,monospace;font-size:12px;overflow-wrap:anywhere"
 _USUAL_CALLERS = {"log_is_up_to_date": "on_request_vote", "refuse_entries": "on_append_entries"}

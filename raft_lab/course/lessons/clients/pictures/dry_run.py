@@ -7,12 +7,12 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.course.exercises.exercise import Exercise
+from raft_lab.course.lessons.clients.pictures.opening_night import ACTS
 from raft_lab.course.progress import outline
 from raft_lab.course.progress.answers import achieved, passed_answer, why_missing
-from raft_lab.course.progress.directing import Stuck
-from raft_lab.course.progress.opening_night import ACTS
 from raft_lab.course.progress.outline import Item
 from raft_lab.course.progress.shop import Answers, combined
+from raft_lab.course.staging.directing import Stuck
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster
 from raft_lab.sim.shop.server import Shop

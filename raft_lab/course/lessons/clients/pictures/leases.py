@@ -12,4 +12,6 @@ def lease_picture() -> Picture:
     promise_ms = _SHORTEST_ELECTION_TIMEOUT_MS  # how long a follower refuses to vote after a heartbeat
     question = f"Which fault makes a lease of {lease_ms} ms outlast a promise of {promise_ms} ms?"
     text = f"{question} Late replies, a clock that is slow, or a clock that is set ahead?"
-    return Picture("pictures/lease/lease.js", {"lease_ms": lease_ms, "promise_ms": promise_ms}, text)
+    return Picture(
+        "course/lessons/clients/static/lease/lease.js", {"lease_ms": lease_ms, "promise_ms": promise_ms}, text
+    )

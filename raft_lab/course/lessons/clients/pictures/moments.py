@@ -49,7 +49,7 @@ def moments_puzzle(history: History, title: str = "") -> Picture:
     puzzle = {"title": title, **encode_puzzle(history)}
     lines = [f"{request['words']} → {request['reply']}" for request in puzzle["requests"]]
     text = "\n".join(["Could a single server have given these replies?", *lines])
-    return Picture("pictures/moments/moments.js", {"puzzle": puzzle}, text)
+    return Picture("course/lessons/clients/static/moments/moments.js", {"puzzle": puzzle}, text)
 
 
 def encode_puzzle(history: History) -> Json:

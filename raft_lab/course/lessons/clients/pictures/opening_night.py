@@ -4,7 +4,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import NamedTuple
 
-from raft_lab.course.progress.directing import (
+from raft_lab.course.staging.directing import (
     Stuck,
     answer_to,
     catch_up,

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 
 from raft_lab import Shop, check_linearizable, without
-from raft_lab.course.scenes.races.race import EARLIER, LATER, Race, Trip, staged_shop
+from raft_lab.course.pictures.lanes.parts import Band, Bar, Mark, Message, Part, Tear
+from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
+from raft_lab.course.staging.race import EARLIER, LATER, Race, Trip, staged_shop
 from raft_lab.raft.messages import AppendEntries, RequestVote, RequestVoteReply
-from raft_lab.view.lanes.parts import Band, Bar, Mark, Message, Part, Tear
-from raft_lab.view.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
 
 POSITIONS = range(25, 566, 20)
 _DELAY_MS, _SLOW_REPLY_MS = 20, 500

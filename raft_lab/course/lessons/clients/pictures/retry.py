@@ -4,12 +4,12 @@ from collections.abc import Iterator
 from functools import partial
 
 from raft_lab import Shop, without
-from raft_lab.course.scenes.races.race import EARLIER, LATER, Race, staged_shop
+from raft_lab.course.pictures.lanes.parts import Bar, Mark, Message, Part
+from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
+from raft_lab.course.staging.race import EARLIER, LATER, Race, staged_shop
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply
 from raft_lab.sim.shop.orders import owners
 from raft_lab.sim.world import World
-from raft_lab.view.lanes.parts import Bar, Mark, Message, Part
-from raft_lab.view.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
 
 POSITIONS = range(25, 206, 15)
 _DELAY_MS = 40

@@ -4,9 +4,9 @@
 that would stay break Log Matching, but the leader's next entry overwrites them.
 """
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.script import ClauseScript, Column, Count, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import ClauseScript, Column, Count, PanelCaption
 
 
 def _s3_misses_an_order(s: ClauseScript) -> None:

@@ -1,9 +1,9 @@
 """The clauses of "Save before you send". Three of them matter only if writing takes time."""
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text, new_shop
-from raft_lab.sim.clauses.lesson_01.two_leaders import both_sell, s2_elects_s1
-from raft_lab.sim.clauses.script import ClauseScript, Count, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text, new_shop
+from raft_lab.course.clauses.script import ClauseScript, Count, PanelCaption
+from raft_lab.course.lessons.election.clauses.two_leaders import both_sell, s2_elects_s1
 
 
 def _forget_the_vote(s: ClauseScript) -> None:

@@ -1,4 +1,4 @@
-"""The picture of one server's memory and disk. Its script is in `static/pictures/disk/`."""
+"""The picture of one server's memory and disk. Its script is in `static/disk/`."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -84,7 +84,7 @@ def disk_picture(story: DiskStory, question: Question | None = None, *, shows_vo
     if question:
         data["question"] = {"text": question.text, "answers": question.encode_options(can_run=False)}
         lines.append(question.text)
-    return Picture("pictures/disk/disk.js", data, "\n".join(lines))
+    return Picture("course/lessons/compaction/static/disk/disk.js", data, "\n".join(lines))
 
 
 def _encode_moment(story: DiskStory, moment: Moment) -> Json:

@@ -5,10 +5,10 @@ from typing import NamedTuple
 
 from raft_lab import Cluster, Server, Shop
 from raft_lab.base.words import counted
-from raft_lab.course.runs.lesson_03 import ben_is_turned_away
+from raft_lab.course.lessons.compaction.pictures.disk import DiskStory, Moment
+from raft_lab.course.lessons.compaction.runs import ben_is_turned_away
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.scenarios import Director
-from raft_lab.view.disk import DiskStory, Moment
 
 _ORDERS = (("Ben", 14), ("Cleo", 14), ("Mia", 7))
 _LAST_APPLIED = 1 + len(_ORDERS)  # entry 1 is the leader's no-op

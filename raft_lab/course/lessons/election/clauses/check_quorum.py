@@ -1,8 +1,8 @@
 """The optional rule "Check-quorum"."""
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import ClauseScript, PanelCaption
 
 TWO_TIMEOUTS_MS = 600
 """Check-quorum has noticed a lost majority by then."""

@@ -1,9 +1,9 @@
 """The clauses of "A higher term wins"."""
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.lesson_01.older_terms import obey_the_old_leader
-from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import ClauseScript, PanelCaption
+from raft_lab.course.lessons.election.clauses.older_terms import obey_the_old_leader
 
 
 def _go_on_leading(s: ClauseScript) -> None:

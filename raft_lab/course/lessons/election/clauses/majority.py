@@ -2,10 +2,10 @@
 
 from functools import partial
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text, new_shop
-from raft_lab.sim.clauses.lesson_01.two_leaders import both_sell, s2_elects_s1
-from raft_lab.sim.clauses.script import ClauseScript, Column, Count, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text, new_shop
+from raft_lab.course.clauses.script import ClauseScript, Column, Count, PanelCaption
+from raft_lab.course.lessons.election.clauses.two_leaders import both_sell, s2_elects_s1
 
 _LONGEST_TIMEOUT_MS = 320  # with the time that a vote request takes
 

@@ -2,9 +2,9 @@
 
 from functools import partial
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text, open_shop
-from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text, open_shop
+from raft_lab.course.clauses.script import ClauseScript, PanelCaption
 
 
 def obey_the_old_leader(s: ClauseScript, struck_reason: str) -> None:

@@ -1,8 +1,8 @@
 """The optional rule "Pre-vote". It plays together with the other two rules that etcd uses for elections."""
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import ClauseScript, PanelCaption
 
 
 def _return_after_a_second(s: ClauseScript) -> None:

@@ -2,9 +2,9 @@
 
 from functools import partial
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import ClauseScript, PanelCaption
 
 
 def _elect_s3(s: ClauseScript, struck_reason: str, struck_note: str) -> None:

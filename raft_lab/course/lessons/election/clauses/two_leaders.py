@@ -1,6 +1,6 @@
 """The first and the last moment of the scripts in which S1 and S3 compete for one term."""
 
-from raft_lab.sim.clauses.script import ClauseScript, Column, PanelCaption
+from raft_lab.course.clauses.script import ClauseScript, Column, PanelCaption
 
 
 def s2_elects_s1(s: ClauseScript) -> None:

@@ -1,1 +1,1 @@
-"""The scenes with lanes. In each file, `play` makes one real run, `draw` describes it, and `scene` has all runs."""
+"""What the scenes of lesson 01 play and draw."""

@@ -7,4 +7,4 @@ def two_majorities_picture() -> Picture:
     """Return a picture in which you choose two groups among five servers, and see which servers are in both."""
     servers = ["S1", "S2", "S3", "S4", "S5"]
     text = f"Choose two groups of three that share no server: {', '.join(servers)}."
-    return Picture("pictures/majorities/majorities.js", {"servers": servers}, text)
+    return Picture("course/lessons/election/static/majorities/majorities.js", {"servers": servers}, text)

@@ -9,11 +9,11 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from raft_lab import Cluster, RequestVote, RequestVoteReply, Shop, Timing
-from raft_lab.course.scenes.races.race import EARLIER, LATER, NEVER_MS, Race
+from raft_lab.course.pictures.lanes.parts import Band, Bar, Message, Part, Timer
+from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
+from raft_lab.course.staging.race import EARLIER, LATER, NEVER_MS, Race
 from raft_lab.raft.messages import AppendEntries
 from raft_lab.sim.schedule import DRAWS, draw as throw
-from raft_lab.view.lanes.parts import Band, Bar, Message, Part, Timer
-from raft_lab.view.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
 
 SPREADS_MS, DELAYS_MS, SHORTEST_MS = range(0, 151, 10), (20, 50), 150
 _DICE = 232  # with these, a wider spread never does worse

@@ -13,7 +13,7 @@ from raft_lab import ActionRefused, Cluster
 from raft_lab.base.errors import FailureKind, HandlerError, failure_kind_of
 from raft_lab.course.exercises.function import Case, CaseFailure, FunctionExercise, with_rule
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.course.lessons.lesson_06.race import Exchange, Increment, Race
+from raft_lab.course.lessons.etcd.checks.race import Exchange, Increment, Race
 from raft_lab.guard.explaining import explain
 from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.clients import Clients

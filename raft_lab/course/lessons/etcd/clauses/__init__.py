@@ -1,1 +1,1 @@
-"""The clauses of lesson 06, one file for each rule. `raft_lab/sim/clauses` has the catalogue."""
+"""The clauses of lesson 06, one file for each rule."""

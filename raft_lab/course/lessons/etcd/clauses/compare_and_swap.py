@@ -1,9 +1,9 @@
 """The clauses of "Compare-and-swap". The workers of Ben and Cleo each count one visit."""
 
+from raft_lab.course.clauses.clause import OwnHarm
+from raft_lab.course.clauses.script import PanelCaption
+from raft_lab.course.lessons.etcd.clauses.store_script import StoreScript, store_clause
 from raft_lab.kv import KeyValue, Put, mod_revision
-from raft_lab.kv.clauses.store_script import StoreScript, store_clause
-from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import PanelCaption
 from raft_lab.sim.switches.clause_text import Line
 
 _LOST_VISIT = OwnHarm("one visit is lost", "both visits are counted")

@@ -3,14 +3,14 @@
 from functools import partial
 from typing import Any
 
+from raft_lab.course.clauses.clause import SOLD_TWICE, OwnHarm
+from raft_lab.course.clauses.script import PanelCaption
+from raft_lab.course.lessons.etcd.clauses.lock_script import BENS_LEASE, LockScript
+from raft_lab.course.lessons.etcd.clauses.store_script import StoreScript, in_etcd, store_clause
 from raft_lab.kv import KVServer, Put, create_revision
-from raft_lab.kv.clauses.lock_script import BENS_LEASE, LockScript
-from raft_lab.kv.clauses.store_script import StoreScript, in_etcd, store_clause
 from raft_lab.kv.protocol.requests import LeaseGrant, LeaseRevoke
 from raft_lab.kv.store.leases import expire
 from raft_lab.raft import Command, Entry
-from raft_lab.sim.clauses.clause import SOLD_TWICE, OwnHarm
-from raft_lab.sim.clauses.script import PanelCaption
 from raft_lab.sim.switches.clause_text import Line
 
 _TTL_S = 5

@@ -3,10 +3,10 @@
 from collections.abc import Callable, Iterator
 from itertools import groupby
 
-from raft_lab.kv.clauses.store_script import STORE_COLOUR, StoreScript
+from raft_lab.course.clauses.panel_facts import Bar, BarKind, Stopwatches
+from raft_lab.course.lessons.etcd.clauses.store_script import STORE_COLOUR, StoreScript
 from raft_lab.kv.store.store import GrantedLease
 from raft_lab.sim import World
-from raft_lab.sim.clauses.panel_facts import Bar, BarKind, Stopwatches
 from raft_lab.sim.leading import newest_leader
 
 BENS_LEASE = 1

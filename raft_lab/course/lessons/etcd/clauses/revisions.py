@@ -2,11 +2,11 @@
 
 from typing import Any
 
+from raft_lab.course.clauses.clause import OwnHarm
+from raft_lab.course.clauses.script import PanelCaption
+from raft_lab.course.lessons.etcd.clauses.store_script import StoreScript, in_etcd, store_clause
 from raft_lab.kv import DeleteRange, KVServer, Put, Txn
-from raft_lab.kv.clauses.store_script import StoreScript, in_etcd, store_clause
 from raft_lab.kv.protocol.requests import TxnResponse
-from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import PanelCaption
 
 
 class CountsEachKey(KVServer):

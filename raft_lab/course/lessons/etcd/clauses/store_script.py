@@ -4,12 +4,12 @@ from collections.abc import Iterable
 from functools import partial
 from typing import Self
 
+from raft_lab.course.clauses.clause import Clause
+from raft_lab.course.clauses.panel_facts import Customer, Facts, PanelSlip, Row
+from raft_lab.course.clauses.script import SEAT, ClauseScript
 from raft_lab.kv import KV, KeyValue, KVServer
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster, Timing
-from raft_lab.sim.clauses.clause import Clause
-from raft_lab.sim.clauses.panel_facts import Customer, Facts, PanelSlip, Row
-from raft_lab.sim.clauses.script import SEAT, ClauseScript
 from raft_lab.sim.switches.clause_text import Part
 
 _QUIET = Timing(latency_ms=(1, 1), heartbeat_ms=250, election_timeout_ms=(1e6, 2e6))  # only a script starts elections

@@ -1,9 +1,9 @@
 """The clause of "Timeouts"."""
 
+from raft_lab.course.clauses.clause import OwnHarm
+from raft_lab.course.clauses.script import PanelCaption
+from raft_lab.course.lessons.etcd.clauses.store_script import StoreScript, store_clause
 from raft_lab.kv import Put
-from raft_lab.kv.clauses.store_script import StoreScript, store_clause
-from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import PanelCaption
 from raft_lab.sim.switches.clause_text import Line
 
 

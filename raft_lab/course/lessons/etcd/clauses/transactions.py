@@ -2,12 +2,12 @@
 
 from dataclasses import replace
 
+from raft_lab.course.clauses.clause import SOLD_TWICE, OwnHarm
+from raft_lab.course.clauses.script import PanelCaption
+from raft_lab.course.lessons.etcd.clauses.store_script import StoreScript, in_etcd, store_clause
 from raft_lab.kv import DeleteRange, KVServer, Put, Txn, create_revision
-from raft_lab.kv.clauses.store_script import StoreScript, in_etcd, store_clause
 from raft_lab.kv.store.transactions import holds
 from raft_lab.raft.state import Applied, ClientRequest
-from raft_lab.sim.clauses.clause import SOLD_TWICE, OwnHarm
-from raft_lab.sim.clauses.script import PanelCaption
 from raft_lab.sim.switches.clause_text import Line
 
 _IS_FREE = create_revision("seat14") == 0

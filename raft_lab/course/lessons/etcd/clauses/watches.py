@@ -2,11 +2,11 @@
 
 from collections.abc import Iterable
 
+from raft_lab.course.clauses.clause import OwnHarm
+from raft_lab.course.clauses.script import PanelCaption
+from raft_lab.course.lessons.etcd.clauses.store_script import StoreScript, store_clause
 from raft_lab.kv import KeyValue
-from raft_lab.kv.clauses.store_script import StoreScript, store_clause
 from raft_lab.kv.clients.watch import BaseWatch
-from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import PanelCaption
 from raft_lab.sim.switches.clause_text import Line
 
 _STALE_PAGE = OwnHarm("the web page still shows Ben in seat 14", "the web page agrees with the store")

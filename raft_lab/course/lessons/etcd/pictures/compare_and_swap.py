@@ -3,11 +3,11 @@
 from collections.abc import Generator, Iterator
 from typing import Any, NamedTuple
 
-from raft_lab.course.scenes.races.race import EARLIER, LATER, Race
+from raft_lab.course.lessons.etcd.clauses.store_script import quiet_etcd
+from raft_lab.course.pictures.lanes.parts import Bar, Message, Part
+from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
+from raft_lab.course.staging.race import EARLIER, LATER, Race
 from raft_lab.kv import KV, Clients, KeyValue, KVServer, Pause, Put, Range, Txn, mod_revision
-from raft_lab.kv.clauses.store_script import quiet_etcd
-from raft_lab.view.lanes.parts import Bar, Message, Part
-from raft_lab.view.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
 
 POSITIONS = range(40, 381, 20)
 _DELAY_MS, _THINKING_MS, _BEN_STARTS_MS, _END_MS = 40, 116, 30, 910

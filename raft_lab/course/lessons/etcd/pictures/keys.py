@@ -2,14 +2,14 @@
 
 from collections.abc import Callable, Sequence
 
-from raft_lab.course.progress.directing import Stuck
+from raft_lab.course.pictures.stack.clients import TwoWorkers, WatchingPage
+from raft_lab.course.pictures.stack.film import Film
+from raft_lab.course.staging.directing import Stuck
 from raft_lab.kv import KVServer
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster, Timing
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.badge import badge_of
-from raft_lab.view.stack.clients import TwoWorkers, WatchingPage
-from raft_lab.view.stack.film import Film
 
 # All messages take equally long, so none overtakes another. The timeouts are etcd's.
 _TIMING = Timing(latency_us=(5_000, 5_000), heartbeat_us=100_000, election_timeout_us=(1_000_000, 2_000_000))

@@ -16,7 +16,7 @@ def log_reading_picture(case: Json, *, question: Question | None = None) -> Pict
     """
     data = {"case": case, "question": encode_question(question) if question else None}
     text = "\n".join(f"{line['writer']} | {line['time']} {line['text']}" for line in case["lines"])
-    return Picture("pictures/log_reading/log_reading.js", data, text)
+    return Picture("course/lessons/incident/static/log_reading/log_reading.js", data, text)
 
 
 def mailer_picture(storyboard: Json, *, question: Question) -> Picture:
@@ -27,7 +27,7 @@ def mailer_picture(storyboard: Json, *, question: Question) -> Picture:
         question: what to ask before the plain restore plays.
     """
     data = {"storyboard": storyboard, "question": encode_question(question)}
-    return Picture("pictures/mailer/mailer.js", data, captions_of(storyboard["plain"]["frames"]))
+    return Picture("course/lessons/incident/static/mailer/mailer.js", data, captions_of(storyboard["plain"]["frames"]))
 
 
 def encode_question(question: Question) -> Json:

@@ -2,7 +2,15 @@
 
 from collections.abc import Mapping, Sequence
 
-from raft_lab.course.scenes.stack.own_elector import CUT_AT_S, CUT_POD, RUN_S, Elector, ElectorRun, Holder, Period
+from raft_lab.course.lessons.kubernetes.challenge.own_elector import (
+    CUT_AT_S,
+    CUT_POD,
+    RUN_S,
+    Elector,
+    ElectorRun,
+    Holder,
+    Period,
+)
 from raft_lab.view import palette
 from raft_lab.view.plain_charts import PlainChart, Span, spans_in_rows
 

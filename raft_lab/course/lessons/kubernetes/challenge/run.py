@@ -13,14 +13,14 @@ from string import ascii_lowercase
 from typing import Any
 
 from raft_lab.course.challenges.challenge import ChallengeRun
-from raft_lab.course.challenges.handover import faults
-from raft_lab.course.challenges.handover.faults import OF_A_REQUEST, PLANNED, Fault, Kind
-from raft_lab.course.challenges.handover.pod import ElectorAgent, is_next_seat
 from raft_lab.course.challenges.transcript import HarmDone
-from raft_lab.course.scenes.stack.elector_chart import chart_of
-from raft_lab.course.scenes.stack.own_elector import KEY, Holder, Period
-from raft_lab.kube.clauses.fencing import FencedPrinter
-from raft_lab.kube.clauses.printer import PrintJob
+from raft_lab.course.lessons.kubernetes.challenge import faults
+from raft_lab.course.lessons.kubernetes.challenge.elector_chart import chart_of
+from raft_lab.course.lessons.kubernetes.challenge.faults import OF_A_REQUEST, PLANNED, Fault, Kind
+from raft_lab.course.lessons.kubernetes.challenge.own_elector import KEY, Holder, Period
+from raft_lab.course.lessons.kubernetes.challenge.pod import ElectorAgent, is_next_seat
+from raft_lab.course.lessons.kubernetes.clauses.fencing import FencedPrinter
+from raft_lab.course.lessons.kubernetes.clauses.printer import PrintJob
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kv import Put, Unknown, WatchCreate
 from raft_lab.kv.clients.instructions import ResumeAtOnce, SendRequest, SleepFor, meaning_of

@@ -2,9 +2,9 @@
 
 from functools import partial
 
-from raft_lab.kube.clauses.overlap import WithDeadline, outstay_the_gap
-from raft_lab.kube.clauses.pod_script import PodScript, pod_clause, pods_with
-from raft_lab.sim.clauses.script import SEAT, PanelCaption
+from raft_lab.course.clauses.script import SEAT, PanelCaption
+from raft_lab.course.lessons.kubernetes.clauses.overlap import WithDeadline, outstay_the_gap
+from raft_lab.course.lessons.kubernetes.clauses.pod_script import PodScript, pod_clause, pods_with
 from raft_lab.sim.switches.clause_text import Line
 
 

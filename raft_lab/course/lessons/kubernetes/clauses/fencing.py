@@ -2,9 +2,9 @@
 
 from functools import partial
 
-from raft_lab.kube.clauses.pod_script import PodScript, pod_clause
-from raft_lab.kube.clauses.printer import Printer, PrintJob
-from raft_lab.sim.clauses.script import PanelCaption
+from raft_lab.course.clauses.script import PanelCaption
+from raft_lab.course.lessons.kubernetes.clauses.pod_script import PodScript, pod_clause
+from raft_lab.course.lessons.kubernetes.clauses.printer import Printer, PrintJob
 from raft_lab.sim.switches.clause_text import Line, Part
 
 

@@ -2,11 +2,11 @@
 
 from collections.abc import Callable
 
+from raft_lab.course.clauses.clause import SOLD_TWICE
+from raft_lab.course.clauses.script import PanelCaption
+from raft_lab.course.lessons.etcd.clauses.store_script import StoreScript, store_clause
 from raft_lab.kv import Put, mod_revision
-from raft_lab.kv.clauses.store_script import StoreScript, store_clause
 from raft_lab.kv.protocol.requests import Compare
-from raft_lab.sim.clauses.clause import SOLD_TWICE
-from raft_lab.sim.clauses.script import PanelCaption
 from raft_lab.sim.switches.clause_text import Line
 
 _IN_THE_LESSON = "In the lesson’s elector:"

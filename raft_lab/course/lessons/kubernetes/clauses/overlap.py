@@ -1,9 +1,9 @@
 """The script in which a leader that is cut off works for too long. Three rules each prevent one way to that."""
 
-from raft_lab.kube.clauses.pod_bars import last_steps_of
-from raft_lab.kube.clauses.pod_script import PodScript
-from raft_lab.sim.clauses.panel_facts import Bar
-from raft_lab.sim.clauses.script import PanelCaption
+from raft_lab.course.clauses.panel_facts import Bar
+from raft_lab.course.clauses.script import PanelCaption
+from raft_lab.course.lessons.kubernetes.clauses.pod_bars import last_steps_of
+from raft_lab.course.lessons.kubernetes.clauses.pod_script import PodScript
 
 _CUT_OFF = {"Lease": "pod-a cut off"}
 

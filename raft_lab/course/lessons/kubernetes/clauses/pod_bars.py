@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 from itertools import pairwise
 
+from raft_lab.course.clauses.panel_facts import Bar, BarKind
 from raft_lab.kube import scenarios
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.timeline import DOWN, PAUSED, WORKS
-from raft_lab.sim.clauses.panel_facts import Bar, BarKind
 
 _INSTANT_S = 0.1  # a request takes less than this
 _ROOM_FOR_WORDS_S = 5

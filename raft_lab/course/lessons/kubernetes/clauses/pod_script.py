@@ -6,14 +6,14 @@ The script sells for a pod, but only while that pod's elector lets it work.
 from functools import partial
 from typing import Any, Self
 
+from raft_lab.course.clauses.clause import SOLD_TWICE, Clause, new_shop
+from raft_lab.course.clauses.panel_facts import Bar, Customer, Facts, PanelSlip, Row, Stopwatches
+from raft_lab.course.clauses.script import SEAT, ClauseScript, PanelCaption
+from raft_lab.course.lessons.kubernetes.clauses.pod_bars import clock_s, colour_of, handovers, life_of
+from raft_lab.course.lessons.kubernetes.clauses.printer import Printer, PrintJob
 from raft_lab.kube import scenarios
-from raft_lab.kube.clauses.pod_bars import clock_s, colour_of, handovers, life_of
-from raft_lab.kube.clauses.printer import Printer, PrintJob
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.clause import SOLD_TWICE, Clause, new_shop
-from raft_lab.sim.clauses.panel_facts import Bar, Customer, Facts, PanelSlip, Row, Stopwatches
-from raft_lab.sim.clauses.script import SEAT, ClauseScript, PanelCaption
 
 _OTHERS_COLOUR = 0  # grey, so that each colour stands for a pod
 

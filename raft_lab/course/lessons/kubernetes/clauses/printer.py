@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from raft_lab.sim.clauses.script import SEAT
+from raft_lab.course.clauses.script import SEAT
 
 
 class PrintJob(NamedTuple):

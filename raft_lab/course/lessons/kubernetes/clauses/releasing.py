@@ -5,10 +5,10 @@ client-go 0.38 has fixed the last one, so its run has pods with an older version
 
 from functools import partial
 
-from raft_lab.kube.clauses.overlap import WithDeadline, outstay_the_gap
-from raft_lab.kube.clauses.pod_script import PodScript, pod_clause, pods_with
-from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import PanelCaption
+from raft_lab.course.clauses.clause import OwnHarm
+from raft_lab.course.clauses.script import PanelCaption
+from raft_lab.course.lessons.kubernetes.clauses.overlap import WithDeadline, outstay_the_gap
+from raft_lab.course.lessons.kubernetes.clauses.pod_script import PodScript, pod_clause, pods_with
 from raft_lab.sim.switches.clause_text import Line
 
 _RELEASES = pods_with(release_on_cancel=True)

@@ -1,10 +1,10 @@
 """The clauses of "Taking over". Their lines show only a piece of the answer to the task below the card."""
 
-from raft_lab.kube.clauses.pod_script import PodScript, pod_clause
+from raft_lab.course.clauses.clause import OwnHarm
+from raft_lab.course.clauses.script import PanelCaption
+from raft_lab.course.lessons.kubernetes.clauses.pod_script import PodScript, pod_clause
 from raft_lab.kube.election.elector import SECOND, elector_with
 from raft_lab.kube.records import LeaderElectionRecord
-from raft_lab.sim.clauses.clause import OwnHarm
-from raft_lab.sim.clauses.script import PanelCaption
 from raft_lab.sim.switches.clause_text import Line
 
 _HOUR_S = 3600

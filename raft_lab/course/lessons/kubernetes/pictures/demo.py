@@ -73,7 +73,7 @@ class Demo(PageWidget):
 
     Example:
         >>> from raft_lab.kube.scenarios import demo_of_2019
-        >>> from raft_lab.view.demo import Demo
+        >>> from raft_lab.course.lessons.kubernetes.pictures.demo import Demo
         >>> demo = Demo(demo_of_2019())
         >>> print(demo.reload())
         pod-a, the leader
@@ -82,8 +82,8 @@ class Demo(PageWidget):
     """
 
     page_title = "Who leads?"
-    script = "pictures/demo/demo"
-    _esm = Script("pictures/demo/demo.js")
+    script = "course/lessons/kubernetes/static/demo/demo"
+    _esm = Script("course/lessons/kubernetes/static/demo/demo.js")
 
     def __init__(self, electors: Electors) -> None:
         if not isinstance(electors, Electors):

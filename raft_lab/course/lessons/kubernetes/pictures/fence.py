@@ -8,11 +8,17 @@ from dataclasses import replace
 from functools import cache
 from typing import Literal
 
-from raft_lab.course.scenes.stack.handover import RENEW_DEADLINE_S, RETRY_PERIOD_S, USUAL_LEASE_S, Handover, handover
-from raft_lab.kube.clauses.fencing import FencedPrinter
-from raft_lab.kube.clauses.printer import Printer, PrintJob
-from raft_lab.view.lanes.parts import Band, Bar, Fence, Mark, Message, Part
-from raft_lab.view.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
+from raft_lab.course.lessons.kubernetes.clauses.fencing import FencedPrinter
+from raft_lab.course.lessons.kubernetes.clauses.printer import Printer, PrintJob
+from raft_lab.course.lessons.kubernetes.pictures.handover import (
+    RENEW_DEADLINE_S,
+    RETRY_PERIOD_S,
+    USUAL_LEASE_S,
+    Handover,
+    handover,
+)
+from raft_lab.course.pictures.lanes.parts import Band, Bar, Fence, Mark, Message, Part
+from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
 
 PAUSES_S = range(21)
 

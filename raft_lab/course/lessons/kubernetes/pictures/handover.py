@@ -101,4 +101,4 @@ def handover_picture(*, has_pause: bool) -> Picture:
         runs = [handover(USUAL_LEASE_S, 0)]
         text += " When does pod-a stop printing, and when does pod-b start?"
     data = {"retry_period": RETRY_PERIOD_S, "renew_deadline": RENEW_DEADLINE_S, "runs": [asdict(run) for run in runs]}
-    return Picture("pictures/handover/handover.js", data, text)
+    return Picture("course/lessons/kubernetes/static/handover/handover.js", data, text)

@@ -1,13 +1,13 @@
 """Stories in which two pods want the Lease: a race, and a Raft without one of its rules."""
 
-from raft_lab.course.scenes.stack.keys import led_by_s1, run_until_appended, wait_for
+from raft_lab.course.lessons.etcd.pictures.keys import led_by_s1, run_until_appended, wait_for
+from raft_lab.course.pictures.stack.film import Film
+from raft_lab.course.pictures.stack.pods import TwoPods
 from raft_lab.kube import Electors
 from raft_lab.kv import KVServer
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster
 from raft_lab.sim.traits import ServerTraits
-from raft_lab.view.stack.film import Film
-from raft_lab.view.stack.pods import TwoPods
 
 FORMER_PODS = ("former-a", "former-b")
 _LATENCY_S = 0.03  # longer than a commit takes, so that a story can stop between a commit and its answer

@@ -1,15 +1,15 @@
 """Make a story of what a student's code has done to two pods and their etcd. Each of its actions becomes a move."""
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.course.scenes.stack.leases import FORMER_PODS
+from raft_lab.course.lessons.kubernetes.pictures.leases import FORMER_PODS
+from raft_lab.course.pictures.stack.film import Film
+from raft_lab.course.pictures.stack.pods import CUSTOMERS, TwoPods
 from raft_lab.kube import Electors
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.history import is_chosen
 from raft_lab.sim import Step
 from raft_lab.sim.actions import Crash, Deliver, Drop, Instruct, Restart, Timeout
 from raft_lab.view.lab.encoding.badge import badge_of
-from raft_lab.view.stack.film import Film
-from raft_lab.view.stack.pods import CUSTOMERS, TwoPods
 
 MAX_STORY_S = 120
 """How much simulated time a story may cover. That is eight leases of the usual length."""

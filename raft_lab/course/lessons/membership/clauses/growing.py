@@ -1,6 +1,6 @@
 """Several scripts let the shop grow from three voters to five, while S2 and S3 are cut off."""
 
-from raft_lab.sim.clauses.script import ClauseScript, Count, PanelCaption
+from raft_lab.course.clauses.script import ClauseScript, Count, PanelCaption
 
 THREE = frozenset({"S1", "S2", "S3"})
 FOUR = THREE | {"S4"}

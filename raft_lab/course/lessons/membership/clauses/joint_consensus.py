@@ -1,8 +1,8 @@
 """The clauses of "Joint consensus". Each script asks S1 for five voters, just after S2 and S3 have been cut off."""
 
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.lesson_04.growing import FIVE, ROWS, THREE, s2_sells_to_cleo
-from raft_lab.sim.clauses.script import JOINT, MERGED, ClauseScript, Count, PanelCaption
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import JOINT, MERGED, ClauseScript, Count, PanelCaption
+from raft_lab.course.lessons.membership.clauses.growing import FIVE, ROWS, THREE, s2_sells_to_cleo
 from raft_lab.sim.scenarios.membership import ready_to_grow
 
 

@@ -1,8 +1,8 @@
 """The clauses of "The latest list counts"."""
 
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.lesson_04.growing import FIVE, ROWS, THREE
-from raft_lab.sim.clauses.script import JOINT, ClauseScript, Count, PanelCaption
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import JOINT, ClauseScript, Count, PanelCaption
+from raft_lab.course.lessons.membership.clauses.growing import FIVE, ROWS, THREE
 from raft_lab.sim.scenarios.membership import ready_to_grow
 
 

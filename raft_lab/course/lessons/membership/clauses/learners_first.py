@@ -1,10 +1,10 @@
 """The clause of "Learners first". Each message carries one entry, so that ten sales stand in for gigabytes."""
 
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import JOINT, SEAT, ClauseScript, Count, PanelCaption
+from raft_lab.course.lessons.membership.clauses.growing import THREE
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.lesson_04.growing import THREE
-from raft_lab.sim.clauses.script import JOINT, SEAT, ClauseScript, Count, PanelCaption
 from raft_lab.sim.scenarios.director import committed
 
 _NEWCOMERS = frozenset({"S4", "S5", "S6"})

@@ -2,11 +2,11 @@
 
 from functools import partial
 
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import JOINT, SEAT, ClauseScript, Count, PanelCaption
+from raft_lab.course.lessons.membership.clauses.growing import FOUR, THREE
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.lesson_04.growing import FOUR, THREE
-from raft_lab.sim.clauses.script import JOINT, SEAT, ClauseScript, Count, PanelCaption
 from raft_lab.sim.scenarios.director import committed, led_by_s1
 
 _NEW_THREE = frozenset({"S4", "S5", "S6"})

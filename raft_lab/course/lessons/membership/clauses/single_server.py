@@ -1,10 +1,10 @@
 """The clauses of "Single-server changes". Each keeps lists that compete from differing by two voters."""
 
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import ClauseScript, Count, PanelCaption
+from raft_lab.course.lessons.membership.clauses.growing import FIVE, FOUR, ROWS, THREE, s2_sells_to_cleo
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.lesson_04.growing import FIVE, FOUR, ROWS, THREE, s2_sells_to_cleo
-from raft_lab.sim.clauses.script import ClauseScript, Count, PanelCaption
 from raft_lab.sim.scenarios.director import committed, led_by_s1
 from raft_lab.sim.scenarios.membership import ready_to_grow
 

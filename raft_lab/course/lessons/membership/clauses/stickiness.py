@@ -2,10 +2,10 @@
 
 from functools import partial
 
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.lesson_01.check_quorum import TWO_TIMEOUTS_MS
-from raft_lab.sim.clauses.lesson_04.growing import THREE
-from raft_lab.sim.clauses.script import JOINT, ClauseScript, PanelCaption
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import JOINT, ClauseScript, PanelCaption
+from raft_lab.course.lessons.election.clauses.check_quorum import TWO_TIMEOUTS_MS
+from raft_lab.course.lessons.membership.clauses.growing import THREE
 from raft_lab.sim.scenarios.director import led_by_s1
 
 _WHOLE_RULE = ("leader stickiness", "check-quorum")

@@ -1,1 +1,1 @@
-"""The picture in which the reader splits the servers during a change of members, and tries to sell a seat twice."""
+"""What the scenes of lesson 04 play and draw."""

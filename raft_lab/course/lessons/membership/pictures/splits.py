@@ -1,10 +1,10 @@
-"""Play every split of some stages, and describe the results for `view/static/pictures/splits/`."""
+"""Play every split of some stages, and describe the results for `course/lessons/membership/static/splits/`."""
 
 from itertools import combinations
 
 from raft_lab import Cluster, Configuration, State
-from raft_lab.course.scenes.splits.stages import FIVE, Change, Stage
-from raft_lab.course.scenes.splits.trials import Side, can_win
+from raft_lab.course.lessons.membership.pictures.stages import FIVE, Change, Stage
+from raft_lab.course.lessons.membership.pictures.trials import Side, can_win
 from raft_lab.raft import Candidate
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture
@@ -24,7 +24,7 @@ def splits_picture(*stages: Stage, are_phases: bool = False) -> Picture:
     if are_phases:
         for number, (stage, phase) in enumerate(zip(stages, described, strict=True), start=1):
             text += f"\nPhase {number}: {stage.name}. Winner uses: {phase['winners']}. {stage.point}"
-    return Picture("pictures/splits/splits.js", data, text)
+    return Picture("course/lessons/membership/static/splits/splits.js", data, text)
 
 
 def _movable(change: Change) -> list[str]:

@@ -6,8 +6,8 @@ from functools import partial
 from typing import ClassVar
 
 from raft_lab import Cluster, Shop
-from raft_lab.course.scenes.splits.trials import Side, sell_after_election, sell_with_leader
-from raft_lab.course.scenes.tour.preparing import settle
+from raft_lab.course.lessons.membership.pictures.trials import Side, sell_after_election, sell_with_leader
+from raft_lab.course.staging.preparing import settle
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.scenarios.director import committed, from_now_on

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from raft_lab import Cluster, State
-from raft_lab.course.scenes.tour.preparing import order, settle
+from raft_lab.course.staging.preparing import order, settle
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.scenarios.director import from_now_on
 

@@ -12,7 +12,7 @@ class Insight(NamedTuple):
     """What the student knows once a group of tricks has failed.
 
     Attributes:
-        goal: the name of its tick in outline.toml.
+        goal: the name of its tick in lesson.toml.
         question: the group's heading until then.
         answer: its heading afterwards.
     """

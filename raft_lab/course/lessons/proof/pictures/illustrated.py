@@ -1,8 +1,8 @@
 """The two proofs of lesson 02, each beside the logs of a run. Their widgets need no kernel."""
 
 from raft_lab import Cluster, Shop
-from raft_lab.course.proof.contents import IllustratedProof, leader_completeness, log_matching
-from raft_lab.course.proof.moments import columns_at
+from raft_lab.course.lessons.proof.pictures.contents import IllustratedProof, leader_completeness, log_matching
+from raft_lab.course.lessons.proof.pictures.moments import columns_at
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.view.payload import Json
@@ -64,4 +64,4 @@ def _picture(proof: IllustratedProof, moments: Json) -> Picture:
         text += [f"{number}. {claim}", *(f"   {part}" for part in parts)]
         lines.append({"claim": claim, "parts": [{"why": part, **next(examples)._asdict()} for part in parts]})
     data = {"name": proof.name, "question": proof.question, "lines": lines, "moments": moments}
-    return Picture("pictures/proof/illustrated.js", data, "\n".join(text))
+    return Picture("course/lessons/proof/static/proof/illustrated.js", data, "\n".join(text))

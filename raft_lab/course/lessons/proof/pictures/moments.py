@@ -1,6 +1,6 @@
 """Read from a run what its picture shows: the logs, the two majorities, and who has a ticket."""
 
-from raft_lab.course.proof.scripts import SEAT, TrickRun
+from raft_lab.course.lessons.proof.pictures.scripts import SEAT, TrickRun
 from raft_lab.raft import AppendEntries, Entry, Leader, State
 from raft_lab.raft.messages import RequestVoteReply
 from raft_lab.sim import Step
@@ -10,7 +10,7 @@ from raft_lab.view.payload import Json
 
 
 def moment_at(step: Step) -> Json:
-    """Describe a step as a `Moment` of `static/pictures/proof/board.js`."""
+    """Describe a step as a `Moment` of `static/proof/board.js`."""
     tickets = sorted(ticket.customer for ticket in step.world.customers.tickets() if ticket.seat == str(SEAT))
     return {"servers": columns_at(step, _votes_for_s5(step)), "confirmed": _confirmed_until(step), "tickets": tickets}
 

@@ -4,12 +4,12 @@ import functools
 from collections.abc import Sequence
 
 from raft_lab.course.card.contents import contents as card_contents
+from raft_lab.course.lessons.proof.pictures.contents import Trick, contents
+from raft_lab.course.lessons.proof.pictures.moments import held_message, moment_at
+from raft_lab.course.lessons.proof.pictures.scripts import TrickRun, play
 from raft_lab.course.progress import answers, outline
 from raft_lab.course.progress.earning import give_tick
 from raft_lab.course.progress.saving import Achievement
-from raft_lab.course.proof.contents import Trick, contents
-from raft_lab.course.proof.moments import held_message, moment_at
-from raft_lab.course.proof.scripts import TrickRun, play
 from raft_lab.view.lab.encoding.frames import Recording, compress
 from raft_lab.view.payload import Json
 from raft_lab.view.request_numbers import RequestNumbers
@@ -21,7 +21,7 @@ _SHUFFLED = ("vote", "winner", "witness", "suppose", "keeps")
 
 
 class _Ticks:
-    """The kernel's half of `static/pictures/proof/ticks.js`.
+    """The kernel's half of `static/proof/ticks.js`.
 
     Earlier ticks travel in a message, because a picture on the site must always open with the same data.
     """
@@ -47,7 +47,7 @@ def tricks_picture() -> Picture:
     data = {"rules": _rules(), "findings": [finding._asdict() for finding in findings], "tricks": _played_tricks()}
     titles = [f"{number}. {trick.title}" for number, trick in enumerate(tricks, start=1)]
     text = "\n".join(["Noor wants to elect S5 without Ben's order. Which rule stops each trick?", *titles])
-    picture = Picture("pictures/proof/tricks.js", data, text)
+    picture = Picture("course/lessons/proof/static/proof/tricks.js", data, text)
     picture.on_msg(_Ticks([finding.goal for finding in findings]).receive)
     return picture
 
@@ -63,7 +63,7 @@ def lines_picture() -> Picture:
     }
     claims = [f"- {lines[name].claim}" for name in _SHUFFLED]
     text = "\n".join(["Put these lines in order, and give each its rules.", *claims])
-    picture = Picture("pictures/proof/lines.js", data, text)
+    picture = Picture("course/lessons/proof/static/proof/lines.js", data, text)
     picture.on_msg(_Ticks([_PROOF_GOAL]).receive)
     return picture
 

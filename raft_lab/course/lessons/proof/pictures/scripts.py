@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 from raft_lab import Cluster, Server, Shop, with_quorums, with_rules, without
-from raft_lab.course.proof.contents import Trick
+from raft_lab.course.lessons.proof.pictures.contents import Trick
 from raft_lab.raft import Message
 from raft_lab.sim import Step
 from raft_lab.sim.scenarios import Director

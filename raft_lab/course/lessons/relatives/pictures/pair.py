@@ -15,7 +15,7 @@ from raft_lab.view.widget import Picture
 KeyMoments = Sequence[str] | Mapping[str, Sequence[int | Step]]
 """The names of steps that both runs have, or for each moment its words and its step in each run."""
 
-_SCRIPT = "pictures/pair/pair.js"
+_SCRIPT = "course/lessons/relatives/static/pair/pair.js"
 _PARTS_OF_THE_LABS = {"both": ["logs"], "logs": ["large-logs"], "network": []}
 
 
@@ -87,7 +87,7 @@ def side_by_side(
 
     Example:
         >>> from raft_lab import Cluster, Paxos
-        >>> from raft_lab.view.pair import side_by_side
+        >>> from raft_lab.course.lessons.relatives.pictures.pair import side_by_side
         >>> runs = {"Raft": Cluster(3), "Paxos": Cluster(3, server=Paxos)}
         >>> for cluster in runs.values():
         ...     _ = cluster.timeout("S3")

@@ -101,7 +101,7 @@ def _handed_over(cluster: Cluster, server: type[Server], function: str) -> Clust
     cluster.swap(with_rules(server, "one entry a message"))
     world = cluster.world
     diary = Customers(visits=world.customers.visits, earlier_orders=world.customers.earlier_orders)
-    origin = f"from raft_lab.course import figure_8\ncluster = figure_8.{function}()"
+    origin = f"from {__package__} import figure_8\ncluster = figure_8.{function}()"
     if server is not Shop:
         origin += f"  # with {server.__name__}"
     scene = Cluster.at(_with_diary(world, diary), seed=8, timing=_RARE_HEARTBEATS, origin=origin)

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from raft_lab import AppendEntries, AppendEntriesReply, RequestVoteReply, Server
 from raft_lab.check.compare.situations.situation import make_state
-from raft_lab.course.repair_picture import Walk, repair_picture
+from raft_lab.course.lessons.replication.checks.repair_picture import Walk, repair_picture
 from raft_lab.raft.state import ElectionTimeout, Receive
 from raft_lab.sim.choices import Choices
 

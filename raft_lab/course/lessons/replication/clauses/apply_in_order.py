@@ -1,8 +1,8 @@
 """The clauses of "Apply in order"."""
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.script import ClauseScript, Column, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import ClauseScript, Column, PanelCaption
 
 
 def _apply_an_order_that_is_erased(s: ClauseScript) -> None:

@@ -4,10 +4,10 @@
 messages go only to logs that already match.
 """
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.lesson_02.short_messages import SHORT_MESSAGES
-from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import ClauseScript, PanelCaption
+from raft_lab.course.lessons.replication.clauses.short_messages import SHORT_MESSAGES
 
 
 def _compare_only_the_length(s: ClauseScript) -> None:

@@ -1,8 +1,8 @@
 """The clauses of "Delete only at a conflict"."""
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.script import ClauseScript, Count, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import ClauseScript, Count, PanelCaption
 
 
 def _deliver_a_short_message_late(s: ClauseScript) -> None:

@@ -1,9 +1,9 @@
 """The clauses of "Commit with the leader"."""
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.lesson_02.short_messages import SHORT_MESSAGES
-from raft_lab.sim.clauses.script import SEAT, ClauseScript, Column, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import SEAT, ClauseScript, Column, PanelCaption
+from raft_lab.course.lessons.replication.clauses.short_messages import SHORT_MESSAGES
 from raft_lab.sim.shop.orders import FREE, SOLD
 
 

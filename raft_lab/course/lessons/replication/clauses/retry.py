@@ -1,8 +1,8 @@
 """The clause of "Go back and retry"."""
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import ClauseScript, PanelCaption
 
 
 def _repeat_the_refused_message(s: ClauseScript) -> None:

@@ -1,8 +1,8 @@
 """The clause of "The strong leader" that lesson 02 argues for."""
 
-from raft_lab.sim.clauses import moments
-from raft_lab.sim.clauses.clause import Clause, UsualHarm, clause_text
-from raft_lab.sim.clauses.script import ClauseScript, PanelCaption
+from raft_lab.course.clauses import moments
+from raft_lab.course.clauses.clause import Clause, UsualHarm, clause_text
+from raft_lab.course.clauses.script import ClauseScript, PanelCaption
 
 
 def _delete_what_looks_uncommitted(s: ClauseScript) -> None:

@@ -3,10 +3,10 @@
 from functools import partial
 
 from raft_lab import Candidate, Cluster, Shop
-from raft_lab.course.majorities import two_majorities_picture
+from raft_lab.course.lessons.election.pictures.majorities import two_majorities_picture
 from raft_lab.course.questions import question
-from raft_lab.course.scenes import outcomes
-from raft_lab.course.scenes.tour.preparing import SEAT, behind_the_back_of_s1
+from raft_lab.course.staging import outcomes
+from raft_lab.course.staging.preparing import SEAT, behind_the_back_of_s1
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.scenarios.director import from_now_on

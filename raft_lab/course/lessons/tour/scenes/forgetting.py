@@ -1,7 +1,7 @@
 """What a server may forget."""
 
-from raft_lab.course import disk_stories
-from raft_lab.view.disk import disk_picture
+from raft_lab.course.lessons.compaction.pictures import disk_stories
+from raft_lab.course.lessons.compaction.pictures.disk import disk_picture
 from raft_lab.view.widget import Picture
 
 

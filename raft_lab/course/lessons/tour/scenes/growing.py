@@ -3,10 +3,10 @@
 from functools import partial
 
 from raft_lab import Cluster
-from raft_lab.course.scenes import outcomes
-from raft_lab.course.scenes.splits import stages
-from raft_lab.course.scenes.splits.picture import splits_picture
-from raft_lab.course.scenes.tour.preparing import SEAT, behind_the_back_of_s1, settle
+from raft_lab.course.lessons.membership.pictures import stages
+from raft_lab.course.lessons.membership.pictures.splits import splits_picture
+from raft_lab.course.staging import outcomes
+from raft_lab.course.staging.preparing import SEAT, behind_the_back_of_s1, settle
 from raft_lab.sim.scenarios.director import from_now_on
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Move, Tour

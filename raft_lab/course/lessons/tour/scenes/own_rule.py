@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import ClassVar
 
 from raft_lab import AppendEntries, Cluster, Shop
-from raft_lab.course.scenes.tour.preparing import behind_the_back_of_s1, order
+from raft_lab.course.staging.preparing import behind_the_back_of_s1, order
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.scenarios.director import from_now_on
 from raft_lab.view.lab import Lab

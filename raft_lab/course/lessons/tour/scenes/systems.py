@@ -1,9 +1,10 @@
 """What is built on Raft: etcd's watches and transactions, and the election of pods in Kubernetes."""
 
-from raft_lab.course.scenes.stack import keys, leases
-from raft_lab.course.scenes.stack.fence import fence_scene
-from raft_lab.view.lanes.scene import lanes_picture
-from raft_lab.view.stack.film import stack_picture
+from raft_lab.course.lessons.etcd.pictures import keys
+from raft_lab.course.lessons.kubernetes.pictures import leases
+from raft_lab.course.lessons.kubernetes.pictures.fence import fence_scene
+from raft_lab.course.pictures.lanes.scene import lanes_picture
+from raft_lab.course.pictures.stack.film import stack_picture
 from raft_lab.view.widget import Picture
 
 

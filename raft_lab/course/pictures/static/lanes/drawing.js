@@ -1,13 +1,13 @@
 /** One run on the lanes. All shapes are drawn first, so that the words can then avoid them. */
 
-import { ACCENT, ALARM, CARD, discPart, EDGE, HUE, INK, ON_HUE, PAPER, PEN } from "../../art/pen.js";
-import { placedPart, shapePart, SOFT, strokePart, WHITE } from "../../art/pen.js";
-import { facePart } from "../../art/people.js";
-import { CROWN } from "../../art/signs.js";
-import { smallServerPart } from "../../art/small_server.js";
-import { BOLD, MEDIUM, textPart } from "../../art/text.js";
-import { boxAround } from "../../cluster_picture/geometry.js";
-import { markup } from "../../common/dom.js";
+import { ACCENT, ALARM, CARD, discPart, EDGE, HUE, INK, ON_HUE, PAPER, PEN } from "../../../../view/static/art/pen.js";
+import { placedPart, shapePart, SOFT, strokePart, WHITE } from "../../../../view/static/art/pen.js";
+import { facePart } from "../../../../view/static/art/people.js";
+import { CROWN } from "../../../../view/static/art/signs.js";
+import { smallServerPart } from "../../../../view/static/art/small_server.js";
+import { BOLD, MEDIUM, textPart } from "../../../../view/static/art/text.js";
+import { boxAround } from "../../../../view/static/cluster_picture/geometry.js";
+import { markup } from "../../../../view/static/common/dom.js";
 import { KNOB_RADIUS } from "../handle.js";
 import { blockPart, blocksOf, Labels, pointsBetween } from "./labels.js";
 import { Arrow, STOPS } from "./messages.js";

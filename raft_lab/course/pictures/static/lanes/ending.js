@@ -1,11 +1,11 @@
 /** What a run means for the customers. It is always in the same place. */
 
-import { CARD, EDGE, INK, placedPart, shapePart } from "../../art/pen.js";
-import { facePart, personPart } from "../../art/people.js";
-import { ticketPart } from "../../art/props.js";
-import { rubberStampPart } from "../../art/stamp.js";
-import { BOLD, textPart, textWidth } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
+import { CARD, EDGE, INK, placedPart, shapePart } from "../../../../view/static/art/pen.js";
+import { facePart, personPart } from "../../../../view/static/art/people.js";
+import { ticketPart } from "../../../../view/static/art/props.js";
+import { rubberStampPart } from "../../../../view/static/art/stamp.js";
+import { BOLD, textPart, textWidth } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
 import { ALARM_INK, boxPart, numberedTicketPart, STAMP_COLOURS } from "./shapes.js";
 
 /** @import { Ending } from "./types.d.ts" */

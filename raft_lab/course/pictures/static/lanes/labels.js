@@ -1,11 +1,11 @@
 /** Find places for words, where no other words are, and where no arrow crosses them. */
 
-import { BOLD, linesOf, MEDIUM, SMALLEST_SIZE, textPart, textWidth } from "../../art/text.js";
-import { boxAround, intersect } from "../../cluster_picture/geometry.js";
-import { markup } from "../../common/dom.js";
-import { clamp } from "../../common/numbers.js";
+import { BOLD, linesOf, MEDIUM, SMALLEST_SIZE, textPart, textWidth } from "../../../../view/static/art/text.js";
+import { boxAround, intersect } from "../../../../view/static/cluster_picture/geometry.js";
+import { markup } from "../../../../view/static/common/dom.js";
+import { clamp } from "../../../../view/static/common/numbers.js";
 
-/** @import { TextStyle } from "../../art/text.js" */
+/** @import { TextStyle } from "../../../../view/static/art/text.js" */
 /**
  * @typedef {{text: string, style: TextStyle & {size: number}}} Line
  * @typedef {{lines: Line[], width: number, height: number}} Block some lines of text

@@ -1,9 +1,9 @@
 /** A race on lanes that share a time axis. The picture knows no scene: it draws the run that the handle has chosen. */
 
-import { unpackChunk } from "../../common/chunks.js";
-import { fill } from "../../common/dom.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
+import { unpackChunk } from "../../../../view/static/common/chunks.js";
+import { fill } from "../../../../view/static/common/dom.js";
+import { initialize } from "../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../view/static/frame/frame.js";
 import { Handle } from "../handle.js";
 import { Drawing } from "./drawing.js";
 import { endingPart } from "./ending.js";

@@ -1,11 +1,11 @@
 /** The arrows between the lanes, with their words and their fates. */
 
-import { INK, placedPart, SOFT, strokePart } from "../../art/pen.js";
-import { CROSS_PART, TICK_PART } from "../../art/signs.js";
-import { rubberStampPart, stampSize } from "../../art/stamp.js";
-import { BOLD, MEDIUM } from "../../art/text.js";
-import { boxAround } from "../../cluster_picture/geometry.js";
-import { markup } from "../../common/dom.js";
+import { INK, placedPart, SOFT, strokePart } from "../../../../view/static/art/pen.js";
+import { CROSS_PART, TICK_PART } from "../../../../view/static/art/signs.js";
+import { rubberStampPart, stampSize } from "../../../../view/static/art/stamp.js";
+import { BOLD, MEDIUM } from "../../../../view/static/art/text.js";
+import { boxAround } from "../../../../view/static/cluster_picture/geometry.js";
+import { markup } from "../../../../view/static/common/dom.js";
 import { blockPart, blocksOf, LEFT_FIRST, pointsBetween, RIGHT_FIRST } from "./labels.js";
 import { ALARM_INK, numberedTicketPart, STAMP_COLOURS } from "./shapes.js";
 

@@ -1,8 +1,8 @@
 /** Small shapes that several parts of the picture use. */
 
-import { ACCENT, ALARM, CARD, INK, PAPER, PEN, shapePart, SOFT, WHITE } from "../../art/pen.js";
-import { BOLD, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
+import { ACCENT, ALARM, CARD, INK, PAPER, PEN, shapePart, SOFT, WHITE } from "../../../../view/static/art/pen.js";
+import { BOLD, textPart } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
 
 export const ALARM_INK = "var(--rl-alarm-ink)";
 export const TICKET_WIDTH = 34;

@@ -1,5 +1,5 @@
-/** The data of view/lanes/, which explains it. Fields that are empty or false are left out. */
-import type { Mood } from "../../art/people.js";
+/** The data of course/pictures/lanes/, which explains it. Fields that are empty or false are left out. */
+import type { Mood } from "../../../../view/static/art/people.js";
 import type { Challenge, Tone } from "../handle.js";
 
 interface OnLane {

@@ -1,6 +1,6 @@
 /** An election: each log's last entry lies on a scale, and the candidate's draws the line. Then the sale follows. */
 
-import { tornSlipPart } from "../../art/loose_slips.js";
+import { tornSlipPart } from "../../../../view/static/art/loose_slips.js";
 import {
   ACCENT,
   CARD,
@@ -14,16 +14,16 @@ import {
   SOFT,
   strokePart,
   WIRE,
-} from "../../art/pen.js";
-import { facePart, personPart } from "../../art/people.js";
-import { ticketPart } from "../../art/props.js";
-import { ARROW_TIP, CROSS, TICK_PART } from "../../art/signs.js";
-import { entrySlipPart } from "../../art/slips.js";
-import { rubberStampPart } from "../../art/stamp.js";
-import { BOLD, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { hueOf } from "../../common/theme.js";
-import { counted, listed } from "../../common/words.js";
+} from "../../../../view/static/art/pen.js";
+import { facePart, personPart } from "../../../../view/static/art/people.js";
+import { ticketPart } from "../../../../view/static/art/props.js";
+import { ARROW_TIP, CROSS, TICK_PART } from "../../../../view/static/art/signs.js";
+import { entrySlipPart } from "../../../../view/static/art/slips.js";
+import { rubberStampPart } from "../../../../view/static/art/stamp.js";
+import { BOLD, textPart } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
+import { hueOf } from "../../../../view/static/common/theme.js";
+import { counted, listed } from "../../../../view/static/common/words.js";
 import { GAP } from "./layout.js";
 import { FLOOR, groundPart, headingPart } from "./rows.js";
 
@@ -149,7 +149,7 @@ export function salePart({ has_won, order, is_kept, tickets }, { candidate, vote
   const stampPlace = { x: peopleX, y: y + height - (isWide ? 35 : 21) };
   const stamp = isSoldTwice &&
     rubberStampPart(stampPlace, "SOLD TWICE", isWide ? { size: 15 } : { size: 12, room: 72 });
-  /** @type {import("../../art/text.js").TextStyle} */
+  /** @type {import("../../../../view/static/art/text.js").TextStyle} */
   const style = { size: isWide ? 14 : 13, anchor: "middle", room: isWide ? width - 10 : 0.43 * width };
   return markup`
     <g class="pic-sale" role="img" aria-label="${result} votes. ${fate} Seat 14 is sold to ${listed(tickets)}.">

@@ -1,13 +1,13 @@
 /** Long logs, which newcomers are still copying, and Ben, whose order is the last entry. */
 
-import { CARD, centredPath, EDGE, HUE, placedPart, roundedPath, shapePart } from "../../art/pen.js";
-import { facePart, personPart } from "../../art/people.js";
-import { ticketPart } from "../../art/props.js";
-import { slipPaperPart } from "../../art/slips.js";
-import { BOLD, textPart, textWidth } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { integersBetween, majorityOf } from "../../common/numbers.js";
-import { hueOf } from "../../common/theme.js";
+import { CARD, centredPath, EDGE, HUE, placedPart, roundedPath, shapePart } from "../../../../view/static/art/pen.js";
+import { facePart, personPart } from "../../../../view/static/art/people.js";
+import { ticketPart } from "../../../../view/static/art/props.js";
+import { slipPaperPart } from "../../../../view/static/art/slips.js";
+import { BOLD, textPart, textWidth } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
+import { integersBetween, majorityOf } from "../../../../view/static/common/numbers.js";
+import { hueOf } from "../../../../view/static/common/theme.js";
 import { MARGIN } from "./layout.js";
 import { FLOOR, groundPart, headingPart, serverPart } from "./rows.js";
 

@@ -1,11 +1,11 @@
 /** Logs as rows, and a handle that chooses among runs. A story of a few pages can come before the handle. */
 
-import { ignoreSecondClicks } from "../../common/clicks.js";
-import { fill, markup } from "../../common/dom.js";
-import { recall, remember } from "../../common/memory.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showWays } from "../../frame/ways.js";
+import { ignoreSecondClicks } from "../../../../view/static/common/clicks.js";
+import { fill, markup } from "../../../../view/static/common/dom.js";
+import { recall, remember } from "../../../../view/static/common/memory.js";
+import { initialize } from "../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../view/static/frame/frame.js";
+import { showWays } from "../../../../view/static/frame/ways.js";
 import { Handle } from "../handle.js";
 import { rendererOf, showMove } from "../picture.js";
 import { ballotPart, salePart } from "./ballot.js";

@@ -1,10 +1,20 @@
 /** The words around the handle: what it moves, what lies between its positions, and where Ben gets his ticket. */
 
-import { ACCENT, CARD, centredPath, HUE, INK, ON_HUE, placedPart, shapePart, SOFT } from "../../art/pen.js";
-import { SMALL_TICKET_PART } from "../../art/props.js";
-import { BOLD, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { hueOf } from "../../common/theme.js";
+import {
+  ACCENT,
+  CARD,
+  centredPath,
+  HUE,
+  INK,
+  ON_HUE,
+  placedPart,
+  shapePart,
+  SOFT,
+} from "../../../../view/static/art/pen.js";
+import { SMALL_TICKET_PART } from "../../../../view/static/art/props.js";
+import { BOLD, textPart } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
+import { hueOf } from "../../../../view/static/common/theme.js";
 import { MARGIN } from "./layout.js";
 
 /** @import { Scene, Shot } from "./types.d.ts" */

@@ -1,11 +1,21 @@
 /** The logs, one row for each server, and the story of how they came about. */
 
-import { CARD, centredPath, EDGE, INK, placedPart, roundedPath, shapePart, SOFT, strokePart } from "../../art/pen.js";
-import { ticketPart } from "../../art/props.js";
-import { chipPart, entrySlipPart, slipSize } from "../../art/slips.js";
-import { BOLD, linesOf, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { hueOf } from "../../common/theme.js";
+import {
+  CARD,
+  centredPath,
+  EDGE,
+  INK,
+  placedPart,
+  roundedPath,
+  shapePart,
+  SOFT,
+  strokePart,
+} from "../../../../view/static/art/pen.js";
+import { ticketPart } from "../../../../view/static/art/props.js";
+import { chipPart, entrySlipPart, slipSize } from "../../../../view/static/art/slips.js";
+import { BOLD, linesOf, textPart } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
+import { hueOf } from "../../../../view/static/common/theme.js";
 import { GAP, MARGIN } from "./layout.js";
 
 /** @import { Row, Shot } from "./types.d.ts" */

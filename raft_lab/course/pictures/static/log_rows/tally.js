@@ -1,11 +1,21 @@
 /** The two lists of a change, and how many on each have the leader's last entry. */
 
-import { CARD, centredPath, EDGE, INK, PAPER, placedPart, roundedPath, shapePart, SOFT } from "../../art/pen.js";
-import { HOURGLASS_PART, TICK_PART } from "../../art/signs.js";
-import { BOLD, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { majorityOf } from "../../common/numbers.js";
-import { listed } from "../../common/words.js";
+import {
+  CARD,
+  centredPath,
+  EDGE,
+  INK,
+  PAPER,
+  placedPart,
+  roundedPath,
+  shapePart,
+  SOFT,
+} from "../../../../view/static/art/pen.js";
+import { HOURGLASS_PART, TICK_PART } from "../../../../view/static/art/signs.js";
+import { BOLD, textPart } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
+import { majorityOf } from "../../../../view/static/common/numbers.js";
+import { listed } from "../../../../view/static/common/words.js";
 import { FLOOR } from "./rows.js";
 
 /** @import { Tally } from "./types.d.ts" */

@@ -1,4 +1,4 @@
-/** The data of course/scenes/log_rows/. */
+/** The data of course/pictures/log_rows/. */
 
 import type { Challenge, Outcome } from "../handle.js";
 

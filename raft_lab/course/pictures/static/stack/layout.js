@@ -3,7 +3,7 @@
  * In a wide picture, the people stand beside the programs, and the key beside the logs. In a narrow one, both are above.
  */
 
-import { clamp } from "../../common/numbers.js";
+import { clamp } from "../../../../view/static/common/numbers.js";
 
 /** @typedef {Point & {width: number, height: number}} Area */
 /** @typedef {ReturnType<typeof stackLayout>} StackLayout */

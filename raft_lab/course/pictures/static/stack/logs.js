@@ -11,20 +11,20 @@ import {
   shapePart,
   SOFT,
   strokePart,
-} from "../../art/pen.js";
-import { ARROW_TIP } from "../../art/signs.js";
-import { tornSlipPart } from "../../art/loose_slips.js";
-import { entrySlipPart, slipSize } from "../../art/slips.js";
-import { smallServerPart } from "../../art/small_server.js";
-import { BOLD, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { hueOf } from "../../common/theme.js";
-import { serverCardPart } from "../../tabs/log_cards.js";
+} from "../../../../view/static/art/pen.js";
+import { ARROW_TIP } from "../../../../view/static/art/signs.js";
+import { tornSlipPart } from "../../../../view/static/art/loose_slips.js";
+import { entrySlipPart, slipSize } from "../../../../view/static/art/slips.js";
+import { smallServerPart } from "../../../../view/static/art/small_server.js";
+import { BOLD, textPart } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
+import { hueOf } from "../../../../view/static/common/theme.js";
+import { serverCardPart } from "../../../../view/static/tabs/log_cards.js";
 import { middleOf, stackColumns } from "./layout.js";
 
 /** @typedef {import("./layout.js").StackLayout} StackLayout */
 /** @typedef {import("./layout.js").StackColumn} StackColumn */
-/** @typedef {import("../../art/text.js").TextStyle} TextStyle */
+/** @typedef {import("../../../../view/static/art/text.js").TextStyle} TextStyle */
 
 const NARROWEST_FULL_SLIP = 100;
 export const VOTE_WIDTH = 126;

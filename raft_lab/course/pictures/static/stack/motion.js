@@ -1,6 +1,6 @@
 /** What moves between two frames of the stack: requests go down into the leader's log, and answers come back up. */
 
-import { play } from "../../cluster_picture/animations.js";
+import { play } from "../../../../view/static/cluster_picture/animations.js";
 import { middleOf, stackColumns } from "./layout.js";
 
 /** @typedef {import("./layout.js").StackLayout} StackLayout */

@@ -1,7 +1,7 @@
 /** The upper layers of the stack: two programs with their people, their wires, and the API server. */
 
-import { customerPart, hallSeatPart, soldTwicePart } from "../../art/hall.js";
-import { leaderHatPart, plainHatPart } from "../../art/hats.js";
+import { customerPart, hallSeatPart, soldTwicePart } from "../../../../view/static/art/hall.js";
+import { leaderHatPart, plainHatPart } from "../../../../view/static/art/hats.js";
 import {
   CARD,
   centredPath,
@@ -17,19 +17,19 @@ import {
   SOFT,
   strokePart,
   WIRE,
-} from "../../art/pen.js";
-import { facePart } from "../../art/people.js";
-import { ticketPart } from "../../art/props.js";
-import { smallServerPart } from "../../art/small_server.js";
-import { BOLD, linesOf, textPart, textWidth } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { hueOfPodAt } from "../../elections/hues.js";
+} from "../../../../view/static/art/pen.js";
+import { facePart } from "../../../../view/static/art/people.js";
+import { ticketPart } from "../../../../view/static/art/props.js";
+import { smallServerPart } from "../../../../view/static/art/small_server.js";
+import { BOLD, linesOf, textPart, textWidth } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
+import { hueOfPodAt } from "../../../../view/static/elections/hues.js";
 import { middleOf } from "./layout.js";
 import { terminalPart } from "./terminal.js";
 
 /** @typedef {import("./layout.js").StackLayout} StackLayout */
 /** @typedef {import("./layout.js").Area} Area */
-/** @typedef {import("../../art/text.js").TextStyle} TextStyle */
+/** @typedef {import("../../../../view/static/art/text.js").TextStyle} TextStyle */
 
 const SEAT = "14";
 const SIGNS = { request: "↓", answer: "↑", refusal: "↑ ✕" };

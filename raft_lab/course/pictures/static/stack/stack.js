@@ -3,16 +3,16 @@
  * then sums them up.
  */
 
-import { ignoreSecondClicks } from "../../common/clicks.js";
-import { fill, makeSvg, markup, setAttribute, setData } from "../../common/dom.js";
-import { recall, remember } from "../../common/memory.js";
-import { readingMs } from "../../common/reading.js";
-import { initialize } from "../../common/saved_widget.js";
-import { prefersReducedMotion } from "../../common/theme.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { startAgain } from "../../frame/strip.js";
-import { showWays } from "../../frame/ways.js";
-import { finishAnimations } from "../../cluster_picture/animations.js";
+import { ignoreSecondClicks } from "../../../../view/static/common/clicks.js";
+import { fill, makeSvg, markup, setAttribute, setData } from "../../../../view/static/common/dom.js";
+import { recall, remember } from "../../../../view/static/common/memory.js";
+import { readingMs } from "../../../../view/static/common/reading.js";
+import { initialize } from "../../../../view/static/common/saved_widget.js";
+import { prefersReducedMotion } from "../../../../view/static/common/theme.js";
+import { WidgetFrame } from "../../../../view/static/frame/frame.js";
+import { startAgain } from "../../../../view/static/frame/strip.js";
+import { showWays } from "../../../../view/static/frame/ways.js";
+import { finishAnimations } from "../../../../view/static/cluster_picture/animations.js";
 import { Autoplay } from "../autoplay.js";
 import { rendererOf, showMove } from "../picture.js";
 import { stackLayout } from "./layout.js";
@@ -172,7 +172,7 @@ class Stack {
     return { headline, reason };
   }
 
-  /** @returns {import("../../frame/strip.js").Strip} */
+  /** @returns {import("../../../../view/static/frame/strip.js").Strip} */
   #stripNow() {
     const { task, moves, ending } = this.story;
     const move = moves[this.#movesDone];

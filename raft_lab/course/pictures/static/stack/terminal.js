@@ -1,10 +1,10 @@
 /** A customer's terminal, with a command and its answer. It is dark in both themes. */
 
-import { centredPath, EDGE, shapePart, WHITE } from "../../art/pen.js";
-import { BOLD, linesOf, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
+import { centredPath, EDGE, shapePart, WHITE } from "../../../../view/static/art/pen.js";
+import { BOLD, linesOf, textPart } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
 
-/** @typedef {import("../../art/text.js").TextStyle} TextStyle */
+/** @typedef {import("../../../../view/static/art/text.js").TextStyle} TextStyle */
 
 const SCREEN = "#1f242d";
 const DIM = "#c3cad6";

@@ -1,4 +1,4 @@
-/** What Python sends to the picture of the stack. view/stack/frames.py and film.py explain the fields. */
+/** What Python sends to the picture of the stack. course/pictures/stack/frames.py and film.py explain the fields. */
 
 interface StackStory {
   task: string;

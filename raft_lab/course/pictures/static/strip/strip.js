@@ -1,21 +1,21 @@
 /** A rule whose clauses the reader can strike out. A strip shows the harm, or the same moves with the whole rule. */
 
-import { unpackChunk } from "../../common/chunks.js";
-import { fill, make, markup } from "../../common/dom.js";
-import { isDisconnected } from "../../common/model.js";
-import { initialize } from "../../common/saved_widget.js";
-import { buttonPart, pressedByKey } from "../../frame/buttons.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { KernelLink } from "../../frame/kernel_link.js";
-import { showStrip } from "../../frame/strip.js";
-import { showWays } from "../../frame/ways.js";
+import { unpackChunk } from "../../../../view/static/common/chunks.js";
+import { fill, make, markup } from "../../../../view/static/common/dom.js";
+import { isDisconnected } from "../../../../view/static/common/model.js";
+import { initialize } from "../../../../view/static/common/saved_widget.js";
+import { buttonPart, pressedByKey } from "../../../../view/static/frame/buttons.js";
+import { WidgetFrame } from "../../../../view/static/frame/frame.js";
+import { KernelLink } from "../../../../view/static/frame/kernel_link.js";
+import { showStrip } from "../../../../view/static/frame/strip.js";
+import { showWays } from "../../../../view/static/frame/ways.js";
 import { innerLabModel, labWidget } from "./inner_lab.js";
-import { panelsPart } from "./panels.js";
+import { panelsPart } from "../../../../view/static/game/strip_panels.js";
 
 /**
- * From `view/strips/card.py`.
+ * From `course/pictures/strips/card.py`.
  * @typedef {{whole: string[], struck: string[]}} Drawings the panels of a clause, as SVG
- * @typedef {import("./panels.js").Strip} Strip
+ * @typedef {import("../../../../view/static/game/strip_panels.js").Strip} Strip
  * @typedef {{words: string, code?: string, old_code?: string}} Recipe
  * @typedef {{words: string, switch: string, recipe: Recipe, key: string, parting: number, panel_width: number,
  *   is_switch: boolean, has_lab: boolean, whole: Strip, struck: Strip}} Clause

@@ -1,7 +1,7 @@
 /** A line for the reader's own commands. In a wide panel, the answer covers the customers, and leaves the logs in view. */
 
-import { fill, make, markup } from "../common/dom.js";
-import { buttonPart } from "../frame/buttons.js";
+import { fill, make, markup } from "../../../../view/static/common/dom.js";
+import { buttonPart } from "../../../../view/static/frame/buttons.js";
 
 /** @typedef {{line: string, output: string, note: string, is_running: boolean}} KubectlCall */
 

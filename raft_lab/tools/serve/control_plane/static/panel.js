@@ -1,22 +1,22 @@
 /** Real Kubernetes in the picture of the stack, with a line for kubectl, and buttons that break things. */
 
-import { ignoreSecondClicks } from "../common/clicks.js";
-import { fill, make, makeSvg, markup, setAttribute, setData } from "../common/dom.js";
-import { isDisconnected } from "../common/model.js";
-import { initialize } from "../common/saved_widget.js";
-import { prefersReducedMotion } from "../common/theme.js";
-import { buttonPart } from "../frame/buttons.js";
-import { WidgetFrame } from "../frame/frame.js";
-import { KernelLink } from "../frame/kernel_link.js";
-import { showStrip } from "../frame/strip.js";
-import { stackColumns, stackLayout } from "../pictures/stack/layout.js";
-import { floorPart, logsPart, recordPart, VOTE_WIDTH } from "../pictures/stack/logs.js";
-import { animateStack } from "../pictures/stack/motion.js";
-import { isSoldTwice, programsPart } from "../pictures/stack/programs.js";
-import { stackWords } from "../pictures/stack/spoken.js";
+import { ignoreSecondClicks } from "../../../../view/static/common/clicks.js";
+import { fill, make, makeSvg, markup, setAttribute, setData } from "../../../../view/static/common/dom.js";
+import { isDisconnected } from "../../../../view/static/common/model.js";
+import { initialize } from "../../../../view/static/common/saved_widget.js";
+import { prefersReducedMotion } from "../../../../view/static/common/theme.js";
+import { buttonPart } from "../../../../view/static/frame/buttons.js";
+import { WidgetFrame } from "../../../../view/static/frame/frame.js";
+import { KernelLink } from "../../../../view/static/frame/kernel_link.js";
+import { showStrip } from "../../../../view/static/frame/strip.js";
+import { stackColumns, stackLayout } from "../../../../course/pictures/static/stack/layout.js";
+import { floorPart, logsPart, recordPart, VOTE_WIDTH } from "../../../../course/pictures/static/stack/logs.js";
+import { animateStack } from "../../../../course/pictures/static/stack/motion.js";
+import { isSoldTwice, programsPart } from "../../../../course/pictures/static/stack/programs.js";
+import { stackWords } from "../../../../course/pictures/static/stack/spoken.js";
 import { KubectlLine } from "./kubectl_line.js";
 
-/** @typedef {import("../pictures/stack/layout.js").StackLayout} StackLayout */
+/** @typedef {import("../../../../course/pictures/static/stack/layout.js").StackLayout} StackLayout */
 /**
  * What `tools/serve/control_plane/panel.py` sends.
  * @typedef {object} ControlPlaneState

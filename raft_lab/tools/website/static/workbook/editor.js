@@ -8,7 +8,7 @@ import { fill, make, markup, uniqueId } from "../../../../view/static/common/dom
 import { tokensByLine } from "./syntax.js";
 import { deleteIndentation, indent, newLine, outdent, plainCharacters } from "./typing.js";
 
-/** The marks between which students write; see course/lessons/answer_cells.py. */
+/** The marks between which students write; see course/declarations/answer_cells.py. */
 const BEGIN = "# YOUR CODE";
 const END = "# END OF YOUR CODE";
 const MODIFIERS = ["Shift", "Control", "Alt", "Meta"];

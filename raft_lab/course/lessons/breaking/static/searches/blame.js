@@ -1,8 +1,8 @@
 /** A puzzle: a run ends with a seat that is sold twice. Find the step in which a server breaks a rule of Raft. */
 
-import { markup } from "../../common/dom.js";
-import { initialize } from "../../common/saved_widget.js";
-import { showStrip, startAgain } from "../../frame/strip.js";
+import { markup } from "../../../../../view/static/common/dom.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { showStrip, startAgain } from "../../../../../view/static/frame/strip.js";
 import { FoundRun } from "./found_run.js";
 
 /** @typedef {import("./found_run.js").Shot} Shot */

@@ -1,11 +1,11 @@
 /** A run that a search has found. A lab plays it, below a strip in which the reader can choose its steps. */
 
-import { fill, make, markup } from "../../common/dom.js";
-import { recordedLabModel } from "../../frame/recorded_model.js";
-import { Lab } from "../../lab/lab.js";
+import { fill, make, markup } from "../../../../../view/static/common/dom.js";
+import { recordedLabModel } from "../../../../../view/static/frame/recorded_model.js";
+import { Lab } from "../../../../../view/static/lab/lab.js";
 
 /**
- * What a strip knows about a step, from `course/scenes/breaking/film.py`.
+ * What a strip knows about a step, from `course/lessons/breaking/pictures/film.py`.
  * @typedef {object} Shot
  * @property {string} headline
  * @property {string} harm who has a ticket for the same seat, or ""

@@ -1,10 +1,10 @@
 /** Random runs as tiles that appear while the kernel makes them. Then a lab plays the run that went wrong, shortened. */
 
-import { fill, markup } from "../../common/dom.js";
-import { listenTo } from "../../common/model.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip } from "../../frame/strip.js";
+import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { listenTo } from "../../../../../view/static/common/model.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { showStrip } from "../../../../../view/static/frame/strip.js";
 import { FoundRun, headingPart } from "./found_run.js";
 import { raviPart } from "./ravi.js";
 

@@ -1,10 +1,10 @@
 /** Ravi's patches, each with the tickets that it has sold in his test. */
 
-import { SMALL_TICKET_PART } from "../../art/props.js";
-import { fill, markup } from "../../common/dom.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip } from "../../frame/strip.js";
+import { SMALL_TICKET_PART } from "../../../../../view/static/art/props.js";
+import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { showStrip } from "../../../../../view/static/frame/strip.js";
 import { raviPart } from "./ravi.js";
 
 /**

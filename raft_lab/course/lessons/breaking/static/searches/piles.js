@@ -1,6 +1,6 @@
 /** A search as piles of dots: one pile for each step from the start, with the states that it first reached there. */
 
-import { markup } from "../../common/dom.js";
+import { markup } from "../../../../../view/static/common/dom.js";
 
 /**
  * @typedef {object} Scale

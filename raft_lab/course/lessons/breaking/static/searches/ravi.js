@@ -1,7 +1,7 @@
 /** Ravi, who sends the patches of lesson 08. */
 
-import { personPart } from "../../art/people.js";
-import { markup } from "../../common/dom.js";
+import { personPart } from "../../../../../view/static/art/people.js";
+import { markup } from "../../../../../view/static/common/dom.js";
 
 /**
  * Describe Ravi, who says something.

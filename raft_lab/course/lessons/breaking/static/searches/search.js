@@ -1,9 +1,9 @@
 /** A search as piles of dots. If it has found a run, a lab below the piles plays it. */
 
-import { fill, markup } from "../../common/dom.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip } from "../../frame/strip.js";
+import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { showStrip } from "../../../../../view/static/frame/strip.js";
 import { FoundRun, headingPart } from "./found_run.js";
 import { chartPart, keyOf, pileParts, scaleFor } from "./piles.js";
 import { raviPart } from "./ravi.js";

@@ -1,12 +1,12 @@
 /** A leader's lease and its followers' promise on one time axis. Time 0 is when the leader sends its heartbeat. */
 
-import { facePart } from "../../art/people.js";
-import { fill, markup } from "../../common/dom.js";
-import { recall, remember } from "../../common/memory.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip } from "../../frame/strip.js";
-import { rendererOf } from "../picture.js";
+import { facePart } from "../../../../../view/static/art/people.js";
+import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { recall, remember } from "../../../../../view/static/common/memory.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { showStrip } from "../../../../../view/static/frame/strip.js";
+import { rendererOf } from "../../../../pictures/static/picture.js";
 import { MESSAGE_MS, timingOf } from "./timing.js";
 
 const AXIS_MS = 380;
@@ -171,7 +171,7 @@ function leasePart(beginMs, endMs, width) {
 /**
  * Describe a customer who gets a reply at a moment of real time.
  * @param {string} name
- * @param {import("../../art/people.js").Mood} mood
+ * @param {import("../../../../../view/static/art/people.js").Mood} mood
  * @param {number} ms
  * @param {string} words
  */

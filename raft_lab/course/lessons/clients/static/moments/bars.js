@@ -1,9 +1,9 @@
 /** The requests of a history as bars, each with a point that can be dragged or moved with the arrow keys. */
 
-import { facePart } from "../../art/people.js";
-import { markup } from "../../common/dom.js";
-import { consume, horizontalDirection, verticalDirection } from "../../common/keyboard.js";
-import { pointerIn } from "../../frame/zoom.js";
+import { facePart } from "../../../../../view/static/art/people.js";
+import { markup } from "../../../../../view/static/common/dom.js";
+import { consume, horizontalDirection, verticalDirection } from "../../../../../view/static/common/keyboard.js";
+import { pointerIn } from "../../../../../view/static/frame/zoom.js";
 
 /** @typedef {import("./choice.js").Choice} Choice */
 
@@ -22,7 +22,7 @@ function moodFor(fits) {
 
 /**
  * @param {string} customer
- * @param {import("../../art/people.js").Mood} mood
+ * @param {import("../../../../../view/static/art/people.js").Mood} mood
  */
 function portraitPart(customer, mood) {
   return markup`

@@ -1,6 +1,6 @@
 /** The points that the reader has chosen, and the order that they put the requests in. */
 
-import { clamp } from "../../common/numbers.js";
+import { clamp } from "../../../../../view/static/common/numbers.js";
 
 /** How close a point can come to the end of its bar, as a share of the whole width. */
 const MARGIN = 0.015;

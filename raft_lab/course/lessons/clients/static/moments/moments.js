@@ -1,12 +1,12 @@
 /** A puzzle: drag a point along each request of a history, until a single server would give the same replies. */
 
-import { fill, markup, setData } from "../../common/dom.js";
-import { recall, remember } from "../../common/memory.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip, startAgain } from "../../frame/strip.js";
-import { showWays } from "../../frame/ways.js";
-import { rendererOf } from "../picture.js";
+import { fill, markup, setData } from "../../../../../view/static/common/dom.js";
+import { recall, remember } from "../../../../../view/static/common/memory.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { showStrip, startAgain } from "../../../../../view/static/frame/strip.js";
+import { showWays } from "../../../../../view/static/frame/ways.js";
+import { rendererOf } from "../../../../pictures/static/picture.js";
 import { barPart, gapPart } from "./bars.js";
 import { Choice } from "./choice.js";
 import { replayPart, threadsPart } from "./replay.js";

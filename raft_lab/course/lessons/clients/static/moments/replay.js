@@ -1,9 +1,9 @@
 /** The imagined server, which carries out the requests one at a time, and the threads that lead there. */
 
-import { facePart } from "../../art/people.js";
-import { CARD, INK, PEN, placedPart, SOFT } from "../../art/pen.js";
-import { awningPart, seatPart } from "../../art/props.js";
-import { markup } from "../../common/dom.js";
+import { facePart } from "../../../../../view/static/art/people.js";
+import { CARD, INK, PEN, placedPart, SOFT } from "../../../../../view/static/art/pen.js";
+import { awningPart, seatPart } from "../../../../../view/static/art/props.js";
+import { markup } from "../../../../../view/static/common/dom.js";
 import { percent, replyPart } from "./bars.js";
 
 /** @typedef {import("./choice.js").Choice} Choice */

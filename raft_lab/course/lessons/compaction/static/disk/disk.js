@@ -3,17 +3,17 @@
  * Dragging the cut chooses another run, in which the server took its snapshot at another time.
  */
 
-import { ignoreSecondClicks } from "../../common/clicks.js";
-import { fill } from "../../common/dom.js";
-import { recall, remember } from "../../common/memory.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { SimpleQuestion } from "../../frame/simple_question.js";
-import { startAgain } from "../../frame/strip.js";
-import { showWays } from "../../frame/ways.js";
-import { AnswerBar } from "../answer_bar.js";
-import { drawnSliderPart } from "../drawn_slider.js";
-import { rendererOf, showMove } from "../picture.js";
+import { ignoreSecondClicks } from "../../../../../view/static/common/clicks.js";
+import { fill } from "../../../../../view/static/common/dom.js";
+import { recall, remember } from "../../../../../view/static/common/memory.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { SimpleQuestion } from "../../../../../view/static/frame/simple_question.js";
+import { startAgain } from "../../../../../view/static/frame/strip.js";
+import { showWays } from "../../../../../view/static/frame/ways.js";
+import { AnswerBar } from "../../../../pictures/static/answer_bar.js";
+import { drawnSliderPart } from "../../../../pictures/static/drawn_slider.js";
+import { rendererOf, showMove } from "../../../../pictures/static/picture.js";
 import { Drawing } from "./drawing.js";
 import { Layout } from "./layout.js";
 

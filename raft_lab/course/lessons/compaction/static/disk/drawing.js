@@ -12,13 +12,13 @@ import {
   shapePart,
   SOFT,
   strokePart,
-} from "../../art/pen.js";
-import { ARROW_TIP, CROSS_PART } from "../../art/signs.js";
-import { rubberStampPart } from "../../art/stamp.js";
-import { BOLD, linesOf, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
+} from "../../../../../view/static/art/pen.js";
+import { ARROW_TIP, CROSS_PART } from "../../../../../view/static/art/signs.js";
+import { rubberStampPart } from "../../../../../view/static/art/stamp.js";
+import { BOLD, linesOf, textPart } from "../../../../../view/static/art/text.js";
+import { markup } from "../../../../../view/static/common/dom.js";
 import { inWords } from "./spoken.js";
-import { chipPart, largeSlipPart, seatWithOwnerPart, variablePart } from "./things.js";
+import { chipPart, largeSlipPart, seatWithOwnerPart, variablePart } from "../../../../pictures/static/things.js";
 
 /** @import { Moment, Slip, Story } from "./types.d.ts" */
 

@@ -1,7 +1,7 @@
 /** What screen readers say for the picture. */
 
-import { listed } from "../../common/words.js";
-import { slipLines } from "./things.js";
+import { listed } from "../../../../../view/static/common/words.js";
+import { slipLines } from "../../../../pictures/static/things.js";
 
 /** @import { Moment, Story, Table } from "./types.d.ts" */
 

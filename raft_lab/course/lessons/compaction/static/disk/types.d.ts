@@ -1,4 +1,4 @@
-/** What view/disk.py sends. Its classes explain the fields. */
+/** What course/lessons/compaction/pictures/disk.py sends. Its classes explain the fields. */
 
 /** The owner of each seat, or the value of each variable. */
 export type Table = Record<string, string>;

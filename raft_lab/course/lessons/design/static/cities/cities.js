@@ -1,13 +1,13 @@
 /** A puzzle: spread servers over three cities, so that a majority survives a power failure in any one of them. */
 
-import { customerPicture } from "../../art/hall.js";
-import { smallServerPicture } from "../../art/small_server.js";
-import { fill, markup } from "../../common/dom.js";
-import { clamp } from "../../common/numbers.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip } from "../../frame/strip.js";
-import { rendererOf, WIDE } from "../picture.js";
+import { customerPicture } from "../../../../../view/static/art/hall.js";
+import { smallServerPicture } from "../../../../../view/static/art/small_server.js";
+import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { clamp } from "../../../../../view/static/common/numbers.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { showStrip } from "../../../../../view/static/frame/strip.js";
+import { rendererOf, WIDE } from "../../../../pictures/static/picture.js";
 
 /** @typedef {{name: string, racks: boolean[]}} City each rack has a server, or is empty */
 

@@ -1,10 +1,10 @@
 /** A puzzle: choose two groups of servers that share no server. That is impossible if each group needs a majority. */
 
-import { fill, markup } from "../../common/dom.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip, startAgain } from "../../frame/strip.js";
-import { rendererOf } from "../picture.js";
+import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { showStrip, startAgain } from "../../../../../view/static/frame/strip.js";
+import { rendererOf } from "../../../../pictures/static/picture.js";
 import { scenePart } from "./majority_scene.js";
 
 /** @typedef {import("./majority_scene.js").Group} Group */

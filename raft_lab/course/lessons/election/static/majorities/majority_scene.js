@@ -1,12 +1,21 @@
 /** The drawing of two groups of voters: cards on the floor, an outline around each group, and two customers. */
 
-import { customerPart } from "../../art/hall.js";
-import { centredPath, discPart, HUE, ON_HUE, PEN, placedPart, roundedPath, SOFT } from "../../art/pen.js";
-import { ORIGIN } from "../../art/signs.js";
-import { smallServerPart } from "../../art/small_server.js";
-import { BOLD, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { pressedByKey } from "../../frame/buttons.js";
+import { customerPart } from "../../../../../view/static/art/hall.js";
+import {
+  centredPath,
+  discPart,
+  HUE,
+  ON_HUE,
+  PEN,
+  placedPart,
+  roundedPath,
+  SOFT,
+} from "../../../../../view/static/art/pen.js";
+import { ORIGIN } from "../../../../../view/static/art/signs.js";
+import { smallServerPart } from "../../../../../view/static/art/small_server.js";
+import { BOLD, textPart } from "../../../../../view/static/art/text.js";
+import { markup } from "../../../../../view/static/common/dom.js";
+import { pressedByKey } from "../../../../../view/static/frame/buttons.js";
 import { outlineAround } from "./outline.js";
 
 /**

@@ -1,6 +1,6 @@
 /** The outline of a group of cards: the shape of a rubber band that is stretched around them. */
 
-import { convexHull } from "../../art/hull.js";
+import { convexHull } from "../../../../../view/static/art/hull.js";
 
 /**
  * Return the path around some cards.

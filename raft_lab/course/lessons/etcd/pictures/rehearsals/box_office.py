@@ -3,11 +3,11 @@
 import json
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.course.lessons.etcd.pictures.rehearsals.office import CRASH, FREEZE, Office, OfficeMove, Rehearsal, Worker
+from raft_lab.course.lessons.etcd.pictures.rehearsals.words import words_of
+from raft_lab.course.lessons.etcd.pictures.rehearsals.workers import Sell
 from raft_lab.kv.protocol.keys import shown
 from raft_lab.view.payload import Json
-from raft_lab.view.rehearsals.office import CRASH, FREEZE, Office, OfficeMove, Rehearsal, Worker
-from raft_lab.view.rehearsals.words import words_of
-from raft_lab.view.rehearsals.workers import Sell
 from raft_lab.view.widget import Picture
 
 MAX_STATES = 5000
@@ -34,7 +34,7 @@ def box_office_picture(sell: Sell, *, fault: str = "") -> Picture:
         RaftLabError: if `sell` does not end, uses a watch, or has too many possible runs.
 
     Example:
-        >>> from raft_lab.view.rehearsals.box_office import box_office_picture
+        >>> from raft_lab.course.lessons.etcd.pictures.rehearsals.box_office import box_office_picture
         >>> def sell(store, hall, customer):
         ...     if hall.is_free(14):
         ...         hall.print_ticket(14, customer)
@@ -47,7 +47,7 @@ def box_office_picture(sell: Sell, *, fault: str = "") -> Picture:
     explored.add(Office())
     data = {"frames": explored.frames, "solution": _way_to_double_sale(explored.frames), "fault": fault}
     text = "Ben and Cleo both want seat 14. Can their two workers sell it twice?"
-    return Picture("pictures/box_office/box_office.js", data, text)
+    return Picture("course/lessons/etcd/static/box_office/box_office.js", data, text)
 
 
 class _Frames:

@@ -6,11 +6,18 @@ from functools import cache, partial
 from typing import Any, NamedTuple
 
 from raft_lab.base.values import Value
+from raft_lab.course.lessons.etcd.pictures.rehearsals.workers import (
+    MAX_CALLS,
+    IsFree,
+    NextCall,
+    PrintTicket,
+    Sell,
+    next_call,
+)
 from raft_lab.kv.protocol.requests import LeaseGrant, LeaseRevoke
 from raft_lab.kv.protocol.responses import LeaseGrantResponse
 from raft_lab.kv.server import apply
 from raft_lab.kv.store.store import Store
-from raft_lab.view.rehearsals.workers import MAX_CALLS, IsFree, NextCall, PrintTicket, Sell, next_call
 
 CUSTOMERS = ("Ben", "Cleo")
 CALL, CRASH, FREEZE, WAKE, EXPIRE = "call", "crash", "freeze", "wake", "expire"

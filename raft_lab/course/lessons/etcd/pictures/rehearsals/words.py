@@ -3,12 +3,12 @@
 import re
 from typing import Any, NamedTuple
 
+from raft_lab.course.lessons.etcd.pictures.rehearsals.office import CRASH, EXPIRE, FREEZE, WAKE, Office, OfficeMove
+from raft_lab.course.lessons.etcd.pictures.rehearsals.workers import IsFree, PrintTicket
 from raft_lab.kv import EtcdError
 from raft_lab.kv.protocol import requests as etcd
 from raft_lab.kv.protocol.keys import shown
 from raft_lab.kv.vocabulary import EtcdVocabulary
-from raft_lab.view.rehearsals.office import CRASH, EXPIRE, FREEZE, WAKE, Office, OfficeMove
-from raft_lab.view.rehearsals.workers import IsFree, PrintTicket
 
 
 class MoveWords(NamedTuple):

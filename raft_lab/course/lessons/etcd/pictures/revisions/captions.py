@@ -2,7 +2,7 @@
 
 from typing import TypedDict
 
-from raft_lab.view.revisions.past import Lane, Past
+from raft_lab.course.lessons.etcd.pictures.revisions.past import Lane, Past
 
 
 class Caption(TypedDict):

@@ -2,17 +2,17 @@
 
 from dataclasses import asdict
 
+from raft_lab.course.lessons.etcd.pictures.revisions import captions
+from raft_lab.course.lessons.etcd.pictures.revisions.past import Past, past_of
 from raft_lab.kv.store.store import Store
 from raft_lab.sim import Cluster
 from raft_lab.view.payload import Json
-from raft_lab.view.revisions import captions
-from raft_lab.view.revisions.past import Past, past_of
 from raft_lab.view.widget import Picture
 
 
 def revisions_picture(cluster: Cluster) -> Picture:
     """Draw the store of a cluster of `KVServer`s, and draw it again whenever it changes."""
-    picture = Picture("pictures/revisions/revisions.js", {}, "")
+    picture = Picture("course/lessons/etcd/static/revisions/revisions.js", {}, "")
     drawn: Store | None = None
 
     def refresh() -> None:

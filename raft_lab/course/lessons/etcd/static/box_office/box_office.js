@@ -1,18 +1,18 @@
 /** The box office: two workers, their customers and etcd. The reader chooses which move comes next. */
 
-import { customerPart, hallSeatPart, soldTwicePart } from "../../art/hall.js";
-import { placedPart } from "../../art/pen.js";
-import { fill, markup } from "../../common/dom.js";
-import { recall, remember } from "../../common/memory.js";
-import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { startAgain } from "../../frame/strip.js";
-import { AnswerBar } from "../answer_bar.js";
-import { rendererOf } from "../picture.js";
+import { customerPart, hallSeatPart, soldTwicePart } from "../../../../../view/static/art/hall.js";
+import { placedPart } from "../../../../../view/static/art/pen.js";
+import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { recall, remember } from "../../../../../view/static/common/memory.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { buttonPart } from "../../../../../view/static/frame/buttons.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { startAgain } from "../../../../../view/static/frame/strip.js";
+import { AnswerBar } from "../../../../pictures/static/answer_bar.js";
+import { rendererOf } from "../../../../pictures/static/picture.js";
 import { keyStepsOf } from "./key_steps.js";
 
-/** @typedef {import("../../art/people.js").Mood} Mood */
+/** @typedef {import("../../../../../view/static/art/people.js").Mood} Mood */
 
 /**
  * @typedef {object} OfficeMove
@@ -164,7 +164,7 @@ class BoxOffice {
     const { restart } = this.bar.actions;
     const main = (sold_twice !== "" || moves.length === 0 || this.#showsProof) && startAgain(restart);
     const progress = this.#isTelling ? { step: this.#told, steps: this.keySteps.length } : undefined;
-    /** @type {import("../../frame/strip.js").Move[]} */
+    /** @type {import("../../../../../view/static/frame/strip.js").Move[]} */
     const more = [{ label: "Show the answer", press: () => this.#reveal() }];
     const hasBegun = this.#moves.length > 0 || this.#showsProof;
     if (hasBegun && !main) more.push(startAgain(restart));

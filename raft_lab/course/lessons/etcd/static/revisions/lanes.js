@@ -13,12 +13,12 @@ import {
   shapePart,
   SOFT,
   strokePart,
-} from "../../art/pen.js";
-import { facePart } from "../../art/people.js";
-import { slipPaperPart } from "../../art/slips.js";
-import { BOLD, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { hueOf } from "../../common/theme.js";
+} from "../../../../../view/static/art/pen.js";
+import { facePart } from "../../../../../view/static/art/people.js";
+import { slipPaperPart } from "../../../../../view/static/art/slips.js";
+import { BOLD, textPart } from "../../../../../view/static/art/text.js";
+import { markup } from "../../../../../view/static/common/dom.js";
+import { hueOf } from "../../../../../view/static/common/theme.js";
 import { hasCut } from "./moves.js";
 
 /** @import { Lane, Past, Place, Version } from "./types.d.ts" */

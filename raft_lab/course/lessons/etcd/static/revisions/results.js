@@ -1,11 +1,21 @@
 /** The lower half of the picture: what a read finds, and what reaches the watching page. */
 
-import { ACCENT, CARD, centredPath, INK, PAPER, placedPart, shapePart, SOFT, strokePart } from "../../art/pen.js";
-import { ARROW_TIP, CROSS_PART } from "../../art/signs.js";
-import { smallServerPart } from "../../art/small_server.js";
-import { BOLD, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { seatWithOwnerPart } from "../disk/things.js";
+import {
+  ACCENT,
+  CARD,
+  centredPath,
+  INK,
+  PAPER,
+  placedPart,
+  shapePart,
+  SOFT,
+  strokePart,
+} from "../../../../../view/static/art/pen.js";
+import { ARROW_TIP, CROSS_PART } from "../../../../../view/static/art/signs.js";
+import { smallServerPart } from "../../../../../view/static/art/small_server.js";
+import { BOLD, textPart } from "../../../../../view/static/art/text.js";
+import { markup } from "../../../../../view/static/common/dom.js";
+import { seatWithOwnerPart } from "../../../../pictures/static/things.js";
 import { SEAT_PITCH } from "./layout.js";
 import { hasCut } from "./moves.js";
 

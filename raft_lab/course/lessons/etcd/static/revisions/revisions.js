@@ -3,15 +3,15 @@
  * Both only show what would happen: the store gets no request.
  */
 
-import { ignoreSecondClicks } from "../../common/clicks.js";
-import { fill } from "../../common/dom.js";
-import { recall, remember } from "../../common/memory.js";
-import { listenTo } from "../../common/model.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showWays } from "../../frame/ways.js";
-import { drawnSliderPart } from "../drawn_slider.js";
-import { showMove } from "../picture.js";
+import { ignoreSecondClicks } from "../../../../../view/static/common/clicks.js";
+import { fill } from "../../../../../view/static/common/dom.js";
+import { recall, remember } from "../../../../../view/static/common/memory.js";
+import { listenTo } from "../../../../../view/static/common/model.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { showWays } from "../../../../../view/static/frame/ways.js";
+import { drawnSliderPart } from "../../../../pictures/static/drawn_slider.js";
+import { showMove } from "../../../../pictures/static/picture.js";
 import { handlePart, lanesPart } from "./lanes.js";
 import { Layout } from "./layout.js";
 import { hasCut, INSTRUCTIONS, movesOf, settled } from "./moves.js";

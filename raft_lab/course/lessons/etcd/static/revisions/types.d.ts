@@ -1,4 +1,4 @@
-/** What view/revisions/ sends. The classes in its past.py explain the fields. */
+/** What course/lessons/etcd/pictures/revisions/ sends. The classes in its past.py explain the fields. */
 
 export interface Version {
   value: string | null;

@@ -1,15 +1,15 @@
 /** A log in which the reader looks for a clue. Beside the lines, a lane for each member shows its role and its term. */
 
-import { leaderHatPart } from "../../art/hats.js";
-import { fill, markup } from "../../common/dom.js";
-import { initialize } from "../../common/saved_widget.js";
-import { hueOf } from "../../common/theme.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { signPart } from "../../frame/question.js";
-import { SimpleQuestion } from "../../frame/simple_question.js";
-import { showStrip } from "../../frame/strip.js";
-import { showWays } from "../../frame/ways.js";
-import { rendererOf, WIDE } from "../picture.js";
+import { leaderHatPart } from "../../../../../view/static/art/hats.js";
+import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { hueOf } from "../../../../../view/static/common/theme.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { signPart } from "../../../../../view/static/frame/question.js";
+import { SimpleQuestion } from "../../../../../view/static/frame/simple_question.js";
+import { showStrip } from "../../../../../view/static/frame/strip.js";
+import { showWays } from "../../../../../view/static/frame/ways.js";
+import { rendererOf, WIDE } from "../../../../pictures/static/picture.js";
 
 /**
  * @typedef {object} LogLine

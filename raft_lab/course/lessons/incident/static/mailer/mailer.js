@@ -1,13 +1,13 @@
 /** The sales of an old and a restored cluster, by revision. Customers hold a ticket if the mailer has sent them one. */
 
-import { customerPicture } from "../../art/hall.js";
-import { fill, markup } from "../../common/dom.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { SimpleQuestion } from "../../frame/simple_question.js";
-import { startAgain } from "../../frame/strip.js";
-import { AnswerBar } from "../answer_bar.js";
-import { rendererOf } from "../picture.js";
+import { customerPicture } from "../../../../../view/static/art/hall.js";
+import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { SimpleQuestion } from "../../../../../view/static/frame/simple_question.js";
+import { startAgain } from "../../../../../view/static/frame/strip.js";
+import { AnswerBar } from "../../../../pictures/static/answer_bar.js";
+import { rendererOf } from "../../../../pictures/static/picture.js";
 
 /** @typedef {{revision: number, customer: string, seat: string, is_mailed: boolean}} MailedSale */
 

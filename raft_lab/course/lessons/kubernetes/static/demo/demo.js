@@ -3,18 +3,18 @@
  * answered, and shows the pods.
  */
 
-import { ignoreSecondClicks } from "../../common/clicks.js";
-import { fill, make, markup } from "../../common/dom.js";
-import { isDisconnected } from "../../common/model.js";
-import { initialize } from "../../common/saved_widget.js";
-import { secondsText } from "../../common/words.js";
-import { etcdPart, podPart, recordPart, storagePart } from "../../elections/cards.js";
-import { hueOfPodAt } from "../../elections/hues.js";
-import { serverWires, Wires } from "../../elections/wires.js";
-import { buttonPart } from "../../frame/buttons.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { KernelLink } from "../../frame/kernel_link.js";
-import { showStrip } from "../../frame/strip.js";
+import { ignoreSecondClicks } from "../../../../../view/static/common/clicks.js";
+import { fill, make, markup } from "../../../../../view/static/common/dom.js";
+import { isDisconnected } from "../../../../../view/static/common/model.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { secondsText } from "../../../../../view/static/common/words.js";
+import { etcdPart, podPart, recordPart, storagePart } from "../../../../../view/static/elections/cards.js";
+import { hueOfPodAt } from "../../../../../view/static/elections/hues.js";
+import { serverWires, Wires } from "../../../../../view/static/elections/wires.js";
+import { buttonPart } from "../../../../../view/static/frame/buttons.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { KernelLink } from "../../../../../view/static/frame/kernel_link.js";
+import { showStrip } from "../../../../../view/static/frame/strip.js";
 
 const RELOAD_EVERY_MS = 1000;
 const WHILE_RELOADING = {
@@ -59,7 +59,7 @@ const ANSWER_SIGNS = { leader: "★", nobody: "–", other: "" };
 class Demo {
   #autoReload = make("input", { type: "checkbox" });
   #wires = new Wires(() => this.#connectCards());
-  /** @type {import("../../elections/wires.js").Wire[]} */
+  /** @type {import("../../../../../view/static/elections/wires.js").Wire[]} */
   #connections = [];
   #timer = 0;
   #hasEnoughAnswers = false;
@@ -240,7 +240,7 @@ function statusOf(pod) {
 
 /**
  * @param {DemoPod} pod
- * @returns {import("../../elections/wires.js").Wire}
+ * @returns {import("../../../../../view/static/elections/wires.js").Wire}
  */
 function wireOfPod(pod) {
   if (!isUp(pod)) return { from: pod.name, to: "api", state: "down" };

@@ -16,13 +16,13 @@ import {
   SOFT,
   strokePart,
   TINT,
-} from "../../art/pen.js";
-import { SMALL_TICKET_PART } from "../../art/props.js";
-import { ARROW_TIP } from "../../art/signs.js";
-import { rubberStampPart } from "../../art/stamp.js";
-import { BOLD, textPart, textWidth } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { hueOfPodAt } from "../../elections/hues.js";
+} from "../../../../../view/static/art/pen.js";
+import { SMALL_TICKET_PART } from "../../../../../view/static/art/props.js";
+import { ARROW_TIP } from "../../../../../view/static/art/signs.js";
+import { rubberStampPart } from "../../../../../view/static/art/stamp.js";
+import { BOLD, textPart, textWidth } from "../../../../../view/static/art/text.js";
+import { markup } from "../../../../../view/static/common/dom.js";
+import { hueOfPodAt } from "../../../../../view/static/elections/hues.js";
 import { DURATION_HEIGHT, HOLDER_HEIGHT, WORK_HEIGHT } from "./layout.js";
 import { gapOf, STEPS } from "./stories.js";
 
@@ -196,7 +196,7 @@ export class Drawing {
   #durationPart(from, seconds, y, names, { plate, ink } = { plate: CARD, ink: INK }) {
     const { x, width, middle } = this.layout.span(from, from + seconds);
     const room = width - 5;
-    /** @type {import("../../art/text.js").TextStyle} */
+    /** @type {import("../../../../../view/static/art/text.js").TextStyle} */
     const style = { colour: ink, anchor: "middle", room };
     const nameSize = width < 100 ? 12 : this.size;
     const name = names.find((words) => 0.85 * textWidth(words, { size: nameSize }) <= room) ?? "";

@@ -1,13 +1,13 @@
 /** A leader that is cut off, and the pod that takes over. Dragging the pause chooses another run. */
 
-import { ignoreSecondClicks } from "../../common/clicks.js";
-import { fill } from "../../common/dom.js";
-import { recall, remember } from "../../common/memory.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { startAgain } from "../../frame/strip.js";
-import { drawnSliderPart } from "../drawn_slider.js";
-import { rendererOf, showMove } from "../picture.js";
+import { ignoreSecondClicks } from "../../../../../view/static/common/clicks.js";
+import { fill } from "../../../../../view/static/common/dom.js";
+import { recall, remember } from "../../../../../view/static/common/memory.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { startAgain } from "../../../../../view/static/frame/strip.js";
+import { drawnSliderPart } from "../../../../pictures/static/drawn_slider.js";
+import { rendererOf, showMove } from "../../../../pictures/static/picture.js";
 import { Drawing } from "./drawing.js";
 import { Layout } from "./layout.js";
 import { CutOffStory, gapOf, PauseStory } from "./stories.js";

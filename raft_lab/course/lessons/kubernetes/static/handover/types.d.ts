@@ -1,4 +1,4 @@
-/** `Handover` in course/scenes/stack/handover.py. Times are seconds since pod-a's last renewal. */
+/** `Handover` in course/lessons/kubernetes/pictures/handover.py. Times are seconds since pod-a's last renewal. */
 export interface Run {
   lease: number;
   pause: number;

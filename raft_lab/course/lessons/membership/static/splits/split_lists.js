@@ -15,10 +15,10 @@ import {
   SOFT,
   strokePart,
   TINT,
-} from "../../art/pen.js";
-import { CROSS_PART, TICK_PART } from "../../art/signs.js";
-import { BOLD, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
+} from "../../../../../view/static/art/pen.js";
+import { CROSS_PART, TICK_PART } from "../../../../../view/static/art/signs.js";
+import { BOLD, textPart } from "../../../../../view/static/art/text.js";
+import { markup } from "../../../../../view/static/common/dom.js";
 
 /** @typedef {import("./split_layout.js").SplitLayout} SplitLayout */
 /** @typedef {import("./split_scene.js").Side} Side */

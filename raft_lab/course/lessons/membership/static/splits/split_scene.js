@@ -1,17 +1,17 @@
 /** The drawing of a split: a torn floor, the servers and a customer on each side, and two lists of voters. */
 
-import { soldTwicePart } from "../../art/hall.js";
-import { candidateHatPart, leaderHatPart, plainHatPart } from "../../art/hats.js";
-import { centredPath, placedPart, roundedPath, SOFT, strokePart } from "../../art/pen.js";
-import { personPart, RAISED_HAND } from "../../art/people.js";
-import { ticketPart } from "../../art/props.js";
-import { smallServerPart } from "../../art/small_server.js";
-import { BOLD, MEDIUM, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { pressedByKey } from "../../frame/buttons.js";
-import { followDrag } from "../../frame/dragging.js";
-import { pointerIn } from "../../frame/zoom.js";
-import { pathThrough, rectangleOf, spread } from "../../cluster_picture/geometry.js";
+import { soldTwicePart } from "../../../../../view/static/art/hall.js";
+import { candidateHatPart, leaderHatPart, plainHatPart } from "../../../../../view/static/art/hats.js";
+import { centredPath, placedPart, roundedPath, SOFT, strokePart } from "../../../../../view/static/art/pen.js";
+import { personPart, RAISED_HAND } from "../../../../../view/static/art/people.js";
+import { ticketPart } from "../../../../../view/static/art/props.js";
+import { smallServerPart } from "../../../../../view/static/art/small_server.js";
+import { BOLD, MEDIUM, textPart } from "../../../../../view/static/art/text.js";
+import { markup } from "../../../../../view/static/common/dom.js";
+import { pressedByKey } from "../../../../../view/static/frame/buttons.js";
+import { followDrag } from "../../../../../view/static/frame/dragging.js";
+import { pointerIn } from "../../../../../view/static/frame/zoom.js";
+import { pathThrough, rectangleOf, spread } from "../../../../../view/static/cluster_picture/geometry.js";
 import { layoutOf } from "./split_layout.js";
 import { DIRECTIONS, listPart, sharedMarkPart } from "./split_lists.js";
 

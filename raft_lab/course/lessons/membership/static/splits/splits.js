@@ -1,12 +1,12 @@
 /** A puzzle: split the servers during a change of members, so that both sides sell. Python has played every split. */
 
-import { ignoreSecondClicks } from "../../common/clicks.js";
-import { fill, markup } from "../../common/dom.js";
-import { recall, remember } from "../../common/memory.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip, startAgain } from "../../frame/strip.js";
-import { rendererOf, WIDE } from "../picture.js";
+import { ignoreSecondClicks } from "../../../../../view/static/common/clicks.js";
+import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { recall, remember } from "../../../../../view/static/common/memory.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { showStrip, startAgain } from "../../../../../view/static/frame/strip.js";
+import { rendererOf, WIDE } from "../../../../pictures/static/picture.js";
 import { scenePart } from "./split_scene.js";
 
 /**

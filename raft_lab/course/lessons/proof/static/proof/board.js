@@ -1,24 +1,24 @@
 /** One moment of a trick: five logs inside the two majorities, and the people below them. */
 
-import { placedPart } from "../../art/pen.js";
-import { personPart, RAISED_HAND } from "../../art/people.js";
-import { ticketPart } from "../../art/props.js";
-import { CROSS_PART, TICK_PART } from "../../art/signs.js";
-import { entryCellPart } from "../../art/slips.js";
-import { markup } from "../../common/dom.js";
-import { integersBetween } from "../../common/numbers.js";
-import { hueOf } from "../../common/theme.js";
-import { serverCardPart } from "../../tabs/log_cards.js";
+import { placedPart } from "../../../../../view/static/art/pen.js";
+import { personPart, RAISED_HAND } from "../../../../../view/static/art/people.js";
+import { ticketPart } from "../../../../../view/static/art/props.js";
+import { CROSS_PART, TICK_PART } from "../../../../../view/static/art/signs.js";
+import { entryCellPart } from "../../../../../view/static/art/slips.js";
+import { markup } from "../../../../../view/static/common/dom.js";
+import { integersBetween } from "../../../../../view/static/common/numbers.js";
+import { hueOf } from "../../../../../view/static/common/theme.js";
+import { serverCardPart } from "../../../../../view/static/tabs/log_cards.js";
 
 /**
- * @typedef {import("../../art/people.js").Mood} Mood
+ * @typedef {import("../../../../../view/static/art/people.js").Mood} Mood
  * @typedef {{term: number, customer: string, isCommitted?: boolean}} Slip a no-op has no customer
  * @typedef {{src: string, dst: string, entries: Slip[]}} HeldMessage without entries, it asks for a vote
  * @typedef {{name: string, term: number, role: string, log: Slip[], vote: boolean | null}} Row
  */
 
 /**
- * From `course/proof/moments.py`.
+ * From `course/lessons/proof/pictures/moments.py`.
  * @typedef {object} Moment
  * @property {Row[]} servers
  * @property {string[]} confirmed who has confirmed Ben's order. These are always the first servers

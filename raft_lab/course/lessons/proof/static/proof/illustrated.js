@@ -1,17 +1,17 @@
 /** A proof that appears one part at a time, beside the logs of a run. They mark what the current part speaks of. */
 
-import { fill, markup } from "../../common/dom.js";
-import { horizontalDirection } from "../../common/keyboard.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { questionStrip } from "../../frame/question.js";
-import { showStrip, startAgain } from "../../frame/strip.js";
-import { showWays } from "../../frame/ways.js";
-import { rendererOf } from "../picture.js";
+import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { horizontalDirection } from "../../../../../view/static/common/keyboard.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { questionStrip } from "../../../../../view/static/frame/question.js";
+import { showStrip, startAgain } from "../../../../../view/static/frame/strip.js";
+import { showWays } from "../../../../../view/static/frame/ways.js";
+import { rendererOf } from "../../../../pictures/static/picture.js";
 import { indexesPart, rowPart } from "./board.js";
 
 /**
- * `course/proof/contents.py` explains the fields. Those who confirmed are the first servers, and the voters the last.
+ * `course/lessons/proof/pictures/contents.py` explains the fields. Those who confirmed are the first servers, and the voters the last.
  * @typedef {{why: string, moment: string, headline: string, reason: string, entries: Record<string, number[]>,
  *   labels: Record<string, string> | null}} ArgumentPart
  * @typedef {{claim: string, parts: ArgumentPart[]}} IllustratedLine

@@ -1,11 +1,11 @@
 /** The proof's five lines. The reader puts them in order, and then gives each its rules. */
 
-import { fill, markup } from "../../common/dom.js";
-import { initialize } from "../../common/saved_widget.js";
-import { counted } from "../../common/words.js";
-import { buttonPart } from "../../frame/buttons.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip, startAgain } from "../../frame/strip.js";
+import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { counted } from "../../../../../view/static/common/words.js";
+import { buttonPart } from "../../../../../view/static/frame/buttons.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { showStrip, startAgain } from "../../../../../view/static/frame/strip.js";
 import { flawInOrder, flawsInRules } from "./marking.js";
 import { numberPart, sentenceOf } from "./rules.js";
 import { rendererWithTicks, Ticks } from "./ticks.js";
@@ -157,7 +157,7 @@ class Lines {
     /** @type {HTMLElement | null} */ (this.frame.picture.querySelector(selector))?.focus();
   }
 
-  /** @param {import("../../frame/caption.js").CaptionTexts} caption */
+  /** @param {import("../../../../../view/static/frame/caption.js").CaptionTexts} caption */
   #paint(caption) {
     const { frame } = this;
     const [tag, words] = TASKS[this.#phase];

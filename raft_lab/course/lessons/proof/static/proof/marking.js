@@ -1,7 +1,7 @@
 /** Judge the reader's proof. Any order is right in which each line comes after those that it uses. */
 
 /**
- * `course/proof/contents.py` explains the fields.
+ * `course/lessons/proof/pictures/contents.py` explains the fields.
  * @typedef {{name: string, claim: string, why: string[], after: Record<string, string>, needs: Record<string, string>,
  *   allows: number[], subject: string}} ProofLine
  */

@@ -1,6 +1,6 @@
 /** The rules of the rule card, as both pictures of the proof show them. */
 
-import { markup } from "../../common/dom.js";
+import { markup } from "../../../../../view/static/common/dom.js";
 
 /** @typedef {{number: number, role: string, name: string, short: string}} ProofRule */
 

@@ -1,7 +1,7 @@
-/** The goals that the reader has reached, now or on an earlier day. `course/proof/pictures.py` keeps their ticks. */
+/** The goals that the reader has reached, now or on an earlier day. `course/lessons/proof/pictures/pictures.py` keeps their ticks. */
 
-import { isDisconnected } from "../../common/model.js";
-import { KernelLink } from "../../frame/kernel_link.js";
+import { isDisconnected } from "../../../../../view/static/common/model.js";
+import { KernelLink } from "../../../../../view/static/frame/kernel_link.js";
 
 export class Ticks {
   /** @type {Set<string>} */
@@ -49,7 +49,7 @@ export class Ticks {
 
 /**
  * Return the function `render` of a picture that gives ticks.
- * @param {new (container: HTMLElement, data: any) => import("../picture.js").PictureView &
+ * @param {new (container: HTMLElement, data: any) => import("../../../../pictures/static/picture.js").PictureView &
  *   {ticks: Ticks, close: () => void}} View
  * @returns {(context: {model: Model, el: HTMLElement}) => () => void}
  */

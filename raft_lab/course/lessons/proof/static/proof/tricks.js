@@ -1,18 +1,18 @@
 /** Noor's nine tricks. The reader names the rule that stops each, switches it off, and can play both runs in a lab. */
 
-import { fill, make, markup } from "../../common/dom.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { recordedLabModel } from "../../frame/recorded_model.js";
-import { showStrip, startAgain } from "../../frame/strip.js";
-import { showWays } from "../../frame/ways.js";
-import { Lab } from "../../lab/lab.js";
+import { fill, make, markup } from "../../../../../view/static/common/dom.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { recordedLabModel } from "../../../../../view/static/frame/recorded_model.js";
+import { showStrip, startAgain } from "../../../../../view/static/frame/strip.js";
+import { showWays } from "../../../../../view/static/frame/ways.js";
+import { Lab } from "../../../../../view/static/lab/lab.js";
 import { boardPart, signPart } from "./board.js";
 import { sentenceOf } from "./rules.js";
 import { rendererWithTicks, Ticks } from "./ticks.js";
 
 /**
- * `course/proof/contents.py` explains the fields.
+ * `course/lessons/proof/pictures/contents.py` explains the fields.
  * @typedef {import("./board.js").Moment} Moment
  * @typedef {{headline: string, reason: string, noor: string}} TrickWords
  * @typedef {{end: Moment, tape: TapeState}} TrickRun

@@ -1,11 +1,11 @@
 /** Two recorded runs side by side. One pair of buttons takes both from one key moment to the next. */
 
-import { make, markup } from "../../common/dom.js";
-import { initialize } from "../../common/saved_widget.js";
-import { prefersReducedMotion } from "../../common/theme.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip, startAgain } from "../../frame/strip.js";
-import { showWays } from "../../frame/ways.js";
+import { make, markup } from "../../../../../view/static/common/dom.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { prefersReducedMotion } from "../../../../../view/static/common/theme.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { showStrip, startAgain } from "../../../../../view/static/frame/strip.js";
+import { showWays } from "../../../../../view/static/frame/ways.js";
 import { Side } from "./side.js";
 
 class Pair {

@@ -1,15 +1,15 @@
 /** One of two runs: a heading, buttons for single steps, and a lab that plays the recording. */
 
-import { fill, make, markup } from "../../common/dom.js";
-import { hueOf } from "../../common/theme.js";
-import { recordedLabModel } from "../../frame/recorded_model.js";
-import { Lab } from "../../lab/lab.js";
+import { fill, make, markup } from "../../../../../view/static/common/dom.js";
+import { hueOf } from "../../../../../view/static/common/theme.js";
+import { recordedLabModel } from "../../../../../view/static/frame/recorded_model.js";
+import { Lab } from "../../../../../view/static/lab/lab.js";
 
 export class Side {
   #head = make("div", { class: "rl-pair-head" });
 
   /**
-   * @param {import("../../frame/frame.js").WidgetFrame} parent
+   * @param {import("../../../../../view/static/frame/frame.js").WidgetFrame} parent
    * @param {PairPicture["sides"][number]} side
    * @param {{show: string[], entry?: number}} options the parts of the lab, and the index to keep in a frame
    * @param {() => void} onChange is called when the run has moved, or has begun or stopped playing

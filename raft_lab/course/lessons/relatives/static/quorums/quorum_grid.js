@@ -1,11 +1,11 @@
 /** A grid of all pairs of quorum sizes. The reader marks the pairs that seem safe, and then sees what a search found. */
 
-import { fill, markup } from "../../common/dom.js";
-import { consume, horizontalDirection, verticalDirection } from "../../common/keyboard.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { showStrip, startAgain } from "../../frame/strip.js";
-import { rendererOf } from "../picture.js";
+import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { consume, horizontalDirection, verticalDirection } from "../../../../../view/static/common/keyboard.js";
+import { initialize } from "../../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
+import { showStrip, startAgain } from "../../../../../view/static/frame/strip.js";
+import { rendererOf } from "../../../../pictures/static/picture.js";
 import { counted, explanationOf, quorumScenePart } from "./quorum_scene.js";
 
 /** @typedef {import("./quorum_scene.js").Pair} Pair */

@@ -1,8 +1,8 @@
 /** The picture and the words beside the grid of quorums: two groups of servers, placed as far apart as they can be. */
 
-import { customerPicture } from "../../art/hall.js";
-import { smallServerPicture } from "../../art/small_server.js";
-import { markup } from "../../common/dom.js";
+import { customerPicture } from "../../../../../view/static/art/hall.js";
+import { smallServerPicture } from "../../../../../view/static/art/small_server.js";
+import { markup } from "../../../../../view/static/common/dom.js";
 
 const ONLY_SIZES = "The brackets show only the sizes. Any servers can store a copy or vote.";
 

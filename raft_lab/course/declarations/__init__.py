@@ -1,0 +1,1 @@
+"""How lessons declare their tasks, and how the tasks and their cells are found."""

@@ -1,1 +1,0 @@
-from .catalog import declared as declared, modules as modules

@@ -1,0 +1,1 @@
+"""Lesson 08, Break it: is every rule needed?"""

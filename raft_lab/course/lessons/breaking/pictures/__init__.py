@@ -1,0 +1,1 @@
+"""What the scenes of lesson 08 play and draw."""

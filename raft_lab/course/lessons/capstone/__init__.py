@@ -1,0 +1,1 @@
+"""Lesson 14, Your Raft: can you write all of it?"""

@@ -1,0 +1,1 @@
+"""What the scenes of lesson 14 play and draw."""

@@ -1,0 +1,1 @@
+"""Lesson 05, Client access: what can a customer rely on?"""

@@ -1,0 +1,1 @@
+"""What the scenes of lesson 05 play and draw."""

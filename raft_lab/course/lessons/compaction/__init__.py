@@ -1,0 +1,1 @@
+"""Lesson 03, Log compaction: what may a server forget?"""

@@ -1,0 +1,1 @@
+"""What the scenes of lesson 03 play and draw."""

@@ -1,0 +1,1 @@
+"""Lesson 09, Review a design: which claims can you break?"""

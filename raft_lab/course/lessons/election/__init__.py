@@ -1,0 +1,1 @@
+"""Lesson 01, Leader election: who is in charge?"""

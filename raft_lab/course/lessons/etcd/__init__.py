@@ -1,0 +1,1 @@
+"""Lesson 06, etcd: what can you build on Raft?"""

@@ -1,0 +1,1 @@
+"""What the scenes of lesson 06 play and draw."""

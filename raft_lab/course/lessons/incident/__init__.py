@@ -1,0 +1,1 @@
+"""Lesson 10, Read an incident: what happened last night?"""

@@ -1,0 +1,1 @@
+"""What the scenes of lesson 10 play and draw."""

@@ -1,0 +1,1 @@
+"""Lesson 07, Kubernetes: which pod does the work?"""

@@ -1,0 +1,1 @@
+"""Lesson 04, Membership: how does a live shop move?"""

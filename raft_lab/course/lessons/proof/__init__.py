@@ -1,0 +1,1 @@
+"""Lesson 13, Prove it: why is Raft safe?"""

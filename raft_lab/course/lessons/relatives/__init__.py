@@ -1,0 +1,1 @@
+"""Lesson 11, Raft’s relatives: which rules are only choices?"""

@@ -1,0 +1,1 @@
+"""How the tasks of lesson 11 are checked."""

@@ -1,0 +1,1 @@
+"""What the scenes of lesson 11 play and draw."""

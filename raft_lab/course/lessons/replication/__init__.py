@@ -1,0 +1,1 @@
+"""Lesson 02, Log replication: when is a sale final?"""

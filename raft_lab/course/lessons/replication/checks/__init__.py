@@ -1,0 +1,1 @@
+"""How the tasks of lesson 02 are checked."""

@@ -1,0 +1,1 @@
+"""Lesson 00, Start here: can one seat be sold twice?"""

@@ -1,0 +1,1 @@
+"""The kinds of pictures that several lessons share. Their scripts are in `static/`."""
