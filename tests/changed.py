@@ -18,7 +18,7 @@ import pytest
 ROOT = Path(__file__).parents[1]
 HEADING = "\n## What to run after a change\n"
 ALL_TESTS = "tests"
-_WITH_OWN_TESTS = ("relatives", "clauses", "search", "compare")  # like the tools, although they are in other folders
+_WITH_OWN_TESTS = ("relatives", "search", "compare")  # like the tools, although they are in other folders
 _REASONS = pytest.StashKey[dict[str, str]]()
 
 
@@ -49,7 +49,7 @@ def matches(file: str, pattern: str) -> bool:
 def _own_tests(file: Path, root: Path) -> list[str]:
     """Return the tests that need no row in the table."""
     match file.parts:
-        case ("raft_lab", "raft" | "sim" | "check", folder, _, *_) if folder in _WITH_OWN_TESTS:
+        case ("raft_lab", "raft" | "check", folder, _, *_) if folder in _WITH_OWN_TESTS:
             return [] if file.suffix == ".md" else [f"tests/{folder}"]
         case ("raft_lab", "tools", folder, _, *_) | ("raft_lab", folder, _, *_) if file.suffix != ".md":
             return [f"tests/{folder}"]

@@ -27,6 +27,7 @@ from manual.running import ROOT, TESTS, check_page
 from sim.transcribing import renew_transcripts
 
 GENERATORS = (
+    "course.front_door",
     "lessons.shipping",
     "manual.reference",
     "course.test_instructors",

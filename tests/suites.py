@@ -26,7 +26,7 @@ MARKS_OF_FIXTURES = {"chromium_path": "browser", "live_site": "external", "go_co
 """A test gets these marks if it uses the fixture, directly or through another one."""
 CORE_FOLDERS = (
     *("base", "raft", "guard", "relatives", "sim", "one_page", "histories", "search", "compare", "check", "bugs"),
-    *("clauses", "kv", "kube", "laws", "game", "view", "course", "lessons"),
+    *("kv", "kube", "laws", "game", "view", "course", "lessons"),
 )
 
 _TESTS = Path(__file__).parent

@@ -1,6 +1,7 @@
 """The lists of the site and of the sandbox name files by hand. After a move, a stale one would fail in silence."""
 
 import sys
+from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
@@ -29,7 +30,7 @@ def test_each_path_in_the_lists_of_the_sites_packs_exists(name):
 def test_each_module_of_the_first_pack_exists():
     from raft_lab.tools.website.kernel.packing import USED_FIRST
 
-    assert stale(f"{module.removeprefix('raft_lab.').replace('.', '/')}.py" for module in USED_FIRST) == []
+    assert [module for module in USED_FIRST if not find_spec(module)] == []
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="the sandbox needs fork")

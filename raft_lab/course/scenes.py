@@ -16,7 +16,7 @@ from raft_lab.course.folders import lesson_folders
 _MODULES = {
     name: (folder, "scenes" if name == folder.path.name else name)
     for folder in lesson_folders()
-    for name in (folder.path.name, *folder.outline.get("other_scenes", ()))
+    for name in folder.outline.get("scenes", [folder.path.name])
 }
 
 

@@ -1,4 +1,4 @@
-"""What the runs that answer the lessons' questions must show. Each lesson that has such runs has a module with:
+"""What the runs that answer the lessons' questions must show. Each lesson that has such runs has an `outcomes.py` with:
 
 - `SHOWS_THE_ANSWER`: for each question in a lab, a fact about the cluster after "Find out";
 - `LAST_FRAME_ANSWERS`, if a picture asks a question: for each of those, a fact about the picture's last frame;
@@ -9,8 +9,8 @@
 from importlib import import_module
 from pathlib import Path
 
-_NAMES = sorted(path.stem for path in Path(__file__).parent.glob("lesson_*.py"))
-_LESSONS = {name: import_module(f"{__name__}.{name}") for name in _NAMES}
+_NAMES = sorted(path.parent.name for path in Path(__file__).parent.glob("lessons/*/outcomes.py"))
+_LESSONS = {name: import_module(f"course.lessons.{name}.outcomes") for name in _NAMES}
 
 SHOWS_THE_ANSWER = {name: fact for lesson in _LESSONS.values() for name, fact in lesson.SHOWS_THE_ANSWER.items()}
 LAST_FRAME_ANSWERS = {

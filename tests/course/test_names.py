@@ -1,41 +1,36 @@
-"""`raft_lab/course/__init__.pyi` lists the exercises for editors and notebooks. It must agree with the lessons."""
-
-from importlib import import_module
-from pkgutil import iter_modules
+"""`raft_lab.course` and `course.scenes` offer what the lessons' folders have."""
 
 import pytest
 
 import raft_lab.course
-from raft_lab.course.declarations.catalog import all_declared
-from raft_lab.course.lessons import declared, modules
+from lessons.cells import LESSONS
+from raft_lab.course import scenes
+from raft_lab.course.declarations.catalog import all_declared, declared
+from raft_lab.course.folders import lesson_folders
 
 pytestmark = pytest.mark.slow
 
-STUB = "raft_lab/course/__init__.pyi"
+
+def test_notebooks_can_import_exactly_the_exercises_that_the_lessons_declare():
+    offered = {name: getattr(raft_lab.course, name) for name in raft_lab.course.__all__ if name.isupper()}
+
+    assert offered == {name: declared(name) for name in all_declared()}, "Run `python -m course.front_door` in tests."
 
 
-def line_that_exports(name: str) -> str:
-    lesson = next(lesson for lesson in modules() if hasattr(import_module(lesson), name))
-    return f"from {lesson.removeprefix('raft_lab.course')} import {name} as {name}"
+def test_each_notebook_has_a_folder():
+    assert [folder.notebook for folder in lesson_folders()] == [path.stem for path in LESSONS]
 
 
-def test_notebooks_can_import_every_exercise_that_a_lesson_declares() -> None:
-    lines = [line_that_exports(name) for name in all_declared() if name not in raft_lab.course.__all__]
-    assert not lines, f"Add to {STUB}:\n" + "\n".join(lines)
+@pytest.mark.parametrize("folder", lesson_folders(), ids=lambda folder: folder.path.name)
+def test_a_folder_has_the_usual_layout(folder):
+    usual = {"__init__", "__pycache__", "lesson", "scenes", "pictures", "static", "questions", "runs", "clauses"}
+    usual |= {"tasks", "checks", "solutions", "challenge", *folder.outline.get("scenes", ())}
+
+    assert {path.stem for path in folder.path.iterdir() if not path.stem.endswith("_shift")} <= usual
+    assert folder.has_tasks == (folder.path / "tasks.py").exists()
 
 
-def test_every_exercise_that_notebooks_can_import_is_the_one_that_its_lesson_declares() -> None:
-    for name in filter(str.isupper, raft_lab.course.__all__):
-        assert name in all_declared(), f"No lesson declares {name}. Remove it from {STUB}."
-        assert getattr(raft_lab.course, name) is declared(name), f"In {STUB}, write: {line_that_exports(name)}"
-
-
-def test_the_line_to_add_is_one_that_the_stub_could_contain() -> None:
-    assert line_that_exports("TALLY") == "from .lessons.lesson_01 import TALLY as TALLY"
-
-
-def test_the_catalog_lists_every_lesson_in_its_folder():
-    package = import_module("raft_lab.course.lessons")
-    names = sorted(module.name for module in iter_modules(package.__path__) if module.name.startswith("lesson_"))
-
-    assert [module.rpartition(".")[2] for module in modules()] == names
+def test_every_module_of_scenes_that_is_offered_exists():
+    assert all(getattr(scenes, name).__doc__ for name in dir(scenes))
+    with pytest.raises(ImportError, match="elections"):
+        from raft_lab.course.scenes import elections  # noqa: F401

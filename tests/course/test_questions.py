@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fnmatch
 import math
 import tomllib
 from collections import Counter
@@ -12,16 +13,17 @@ import pytest
 from course.outcomes import WHAT_IT_LEADS_TO
 from lessons.cells import LESSONS, code_cells, with_its_scenes
 from raft_lab.course import ask
+from raft_lab.course.folders import lesson_folders
 from raft_lab.course.lessons.design.claims import CLAIMS
 from raft_lab.course.questions import _run_of, questions
 from raft_lab.sim import scenarios
 
-PREDICTIONS = Path(__file__).parents[2] / "raft_lab" / "course" / "predictions"
+ASKING = {folder.notebook[:2]: folder for folder in lesson_folders() if folder.read("questions.toml")}
 
 
 def tables_of(lessons: str) -> dict[str, dict]:
     """Return the questions that these lessons ask today, by name. `lessons` is a pattern for their numbers."""
-    files = [tomllib.loads(path.read_text(encoding="utf-8")) for path in PREDICTIONS.glob(f"{lessons}-*.toml")]
+    files = [ASKING[number].read("questions.toml") for number in fnmatch.filter(ASKING, lessons)]
     return {name: table for file in files for name, table in file.items()}
 
 
@@ -41,7 +43,7 @@ def test_the_right_answer_is_in_each_place_about_as_often_as_in_the_others() -> 
     assert max(places.values()) < 0.4 * len(questions()), places
 
 
-@pytest.mark.parametrize("lessons", [*sorted(path.name[:2] for path in PREDICTIONS.glob("*.toml")), "0[3-5]", "0[0-7]"])
+@pytest.mark.parametrize("lessons", [*ASKING, "0[3-5]", "0[0-7]"])
 def test_no_place_is_right_for_more_than_a_third_of_the_questions(lessons: str) -> None:
     """Claims do not count, because "Sign it" and "Strike it" are in the same places for all of them."""
     asked = [questions()[name] for name in tables_of(lessons) if name not in CLAIMS]

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import mistune
 import pytest
+from raft_lab.course.folders import lesson_folders
 
 import raft_lab
 from manual.examples import examples_of
@@ -178,8 +179,7 @@ def test_a_name_links_to_what_it_means_in_its_own_docstring():
 
 
 def test_no_page_gives_a_solution_away():
-    path = Path(raft_lab.__file__).parent / "course" / "lessons" / "solutions.toml"
-    solutions = tomllib.loads(path.read_text(encoding="utf-8")).values()
+    solutions = [code for folder in lesson_folders() for code in folder.read("solutions.toml").get("code", {}).values()]
     lines = {line.strip() for solution in solutions for line in solution.splitlines() if len(line.strip()) > 30}
     lines = {line for line in lines if not line.startswith("def ")}  # an exercise names the method to write
     moves = {level.solution for level in LEVELS if level.solution}

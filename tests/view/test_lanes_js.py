@@ -1,5 +1,6 @@
 """The picture with lanes draws every run of every scene legibly, and its handle leads from the harm to the rule."""
 
+import inspect
 from pathlib import Path
 
 import pytest
@@ -10,7 +11,8 @@ from raft_lab.course.lessons.election.pictures import timeouts
 from raft_lab.course.lessons.etcd.pictures import compare_and_swap
 from raft_lab.course.lessons.kubernetes.pictures.fence import fence_scene
 from raft_lab.course.pictures.lanes.parts import Band, Fence, Mark, Message, Tear
-from raft_lab.course.pictures.lanes.scene import lanes_picture
+from raft_lab.course.pictures.lanes.scene import Scene, lanes_picture
+from raft_lab.course.folders import lesson_folders
 from view.access import violations
 from view.fit import fit_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
@@ -18,13 +20,14 @@ from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("fast_animations")]
 
 PROBLEMS = Path(__file__).with_name("lanes_problems.js").read_text(encoding="utf-8")
+MODULES = [
+    folder.load(f"pictures.{file.stem}") for folder in lesson_folders() for file in folder.path.glob("pictures/[a-z]*.py")
+]
 SCENES = {
-    "timeouts": timeouts.scene,
-    "read_index": read_index.scene,
-    "new_leader": new_leader.scene,
-    "retry": retry.scene,
-    "compare_and_swap": compare_and_swap.scene,
-    "fence": fence_scene,
+    module.__name__.rpartition(".")[2]: function
+    for module in sorted(MODULES, key=str)
+    for name, function in inspect.getmembers(module, inspect.isfunction)
+    if name.endswith("scene") and function.__annotations__.get("return") is Scene
 }
 
 

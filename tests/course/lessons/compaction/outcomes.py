@@ -1,6 +1,6 @@
 """What the runs of lesson 03 must show."""
 
-from course.outcomes.facts import before
+from course.outcome_facts import before
 from raft_lab.sim import scenarios
 
 SHOWS_THE_ANSWER = {

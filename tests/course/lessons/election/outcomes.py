@@ -1,6 +1,6 @@
 """What the runs of lesson 01 must show."""
 
-from course.outcomes.facts import has_just_erased, has_just_won, leaders
+from course.outcome_facts import has_just_erased, has_just_won, leaders
 
 SHOWS_THE_ANSWER = {
     "01-stopwatches": lambda c: has_just_won(c, "S2") and leaders(c) == {"S2": 1},

@@ -2,7 +2,7 @@
 
 import pytest
 
-from course.outcomes import lesson_10 as facts
+from course.lessons.incident import outcomes as facts
 from raft_lab import Cluster
 from raft_lab.course.lessons.incident import runs
 from raft_lab.course.lessons.incident.scenes import LOGS, MEMBER_NAMES, PRE_VOTE, case_of

@@ -1,6 +1,6 @@
 """What the runs of lesson 00 must show."""
 
-from course.outcomes.facts import votes
+from course.outcome_facts import votes
 
 SHOWS_THE_ANSWER = {
     "00-two": lambda c: votes(c, "S2") == 1 and c["S2"].current_term == 1 + 3 and not c.leader,

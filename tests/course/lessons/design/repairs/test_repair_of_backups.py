@@ -4,7 +4,7 @@ from typing import ClassVar
 
 import pytest
 
-from course.repairs.searching import can_happen, corrected_plan
+from course.lessons.design.repairs.searching import can_happen, corrected_plan
 from raft_lab import Shop, without
 from raft_lab.raft.state import Follower, ReadDone
 from raft_lab.sim import scenarios

@@ -7,7 +7,7 @@ from itertools import combinations
 
 import pytest
 
-from course.repairs.searching import can_happen, corrected_plan
+from course.lessons.design.repairs.searching import can_happen, corrected_plan
 from raft_lab import Cluster, Shop
 from raft_lab.course.lessons.design.claim_harms import CITIES
 from raft_lab.sim import scenarios

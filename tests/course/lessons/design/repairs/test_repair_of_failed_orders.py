@@ -4,7 +4,7 @@ from typing import ClassVar
 
 import pytest
 
-from course.repairs.searching import can_happen, corrected_plan
+from course.lessons.design.repairs.searching import can_happen, corrected_plan
 from raft_lab import Shop
 from raft_lab.check.search import shoppers
 from raft_lab.course.lessons.design.claim_harms import failed_order_is_overruled
