@@ -6,7 +6,7 @@ from .check.fuzz.runs import fuzz as fuzz
 from .check.fuzz.shrink import shrink as shrink
 from .check.search.moves import Bounds as Bounds
 from .course.examining.examination import examine as examine
-from .course.scenes.start import shop as shop
+from .course.lessons.tour.start import shop as shop
 from .histories.errors import HistoryError as HistoryError
 from .histories.history import History as History
 from .histories.linearizability import Linearizability as Linearizability, check_linearizable as check_linearizable

@@ -1,25 +1,19 @@
 from .card.picture import rule_card as rule_card
-from .claims import review as review
 from .exercises.exercise import Exercise as Exercise
 from .exercises.function import FunctionExercise as FunctionExercise
 from .exercises.puzzle import Puzzle as Puzzle, Standing as Standing, ever as ever
 from .exercises.verdict import Verdict as Verdict
 from .homework import Homework as Homework
-from .lessons.lesson_01 import (
-    LOG_IS_UP_TO_DATE as LOG_IS_UP_TO_DATE,
-    REQUEST_VOTE as REQUEST_VOTE,
-    TALLY as TALLY,
-    TWO_LEADERS as TWO_LEADERS,
+from .lessons.breaking.tasks import AGREE as AGREE, HIDE_A_BUG as HIDE_A_BUG
+from .lessons.capstone.tasks import YOUR_RAFT as YOUR_RAFT
+from .lessons.clients.tasks import (
+    ANSWER_READS as ANSWER_READS,
+    APPLY_IN_SESSION as APPLY_IN_SESSION,
+    SOLD_SEAT_CALLED_FREE as SOLD_SEAT_CALLED_FREE,
+    STALE_READ as STALE_READ,
+    STALE_READ_RUN as STALE_READ_RUN,
 )
-from .lessons.lesson_02 import (
-    ADVANCE_COMMIT_INDEX as ADVANCE_COMMIT_INDEX,
-    APPEND_ENTRIES as APPEND_ENTRIES,
-    BACK_UP as BACK_UP,
-    BEN_LOSES_HIS_SEAT as BEN_LOSES_HIS_SEAT,
-    FIGURE_8 as FIGURE_8,
-    FIGURE_8_RUN as FIGURE_8_RUN,
-)
-from .lessons.lesson_03 import (
+from .lessons.compaction.tasks import (
     CHUNKS as CHUNKS,
     COMPACT as COMPACT,
     INSTALL_SNAPSHOT as INSTALL_SNAPSHOT,
@@ -28,7 +22,16 @@ from .lessons.lesson_03 import (
     MISSED_SALE as MISSED_SALE,
     PERSIST as PERSIST,
 )
-from .lessons.lesson_04 import (
+from .lessons.design.pictures.claims import review as review
+from .lessons.election.tasks import (
+    LOG_IS_UP_TO_DATE as LOG_IS_UP_TO_DATE,
+    REQUEST_VOTE as REQUEST_VOTE,
+    TALLY as TALLY,
+    TWO_LEADERS as TWO_LEADERS,
+)
+from .lessons.etcd.tasks import CHANGE as CHANGE, INCREMENT as INCREMENT, WEB_PAGE as WEB_PAGE
+from .lessons.kubernetes.tasks import HANDOVER as HANDOVER, MAY_TAKE_OVER as MAY_TAKE_OVER, MAY_WRITE as MAY_WRITE
+from .lessons.membership.tasks import (
     HAS_QUORUM as HAS_QUORUM,
     LEAVE_JOINT as LEAVE_JOINT,
     MOVE_HOUSE as MOVE_HOUSE,
@@ -36,18 +39,15 @@ from .lessons.lesson_04 import (
     MOVE_THE_SHOP as MOVE_THE_SHOP,
     NEXT_STEP as NEXT_STEP,
 )
-from .lessons.lesson_05 import (
-    ANSWER_READS as ANSWER_READS,
-    APPLY_IN_SESSION as APPLY_IN_SESSION,
-    SOLD_SEAT_CALLED_FREE as SOLD_SEAT_CALLED_FREE,
-    STALE_READ as STALE_READ,
-    STALE_READ_RUN as STALE_READ_RUN,
+from .lessons.relatives.tasks import CHOOSE as CHOOSE
+from .lessons.replication.tasks import (
+    ADVANCE_COMMIT_INDEX as ADVANCE_COMMIT_INDEX,
+    APPEND_ENTRIES as APPEND_ENTRIES,
+    BACK_UP as BACK_UP,
+    BEN_LOSES_HIS_SEAT as BEN_LOSES_HIS_SEAT,
+    FIGURE_8 as FIGURE_8,
+    FIGURE_8_RUN as FIGURE_8_RUN,
 )
-from .lessons.lesson_06 import CHANGE as CHANGE, INCREMENT as INCREMENT, WEB_PAGE as WEB_PAGE
-from .lessons.lesson_07 import HANDOVER as HANDOVER, MAY_TAKE_OVER as MAY_TAKE_OVER, MAY_WRITE as MAY_WRITE
-from .lessons.lesson_08 import AGREE as AGREE, HIDE_A_BUG as HIDE_A_BUG
-from .lessons.lesson_11 import CHOOSE as CHOOSE
-from .lessons.lesson_14 import YOUR_RAFT as YOUR_RAFT
 from .missing_cells import needs as needs
 from .practising import practice as practice
 from .progress.answers import my_answer as my_answer

@@ -18,7 +18,7 @@ from raft_lab import Cluster
 from raft_lab.course import question, scenes
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.puzzle import RunExercise
-from raft_lab.course.lessons.design.claims import CLAIMS
+from raft_lab.course.lessons.design.pictures.claims import CLAIMS
 from raft_lab.course.questions import questions
 from raft_lab.view.lab import Lab
 from raft_lab.view.lab.ask import asked

@@ -14,7 +14,7 @@ from course.outcomes import WHAT_IT_LEADS_TO
 from lessons.cells import LESSONS, code_cells, with_its_scenes
 from raft_lab.course import ask
 from raft_lab.course.folders import lesson_folders
-from raft_lab.course.lessons.design.claims import CLAIMS
+from raft_lab.course.lessons.design.pictures.claims import CLAIMS
 from raft_lab.course.questions import _run_of, questions
 from raft_lab.sim import scenarios
 

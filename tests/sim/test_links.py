@@ -6,7 +6,7 @@ from urllib.parse import quote
 import pytest
 
 from raft_lab import Cluster, Server, Shop, Timing, TraceError
-from raft_lab.course.lessons.design.claims import CLAIMS
+from raft_lab.course.lessons.design.pictures.claims import CLAIMS
 from raft_lab.kube import Electors, scenarios as pods
 from raft_lab.kube.election.elector import LeaderElector
 from raft_lab.kv import KVServer, Put

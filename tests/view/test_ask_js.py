@@ -12,7 +12,7 @@ from browser.driver import expect
 from browser.key_steps import press_next
 from raft_lab import ActionRefused, Cluster, Server
 from raft_lab.course import question
-from raft_lab.course.lessons.design.claims import CLAIMS
+from raft_lab.course.lessons.design.pictures.claims import CLAIMS
 from raft_lab.sim import scenarios
 from raft_lab.view.lab.ask import COMMIT, OVERWRITTEN, WINNER
 from raft_lab.view.lab.session import LabSession

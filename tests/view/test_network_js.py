@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from raft_lab.course.lessons.design.claims import CLAIMS
+from raft_lab.course.lessons.design.pictures.claims import CLAIMS
 from raft_lab.sim import scenarios
 from view.lab_page import LabPage, Recorded
 

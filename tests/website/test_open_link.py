@@ -5,7 +5,7 @@ import pytest
 from compatibility.test_old_links import OLD_LINKS
 from raft_lab import Cluster, TraceError
 from raft_lab.course import TWO_LEADERS
-from raft_lab.course.lessons.design.claims import CLAIMS, CLAIMS_OF_SAVED_LINKS, review
+from raft_lab.course.lessons.design.pictures.claims import CLAIMS, CLAIMS_OF_SAVED_LINKS, review
 from raft_lab.sim.saved import links
 from raft_lab.sim.scenarios import Director
 from raft_lab.tools.website.content.playground import OFFERED

@@ -33,7 +33,7 @@ PRE_VOTE = ("pre-vote", "leader stickiness")
 
 
 # --- Real logs ---
-LOGS = Path(__file__).with_name("logs")
+LOGS = Path(__file__).parent / "pictures/logs"
 """Excerpts from the logs of a real etcd 3.4."""
 
 MEMBERS = ("etcd-0", "etcd-1", "etcd-2")
@@ -140,7 +140,7 @@ def a_restore_from_the_backup() -> Lab:
 
 def the_mailer_reconnects() -> Picture:
     """The restored store is at revision 2, and the mailer watches from revision 6. Ask what it receives."""
-    storyboard = tomllib.loads((Path(__file__).parent / "pictures/mailer.toml").read_text(encoding="utf-8"))
+    storyboard = tomllib.loads(LOGS.with_name("mailer.toml").read_text(encoding="utf-8"))
     return mailer_picture(storyboard, question=question("10-watch"))
 
 

@@ -102,7 +102,7 @@ def _puzzle(cluster: Cluster, name: str) -> Lab:
 
 def _claim(cluster: Cluster, name: str) -> Lab:
     """Show a run as an attempt to refute a claim of lesson 09."""
-    from raft_lab.course.lessons.design.claims import CLAIMS, CLAIMS_OF_SAVED_LINKS, lab_options
+    from raft_lab.course.lessons.design.pictures.claims import CLAIMS, CLAIMS_OF_SAVED_LINKS, lab_options
     from raft_lab.course.questions import question
 
     if name in CLAIMS:

@@ -4,7 +4,7 @@ import pytest
 
 from raft_lab import explore
 from raft_lab.course import question, review
-from raft_lab.course.lessons.design.claims import CLAIMS
+from raft_lab.course.lessons.design.pictures.claims import CLAIMS
 from raft_lab.view.lab import requests
 from raft_lab.view.lab.client_requests.client_record import record_of
 

@@ -5,7 +5,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from raft_lab.base.values import Value
-from raft_lab.course.lessons.design import claim_harms as harms
+from raft_lab.course.lessons.design.pictures import claim_harms as harms
 from raft_lab.course.progress.earning import give_tick, on_reached_by_hand, tick_for_right_guess
 from raft_lab.course.questions import question
 from raft_lab.sim import Cluster, Timing, World, scenarios

@@ -9,7 +9,7 @@ import pytest
 
 from course.lessons.design.repairs.searching import can_happen, corrected_plan
 from raft_lab import Cluster, Shop
-from raft_lab.course.lessons.design.claim_harms import CITIES
+from raft_lab.course.lessons.design.pictures.claim_harms import CITIES
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 

@@ -7,7 +7,7 @@ import pytest
 
 from course.lessons.design.repairs.searching import can_happen, corrected_plan
 from raft_lab import Shop
-from raft_lab.course.lessons.design.claim_harms import seat_free_again
+from raft_lab.course.lessons.design.pictures.claim_harms import seat_free_again
 from raft_lab.raft.state import Rejected
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director

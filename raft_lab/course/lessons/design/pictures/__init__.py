@@ -1,0 +1,1 @@
+"""The claims of lesson 09, and what refutes each."""
