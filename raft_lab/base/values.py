@@ -22,6 +22,12 @@ _MAX_MATCHES = 64  # lists; the largest cluster has 25 logs
 
 ABSENT: Any = object()  # the value of a key that was deleted, or never set
 
+LATER = {"later": "not hashed"}
+"""Metadata for a field that is added to a saved class, so that older runs still open. Its default must be empty."""
+
+LATER_BUT_HASHED = {"later": "hashed"}
+"""Metadata for added fields that the hashes in saved runs already cover. A new field needs `LATER` instead."""
+
 
 class _Never(int):
     """A number that prints as its name. Files, pickles and copies contain the plain number."""

@@ -7,7 +7,7 @@ from raft_lab.base.errors import unclear_truth
 from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.shared_map import shares_maps
 from raft_lab.base.usage_warnings import check_comparisons, warn
-from raft_lab.base.values import NEVER, FrozenMap, ShownValue, Value
+from raft_lab.base.values import LATER_BUT_HASHED, NEVER, FrozenMap, ShownValue, Value
 from raft_lab.raft.log import Command, Log
 from raft_lab.raft.machine import Machine
 from raft_lab.raft.membership import Configuration
@@ -117,7 +117,7 @@ class PendingRead(Value):
     id: str
     round: int
     index: int = 0
-    follower: str = field(default="", metadata={"later": True})  # older saved files lack it
+    follower: str = field(default="", metadata=LATER_BUT_HASHED)
 
 
 class Leader(ShownValue):

@@ -13,10 +13,9 @@ from dataclasses import field, replace
 from typing import Any
 
 from raft_lab.base.shared_map import shares_maps
-from raft_lab.base.values import Chain, FrozenMap, ShownValue, extend
+from raft_lab.base.values import LATER_BUT_HASHED, Chain, FrozenMap, ShownValue, extend
 from raft_lab.raft import Command, Entry, Log, Machine, Server, Snapshot, State
 from raft_lab.sim.behaviour import Behaviour
-from raft_lab.sim.saved.values import LATER
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, Customers
 from raft_lab.sim.traits import ServerTraits
 
@@ -56,8 +55,8 @@ class Ghosts(ShownValue):
     leader_of: FrozenMap[int, str] = field(default_factory=FrozenMap)
     votes: FrozenMap[tuple[str, int], str] = field(default_factory=FrozenMap)
     reads: FrozenMap[str, int] = field(default_factory=FrozenMap)
-    wiped: frozenset[str] = field(default=frozenset(), metadata=LATER)
-    customers: Customers = field(default=NO_CUSTOMERS, metadata=LATER)
+    wiped: frozenset[str] = field(default=frozenset(), metadata=LATER_BUT_HASHED)
+    customers: Customers = field(default=NO_CUSTOMERS, metadata=LATER_BUT_HASHED)
 
     _details = ("reads", "wiped", "customers")
 

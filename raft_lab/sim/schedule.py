@@ -12,14 +12,13 @@ from dataclasses import field, replace
 from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import is_all_ours
-from raft_lab.base.values import FrozenMap, ShownValue, Value
+from raft_lab.base.values import LATER, FrozenMap, ShownValue, Value
 from raft_lab.raft.messages import ANSWERS, Message
 from raft_lab.raft.state import State
 from raft_lab.sim import actions as act
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.flights import Flight, first_to_arrive, on_link, with_replaced, with_sent
 from raft_lab.sim.regions import one_way_us
-from raft_lab.sim.saved.values import LATER
 from raft_lab.sim.timing import Timing, disk_range_us
 from raft_lab.sim.unsupported import checked_timers
 from raft_lab.sim.world import Transition, World

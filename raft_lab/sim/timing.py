@@ -7,9 +7,8 @@ from typing import Any
 
 from raft_lab.base.guesses import guides_arguments
 from raft_lab.base.showing import Parts
-from raft_lab.base.values import FrozenMap, ShownValue
+from raft_lab.base.values import LATER, FrozenMap, ShownValue
 from raft_lab.sim.regions import REGIONS
-from raft_lab.sim.saved.values import LATER
 
 _ELECTION_TIMEOUT_US = (150_000, 300_000)
 _HEARTBEAT_US = 50_000

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from raft_lab.base.errors import with_python
 from raft_lab.base.shared_map import StoredMap, shares_maps
 from raft_lab.base.showing import Parts, Unquoted, shown_fields
-from raft_lab.base.values import FrozenMap, ShownValue
+from raft_lab.base.values import LATER_BUT_HASHED, FrozenMap, ShownValue
 from raft_lab.raft import Message, Server
 from raft_lab.raft.messages import ReadIndex
 from raft_lab.raft.state import Accepted, Answer, Event, Leader, Outcome, Rejected, State
@@ -20,7 +20,6 @@ from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.errors import NoLeader, UnknownName
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.own_quorums import quorums_in
-from raft_lab.sim.saved.values import LATER
 from raft_lab.sim.shop.customers import Customers
 from raft_lab.sim.traits import ServerTraits
 
@@ -45,7 +44,7 @@ class World(ShownValue):
     crashed: frozenset[str] = frozenset()
     cuts: frozenset[tuple[str, str]] = frozenset()
     behaviour: Behaviour = Server
-    paused: frozenset[str] = field(default=frozenset(), metadata=LATER)
+    paused: frozenset[str] = field(default=frozenset(), metadata=LATER_BUT_HASHED)
 
     _details = ("crashed", "cuts", "behaviour", "paused")
 

@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 
 from raft_lab import AppendEntries, Command, Configuration, Entry, Noop, RequestVote
-from raft_lab.base.values import NEVER, Chain, FrozenList, FrozenMap, FrozenSet, Value, extend
+from raft_lab.base.values import LATER, NEVER, Chain, FrozenList, FrozenMap, FrozenSet, Value, extend
 from raft_lab.raft import Log, Message, Snapshot
 from raft_lab.sim.saved import values
-from raft_lab.sim.saved.values import LATER, Unsavable, decode, encode, encode_any, fingerprint
+from raft_lab.sim.saved.values import Unsavable, decode, encode, encode_any, fingerprint
 
 
 class Seat(Value):

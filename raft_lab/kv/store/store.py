@@ -9,10 +9,9 @@ from typing import Any
 
 from rpds import HashTrieMap, HashTrieSet
 
-from raft_lab.base.values import Chain, Value, extend
+from raft_lab.base.values import LATER, Chain, Value, extend
 from raft_lab.kv.protocol import errors, requests as etcd
 from raft_lab.kv.store.keyspace import EMPTY, KeySpace, keyspace
-from raft_lab.sim.saved.values import LATER
 
 
 class GrantedLease(Value):

@@ -3,7 +3,7 @@
 from dataclasses import field
 from typing import Any
 
-from raft_lab.base.values import FrozenMap, Value
+from raft_lab.base.values import LATER, FrozenMap, Value
 from raft_lab.sim.actions.action import Action
 from raft_lab.sim.saved import values
 
@@ -16,8 +16,8 @@ class Arguments(Value):
         by_name: the keyword arguments, as a `FrozenMap`.
     """
 
-    by_place: Any = field(default=(), metadata=values.LATER)
-    by_name: Any = field(default=FrozenMap(), metadata=values.LATER)
+    by_place: Any = field(default=(), metadata=LATER)
+    by_name: Any = field(default=FrozenMap(), metadata=LATER)
 
     def __str__(self) -> str:
         keywords = [f"{name}={_as_code(value)}" for name, value in self.by_name.items()]

@@ -224,7 +224,7 @@ def run_fingerprint(value: object) -> str:
     try:
         return values.fingerprint(value)
     except (Unsavable, TypeError, ValueError, AttributeError, RecursionError):
-        return values.fingerprint([encode(value, Encoder(for_hash=True))])
+        return values.fingerprint(value, Encoder(for_hash=True))
 
 
 # Reading

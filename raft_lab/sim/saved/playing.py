@@ -12,6 +12,7 @@ from raft_lab.sim.same_outcome import is_same_outcome, outcome_of
 from raft_lab.sim.saved.own_values import run_fingerprint
 from raft_lab.sim.saved.recorded import Reader, play_back, unpack
 from raft_lab.sim.saved.trace import WITH_PATCHES, WITH_SHORT_READS, Recorded
+from raft_lab.sim.saved.values import with_later_fields
 from raft_lab.sim.saved.values_of_2_0 import with_typed_fields
 from raft_lab.sim.saved.violations import with_servers
 from raft_lab.sim.schedule import TIMERS, Schedule
@@ -85,6 +86,8 @@ class Player:
         return done if outcome and self._agree(saved, outcome, world) else None
 
     def _agree(self, saved: Outcome, todays: Outcome, world: World) -> bool:
+        if len(saved.messages) == len(todays.messages):
+            saved = replace(saved, messages=tuple(map(with_later_fields, saved.messages, todays.messages)))
         if saved != todays:  # NaN does not even equal itself
             return "nan" in repr(saved).lower() and run_fingerprint(saved) == run_fingerprint(todays)
         return not self._has_types or is_same_outcome(saved, todays, world.behaviour)

@@ -11,6 +11,7 @@ changed. We write only the latest version, and read all:
 """
 
 import contextlib
+import functools
 import hashlib
 import json
 from collections.abc import Collection, Iterator, Sequence
@@ -25,7 +26,7 @@ from raft_lab.base.files import Unreadable, write_own
 from raft_lab.base.terminal import own_name
 from raft_lab.base.values import Value
 from raft_lab.raft import Server, Snapshot
-from raft_lab.sim.actions import Swap
+from raft_lab.sim.actions import Action, OnMessage, Swap
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.earlier_rules import Edition, edition_in, edition_of, with_edition
 from raft_lab.sim.fitting import why_unfit
@@ -35,7 +36,7 @@ from raft_lab.sim.saved.own_values import run_fingerprint
 from raft_lab.sim.saved.programs import UnsavedProgram
 from raft_lab.sim.saved.recorded import Writer, pack
 from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_classes_in, server_named
-from raft_lab.sim.saved.values import decode, encode
+from raft_lab.sim.saved.values import decode, encode, with_later_fields
 from raft_lab.sim.saved.values_of_2_0 import add_type_of_data
 from raft_lab.sim.saved.violations import encode_deleted_steps
 from raft_lab.sim.schedule import Schedule
@@ -281,10 +282,19 @@ def _decode_step_of_version_1(step: dict[str, Any], number: int, known: ServerCl
     action = Swap(_decode_behaviour(step["action"], known)) if kind is Swap else decode(step["action"], kind)
     return Recorded(
         parent=decode(step["parent"], int),
-        action=lambda _: action,
+        action=functools.partial(_with_todays_message, action),
         timed=decode(step["timed"], bool),
         now_us=decode(step["now_us"], int),
     )
+
+
+def _with_todays_message(action: Action, before: Step) -> Action:
+    """Return an action of version 1, which names a whole message, with that message as it is in flight today."""
+    if isinstance(action, OnMessage):
+        for flight in before.schedule.flights:
+            if with_later_fields(action.message, flight.message) == flight.message:
+                return replace(action, message=flight.message)
+    return action
 
 
 def _decode_behaviour(data: Any, known: ServerClasses) -> type[Server]:

@@ -9,10 +9,10 @@ import re
 from dataclasses import field
 from typing import Any
 
+from raft_lab.base.values import LATER_BUT_HASHED
 from raft_lab.base.words import printable
 from raft_lab.raft import Message, Snapshot, State, messages as rpc
 from raft_lab.sim.recording import RecordedMessage
-from raft_lab.sim.saved.values import LATER
 from raft_lab.tools.programs.lines.etcd_messages import in_our_words, is_from_etcd
 from raft_lab.tools.programs.lines.fields import Fields, plain_spelling, to_json
 from raft_lab.tools.programs.lines.states import Configurations, configurations_in, entries_of
@@ -35,10 +35,10 @@ def _with_line(kind: Any) -> Any:
     }
     if kind is RecordedMessage:  # it may be a snapshot, whose members only the sender's log tells us
         class_body["__annotations__"] = {"line": str, "configurations": Configurations}
-        class_body["configurations"] = field(default=(), metadata=LATER)
+        class_body["configurations"] = field(default=(), metadata=LATER_BUT_HASHED)
     if kind in REPLIES:  # `request_term` is 0 unless the request has a later term than the reply; see `term_of`
         class_body["__annotations__"] = {"line": str, "request_term": int}
-        class_body["request_term"] = field(default=0, metadata=LATER)
+        class_body["request_term"] = field(default=0, metadata=LATER_BUT_HASHED)
     return metaclass(kind.__name__, (kind,), class_body)
 
 
