@@ -6,7 +6,8 @@ import dataclasses
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from raft_lab import Cluster, History, Server
+from raft_lab import Cluster, Envelope, History, Server
+from raft_lab.base.values import LATER
 from raft_lab.kube import Electors
 from raft_lab.kv import Clients
 
@@ -133,5 +134,7 @@ def plain(value: Any) -> str:
 
 def usual(field: dataclasses.Field[Any], value: Any) -> bool:
     """Whether a field has its default."""
+    if isinstance(value, Envelope) and field.metadata == LATER:  # the engine may fill it only since the run was saved
+        return True
     made = field.default_factory
     return getattr(value, field.name) == (field.default if made is dataclasses.MISSING else made())
