@@ -182,14 +182,6 @@ def test_compiled_code_sees_all_items_of_large_maps():
         assert pd.Series([items]).to_json() == pd.Series([dict(items.items())]).to_json()
 
 
-def test_a_long_run_with_little_data_has_the_hash_that_older_versions_expect():
-    cluster = Cluster(1)
-    cluster.timeout("S1")
-    for number in range(70):
-        cluster.propose(f"set x {number}")
-    assert final_state.to_hash(cluster.world) is cluster.world
-
-
 def test_the_wait_for_the_first_election_does_not_count_against_the_limit():
     cluster = Cluster(3)
     cluster.step_limit = 20

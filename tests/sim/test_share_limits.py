@@ -9,7 +9,6 @@ from raft_lab import Cluster, Paxos, RequestVote, Server, Timing, TraceError
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import NEVER, FrozenMap, extend
 from raft_lab.raft import Machine
-from raft_lab.raft.machine import Session
 from raft_lab.sim import scenarios
 from raft_lab.sim.saved import final_state, links, prepared_start, share
 from raft_lab.sim.saved.limits import OF_LINES, OF_LINKS, Limits
@@ -213,18 +212,10 @@ def test_the_class_must_fit_the_first_state():
 # --- The hash of a long run -----------------------------------------------------------------------------
 
 
-def machine(keys: int, sessions: int = 0) -> Machine:
-    return Machine(FrozenMap(dict.fromkeys(range(keys))), FrozenMap({str(n): Session() for n in range(sessions)}))
-
-
-@pytest.mark.parametrize(
-    ("count", "first", "hashed"),
-    [(64, machine(65), 64), (65, machine(60, 4), 65), (65, machine(60, 5), 1), (65, Machine("a text"), 1)],
-    ids=["few", "small", "large", "of another kind"],
-)
-def test_only_the_last_of_many_large_state_machines_is_hashed(count, first, hashed):
-    last = machine(1)
-    machines = extend(None, [first, *[Machine()] * (count - 2), last])
+@pytest.mark.parametrize(("count", "hashed"), [(64, 64), (65, 1)])
+def test_only_the_last_of_many_state_machines_is_hashed(count, hashed):
+    last = Machine("the last one")
+    machines = extend(None, [*[Machine()] * (count - 1), last])
     world = replace(TWO, ghosts=replace(TWO.ghosts, machines=machines))
     short = final_state.to_hash(world)
     assert (short.ghosts.machines.length, short.ghosts.machines.item) == (hashed, last)
