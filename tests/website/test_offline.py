@@ -40,11 +40,6 @@ CACHED = """async () => {
   const keys = await Promise.all((await caches.keys()).map(async (name) => (await caches.open(name)).keys()));
   return keys.flat().map(({ url }) => new URL(url).pathname);
 }"""
-EARLIER_WORKER = """
-self.addEventListener("install", (event) => event.waitUntil(caches.open("precache").then((cache) => cache.add("one.html"))));
-self.addEventListener("fetch", (event) => event.respondWith(caches.match(event.request).then((old) => old ?? fetch(event.request))));
-"""  # noqa: E501
-"""Like JupyterLite's worker, this answers from the cache first."""
 
 
 def build(folder: Path, version: str) -> Path:
@@ -163,24 +158,6 @@ def test_sites_on_one_origin_leave_each_other_alone(profile, host, tmp_path):
     for address, heading in (("/two.html", "two Next"), ("/raft/two.html", "two A")):
         page.goto(address)
         assert page.inner_text("h1") == heading
-
-
-def test_a_reader_with_only_jupyterlites_worker_gets_the_new_site(profile, host, tmp_path):
-    new_site, old_site = host.sites["/raft/"], tmp_path / "old"
-    old_site.mkdir()
-    (old_site / "service-worker.js").write_text(EARLIER_WORKER)
-    registration = "<script>navigator.serviceWorker.register('service-worker.js?enableCache=true')</script>"
-    (old_site / "one.html").write_text(f"<h1>old</h1>{registration}")
-    host.sites["/raft/"] = old_site
-    page = profile.new_page()
-    page.goto("one.html")
-    page.evaluate("navigator.serviceWorker.ready.then(() => true)")
-    page.evaluate("caches.open('precache').then((cache) => cache.put('/other/index.html', new Response()))")
-    host.sites["/raft/"] = new_site
-    page.goto("one.html")
-    expect(page.locator("h1")).to_have_text("one A", timeout=30_000)
-    kept = page.evaluate("caches.open('precache').then((cache) => cache.keys()).then((all) => all.map((r) => r.url))")
-    assert kept == [host.address.replace("/raft/", "/other/index.html")]
 
 
 @pytest.mark.nightly

@@ -24,8 +24,6 @@ const FIXED = new RegExp(build.fixed);
 const HOME = worker.registration.scope;
 /** Sites on one origin share their caches, so each needs a name of its own. */
 const CACHE_NAME = `raft_lab ${HOME}`;
-/** JupyterLite's own cache. Sites that were published without this worker kept their pages in it. */
-const JUPYTERLITE_CACHE = "precache";
 /** How long a page waits for the network if the cache has it, too. */
 const PATIENCE_MS = 4000;
 /** The key of a note in the cache: the ids of the tabs that may still need an earlier build. */
@@ -194,7 +192,6 @@ async function activate() {
   await worker.clients.claim();
   const tabs = await openTabs();
   await put(EARLIER_TABS, new Response(JSON.stringify(tabs.map((tab) => tab.id))));
-  if (await leaveJupyterLiteCache()) reloadStalePages(tabs);
 }
 
 /** Remove the files of earlier builds, unless a tab may still need them. */
@@ -210,33 +207,6 @@ async function tidyUp() {
   const needed = new Set([...Object.keys(build.digests).map(keyOf), ...Object.keys(build.groups).map(noteOn)]);
   const unneeded = stored.filter(({ url }) => !needed.has(url) && !url.startsWith(build.cdn));
   await Promise.all(unneeded.map((request) => cache.delete(request)));
-}
-
-/** Remove this site's files from JupyterLite's cache, which all sites on an origin share. Return whether it had any. */
-async function leaveJupyterLiteCache() {
-  if (!(await caches.has(JUPYTERLITE_CACHE))) return false;
-  const cache = await caches.open(JUPYTERLITE_CACHE);
-  const stored = await cache.keys();
-  const ourFolders = new Set(Object.keys(build.digests).map((path) => path.split("/")[0]));
-  const ours = stored.filter(({ url }) => {
-    const [first, ...rest] = pathOf(url).split("/");
-    return first && (rest.length === 0 || ourFolders.has(first)); // another folder may hold another site
-  });
-  const hasOtherSites = stored.some((request) => request.url.startsWith(location.origin) && !ours.includes(request));
-  if (hasOtherSites) await Promise.all(ours.map((request) => cache.delete(request)));
-  else await caches.delete(JUPYTERLITE_CACHE);
-  return ours.length > 0;
-}
-
-/**
- * Reload the pages that JupyterLite's worker has answered from its cache, unless the reader is at work in a notebook.
- * @param {any[]} tabs
- */
-function reloadStalePages(tabs) {
-  if (tabs.some((tab) => pathOf(tab.url).startsWith("lab/"))) return;
-  for (const tab of tabs.filter(({ url }) => !url.includes("#"))) {
-    tab.navigate(tab.url).catch(() => {}); // waiting would block: the new page's request waits for our activation
-  }
 }
 
 /**
