@@ -114,7 +114,7 @@ def test_the_number_of_workers_must_make_sense(python, count):
 def test_a_container_gets_only_as_many_workers_as_its_quota_allows(quota, cores, tmp_path, monkeypatch):
     (tmp_path / "cpu.max").write_text(quota, encoding="ascii")
     monkeypatch.setattr(workers, "_CPU_QUOTA", tmp_path / "cpu.max")
-    monkeypatch.setattr(os, "sched_getaffinity", lambda _pid: range(8), raising=False)
+    monkeypatch.setattr(os, "process_cpu_count", lambda: 8)
     assert available_cores() == cores
 
 

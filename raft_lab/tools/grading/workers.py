@@ -43,7 +43,7 @@ def start_workers(
     missing_limits = unprotected_programs if for_programs else unprotected
     if dask:
         return _dask_workers(dask, missing_limits)
-    count = count or os.cpu_count() or 1
+    count = count or os.process_cpu_count() or 1
     if count == 1:
         return contextlib.nullcontext(Workers(None, missing_limits))
     return _local_workers(count, missing_limits)

@@ -36,7 +36,7 @@ _START_WORKER = "import sys; sys.path[:] = sys.argv[1:]; from raft_lab.tools.pro
 
 def available_cores() -> int:
     """Return how many cores this process may use."""
-    cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    cores = os.process_cpu_count() or 1
     try:
         quota_us, period_us = map(int, _CPU_QUOTA.read_text(encoding="ascii").split())
     except (OSError, ValueError):  # there is no quota
