@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 import raft_lab.course
-from raft_lab.course.declarations.catalog import all_declared, declared
+from raft_lab.course.declarations.catalog import all_declared
 from raft_lab.course.folders import lesson_folders
 
 STUB = Path(raft_lab.course.__file__).with_suffix(".pyi")

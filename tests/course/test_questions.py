@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import fnmatch
 import math
-import tomllib
 from collections import Counter
-from pathlib import Path
 
 import pytest
 

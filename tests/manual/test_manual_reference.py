@@ -5,14 +5,12 @@ import doctest
 import html
 import inspect
 import re
-import tomllib
 from collections import Counter
 from importlib import import_module
 from pathlib import Path
 
 import mistune
 import pytest
-from raft_lab.course.folders import lesson_folders
 
 import raft_lab
 from manual.examples import examples_of
@@ -23,6 +21,7 @@ from manual.reference.pages import COMMAND, generated_pages, stored_pages
 from manual.reference.sources import parse
 from raft_lab import RULES, Cluster, Server
 from raft_lab.cli.dispatch import build_parser
+from raft_lab.course.folders import lesson_folders
 from raft_lab.game import LEVELS
 from raft_lab.sim import scenarios
 from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
+from course.lessons.kubernetes.test_demo import shown
 from raft_lab.course.lessons.kubernetes.pictures.demo import Demo
 from raft_lab.kube import scenarios
 from view.access import violations
 from view.lab_page import DARK, LIGHT, LabPage
-from course.lessons.kubernetes.test_demo import shown
 from view.test_electors_lab_js import Picture
 from view.test_electors_layout_js import much_at_once
 

@@ -6,13 +6,10 @@ from pathlib import Path
 import pytest
 
 from browser.driver import expect
-from raft_lab.course.lessons.clients.pictures import new_leader, read_index, retry
-from raft_lab.course.lessons.election.pictures import timeouts
-from raft_lab.course.lessons.etcd.pictures import compare_and_swap
+from raft_lab.course.folders import lesson_folders
 from raft_lab.course.lessons.kubernetes.pictures.fence import fence_scene
 from raft_lab.course.pictures.lanes.parts import Band, Fence, Mark, Message, Tear
 from raft_lab.course.pictures.lanes.scene import Scene, lanes_picture
-from raft_lab.course.folders import lesson_folders
 from view.access import violations
 from view.fit import fit_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
@@ -21,7 +18,9 @@ pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("fast_animations")]
 
 PROBLEMS = Path(__file__).with_name("lanes_problems.js").read_text(encoding="utf-8")
 MODULES = [
-    folder.load(f"pictures.{file.stem}") for folder in lesson_folders() for file in folder.path.glob("pictures/[a-z]*.py")
+    folder.load(f"pictures.{file.stem}")
+    for folder in lesson_folders()
+    for file in folder.path.glob("pictures/[a-z]*.py")
 ]
 SCENES = {
     module.__name__.rpartition(".")[2]: function
