@@ -1,7 +1,7 @@
 """Exercises, puzzles and questions of the lessons, and how answers are checked.
 
-lessons/ has one folder for each lesson, and `scenes` offers what their cells show. All other folders are mechanisms that
-know no lesson; README.md lists them.
+lessons/ has one folder for each lesson, and `scenes` offers what their cells show. All other folders are mechanisms
+that know no lesson; README.md lists them.
 """
 
 import lazy_loader

@@ -3,9 +3,7 @@
 import ast
 import functools
 import inspect
-import pkgutil
 import re
-from importlib import import_module
 from pathlib import Path
 
 import nbformat
@@ -20,7 +18,7 @@ TOUR = LESSONS[0]
 COURSE = LESSONS[1:8]
 CARD = re.compile(r'course\.rule\("(.+)"\)')
 PART_2 = re.compile(r"(?m)^#+ Part 2\b")
-TOPICS = [module.name for module in pkgutil.iter_modules(scenes.__path__)]
+TOPICS = dir(scenes)
 
 
 @functools.cache
@@ -67,7 +65,7 @@ def changed(source, old, new):
 def with_its_scenes(source):
     """Return the source of a cell, followed by that of the scenes that it calls."""
     calls = re.findall(rf"(?<![\w.])({'|'.join(TOPICS)})\.(\w+)\(", source)
-    functions = [getattr(import_module(f"raft_lab.course.scenes.{topic}"), name, None) for topic, name in calls]
+    functions = [getattr(getattr(scenes, topic), name, None) for topic, name in calls]
     return "\n".join([source, *map(inspect.getsource, filter(None, functions))])  # `etcd` can also be a variable
 
 

@@ -14,19 +14,10 @@ from typing import Any
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.course.declarations.declaration import task_of
+from raft_lab.course.folders import folder_of
 from raft_lab.guard.student_code import functions_in, student_code
 from raft_lab.guard.work_limit import is_students_file
 from raft_lab.raft import Server
-
-_SOLVED_ELSEWHERE = {
-    "has-quorum": ("raft.membership.Configuration.has_quorum", "raft.membership.Configuration.quorum_min"),
-    "revisions": ("kv.store.writing.Writing.put", "kv.store.writing.Writing.delete"),
-    "may-write": ("kube.search.fences._accept_unless_older", "kube.clauses.fencing.FencedPrinter.admits"),
-    "may-take-over": ("kube.election.elector.LeaderElector.is_lease_valid",),
-    "invariant": ("sim.invariants.of_raft.commits.committed_instead",),  # our invariant calls it at each conflict
-    "choose": ("raft.relatives.paxos.Paxos.choose",),
-}
-"""For each task, our functions that solve it, apart from the methods that it takes out of `Server`."""
 
 
 class Borrowed(HandlerError):
@@ -60,8 +51,11 @@ def kept_from(answer: Any, exercise: object) -> Iterator[None]:
 
 
 def _solved_elsewhere(exercise: object) -> Iterator[tuple[object, str]]:
+    """Yield our functions that solve a task, apart from the methods that it takes out of `Server`."""
     task = task_of(exercise)
-    for path in _SOLVED_ELSEWHERE.get(task.name, ()) if task and task.is_ours else ():
+    if task is None or not task.is_ours:
+        return
+    for path in folder_of(task.lesson).read("solutions.toml").get("solved_by", {}).get(task.name, ()):
         owner, _, name = path.rpartition(".")
         yield pkgutil.resolve_name(f"raft_lab.{owner}"), name
 

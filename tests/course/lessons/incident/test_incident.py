@@ -33,7 +33,7 @@ def test_with_pre_vote_a_flapping_member_disturbs_nobody(rules, seed):
     assert facts.keeps_its_leader(cluster)
 
 
-@pytest.mark.parametrize("path", sorted(LOGS.iterdir()), ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", sorted(LOGS.glob("*.txt")), ids=lambda path: path.stem)
 def test_a_case_quotes_each_line_of_its_log_with_names_in_place_of_ids(path):
     log = path.read_text(encoding="utf-8")
     for member_id, name in MEMBER_NAMES.items():
