@@ -17,7 +17,7 @@ pytestmark = pytest.mark.external
     ("file", "chosen", "left_out"),
     [
         ("raft_lab/kv/store/transactions.py", "tests/kv tests/laws tests/test_help.py", "tests/kube"),
-        ("raft_lab/course/lessons/etcd/clauses/anything.py", "tests/kv tests/clauses", "tests/view"),
+        ("raft_lab/sim/switches/anything.py", "tests/sim tests/course/clauses", "tests/kv"),
         ("raft_lab/tools/lease/report.py", "tests/lease tests/test_quality.py", "tests/replay"),
         ("raft_lab/view/static/lab/lab.js", "tests/view tests/browser/test_lab.py", "tests/test_help.py"),
         ("raft_lab/kv/README.md", "tests/manual/test_manual_links.py", "tests/kv tests/laws"),

@@ -1,4 +1,4 @@
-"""The examples with which lesson 04 argues in words, and the bug of 2015 in lesson 09. tests/clauses has its strips."""
+"""The examples with which lesson 04 argues in words, and the bug of 2015 in lesson 09. Other tests have its strips."""
 
 from itertools import combinations
 
