@@ -1,4 +1,4 @@
-"""Find the lessons' folders, and what is in them. `lessons/README.md` describes their layout."""
+"""Find the lessons' folders, and what is in them. The README beside them describes their layout."""
 
 import tomllib
 from dataclasses import dataclass

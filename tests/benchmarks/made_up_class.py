@@ -20,9 +20,9 @@ from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import WRONG_TOO
 from raft_lab.course.declarations.answer_cells import between
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.declarations.nbgrader_cells import with_nbgrader_cells
 from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.lessons.declaration import Task
 
 
 class Answer(NamedTuple):

@@ -25,7 +25,7 @@ from benchmarks.first_click import wait_until_browser_rests
 from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import expect, sync_playwright
 from course import answer_cells
-from raft_lab.course.declarations.declaration import Task
+from raft_lab.course.lessons.declaration import Task
 from website import live
 from website.reader import Bench
 

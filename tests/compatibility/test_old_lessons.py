@@ -15,8 +15,8 @@ from course.kernel import Kernel
 from lessons.originals import LESSONS
 from lessons.stills import Sitting
 from raft_lab.course.copies.notebook_files import source_of
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.declarations.graded import GRADED
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading import grade
 from raft_lab.tools.grading.marks.drafts import begun, handed_out
 from raft_lab.tools.grading.submissions.forms import Cell, code_cells

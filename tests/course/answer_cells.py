@@ -13,10 +13,10 @@ import nbformat
 
 from lessons.originals import LESSONS
 from raft_lab.course.declarations.answer_cells import between
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.declarations.nbgrader_cells import with_nbgrader_cells
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task
 
 SHORT_TASKS = {name: task for name, task in GRADED.items() if not (task.is_capstone or task.is_challenge)}
 """The tasks that the banks of answers cover. The capstone and the challenges have their own."""

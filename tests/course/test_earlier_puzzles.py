@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import Cluster
-from raft_lab.course.declarations import declaration
 from raft_lab.course.exercises.puzzle import Puzzle, RunExercise, ever
+from raft_lab.course.lessons import declaration
 
 OLD = Puzzle("Crash S5.", lambda: Cluster(5), {"S5 is down.": ever(lambda world: "S5" in world.crashed)}, 4, "")
 NEW = Puzzle("Crash S1.", lambda: Cluster(3), {"S1 is down.": ever(lambda world: "S1" in world.crashed)}, 2, "")

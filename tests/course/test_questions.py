@@ -5,6 +5,7 @@ from __future__ import annotations
 import fnmatch
 import math
 from collections import Counter
+from importlib import import_module
 
 import pytest
 
@@ -13,7 +14,7 @@ from lessons.cells import LESSONS, code_cells, with_its_scenes
 from raft_lab.course import ask
 from raft_lab.course.folders import lesson_folders
 from raft_lab.course.lessons.design.pictures.claims import CLAIMS
-from raft_lab.course.questions import _run_of, questions
+from raft_lab.course.questions import questions
 from raft_lab.sim import scenarios
 
 ASKING = {folder.notebook[:2]: folder for folder in lesson_folders() if folder.read("questions.toml")}
@@ -92,7 +93,7 @@ def test_what_an_answer_shows_is_what_it_says(lesson: str, name: str) -> None:
     stage, is_so = WHAT_IT_LEADS_TO[lesson, name]
     cluster = stage()
 
-    _run_of(lesson[-2:], name)(cluster)
+    getattr(import_module(f"raft_lab.course.lessons.{lesson}.runs"), name)(cluster)
 
     assert is_so(cluster), cluster.history
 

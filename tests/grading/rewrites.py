@@ -16,8 +16,8 @@ from string import Template
 from textwrap import indent
 
 from course import answer_cells
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.declarations.graded import called
+from raft_lab.course.lessons.declaration import Task
 
 ANY = {
     "check in the next cell": """

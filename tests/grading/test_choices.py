@@ -2,8 +2,8 @@
 
 import pytest
 
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import Result, Results

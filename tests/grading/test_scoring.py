@@ -10,8 +10,8 @@ import pytest
 
 from grading.handed_in import RIGHT, submission
 from raft_lab import RaftLabError
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
 from raft_lab.tools.grading.assignment.arithmetic.scoring import scored
 from raft_lab.tools.grading.assignment.settings.settings import Correction, Late, Settings

@@ -1,1 +1,1 @@
-"""How lessons declare their tasks, and how the tasks and their cells are found."""
+"""Find the tasks that the lessons declare, and their cells in notebooks."""

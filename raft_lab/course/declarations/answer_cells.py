@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from raft_lab.course.declarations.declaration import Task
+from raft_lab.course.lessons.declaration import Task
 
 # The marks in an answer's cell, between which students write
 BEGIN = "# YOUR CODE"

@@ -15,10 +15,10 @@ from collections.abc import Mapping
 from raft_lab.base.errors import RaftLabError
 from raft_lab.course.copies.notebook_files import Json, code_cell, markdown_cell, source_of
 from raft_lab.course.declarations.answer_cells import BEGIN, END
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.lessons.declaration import Task
 
 NOT_IN_ASSIGNMENTS = "not-in-assignments"
 """The tag of a cell that gives an answer away."""

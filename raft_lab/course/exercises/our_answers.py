@@ -13,8 +13,8 @@ from types import FrameType, FunctionType
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
-from raft_lab.course.declarations.declaration import task_of
 from raft_lab.course.folders import folder_of
+from raft_lab.course.lessons.declaration import task_of
 from raft_lab.guard.student_code import functions_in, student_code
 from raft_lab.guard.work_limit import is_students_file
 from raft_lab.raft import Server

@@ -8,11 +8,11 @@ from raft_lab import Cluster, RaftLabError
 from raft_lab.base.browser import on_a_page
 from raft_lab.base.showing import NO_FORMULAS
 from raft_lab.base.values import Value
-from raft_lab.course.declarations.declaration import task_of
 from raft_lab.course.exercises.check_modes import is_recording
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import task_of
 from raft_lab.sim import Step, World
 from raft_lab.sim.actions import Swap, Wait
 from raft_lab.sim.saved import share

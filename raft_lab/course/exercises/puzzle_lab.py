@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING, Unpack
 
 from raft_lab.base.browser import on_a_page
 from raft_lab.course.declarations.catalog import imported_name_of
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.record_keeper import RecordKeeper
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress.answers import remember
 from raft_lab.sim import Cluster
 from raft_lab.view.lab.widget import Lab

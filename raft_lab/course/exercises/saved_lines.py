@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from raft_lab.course.declarations.declaration import task_of
+from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.progress import folder, notebooks, outline
 from raft_lab.course.progress.answers import achieved, memory
 from raft_lab.course.progress.saving import Achievement

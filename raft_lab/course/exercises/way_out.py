@@ -9,12 +9,12 @@ from types import CodeType
 from typing import Any
 
 from raft_lab.course.declarations.answer_cells import BEGIN
-from raft_lab.course.declarations.declaration import task_of
 from raft_lab.course.exercises.feedback.card import CODE_FONT, element, folded, marked_up, paragraph, with_inline_styles
 from raft_lab.course.exercises.feedback.coloured_code import code_as_html
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.exercises.withholding import may_offer_an_answer
 from raft_lab.course.folders import folder_of
+from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.progress.answers import memory
 from raft_lab.guard.student_code import student_code
 

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from raft_lab.base.browser import on_a_page
 from raft_lab.course.copies.assigned import comes_from_assign
 from raft_lab.course.copies.notebook_files import DamagedNotebook, versions_in
-from raft_lab.course.declarations.declaration import Task
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress import folder
 
 NO_ANSWERS_VARIABLE = "RAFT_LAB_NO_ANSWERS"  # an instructor sets it for a hub

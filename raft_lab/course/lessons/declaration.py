@@ -1,4 +1,4 @@
-"""Declare the exercises of a lesson."""
+"""Declare the exercises of a lesson. The modules of checks that instructors have handed out import this path."""
 
 from collections.abc import Iterable
 from pathlib import Path

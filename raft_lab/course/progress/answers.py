@@ -16,10 +16,10 @@ from typing import Any
 
 from raft_lab.base.browser import on_a_page
 from raft_lab.base.errors import RaftLabError, TraceError
-from raft_lab.course.declarations.declaration import task_of
 from raft_lab.course.exercises.allowed import RECORDED
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.missing_cells import EarlierCellNeeded
 from raft_lab.course.progress import folder, notebooks, outline, places, saving
 from raft_lab.course.progress.outline import Item

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 from raft_lab.base.values import Value
 from raft_lab.course.declarations import catalog
-from raft_lab.course.declarations.declaration import Task, task_of
 from raft_lab.course.folders import folder_of, lesson_folders
+from raft_lab.course.lessons.declaration import Task, task_of
 
 if TYPE_CHECKING:
     from raft_lab.course.exercises.exercise import Exercise

@@ -12,10 +12,10 @@ from raft_lab.check.compare.differences import stepped
 from raft_lab.check.compare.purity import refuse_impure
 from raft_lab.check.compare.situations.situation import Situation
 from raft_lab.course.challenges.agents import ProgramAgent
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.own_methods import is_plain, own_methods
 from raft_lab.course.exercises.topics import topics_attempted
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.protocol import (
     Description,

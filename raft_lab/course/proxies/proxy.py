@@ -21,9 +21,9 @@ from raft_lab.base.errors import HandlerError
 from raft_lab.base.own_data import thawed
 from raft_lab.base.values import FrozenMap
 from raft_lab.check.compare.situations.situation import Crash
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.check_modes import without_records
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.asking import Asker, Here
 from raft_lab.course.proxies.protocol import Description, ProxyRequest, Rules, StepInput, read_failure_kind, with_rules

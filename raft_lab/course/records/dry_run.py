@@ -15,9 +15,9 @@ from collections.abc import Iterator
 from typing import Any
 
 from raft_lab import HandlerError
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.answer import Answerer
 from raft_lab.course.proxies.asking import Asker, Ended

@@ -7,8 +7,8 @@ from types import MethodType, ModuleType
 from typing import Any
 
 from raft_lab.course.declarations.catalog import modules as lesson_modules
-from raft_lab.course.declarations.declaration import imported_tasks
 from raft_lab.course.exercises.allowed import LIBRARIES
+from raft_lab.course.lessons.declaration import imported_tasks
 
 
 def import_of(value: Any) -> tuple[str, str] | None:

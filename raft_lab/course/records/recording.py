@@ -13,9 +13,9 @@ from IPython.core.displaypub import CapturingDisplayPublisher
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.browser import on_a_page
 from raft_lab.base.showing import NO_FORMULAS
-from raft_lab.course.declarations.declaration import Task, task_of
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task, task_of
 from raft_lab.course.proxies.answer import MAX_WORK
 from raft_lab.course.records.dry_run import rehearse
 from raft_lab.course.records.program import program_of

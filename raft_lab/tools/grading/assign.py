@@ -31,9 +31,9 @@ from raft_lab.course.copies.notebook_files import Json, text_of
 from raft_lab.course.copies.shipped import shipped_lessons
 from raft_lab.course.copies.unused import is_named_like_a_lesson, notebooks_to_hand_out
 from raft_lab.course.declarations.answer_cells import BEGIN as BEGIN, END as END, solved as solved, split as split
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.declarations.nbgrader_cells import with_nbgrader_cells
 from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress.folder import NAME as PROGRESS
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.handout import lesson_for_students, own_lesson, places_in, tasks_in, with_own_tasks

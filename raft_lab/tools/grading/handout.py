@@ -11,9 +11,9 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.course.copies.notebook_files import Json, source_of, without_comment
 from raft_lab.course.copies.unused import notebook_to_hand_out
 from raft_lab.course.declarations.answer_cells import BEGIN
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.declarations.nbgrader_cells import plays
 from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.own.notebook import task_of_cell, task_placed_by
 from raft_lab.tools.grading.parts import only_part
 from raft_lab.tools.grading.register import FIRST_PARTS, Course

@@ -11,9 +11,9 @@ from typing import Any, ClassVar
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress import outline
 from raft_lab.tools.programs.level_mixes import LEVELS
 

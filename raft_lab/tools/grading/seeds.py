@@ -16,9 +16,9 @@ from dataclasses import replace
 from functools import lru_cache
 from pathlib import Path
 
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.own.trial import solution_passes
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.result_keys import grader_version, hash_of

@@ -1,8 +1,8 @@
 """The exercises of lesson 08."""
 
-from raft_lab.course.declarations.declaration import Lesson
 from raft_lab.course.lessons.breaking.checks.hidden_bugs import HideABug
 from raft_lab.course.lessons.breaking.checks.invariants import InvariantExercise
+from raft_lab.course.lessons.declaration import Lesson
 
 LESSON = Lesson("08-break-it")
 

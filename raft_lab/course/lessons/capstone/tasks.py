@@ -1,7 +1,7 @@
 """The exercise of lesson 14: all of Raft, on one page. `raft_lab.course.capstone` has its check."""
 
 from raft_lab.course.capstone.exercise import Capstone
-from raft_lab.course.declarations.declaration import Lesson
+from raft_lab.course.lessons.declaration import Lesson
 
 LESSON = Lesson("14-your-raft")
 

@@ -19,11 +19,11 @@ from raft_lab import (
     without,
 )
 from raft_lab.check.compare.situations.situation import THREE, make_leader, make_state
-from raft_lab.course.declarations.declaration import Lesson
 from raft_lab.course.exercises.feedback.sessions import first_wrong_command
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
+from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.raft import ReadDone
 from raft_lab.raft.state import Receive
 from raft_lab.sim import World, scenarios

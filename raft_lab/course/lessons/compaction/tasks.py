@@ -11,7 +11,6 @@ from raft_lab.check.compare.differences import Difference, difference
 from raft_lab.check.compare.situations.situation import Crash, Situation, make_state
 from raft_lab.check.compare.situations.topics import Topic
 from raft_lab.course.challenges.challenge import Challenge
-from raft_lab.course.declarations.declaration import Lesson
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.exercise import Mistake, opened_by_raft
 from raft_lab.course.exercises.feedback.wrong_step import on_an_error
@@ -19,6 +18,7 @@ from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, with_remark
 from raft_lab.course.lessons.compaction.challenge import ChunksRun
+from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.guard.checks import FIELD_TYPES
 from raft_lab.guard.explaining import explained
 from raft_lab.guard.work_limit import limited

@@ -2,10 +2,10 @@
 
 from raft_lab import Bounds, Cluster, RequestVote
 from raft_lab.check.compare.situations.topics import Topic
-from raft_lab.course.declarations.declaration import Lesson
 from raft_lab.course.exercises.exercise import new_cluster, opened_by_raft
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, ever, leaders
+from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.sim import scenarios
 
 LESSON = Lesson("01-leader-election")

@@ -1,7 +1,7 @@
 """The exercises of lesson 06."""
 
 from raft_lab.course.challenges.challenge import Challenge
-from raft_lab.course.declarations.declaration import Lesson
+from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.course.lessons.etcd.challenge import WebPageRun
 from raft_lab.course.lessons.etcd.checks.counting import CountingExercise, counting_cases
 from raft_lab.course.lessons.etcd.checks.revisions import RevisionsExercise, transaction_cases

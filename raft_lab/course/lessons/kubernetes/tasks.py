@@ -1,7 +1,7 @@
 """The exercises of lesson 07."""
 
 from raft_lab.course.challenges.challenge import Challenge
-from raft_lab.course.declarations.declaration import Lesson
+from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.course.lessons.kubernetes.challenge.run import HandoverRun
 from raft_lab.course.lessons.kubernetes.checks.fence import FenceExercise, token_cases
 from raft_lab.course.lessons.kubernetes.checks.taking_over import TakeOverExercise, take_over_cases

@@ -6,12 +6,12 @@ from raft_lab import Bounds, Cluster, Command, Server, Shop, with_rules
 from raft_lab.check.compare.differences import Difference
 from raft_lab.check.compare.situations.topics import Topic
 from raft_lab.course.challenges.challenge import Challenge
-from raft_lab.course.declarations.declaration import Lesson
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.exercise import Goal, opened_by_raft
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.course.lessons.membership.challenge import MovingRun
 from raft_lab.course.lessons.membership.checks.quorum_questions import first_misjudged
 from raft_lab.sim import World, scenarios

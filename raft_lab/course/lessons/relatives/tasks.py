@@ -6,10 +6,10 @@ from functools import partial
 from typing import Any
 
 from raft_lab import Entry
-from raft_lab.course.declarations.declaration import Lesson
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.function import Case, FunctionExercise, with_rule
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.course.lessons.relatives.checks.disputes import MAX_ENTRIES, Dispute, disputes
 
 LESSON = Lesson("11-rafts-relatives")

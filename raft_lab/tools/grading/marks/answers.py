@@ -3,8 +3,8 @@
 import re
 from dataclasses import replace
 
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.marks.checking import refused
 from raft_lab.tools.grading.marks.drafts import is_the_draft, names_to_assign, only_imports
 from raft_lab.tools.grading.marks.jobs import CheckAnswer, Checked, FindAnswers, Grading, Searched, Work

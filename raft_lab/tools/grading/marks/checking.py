@@ -12,10 +12,10 @@ from raft_lab.base.errors import TOO_MUCH_WORK, FailureKind
 from raft_lab.check.compare.purity import as_bag
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.course.capstone.verdict import CapstoneVerdict
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.proxies.asking import NO_ANSWER, AnswerFailure, Ended
 from raft_lab.course.proxies.protocol import Description, ProxyRequest, StepInput, read_failure_kind
 from raft_lab.course.proxies.proxy import verdict_on

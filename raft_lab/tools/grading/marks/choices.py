@@ -14,8 +14,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from itertools import product
 
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.choice import MAX_OPTIONS, Choice
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.results import Mark
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 

@@ -15,9 +15,9 @@ from raft_lab.base.lessons_folder import PACKAGE
 from raft_lab.course.copies.notebook_files import new_notebook, text_of, without_comment
 from raft_lab.course.copies.shipped import shipped_code
 from raft_lab.course.declarations.answer_cells import BEGIN, between, split
-from raft_lab.course.declarations.declaration import OWN_MODULES
 from raft_lab.course.declarations.nbgrader_cells import cell_for_the_line, plays
 from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.lessons.declaration import OWN_MODULES
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.submissions.forms import code_cells, text_cells
 from raft_lab.tools.grading.submissions.notebooks import Notebook

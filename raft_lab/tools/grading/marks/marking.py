@@ -13,9 +13,9 @@ from operator import attrgetter
 from typing import NamedTuple, cast
 
 from raft_lab.base.garbage import seldom_collecting
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.declarations.nbgrader_cells import plays
 from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.levels.programs import BAD_LUCK, judge
 from raft_lab.tools.grading.marks.answers import answers_in, mark_of_answer, mark_of_record, mark_without_answer
 from raft_lab.tools.grading.marks.checking import check_answer, find_answers, mark_of

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
 
-from raft_lab.course.declarations.declaration import Task
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.marks.jobs import Checked
 from raft_lab.tools.grading.sandbox.sandbox import Exchange, Sandbox
 

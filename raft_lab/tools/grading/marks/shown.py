@@ -11,9 +11,9 @@ from dataclasses import replace
 
 from raft_lab.base.values import Value
 from raft_lab.base.words import in_points
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.exercises.record import Record
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import MAX_CODE_CHARS, Mark
 from raft_lab.tools.grading.submissions.forms import Cell

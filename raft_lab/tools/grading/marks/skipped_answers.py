@@ -3,8 +3,8 @@
 import re
 from dataclasses import replace
 
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.marks.choices import answer_in
 from raft_lab.tools.grading.marks.drafts import begun, handed_out
 from raft_lab.tools.grading.marks.shown import shows_a_result

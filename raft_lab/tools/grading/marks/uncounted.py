@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterator, Sequence
 
-from raft_lab.course.declarations.declaration import Task
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.marks.drafts import begun
 from raft_lab.tools.grading.marks.shown import records_of
 from raft_lab.tools.grading.register import Course

@@ -9,11 +9,11 @@ import ast
 import copy
 from collections.abc import Collection, Iterator, Sequence
 
-from raft_lab.course.declarations.declaration import OWN_MODULES
 from raft_lab.course.exercises.allowed import LIBRARIES
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.puzzle import Puzzle
 from raft_lab.course.homework import Homework
+from raft_lab.course.lessons.declaration import OWN_MODULES
 from raft_lab.tools.grading.own.declared import Declared, MistakeInTasks, OwnTask
 from raft_lab.tools.grading.own.notebook import answer_cell_of
 from raft_lab.tools.grading.sandbox.slicing import Slicer
@@ -22,7 +22,7 @@ from raft_lab.tools.grading.submissions.forms import MADE_BY_ASSIGN
 _IMPORTS = """\
 from raft_lab.course.exercises.choice import Choice as _Choice
 from raft_lab.course.exercises.puzzle import RunExercise as _RunExercise
-from raft_lab.course.declarations.declaration import Lesson as _Lesson, Task as _Task"""
+from raft_lab.course.lessons.declaration import Lesson as _Lesson, Task as _Task"""
 
 
 def module_of(homework: Homework) -> str:

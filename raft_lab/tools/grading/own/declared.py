@@ -13,11 +13,11 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.base.values import Value
 from raft_lab.course.declarations.answer_cells import BEGIN, END, split
-from raft_lab.course.declarations.declaration import CAPSTONE, task_of
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.function import FunctionExercise
 from raft_lab.course.exercises.puzzle import Puzzle
 from raft_lab.course.homework import Declaration, Homework
+from raft_lab.course.lessons.declaration import CAPSTONE, task_of
 from raft_lab.tools.grading.own.modules import run_as_module
 from raft_lab.tools.grading.own.pitfalls import advice_on, misnamed_points, overwritten_in, refuse_odd_puzzle
 from raft_lab.tools.grading.register import OURS

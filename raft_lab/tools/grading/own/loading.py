@@ -10,8 +10,8 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_whole
 from raft_lab.base.values import FrozenMap, Value
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.homework import Declaration, Homework
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.own.checks_module import checks_of, module_of
 from raft_lab.tools.grading.own.declared import Declared, MistakeInTasks, blaming, declared_in, line_of_name
 from raft_lab.tools.grading.own.modules import run_as_module

@@ -13,8 +13,8 @@ from pathlib import Path
 
 from raft_lab.base.files import read_whole
 from raft_lab.course.copies.notebook_files import Json, source_of
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress.folder import NAME as PROGRESS
 from raft_lab.tools.grading.own.loading import OwnCourse
 from raft_lab.tools.grading.own.notebook import SECRET, WRITTEN_CELL

@@ -13,7 +13,6 @@ from typing import Any
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import in_points
 from raft_lab.course.declarations.answer_cells import solved
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.exercises.check_modes import without_records
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.exercise import Exercise
@@ -21,6 +20,7 @@ from raft_lab.course.exercises.function import Case, FunctionExercise
 from raft_lab.course.exercises.puzzle import Puzzle, RunExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.homework import Declaration
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.marks.drafts import handed_out
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.own.declared import blaming

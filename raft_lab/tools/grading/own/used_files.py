@@ -16,8 +16,8 @@ from pathlib import Path, PurePosixPath
 from urllib.parse import unquote
 
 from raft_lab.course.copies.notebook_files import Json, source_of
-from raft_lab.course.declarations.declaration import OWN_MODULES
 from raft_lab.course.exercises.allowed import LIBRARIES
+from raft_lab.course.lessons.declaration import OWN_MODULES
 from raft_lab.tools.grading.sandbox.parsing import parse_cell
 from raft_lab.tools.grading.submissions.forms import MADE_BY_ASSIGN
 

@@ -18,10 +18,10 @@ from typing import Any
 import raft_lab
 from raft_lab import HandlerError, course, kv
 from raft_lab.base.errors import failure_kind_of
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.our_answers import Borrowed, borrowing, kept_from, missing_from_raft
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.proxies.answer import Answerer, error_message
 from raft_lab.course.proxies.protocol import NEW_PICKLER, REPLY_LENGTH, Description, ProxyRequest
 from raft_lab.course.records.program import run_program

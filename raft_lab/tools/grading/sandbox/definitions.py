@@ -15,8 +15,8 @@ from itertools import groupby
 from typing import NamedTuple
 
 from raft_lab.base.values import Value
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.declarations.graded import GRADED
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.register import cells_of_others
 from raft_lab.tools.grading.sandbox.parsing import parsed
 from raft_lab.tools.grading.sandbox.slicing import UNKNOWN_NAMES, Statement

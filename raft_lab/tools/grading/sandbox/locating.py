@@ -4,7 +4,7 @@ import ast
 import contextlib
 from itertools import islice
 
-from raft_lab.course.declarations.declaration import Task
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.results import MAX_CODE_CHARS
 from raft_lab.tools.grading.sandbox.definitions import AnswerInCells, NotebookAnswers
 from raft_lab.tools.grading.sandbox.excerpt import Found, Located

@@ -16,7 +16,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from raft_lab.base.values import Value
-from raft_lab.course.declarations.declaration import OWN_MODULES
+from raft_lab.course.lessons.declaration import OWN_MODULES
 
 UNKNOWN_NAMES = "*"  # is among the names that a statement defines if it may define any name, as `import *` does
 _MAY_DEFINE_ANY_NAME = {"exec", "globals", "locals"}

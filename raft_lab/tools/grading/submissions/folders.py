@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable
-from raft_lab.course.declarations.declaration import OWN_MODULES
+from raft_lab.course.lessons.declaration import OWN_MODULES
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.submissions.downloads import Zipped

@@ -11,7 +11,7 @@ from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from raft_lab.base.files import Unreadable
-from raft_lab.course.declarations.declaration import OWN_MODULES
+from raft_lab.course.lessons.declaration import OWN_MODULES
 from raft_lab.tools.grading.submissions.archives import ARCHIVE, CHECKPOINTS, is_progress, names_in, unpacked
 from raft_lab.tools.grading.submissions.folders import File
 from raft_lab.tools.grading.submissions.inventory import inventory

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
-from raft_lab.course.declarations.declaration import Task
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.register import OURS, SHIFTS, Course, cells_of_others
 from raft_lab.tools.grading.submissions.folders import File, Folders

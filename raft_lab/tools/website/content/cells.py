@@ -13,8 +13,8 @@ from itertools import takewhile
 from typing import Any, Literal
 
 from raft_lab.base.values import Value
-from raft_lab.course.declarations.declaration import Task
 from raft_lab.course.declarations.nbgrader_cells import plays
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress.places import anchor_of
 from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.website.errors import CannotPublish
