@@ -9,7 +9,15 @@ import operator
 import warnings
 from collections.abc import Iterator
 from contextlib import suppress
-from types import BuiltinFunctionType, FrameType, FunctionType, MethodType, ModuleType, TracebackType
+from types import (
+    BuiltinFunctionType,
+    FrameType,
+    FunctionType,
+    MemberDescriptorType,
+    MethodType,
+    ModuleType,
+    TracebackType,
+)
 from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import is_ours
@@ -20,6 +28,7 @@ UNKNOWN: Any = object()  # the value of something that only the student's code c
 
 _PURE_FUNCTIONS = (len, set, frozenset, list, tuple, str, int, min, max, abs, type)
 _WITH_PURE_METHODS = (Log, Configuration, frozenset)
+_PLAIN_MEMBERS = (type(None), FunctionType, MemberDescriptorType)
 _COLLECTIONS = (tuple, list, set, frozenset, dict)
 _OPERATORS: dict[type, Any] = {ast.Add: operator.add, ast.Sub: operator.sub}
 _LITERALS: dict[type, type] = {ast.Tuple: tuple, ast.List: list, ast.Set: set}
@@ -64,7 +73,7 @@ class Line:
         self.frame = frame
         self.number = number
         self.text = linecache.getline(frame.f_code.co_filename, number)
-        self.statements = _statements_in("".join(linecache.getlines(frame.f_code.co_filename))).get(number, [])
+        self.statements = statements_in("".join(linecache.getlines(frame.f_code.co_filename))).get(number, [])
 
     @property
     def variables(self) -> dict[str, Any]:
@@ -156,6 +165,13 @@ def _local_names(function: ast.FunctionDef) -> set[str]:
 
 def attribute_of(owner: Any, name: str) -> Any:
     """Return an attribute, or `UNKNOWN` if it is missing, or if reading it might run the student's code."""
+    kind = type(owner)
+    if not isinstance(member_of(kind, "__getattribute__"), FunctionType) and member_of(kind, "__getattr__") is None:
+        member = member_of(kind, name)
+        if (
+            not issubclass(kind, type) and type(member) in _PLAIN_MEMBERS
+        ):  # the usual case, which a tracer needs quickly
+            return UNKNOWN if owner is UNKNOWN else getattr(owner, name, UNKNOWN)
     found = inspect.getattr_static(owner, name, UNKNOWN)
     if owner is UNKNOWN or found is UNKNOWN:
         return UNKNOWN
@@ -166,6 +182,14 @@ def attribute_of(owner: Any, name: str) -> Any:
     if not is_safe or isinstance(inspect.getattr_static(type(owner), "__getattribute__"), FunctionType):
         return UNKNOWN
     return getattr(owner, name, UNKNOWN)
+
+
+def member_of(kind: type, name: str) -> Any:
+    """Return what a class or one of its bases defines under a name, or None."""
+    for base in kind.__mro__:
+        if name in base.__dict__:
+            return base.__dict__[name]
+    return None
 
 
 def attributes_of(owner: Any) -> list[str]:
@@ -217,7 +241,7 @@ def with_article(noun: str) -> str:
 
 
 @functools.lru_cache(maxsize=16)
-def _statements_in(source: str) -> dict[int, list[Statement]]:
+def statements_in(source: str) -> dict[int, list[Statement]]:
     """Return the statements inside the functions of a cell or file, by the number of each of their own lines."""
     try:
         with warnings.catch_warnings(action="ignore"):  # Python has already shown them

@@ -24,6 +24,7 @@ from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.world import Transition, World
 
 if TYPE_CHECKING:
+    from raft_lab.guard.tracing.listing import Lines
     from raft_lab.sim.narration.wording import Sentence
 
 UNTIL_STEP = " until step "  # in `Step.modified`, between an earlier modification and its end
@@ -133,6 +134,21 @@ class Step(Value, _WeaklyReferable):
         if self.parent is None or self.action is None:
             return opening(self.world, self.schedule.timing.regions)
         return narrate(self.parent.world, self.action, self.transition, self)
+
+    @property
+    def lines(self) -> "Lines":
+        """The lines of code that ran in this step, with their values. Print them to read them.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> step = Cluster(3).timeout("S1")
+            >>> [line.values for line in step.lines if "current_term" in line.effects]
+            ['self.next_election_term() = 1 → self.current_term = 1']
+        """
+        from raft_lab.guard.tracing.listing import lines_of  # only runs whose code is shown need the tracer
+        from raft_lab.sim.why.steps import trace_of
+
+        return lines_of(trace_of(self))
 
     @property
     def modified(self) -> str:

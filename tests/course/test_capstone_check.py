@@ -10,7 +10,7 @@ from raft_lab.check.directed_runs.promises.mistake import kinds
 from raft_lab.course import YOUR_RAFT
 from raft_lab.course.capstone.card import content_of, reminder_of
 from raft_lab.course.exercises.check_modes import awaited, briefly
-from raft_lab.course.exercises.feedback.lines import lines_run
+from raft_lab.guard.tracing.listing import lines_run
 
 pytestmark = pytest.mark.slow
 

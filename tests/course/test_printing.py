@@ -6,8 +6,8 @@ import logging
 import pytest
 
 from raft_lab.course import MAY_WRITE, REQUEST_VOTE, FunctionExercise
-from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.guard.printing import SHOWN, FirstLines
+from raft_lab.guard.tracing.listing import lines_run
 
 pytestmark = pytest.mark.slow
 

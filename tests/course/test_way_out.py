@@ -16,8 +16,9 @@ from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.declarations.nbgrader_cells import with_nbgrader_cells
 from raft_lab.course.exercises import way_out
 from raft_lab.course.exercises.check_modes import briefly
-from raft_lab.course.exercises.withholding import NO_ANSWERS_FILE, is_assigned
+from raft_lab.course.exercises.withholding import is_assigned
 from raft_lab.course.folders import lesson_folders
+from raft_lab.guard.tracing.disclosure import NO_ANSWERS_FILE
 
 pytestmark = pytest.mark.slow
 

@@ -12,7 +12,7 @@ from grading.term_files import succeed
 from lessons.originals import LESSONS
 from raft_lab.course.copies.assigned import HAND_IN_CELL
 from raft_lab.course.copies.notebook_files import code_cell, new_notebook
-from raft_lab.course.exercises.withholding import NO_ANSWERS_FILE
+from raft_lab.guard.tracing.disclosure import NO_ANSWERS_FILE
 from raft_lab.tools.grading.assign import PAGE_ON_PROGRAMS, assign
 from raft_lab.tools.grading.quiz.answers import stray_moves
 from raft_lab.tools.grading.submissions.notebooks import read_notebook

@@ -6,8 +6,8 @@ import textwrap
 import pytest
 
 from raft_lab import Candidate, Cluster, Log, RequestVote, RequestVoteReply, Server
-from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.guard.explaining import explain, parts_of
+from raft_lab.guard.tracing.listing import lines_run
 from raft_lab.kv import Put
 
 STATE = Cluster(3, logs={"S1": [(1, "a"), (2, "b")]})["S1"]

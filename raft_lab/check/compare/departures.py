@@ -40,6 +40,18 @@ def note_departures(run: Sequence[Step], *, reveals_raft: bool) -> None:
             step_notes.departures[step] = step_notes.Departure(about, _deed(contrast, step.action.actor))
 
 
+def differing_steps(run: Sequence[Step]) -> Iterator[tuple[Step, str]]:
+    """Yield each step that differs from Raft's, with what the server does there. Harmless habits come last."""
+    habits = []
+    for step, _, contrast in list(_departures(run, is_free=True)) or _departures(run, is_free=False):
+        found = step, _deed(contrast, step.action.actor if step.action else "").removeprefix("In this step, ")
+        if contrast.is_habit:
+            habits.append(found)
+        else:
+            yield found
+    yield from habits
+
+
 def _deed(contrast: Contrast, name: str) -> str:
     """Return only what the server does, as a sentence of its own."""
     deed = contrast.found.removeprefix("with your code, ").replace("your code", name).replace("your ", f"{name}'s ")

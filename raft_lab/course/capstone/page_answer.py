@@ -14,8 +14,8 @@ from raft_lab.course.capstone.own_work import borrowed
 from raft_lab.course.capstone.partner import partner
 from raft_lab.course.capstone.stages import names_that_play, names_up_to
 from raft_lab.course.exercises.allowed import not_allowed
-from raft_lab.course.exercises.feedback.lines import CodeLine, lines_run
 from raft_lab.guard.student_code import functions_in, student_code
+from raft_lab.guard.tracing.listing import CodeLine, lines_run
 from raft_lab.one_page.fields import first_fields
 from raft_lab.one_page.host import Host, hosted
 from raft_lab.one_page.page import Page, instructions_of

@@ -21,7 +21,7 @@ from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.partner import has_unusual_reply, takes_same_steps
 from raft_lab.course.capstone.stages import ENGINE_REPLIES, STAGE_OF, page_handles, stage_of
 from raft_lab.course.capstone.surprises import Surprises
-from raft_lab.course.exercises.feedback.lines import CodeLine
+from raft_lab.guard.tracing.listing import CodeLine
 from raft_lab.raft.state import Leader, State
 from raft_lab.sim.actions import Crash
 

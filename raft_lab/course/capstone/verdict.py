@@ -3,8 +3,8 @@
 from raft_lab.check.counterexample import Run
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.course.capstone.card import content_of, reminder_of
-from raft_lab.course.exercises.feedback.listing import listing_as_text
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.guard.tracing.listing import listing_as_text
 
 
 class CapstoneVerdict(Verdict):

@@ -11,10 +11,10 @@ from raft_lab.base.errors import FailureKind, HandlerError, failure_kind_of
 from raft_lab.base.words import counted
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
-from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, evidence
 from raft_lab.guard.explaining import explain
 from raft_lab.guard.numpy_values import without_numpy
+from raft_lab.guard.tracing.listing import lines_run
 from raft_lab.guard.work_limit import limited
 
 Case = Callable[[Callable[..., Any]], str]
@@ -110,7 +110,6 @@ class FunctionExercise:
                     functools.partial(case, watched.function),
                     last_call=True,
                     times=self._times,
-                    may_not_end=kind is not None,
                     within=watched.function.__code__,
                 )
                 return replace(verdict, harm=harm, code=tuple(code))

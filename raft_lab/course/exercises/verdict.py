@@ -7,10 +7,10 @@ from raft_lab.base.errors import FailureKind
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.course.exercises.feedback.card import card_for_lab, card_of, content_of
-from raft_lab.course.exercises.feedback.lines import CodeLine
-from raft_lab.course.exercises.feedback.listing import listing_as_html, listing_as_text
+from raft_lab.course.exercises.feedback.listing import listing_as_html
 from raft_lab.course.exercises.record import Record
 from raft_lab.guard.printing import silence
+from raft_lab.guard.tracing.listing import CodeLine, listing_as_text
 
 if TYPE_CHECKING:  # a lab that only gives a tick need not load the comparisons
     from raft_lab.check.compare.differences import Difference

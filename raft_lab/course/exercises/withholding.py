@@ -1,7 +1,6 @@
 """Decide where a verdict may offer our answer: only in a lesson that is known not to be an assignment."""
 
 import functools
-import os
 from pathlib import Path
 from typing import NamedTuple
 
@@ -10,10 +9,7 @@ from raft_lab.course.copies.assigned import comes_from_assign
 from raft_lab.course.copies.notebook_files import DamagedNotebook, versions_in
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress import folder
-
-NO_ANSWERS_VARIABLE = "RAFT_LAB_NO_ANSWERS"  # an instructor sets it for a hub
-NO_ANSWERS_FILE = "no-answers.txt"  # a browser has no such variables, so the site has this file beside its lessons
-_UNSET = ("", "0", "false", "no")
+from raft_lab.guard.tracing.disclosure import are_turned_off
 
 
 def may_offer_an_answer(task: Task) -> bool:
@@ -30,12 +26,6 @@ def may_offer_an_answer(task: Task) -> bool:
     ]  # it may be renamed
     copies = [file for file in candidates if task.name in _facts_of(file).grade_ids]
     return bool(copies) and not any(is_assigned(file) for file in (*copies, running) if file)
-
-
-def are_turned_off(lessons: Path) -> bool:
-    """Return whether an instructor has turned off our answers, everywhere or for a folder of lessons."""
-    is_set = os.environ.get(NO_ANSWERS_VARIABLE, "").strip().lower() not in _UNSET
-    return is_set or os.path.exists(lessons / NO_ANSWERS_FILE)  # noqa: PTH110  raises no error
 
 
 def is_assigned(notebook: Path) -> bool:

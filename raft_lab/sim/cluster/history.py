@@ -1,5 +1,7 @@
 """Moving between the steps of a run, and the run as Python code."""
 
+from typing import TYPE_CHECKING
+
 from raft_lab.base.showing import ShownList
 from raft_lab.raft import Message
 from raft_lab.sim import actions
@@ -12,6 +14,9 @@ from raft_lab.sim.recording import Record
 from raft_lab.sim.tape import Step
 
 _BLOCK = 256  # old steps are deleted in blocks of this size
+
+if TYPE_CHECKING:
+    from raft_lab.sim.why.hop import Hop
 
 
 class TimeTravel(Simulation):
@@ -169,6 +174,30 @@ class TimeTravel(Simulation):
             else:
                 lines.append(f"cluster.step({move})")
         return with_numpy_import("\n".join(lines))
+
+    def why(self, server: str = "", field: str = "") -> "Hop":
+        """Return the step and the line of code that last changed a server's field, up to the present step.
+
+        Without arguments, return those that first broke an invariant. To follow a value further, and across servers,
+        click it in `cluster.lab(show="code")`.
+
+        Args:
+            server: the server's name.
+            field: a field such as "commit_index", or a part of one, such as "log[3]" or "next_index[S2]".
+
+        Raises:
+            RaftLabError: there is no such server or field, or no invariant is broken.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.timeout("S1")
+            >>> cluster.why("S1", "voted_for").line
+            'self.voted_for = self.id'
+        """
+        from raft_lab.sim.why.asking import asked_why  # only runs whose code is shown need the tracer
+
+        return asked_why(self.now, self.violations, server, field)
 
     def let_go(self, keep: int) -> bool:
         """Delete the oldest steps of a long run, but keep at least `keep`. Return whether any were deleted.

@@ -18,7 +18,8 @@ from raft_lab.base.instructors_pages import FORMER_INSTRUCTORS_PAGE, INSTRUCTORS
 from raft_lab.base.terminal import pip_install
 from raft_lab.course.copies.notebook_files import Json, text_of
 from raft_lab.course.copies.unused import notebook_to_hand_out, notebooks_to_hand_out
-from raft_lab.course.exercises.withholding import NO_ANSWERS_FILE, are_turned_off, is_assigned
+from raft_lab.course.exercises.withholding import is_assigned
+from raft_lab.guard.tracing.disclosure import NO_ANSWERS_FILE, are_turned_off
 from raft_lab.tools.grading.own.used_files import UsedFiles
 from raft_lab.tools.grading.submissions.forms import MADE_BY_ASSIGN
 from raft_lab.tools.website.content.page_names import published_names, with_published_links

@@ -1,33 +1,17 @@
 """List the student's lines that ran in the wrong step, each beside its values and what it printed."""
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from html import escape
-from itertools import groupby
 
 from raft_lab.course.exercises.feedback.card import CODE_FONT, LINE, SOFT, element, paragraph, with_inline_styles
-from raft_lab.course.exercises.feedback.lines import CodeLine
+from raft_lab.guard.tracing.listing import NUMBER_WIDTH, SKIPPED, CodeLine, by_function, indent_of
 
 _ROW = f"display:flex;flex-wrap:wrap;gap:0 12px;border-top:1px solid {LINE};padding:1px 0"
 _CODE = "flex:3 1 340px;min-width:0;box-sizing:border-box;white-space:pre-wrap"
 _VALUES = f"flex:2 1 220px;min-width:0;color:{SOFT};white-space:pre-wrap"
 _PALE = f"color:{SOFT};font-style:italic"
 _BETWEEN_VALUES = re.compile("(?<=;) | (?=→)")  # where a row may wrap
-_SKIPPED = "did not run"
-_MAX_SKIPPED = 5  # lines in a row
-_NUMBER_WIDTH = 5  # characters, with the gap after them
-
-
-def listing_as_text(title: str, code: Sequence[CodeLine]) -> str:
-    """Return the lines as plain text, or '' if there are none."""
-    rows = [f"{title}:"] if code else []
-    for function, lines in _by_function(code):
-        rows.append(f"  {function}")
-        for line in lines:
-            rows.append(f"    {line.number:<{_NUMBER_WIDTH}}{line.text}{'  # ' if line.values else ''}{line.values}")
-            rows += [f"    {'':<{_NUMBER_WIDTH}}prints: {printed}" for printed in line.printed.splitlines()]
-            rows += [f"    {'':<{_NUMBER_WIDTH}}{text}  # {_SKIPPED}" for text in line.skipped]
-    return "\n".join(rows)
 
 
 def listing_as_html(title: str, code: Sequence[CodeLine]) -> str:
@@ -36,42 +20,23 @@ def listing_as_html(title: str, code: Sequence[CodeLine]) -> str:
         return ""
     rows = "".join(
         f'<div style="margin-top:7px;color:{SOFT}">{escape(function)}</div>{"".join(map(_rows, lines))}'
-        for function, lines in _by_function(code)
+        for function, lines in by_function(code)
     )
     style = f"font:{CODE_FONT};font-size:12px;line-height:1.35;overflow-wrap:anywhere"
     table = f'<div class="raft-listing mathjax_ignore" translate="no" style="{style}">{rows}</div>'
     return with_inline_styles(element("div", "case", paragraph(escape(title), "heading") + table))
 
 
-def _by_function(code: Sequence[CodeLine]) -> Iterator[tuple[str, list[CodeLine]]]:
-    """Yield each function's name and lines, without the indentation that they share."""
-    for function, group in groupby(code, key=lambda line: line.function):
-        lines = list(group)
-        indent = min((_indent_of(text) for line in lines for text in (line.text, *line.skipped) if text), default=0)
-        yield function, [_unindented(line, indent) for line in lines]
-
-
-def _unindented(line: CodeLine, indent: int) -> CodeLine:
-    skipped = [text[indent:] for text in line.skipped]
-    if len(skipped) > _MAX_SKIPPED:
-        skipped[_MAX_SKIPPED - 1 :] = [" " * _indent_of(skipped[_MAX_SKIPPED - 1]) + "…"]
-    return line._replace(text=line.text[indent:], skipped=tuple(skipped))
-
-
-def _indent_of(text: str) -> int:
-    return len(text) - len(text.lstrip())
-
-
 def _rows(line: CodeLine) -> str:
     """Return the row of a line, and paler ones for the lines that were skipped after it."""
     own = _row(str(line.number), line.text, _beside(line), f"font-weight:{700 if line.effects else 400}")
-    return own + "".join(_row("", text, f"<i>{_SKIPPED}</i>", _PALE) for text in line.skipped)
+    return own + "".join(_row("", text, f"<i>{SKIPPED}</i>", _PALE) for text in line.skipped)
 
 
 def _row(number: str, text: str, beside: str, look: str) -> str:
-    hanging = _NUMBER_WIDTH + _indent_of(text) + 2  # a long line continues to the right
+    hanging = NUMBER_WIDTH + indent_of(text) + 2  # a long line continues to the right
     style = f"{_CODE};padding-left:{hanging}ch;text-indent:-{hanging}ch;{look}"
-    code = f'<span style="{style}">{number:<{_NUMBER_WIDTH}}{escape(text)}</span>'
+    code = f'<span style="{style}">{number:<{NUMBER_WIDTH}}{escape(text)}</span>'
     return f'<div style="{_ROW}">{code}<span style="{_VALUES}">{beside}</span></div>'
 
 

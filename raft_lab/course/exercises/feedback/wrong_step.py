@@ -7,9 +7,9 @@ from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import FailureKind, HandlerError
 from raft_lab.check.compare.differences import Difference, failure_in, stepped
 from raft_lab.check.compare.situations.situation import Situation
-from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.guard.step import latest_failure
+from raft_lab.guard.tracing.listing import lines_run
 from raft_lab.raft import Server
 from raft_lab.sim.switches.switching import switched
 
@@ -31,7 +31,7 @@ def with_the_wrong_step(verdict: Verdict, answer: type[Server]) -> Verdict:
     again = difference._again
     if again is None and difference.step:
         again = partial(stepped, switched(answer, on=difference.rules_on), difference.step)
-    code = lines_run(again, may_not_end=difference.failure_kind is not None) if again else []
+    code = lines_run(again) if again else ()
     return replace(verdict, code=tuple(code))
 
 

@@ -9,13 +9,13 @@ from raft_lab.base.authorship import is_ours
 from raft_lab.check.compare.situations.topics import Topic
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.exercise import new_cluster, opened_by_raft
-from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.course.lessons.replication.checks.figure_8 import ORDERS_INDEX, with_five_servers
 from raft_lab.course.lessons.replication.checks.log_repair import L_AND_F, logs_to_repair, repair, shortened, waste_in
+from raft_lab.guard.tracing.listing import lines_run
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.view.questions import Progress

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import nbformat
 
-from raft_lab.course.exercises.withholding import NO_ANSWERS_FILE
 from raft_lab.course.progress.outline import Stop, stops
+from raft_lab.guard.tracing.disclosure import NO_ANSWERS_FILE
 from raft_lab.tools.website.content.cells import cell_on_page, check_recorded_cells, recorded_with
 from raft_lab.tools.website.content.prose import Heading, Prose, coloured
 from raft_lab.tools.website.content.wording import worded_for_page

@@ -13,12 +13,12 @@ from raft_lab.course.capstone.stages import STAGES
 from raft_lab.course.capstone.verdict import CapstoneVerdict
 from raft_lab.course.card.contents import contents
 from raft_lab.course.exercises.feedback.card import card_of
-from raft_lab.course.exercises.feedback.lines import CodeLine
 from raft_lab.course.exercises.feedback.listing import listing_as_html
 from raft_lab.course.lessons.capstone.pictures.longest_night import MOVES, SERVERS
 from raft_lab.course.progress.answers import remember
 from raft_lab.course.scenes import capstone
 from raft_lab.course.staging.directing import elect, sell
+from raft_lab.guard.tracing.listing import CodeLine
 
 
 @pytest.fixture(autouse=True)

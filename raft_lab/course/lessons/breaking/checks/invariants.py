@@ -11,7 +11,6 @@ from raft_lab.check.counterexample import Run
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.exercise import StartingPoint
-from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.course.exercises.feedback.searching import explore_from
 from raft_lab.course.exercises.feedback.with_orders import RaftWithOrders
 from raft_lab.course.exercises.function import is_truth_value
@@ -21,6 +20,7 @@ from raft_lab.course.lessons.breaking.checks.broken_worlds import broken_worlds
 from raft_lab.course.lessons.breaking.checks.legal_worlds import MAX_SERVERS, legal_worlds
 from raft_lab.course.lessons.replication.tasks import figure_8
 from raft_lab.guard.explaining import explain
+from raft_lab.guard.tracing.listing import lines_run
 from raft_lab.guard.work_limit import limited
 from raft_lab.sim import Violation, World, scenarios
 from raft_lab.sim.switches.names import title_of

@@ -1,0 +1,52 @@
+"""Decide how much of our own code a trace may show. Some of it is the answer to a task of the course."""
+
+import os
+from collections.abc import Callable
+from enum import StrEnum, auto
+from pathlib import Path
+from types import CodeType
+
+NO_ANSWERS_VARIABLE = "RAFT_LAB_NO_ANSWERS"  # an instructor sets it for a hub
+NO_ANSWERS_FILE = "no-answers.txt"  # a browser has no such variables, so the site has this file beside its lessons
+_UNSET = ("", "0", "false", "no")
+
+PAGE = "page"
+"""Stands for all methods of Raft on one page."""
+ANSWERS = frozenset(
+    {
+        *("log_is_up_to_date", "on_request_vote", "may_vote_for", "on_request_vote_reply", "tally"),
+        *("on_append_entries", "store_entries", "log_matches", "conflicts", "known_match"),
+        *("refuse_entries", "retry_from", "advance_commit_index", "may_commit"),
+        *("on_compact", "crashed", "on_install_snapshot", "keeps_tail", "has_quorum", "after_commit"),
+        *("apply_in_session", "was_applied", "answer_reads", "is_confirmed", "may_take_read_index", "choose", PAGE),
+    }
+)
+"""Our methods that students write themselves. A test compares this with the tasks."""
+
+
+class Disclosure(StrEnum):
+    """How one of our methods is shown."""
+
+    OPEN = auto()
+    FOLDED = auto()  # its lines appear only on request
+    WITHHELD = auto()  # only its name and its effects
+
+
+IN_A_LESSON: list[Callable[[str], Disclosure]] = []
+"""The course adds a function that decides about one of the `ANSWERS` in the running notebook."""
+
+
+def are_turned_off(lessons: Path) -> bool:
+    """Return whether an instructor has turned off our answers, everywhere or for a folder of lessons."""
+    is_set = os.environ.get(NO_ANSWERS_VARIABLE, "").strip().lower() not in _UNSET
+    return is_set or os.path.exists(lessons / NO_ANSWERS_FILE)  # noqa: PTH110  raises no error
+
+
+def disclosure_of(code: CodeType) -> Disclosure:
+    """Return how to show one of our own functions, here and now."""
+    name = PAGE if Path(code.co_filename).parts[-2:] == ("one_page", "raft.py") else code.co_name
+    if name not in ANSWERS:
+        return Disclosure.OPEN
+    if are_turned_off(Path()):
+        return Disclosure.WITHHELD
+    return next((decide(name) for decide in IN_A_LESSON), Disclosure.OPEN)

@@ -1,0 +1,211 @@
+"""Put values into a few words, and notice which fields of a server change. This runs none of the student's code."""
+
+import re
+from collections.abc import Iterator, Sequence
+from enum import Enum
+from types import MemberDescriptorType
+from typing import Any
+
+from raft_lab.base.authorship import is_ours
+from raft_lab.base.values import FrozenMap, Value
+from raft_lab.guard.reading import attribute_of
+from raft_lab.guard.tracing.trace import Change
+from raft_lab.raft.log import Command, Log
+from raft_lab.raft.membership import Configuration
+from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate
+
+MAX_CHARS = 60  # of a value
+_MAX_TERMS = 8  # of a log
+_MAX_PARTS = 40  # a larger dict counts as one field
+_MAX_DEPTH = 3
+_LONG_NUMBER = 1_000_000  # from here on, digits are grouped
+_NO_FIELDS = ("id", "peers", "host", "now", "machine", "own_fields")
+_ATOMS = (type(None), bool, int, float, str, bytes)
+_IN_A_ROLE = re.compile(r"^role\.(?:progress(\[\w+\])\.)?(\w+)")
+_LAST_OF_LOG = re.compile(r"^log\.(last_index|last_term)$")
+
+
+def shown(value: Any) -> str:
+    """Return a value in a few words, or '' if it is too large, or if showing it might run the student's code."""
+    text = _in_words(value)
+    return text if len(text) <= MAX_CHARS else ""
+
+
+def _in_words(value: Any, depth: int = 0) -> str:
+    kind = type(value)
+    if kind is int:
+        return "" if abs(value) >= 10**MAX_CHARS else f"{value:_}" if abs(value) >= _LONG_NUMBER else str(value)
+    if kind in _ATOMS:
+        return repr(value)
+    if issubclass(kind, Follower | PreCandidate | Candidate | Leader):
+        return f"a {kind.__name__}"
+    if issubclass(kind, Enum):
+        return f"{kind.__name__}.{value._name_}"
+    if kind is Log:
+        snapshot = f"a snapshot up to entry {value.first_index - 1}, and " if value.first_index > 1 else ""
+        return snapshot + _terms_of(value.after(max(value.first_index - 1, value.last_index - _MAX_TERMS - 1)))
+    if _is_entry(value):
+        return f"an entry of term {value.term}"
+    if kind in (Configuration, Command):
+        return str(value) if kind is Configuration or type(value.op) is str else ""
+    return _collection_in_words(value) if depth == 0 else ""
+
+
+def _collection_in_words(value: Any) -> str:
+    if issubclass(type(value), dict | FrozenMap):
+        pairs = [(_in_words(key, 1), _in_words(item, 1)) for key, item in _items_of(value)[:_MAX_PARTS]]
+        return "{" + ", ".join(map(": ".join, pairs)) + "}" if all(map(all, pairs)) else ""
+    if (items := _members_of(value)) is None or hasattr(type(value), "_fields"):
+        return ""
+    if type(items) is frozenset:
+        texts = sorted(_in_words(item, 1) for item in items)
+        return ("{" + ", ".join(texts) + "}" if all(texts) else "") if items else "set()"
+    if items and all(map(_is_entry, items[-_MAX_TERMS - 1 :])):
+        return _terms_of(items[-_MAX_TERMS - 1 :])
+    texts = [_in_words(item, 1) for item in items[:MAX_CHARS]]
+    brackets = "({},)" if type(value) is tuple and len(items) == 1 else "({})" if type(value) is tuple else "[{}]"
+    return brackets.format(", ".join(texts)) if all(texts) else ""
+
+
+def _members_of(value: Any) -> Any:
+    """Return a copy of a list or a set that cannot change, or None for other values."""
+    kind = type(value)
+    for sequence in (list, tuple):
+        if issubclass(kind, sequence):
+            return tuple(sequence.__iter__(value))
+    for collection in (set, frozenset):
+        if issubclass(kind, collection):
+            return frozenset(collection.__iter__(value))
+    return None
+
+
+def _items_of(mapping: Any) -> list[tuple[Any, Any]]:
+    return list(dict.items(mapping) if issubclass(type(mapping), dict) else mapping.items())
+
+
+def _is_entry(value: Any) -> bool:
+    return type(value).__name__ == "Entry" and type(attribute_of(value, "term")) is int
+
+
+def _terms_of(entries: Sequence[Any]) -> str:
+    terms = [str(entry.term) for entry in entries]
+    terms = ["…", *terms[-_MAX_TERMS:]] if len(terms) > _MAX_TERMS else terms
+    return f"(terms {', '.join(terms)})" if terms else "no entries"
+
+
+def key_of(path: str) -> str:
+    """Return a field's usual name. "role.progress[S2].next_index" is "next_index[S2]", as on a page."""
+    key = _IN_A_ROLE.sub(lambda part: part[2] + (part[1] or ""), path)
+    return _LAST_OF_LOG.sub("log", key)
+
+
+def attributes_of(thing: object) -> dict[str, Any]:
+    """Return the data of an object by name, including that in `__slots__`."""
+    slots = (name for base in type(thing).__mro__ for name, each in vars(base).items() if _is_slot(each))
+    own = attribute_of(thing, "__dict__")
+    return (own if type(own) is dict else {}) | {name: attribute_of(thing, name) for name in slots}
+
+
+def _is_slot(member: object) -> bool:
+    return type(member) is MemberDescriptorType
+
+
+class Fields:
+    """The fields of one server, divided into the parts that can have an origin of their own.
+
+    Attributes:
+        values: for each key, such as "next_index[S2]", a copy of its value.
+    """
+
+    def __init__(self, server: object) -> None:
+        self.server = server
+        self._has_slots = any("__slots__" in vars(base) for base in type(server).__mro__)
+        self._parts: dict[str, tuple[Any, dict[str, Any]]] = {}
+        self.values = self._read()
+
+    def group(self, key: str) -> dict[str, Any]:
+        """Return the parts of a field such as "match_index", by the names of the peers."""
+        return {name[len(key) + 1 : -1]: each for name, each in self.values.items() if name.startswith(f"{key}[")}
+
+    def changes(self) -> list[Change]:
+        """Return what has changed since the last call."""
+        before, self.values = self.values, self._read()
+        changes = []
+        for key in before | self.values:
+            old, new = before.get(key, ...), self.values.get(key, ...)
+            if old is not new and not _is_same(key, old, new):
+                indexes = _differing_indexes(old, new) if key == "log" else range(0)
+                changes.append(
+                    Change(key, *("" if each is ... else shown(each) or "…" for each in (old, new)), indexes)
+                )
+        return changes
+
+    def _read(self) -> dict[str, Any]:
+        values: dict[str, Any] = {}
+        for name, value in (attributes_of(self.server) if self._has_slots else vars(self.server)).items():
+            if name[0] != "_" and name not in _NO_FIELDS:
+                known = self._parts.get(name)
+                if not (known and known[0] is value and issubclass(type(value), Value | Log)):
+                    known = self._parts[name] = value, dict(_parts_of(name, value))
+                values |= known[1]
+        return values
+
+
+def _parts_of(key: str, value: Any, depth: int = 0) -> Iterator[tuple[str, Any]]:
+    kind = type(value)
+    if kind in _ATOMS or kind is Log or depth == _MAX_DEPTH:
+        yield key, value
+    elif issubclass(kind, Follower | PreCandidate | Candidate | Leader):
+        yield key, value
+        yield from _parts_of_role(value)
+    elif issubclass(kind, dict | FrozenMap):
+        items = _items_of(value)
+        if len(items) > _MAX_PARTS or not all(type(name) in _ATOMS for name, _ in items):
+            yield key, dict(items)
+        else:
+            yield from (part for name, item in items for part in _parts_of(f"{key}[{name}]", item, depth + 1))
+    elif (members := _members_of(value)) is not None:
+        yield key, list(members) if issubclass(kind, list) else members
+    elif is_ours(kind) or issubclass(kind, Enum) or not (attributes := attributes_of(value)):
+        yield key, value
+    else:
+        yield from (part for name, item in attributes.items() for part in _parts_of(f"{key}.{name}", item, depth + 1))
+
+
+def _parts_of_role(role: Follower | PreCandidate | Candidate | Leader) -> Iterator[tuple[str, Any]]:
+    if isinstance(role, Follower):
+        yield "leader_id", role.leader_id
+    elif isinstance(role, Leader):
+        for peer, progress in role.progress.items():
+            yield f"next_index[{peer}]", progress.next_index
+            yield f"match_index[{peer}]", progress.match_index
+            if progress.acked_round:
+                yield f"acked_round[{peer}]", progress.acked_round
+        if role.reads:
+            yield "reads", tuple(read.id for read in role.reads)
+    else:
+        yield "votes", role.votes
+
+
+def _is_same(key: str, old: Any, new: Any) -> bool:
+    kind = type(old)
+    if kind is not type(new):
+        return False
+    if key == "role" and issubclass(kind, Value):  # its parts have keys of their own
+        return True
+    if kind is dict:
+        return _is_same(key, [*old, *old.values()], [*new, *new.values()])
+    if kind in (list, tuple):
+        return len(old) == len(new) and all(a is b or _is_same("", a, b) for a, b in zip(old, new, strict=True))
+    return (kind in _ATOMS or kind is frozenset or is_ours(kind)) and bool(old == new)
+
+
+def _differing_indexes(old: Any, new: Any) -> range:
+    if type(old) is type(new) is Log:
+        end = max(old.last_index, new.last_index)
+        return range(old.common_with(new) + 1, end + 1)
+    if type(old) is type(new) is list:
+        pairs = enumerate(zip(old, new, strict=False))
+        first = next((index for index, (a, b) in pairs if a is not b), min(len(old), len(new)))
+        return range(first, max(len(old), len(new)))
+    return range(0)

@@ -1,0 +1,97 @@
+"""Find the syntax of a running function."""
+
+import ast
+import dis
+import functools
+import linecache
+import warnings
+from dataclasses import dataclass, field
+from types import CodeType
+
+from raft_lab.guard.reading import statements_in
+from raft_lab.guard.student_code import nested_code
+from raft_lab.guard.work_limit import is_students_file
+
+
+@dataclass(eq=False)
+class Function:
+    """A function as it was written.
+
+    Attributes:
+        code: what runs.
+        node: its syntax, or None if Python does not have the source of just this code.
+        lines: all lines of its cell or file.
+        statements: for each number of a line, the statement that the line belongs to.
+    """
+
+    code: CodeType
+    node: ast.FunctionDef | None = None
+    lines: list[str] = field(default_factory=list)
+    statements: dict[int, ast.stmt] = field(default_factory=dict)
+
+    @property
+    def name(self) -> str:
+        """Its name, without that of its class."""
+        return self.code.co_name
+
+    @property
+    def is_students(self) -> bool:
+        """Whether it comes from a cell, or from a user's file."""
+        return is_students_file(self.code.co_filename)
+
+    def text(self, number: int) -> str:
+        """Return a line with its indentation, or '' if the source is missing."""
+        return self.lines[number - 1].rstrip() if 0 < number <= len(self.lines) else ""
+
+
+def function_of(code: CodeType) -> Function:
+    """Return the syntax of some code. If its file has been edited since, that is as if it had none."""
+    return _function_of(code, code.co_filename)  # equal code may come from two cells
+
+
+@functools.lru_cache(maxsize=1024)
+def _function_of(code: CodeType, file: str) -> Function:
+    lines = linecache.getlines(file)
+    source = "".join(lines)
+    if is_students_file(file) and _instructions(code) not in _functions_in(source):
+        return Function(code)
+    own = {
+        number: statement
+        for number, statements in statements_in(source).items()
+        for statement in reversed(statements)  # of `if done: return`, the line belongs to the `if`
+        if statement.function.name == code.co_name and _first_line(statement.function) == code.co_firstlineno
+    }
+    if not own:
+        return Function(code)
+    node = next(iter(own.values())).function
+    return Function(code, node, lines, {number: statement.node for number, statement in own.items()})
+
+
+def _first_line(function: ast.FunctionDef) -> int:
+    return min(node.lineno for node in (function, *function.decorator_list))
+
+
+@functools.lru_cache(maxsize=16)
+def _functions_in(source: str) -> list[object]:
+    try:
+        with warnings.catch_warnings(action="ignore"):  # Python has already shown them
+            module = compile(source, "", "exec", ast.PyCF_ALLOW_TOP_LEVEL_AWAIT, dont_inherit=True)
+    except (SyntaxError, ValueError, RecursionError):
+        return []
+    return [_instructions(code) for code in nested_code(module, "").values()]
+
+
+def _instructions(code: CodeType) -> object:
+    """Return what a function does, apart from what depends on the code that was compiled together with it."""
+    return [
+        (each.line_number, each.opname, None if each.jump_target or isinstance(each.argval, CodeType) else each.argval)
+        for each in dis.get_instructions(code)
+        if each.opname not in ("PUSH_NULL", "EXTENDED_ARG")
+    ]
+
+
+def last_line_of(statement: ast.stmt) -> int:
+    """Return the last line of a statement, without the blocks inside it."""
+    parts = (part for part in ast.iter_child_nodes(statement) if isinstance(part, ast.expr))
+    has_blocks = hasattr(statement, "body") or hasattr(statement, "cases")
+    return max([statement.lineno, *(part.end_lineno or 0 for part in (parts if has_blocks else [statement]))])  # type: ignore[attr-defined]

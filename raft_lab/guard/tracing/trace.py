@@ -1,0 +1,175 @@
+"""What the tracer finds out about one step."""
+
+import ast
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from typing import Any, Literal, NamedTuple
+
+from raft_lab.guard.tracing.source import Function
+
+
+class Origin(NamedTuple):
+    """Where a value comes from, as far as one step can tell.
+
+    Attributes:
+        kind: whether it is a field of the server or of the message that has arrived, or what a line has computed.
+        name: the name of the field or of the variable, or of the function whose result it is.
+        visit: the line that gave it. It is None if that happened in an earlier step.
+    """
+
+    kind: Literal["field", "message", "variable", "result"]
+    name: str
+    visit: "Visit | None" = None
+
+
+@dataclass(eq=False, slots=True)
+class Seen:
+    """A value that a line has read.
+
+    Attributes:
+        value: the value itself, or `UNKNOWN`. It may have changed since.
+        text: the value in a few characters, as it was then; or '' if it is not worth showing.
+        origin: where it comes from, or None.
+        path: how to get it from the server or the message, as in "self.log[2]" or "m"; or "constant", or ''.
+        parts: for a new message, what was given for each field.
+        read_in: the line that has read it.
+    """
+
+    value: Any
+    text: str = ""
+    origin: Origin | None = None
+    path: str = ""
+    parts: "dict[str, Seen] | None" = None
+    read_in: "Visit | None" = None
+
+
+class Change(NamedTuple):
+    """A new value of a field, such as "commit_index" or "next_index[S2]". Of the log, `indexes` has what differs."""
+
+    key: str
+    old: str
+    new: str
+    indexes: range = range(0)
+
+    def affects(self, key: str) -> bool:
+        """Return whether this changes a field or a part of one, such as "log[3]"."""
+        if self.key == "log" and key.startswith("log["):
+            return int(key[4:-1]) in self.indexes
+        return self.key == key or self.key.startswith((f"{key}[", f"{key}."))
+
+
+@dataclass(eq=False, slots=True)
+class Call:
+    """One call of a function.
+
+    Attributes:
+        function: the function.
+        caller: the line that called it, or None for a handler.
+        is_withheld: whether it is a part of our answer to a task, so that only its name and effects may be shown.
+        variables: the latest value of each parameter and variable.
+        arguments: the first value of each parameter, in words.
+        visits: its lines, in the order in which they ran.
+    """
+
+    function: Function
+    caller: "Visit | None"
+    is_withheld: bool = False
+    variables: dict[str, Seen] = field(default_factory=dict)
+    arguments: dict[str, str] = field(default_factory=dict)
+    visits: "list[Visit]" = field(default_factory=list)
+
+    def callers(self) -> "Iterator[Visit]":
+        """Yield the lines that have led to this call, the nearest first."""
+        visit = self.caller
+        while visit:
+            yield visit
+            visit = visit.call.caller
+
+
+@dataclass(eq=False, slots=True)
+class Visit:
+    """One execution of one statement.
+
+    Attributes:
+        index: its place among the visits of the step.
+        call: the call that it belongs to.
+        number: the number of its first line.
+        node: its syntax, or None if the source is missing.
+        seen: the value of each part that it has evaluated. In a comprehension, a part has several.
+        truth: for an `if` or a `while`, whether its condition held.
+        changes: the fields that it changed itself, and not through a traced call.
+        results: the new values of its variables in words, and under "returns" what it returned.
+        actions: what it asked of the lab, such as "send" or "reset_election_timer".
+        printed: what it printed.
+        slip: why it cannot do what it seems to do, such as a method that is not called; or ''.
+        error: the exception that it raised, in words; or ''.
+    """
+
+    index: int
+    call: Call
+    number: int
+    node: ast.stmt | None
+    seen: dict[ast.AST, list[Seen]] = field(default_factory=dict)
+    truth: bool | None = None
+    changes: list[Change] = field(default_factory=list)
+    results: dict[str, str] = field(default_factory=dict)
+    actions: list[str] = field(default_factory=list)
+    printed: str = ""
+    slip: str = ""
+    error: str = ""
+
+    @property
+    def text(self) -> str:
+        """Its first line, or '' if that is missing or withheld."""
+        return "" if self.call.is_withheld else self.call.function.text(self.number)
+
+    def own(self) -> "Visit":
+        """Return the student's line that led to this one, or this one if there is none."""
+        return next((visit for visit in (self, *self.call.callers()) if visit.call.function.is_students), self)
+
+    def guards(self) -> "list[Visit]":
+        """Return the conditions that let this line run, the nearest first. Those of its callers count, too."""
+        found: dict[ast.stmt, Visit] = {}
+        for earlier in reversed(self.call.visits):
+            if earlier.index < self.index and isinstance(test := earlier.node, ast.If | ast.While):
+                could_leave = isinstance(test.body[-1], ast.Return | ast.Continue | ast.Break)
+                if could_leave or test.lineno < self.number <= (test.end_lineno or 0):
+                    found.setdefault(test, earlier)
+        return [*found.values(), *(self.call.caller.guards() if self.call.caller else ())]
+
+
+class Sending(NamedTuple):
+    """A message as the lab has it, the line that sent it, and what was given for each of its fields."""
+
+    message: Any
+    visit: Visit
+    parts: dict[str, Seen]
+
+
+@dataclass(eq=False)
+class Trace:
+    """The lines that ran in one step.
+
+    Attributes:
+        calls: all calls of handlers, and of the methods and student's functions that they use.
+        visits: all their statements, in the order in which they began.
+        sendings: the messages that they sent.
+        obstacle: why some or all lines are missing, as a sentence; or ''.
+    """
+
+    calls: list[Call] = field(default_factory=list)
+    visits: list[Visit] = field(default_factory=list)
+    sendings: list[Sending] = field(default_factory=list)
+    obstacle: str = ""
+
+    def inside(self, call: Call) -> list[Visit]:
+        """Return the visits of a call, and of all that it calls."""
+        return [each for each in self.visits if any(one.call is call for one in (each, *each.call.callers()))]
+
+
+def net_changes(visits: list[Visit]) -> list[Change]:
+    """Return each field that these lines leave with another value, with its first and its last one."""
+    changes: dict[str, Change] = {}
+    for change in (change for visit in visits for change in visit.changes):
+        changes[change.key] = change._replace(old=changes.get(change.key, change).old)
+    return [change for change in changes.values() if change.old != change.new or change.indexes]

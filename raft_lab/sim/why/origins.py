@@ -1,0 +1,154 @@
+"""Follow a value to the line that gave it, also in an earlier step and on another server."""
+
+import re
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Any
+
+from raft_lab.guard.tracing.fields import shown
+from raft_lab.guard.tracing.trace import Change, Seen, Visit
+from raft_lab.raft import Message, State
+from raft_lab.raft.state import OWN_FIELDS, Follower, Leader
+from raft_lab.sim.actions import Crash, Deliver, Wipe
+from raft_lab.sim.why.hop import Hop, shown_for
+from raft_lab.sim.why.steps import trace_of
+
+if TYPE_CHECKING:
+    from raft_lab.sim.tape import Step
+
+_KEY = re.compile(r"(?P<name>\w+)(?:\[(?P<part>[^\]]*)\])?")
+_MAX_TRACED = 60  # steps for one question
+
+
+def why_value(step: "Step", seen: Seen) -> Hop | None:
+    """Return the line that gave a value which a line of this step has read, or None if it is a constant."""
+    assert step.action is not None
+    assert step.parent is not None
+    name, origin = step.action.actor, seen.origin
+    if origin is None:
+        return None
+    if origin.kind == "message":
+        return (
+            why_sent(step.parent, step.action.message, origin.name, step) if isinstance(step.action, Deliver) else None
+        )
+    if origin.visit is None:
+        return why_field(step.parent, name, origin.name)
+    if origin.kind == "field":
+        return _setting(step, name, origin.name, origin.visit)
+    verb = "returned" if origin.kind == "result" else "was"
+    given = origin.visit.results.get("returns" if origin.kind == "result" else origin.name) or seen.text
+    return Hop(step, f"`{origin.name}` {verb} `{given}`", _inside_of(origin.visit))
+
+
+def _inside_of(visit: Visit) -> Visit:
+    return shown_for(visit) if visit.call.is_withheld else visit
+
+
+def why_field(step: "Step", name: str, key: str) -> Hop:
+    """Return the line that last changed a server's field, up to this step. A key may name a part, as in "log[3]"."""
+    traced = 0
+    for earlier, before in steps_of(step, name):
+        if _part_of(before, key) == _part_of(earlier.world.servers[name], key):
+            continue
+        trace, traced = trace_of(earlier), traced + 1
+        if isinstance(earlier.action, Crash | Wipe):
+            return Hop(earlier, f"{name} lost its `{key}` in a crash", _field=(name, key))
+        for visit in reversed(trace.visits):
+            if any(change.affects(key) for change in visit.changes):
+                return _setting(earlier, name, key, visit)
+        if trace.obstacle or traced >= _MAX_TRACED:
+            return Hop(earlier, f"{name}’s `{key}` may have changed, but the lab cannot tell in which line")
+    first = step.path()[0]
+    return Hop(first, f"{name} already had this `{key}`, and no later step changed it", _field=(name, key))
+
+
+def steps_of(step: "Step", name: str) -> "Iterator[tuple[Step, State]]":
+    """Yield the steps up to this one that a server took, the latest first, each with its state before."""
+    while (parent := step.parent) is not None and name in parent.world.servers:
+        before = parent.world.servers[name]
+        if before is not step.world.servers[name] or (step.action and step.action.actor == name):
+            yield step, before
+        step = parent
+
+
+def _setting(step: "Step", name: str, key: str, visit: Visit) -> Hop:
+    change = next(change for change in reversed(visit.changes) if change.affects(key))
+    return Hop(step, f"{name} {_deed(change, key)}", shown_for(visit), _field=(name, key))
+
+
+def _deed(change: Change, key: str) -> str:
+    if key.startswith("log["):
+        return f"wrote entry {key[4:-1]} of its log"
+    if change.key == "log":
+        return f"changed its `log` from `{change.old}` to `{change.new}`"
+    if change.key == "role":
+        return f"became a {change.new.removeprefix('a ').rpartition('.')[2].strip(chr(39)).lower()}"
+    return f"set `{change.key}` to `{change.new}`" if change.new else f"dropped its `{change.key}`"
+
+
+def _part_of(state: State, key: str) -> object:
+    """Return all that a state knows about a field. If that stays the same, no line has changed the field."""
+    found = _KEY.match(key)
+    name, part = (found["name"], found["part"]) if found else (key, None)
+    own = state.extra.get(name), dict(state.extra.get(OWN_FIELDS, ())).get(name)
+    role: Any = state.role
+    match name:
+        case "log" if part is not None:
+            index, log = int(part), state.log
+            return log.entry(index) if log.first_index <= index <= log.last_index else None
+        case "current_term" | "voted_for" | "commit_index" | "last_applied" | "log":
+            return getattr(state, name)
+        case "role":
+            return type(role)
+        case "next_index" | "match_index" | "acked_round" if isinstance(role, Leader):
+            return {peer: getattr(each, name) for peer, each in role.progress.items() if part in (None, peer)}, own
+        case "leader_id":
+            return isinstance(role, Follower), getattr(role, name, None), own
+    return getattr(role, name, None), own
+
+
+def why_sent(step: "Step", message: Message, field: str, delivery: "Step | None" = None) -> Hop:
+    """Return the sender's line that computed a field of a message. For a constant, return the condition that chose it.
+
+    Args:
+        step: the step that sent the message, or a later one.
+        message: the message.
+        field: its field, or "src" for the line that sent it.
+        delivery: the step in which it arrives. That tells equal messages apart.
+    """
+    sender = _sending_step(step, message, delivery)
+    kind, value = type(message).__name__, shown(getattr(message, field, ...))
+    what = f"`{field}={value}`" if value and field not in ("src", "dst") else f"its {kind}"
+    if sender is None:
+        return Hop(step.path()[0], f"{message.src} had already sent {what}")
+    words = f"{message.src} sent {what}"
+    for earlier, _ in steps_of(sender, message.src):  # with a slow disk, it has waited since an earlier step
+        for sending in reversed(trace_of(earlier).sendings):
+            if sending.message == message:
+                return Hop(earlier, words, shown_for(_computing(sending.visit, sending.parts.get(field))))
+        if message not in getattr(earlier.parent and earlier.parent.world.servers[message.src], "waiting", ()):
+            break
+    return Hop(sender, words)
+
+
+def _computing(sending: Visit, given: Seen | None) -> Visit:
+    if given is None:
+        return sending
+    if given.origin and given.origin.kind in ("variable", "result") and given.origin.visit:
+        return given.origin.visit
+    if given.path == "constant":  # it has no history, but the choice to send it has
+        return next(iter(sending.guards()), sending)
+    return given.read_in or sending
+
+
+def _sending_step(step: "Step", message: Message, delivery: "Step | None") -> "Step | None":
+    remaining = {flight.serial for flight in delivery.schedule.flights} if delivery else set()
+    serials = [
+        each.serial for each in step.schedule.flights if each.message == message and each.serial not in remaining
+    ]
+    while (parent := step.parent) is not None:
+        if serials and all(flight.serial != serials[0] for flight in parent.schedule.flights):
+            serials = []  # this step has made the copy, perhaps by duplicating an earlier one
+        if not serials and message in step.transition.sent:
+            return step
+        step = parent
+    return None

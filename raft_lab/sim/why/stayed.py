@@ -1,0 +1,151 @@
+"""Find the condition that kept a line from running, or a field from changing."""
+
+import ast
+import functools
+import itertools
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from raft_lab.guard.tracing.source import Function, function_of
+from raft_lab.guard.tracing.trace import Trace, Visit
+from raft_lab.sim.actions import Deliver
+from raft_lab.sim.why.hop import Hop, shown_for
+from raft_lab.sim.why.origins import steps_of, why_field
+from raft_lab.sim.why.steps import trace_of
+
+if TYPE_CHECKING:
+    from raft_lab.sim.tape import Step
+
+MAX_TRACED = 25  # steps for one question
+_CHANGING_METHODS = ("append", "extend", "add", "pop", "remove", "discard", "update", "clear", "insert")
+_LEAVING = (ast.Return, ast.Continue, ast.Break, ast.Raise)
+
+
+def why_stayed(step: "Step", name: str, key: str) -> Hop | None:
+    """Return the latest line that could have changed a field since its last change, but did not; or None.
+
+    That is a condition which turned away from an assignment, or an assignment of the same value. If there is neither,
+    it is a condition which turned away from calling a method that assigns the field.
+    """
+    since = why_field(step, name, key).step
+    field, _, peer = key.removesuffix("]").partition("[")
+    later = itertools.takewhile(lambda each: each is not since, (each for each, _ in steps_of(step, name)))
+    nearest_call = None
+    for earlier in itertools.islice(_of_each_kind(later, peer), MAX_TRACED):
+        for visit in reversed(trace_of(earlier).visits):
+            function = visit.call.function
+            if visit.node and field in _assigned_by(visit.node) and _is_about(visit, peer):
+                return Hop(earlier, f"{name} left `{key}` as it was", shown_for(visit), _field=(name, key))
+            for line in skipped_by(visit):
+                is_direct = field in _assigned_by(line)
+                if is_direct or (nearest_call is None and _calls_one_that_assigns(line, field, trace_of(earlier))):
+                    hop = _kept_from(earlier, visit, function, line.lineno, f"{name}’s `{key}` stayed", (name, key))
+                    if is_direct:
+                        return hop
+                    nearest_call = hop
+    return nearest_call
+
+
+def _of_each_kind(steps: "Iterator[Step]", peer: str) -> "Iterator[Step]":
+    """Leave out repetitions, such as all but the latest heartbeats. The field of one peer depends on its messages."""
+    seen = set()
+    for step in steps:
+        message = step.action.message if isinstance(step.action, Deliver) else None
+        facts = [getattr(message, name, None) for name in ("src", "success", "vote_granted", "match_index")]
+        kind = type(step.action), type(message), *facts, bool(getattr(message, "entries", ()))
+        if kind not in seen and not (peer in step.world.servers and message and message.src != peer):
+            seen.add(kind)
+            yield step
+
+
+def _is_about(visit: Visit, peer: str) -> bool:
+    targets = [each.slice for each in getattr(visit.node, "targets", ()) if isinstance(each, ast.Subscript)]
+    return not peer or all(str(seen.value) == peer for target in targets for seen in visit.seen.get(target, ()))
+
+
+def why_not(step: "Step", function: Function, number: int) -> Hop | None:
+    """Return the condition in a step that kept a line from running, or None if its function was not even near."""
+    visits = trace_of(step).visits
+    inside = [visit for visit in visits if visit.call.function.code == function.code]
+    for visit in reversed(inside):
+        if any(line.lineno <= number <= (line.end_lineno or 0) for line in skipped_by(visit)):
+            return _kept_from(step, visit, function, number, f"line {number} did not run")
+    for visit in reversed(visits) if not inside else ():
+        for line in skipped_by(visit):
+            if function.name in _called_by(line):
+                return _kept_from(step, visit, visit.call.function, line.lineno, f"`{function.name}` was not called")
+    return None
+
+
+def _kept_from(
+    step: "Step", visit: Visit, function: Function, number: int, words: str, field: tuple[str, str] | None = None
+) -> Hop:
+    if visit.call.is_withheld:
+        return Hop(step, words, shown_for(visit), _field=field)
+    cause = "the loop had nothing to go through"
+    if visit.truth is not None:
+        cause = f"the condition was {str(visit.truth).lower()}"
+    return Hop(step, f"{words}, as {cause}", visit, (function, number), field)
+
+
+def skipped_by(visit: Visit) -> list[ast.stmt]:
+    """Return the statements that a condition or an empty loop kept from running, with those inside them."""
+    node, call = visit.node, visit.call
+    function = call.function.node
+    skipped: list[ast.stmt] = []
+    if isinstance(node, ast.For) and visit.seen and not visit.results:
+        skipped = node.body
+    elif isinstance(node, ast.If | ast.While) and visit.truth is not None and function:
+        taken, skipped = (node.body, node.orelse) if visit.truth else (node.orelse, node.body)
+        if taken and isinstance(taken[-1], _LEAVING):
+            skipped = [*skipped, *(each for each in _statements_in(function) if each.lineno > (node.end_lineno or 0))]
+    ran = {each.node for each in call.visits} if skipped else set()
+    return [inner for each in skipped for inner in _statements_in(each) if inner not in ran]
+
+
+@functools.lru_cache(maxsize=4096)
+def _statements_in(node: ast.stmt) -> list[ast.stmt]:
+    return sorted((each for each in ast.walk(node) if isinstance(each, ast.stmt)), key=lambda each: each.lineno)
+
+
+@functools.lru_cache(maxsize=4096)
+def _assigned_by(statement: ast.stmt) -> frozenset[str]:
+    """Return the fields that a simple statement may change. The engine changes a peer's record with `replace`."""
+    if hasattr(statement, "body"):
+        return frozenset()
+    names = set()
+    for node in ast.walk(statement):
+        match node:
+            case ast.Attribute(ctx=ast.Store() | ast.Del(), attr=name):
+                names.add(name)
+            case ast.Subscript(ast.Attribute(attr=name), ctx=ast.Store() | ast.Del()):
+                names.add(name)
+            case ast.Call(ast.Attribute(ast.Attribute(attr=name), method)) if method in _CHANGING_METHODS:
+                names.add(name)
+            case ast.Call(ast.Name("replace" | "Progress"), keywords=keywords):
+                names.update(keyword.arg or "" for keyword in keywords)
+            case ast.Call(ast.Name("Candidate")):
+                names.add("votes")
+            case ast.Call(ast.Attribute(attr="become_leader")):
+                names.add("role")
+    return frozenset(names)
+
+
+@functools.lru_cache(maxsize=4096)
+def _called_by(statement: ast.stmt) -> frozenset[str]:
+    calls = (node.func for node in ast.walk(statement) if isinstance(node, ast.Call))
+    return frozenset() if hasattr(statement, "body") else frozenset(getattr(call, "attr", "") for call in calls)
+
+
+def _calls_one_that_assigns(statement: ast.stmt, field: str, trace: Trace) -> bool:
+    server = type(next((each.value for each in trace.calls[0].variables.values() if each.path == "self"), None))
+    names = set(_called_by(statement))
+    waiting = list(names)
+    for name in waiting:  # it grows by what these call
+        code = getattr(getattr(server, name, None), "__code__", None)
+        for inner in function_of(code).statements.values() if code else ():
+            if field in _assigned_by(inner):
+                return True
+            waiting += _called_by(inner) - names
+            names |= _called_by(inner)
+    return False
