@@ -1,12 +1,10 @@
 /** The answers about a reader's own logs, beside those logs. `course/examining/picture.py` makes the data. */
 
 import { fill, markup } from "../../../view/static/common/dom.js";
-import { horizontalDirection } from "../../../view/static/common/keyboard.js";
 import { initialize } from "../../../view/static/common/saved_widget.js";
-import { WidgetFrame } from "../../../view/static/frame/frame.js";
-import { showStrip, startAgain } from "../../../view/static/frame/strip.js";
-import { showWays } from "../../../view/static/frame/ways.js";
+import { showStrip } from "../../../view/static/frame/strip.js";
 import { rendererOf } from "../../pictures/static/picture.js";
+import { StoryPlayer } from "../../pictures/static/player.js";
 import { boardPart, indexCount } from "../../problems/static/board.js";
 
 /** @typedef {import("../../problems/static/board.js").Slide} Slide */
@@ -19,69 +17,42 @@ import { boardPart, indexCount } from "../../problems/static/board.js";
 /** With more logs or entries than these, the board gets smaller. */
 const ROOMY = { logs: 5, entries: 8 };
 
-class Examined {
+/** @extends {StoryPlayer<Slide>} */
+class Examined extends StoryPlayer {
   /** @type {Story | undefined} */
   #story;
-  #position = 0;
 
   /**
    * @param {HTMLElement} container
    * @param {{overview: Slide, sections: Section[], address: string}} data
    */
   constructor(container, data) {
+    const label = "Answers about your logs";
+    super(container, [data.overview], { label, kind: "rl-examined", hasArrowKeys: true, countsDoubleClicks: true });
     this.data = data;
-    this.frame = new WidgetFrame(container, {
-      label: "Answers about your logs",
-      kind: "rl-examined",
-      onKey: (event) => this.#runShortcut(event),
-      remote: { back: () => this.#move(-1), forward: () => this.#move(1) },
-    });
-    this.#paint();
-  }
-
-  get #slides() {
-    return this.#story?.slides ?? [this.data.overview];
+    this.paint();
   }
 
   /** @param {Story | undefined} story */
   #show(story) {
     this.#story = story;
-    this.#position = 0;
-    this.#paint();
+    this.stops = story?.slides ?? [this.data.overview];
+    super.restart();
     this.frame.picture.scrollIntoView({ block: "nearest" });
   }
 
-  /**
-   * @param {number} steps
-   * @returns {boolean} whether there is such a slide
-   */
-  #move(steps) {
-    if (!this.#slides[this.#position + steps]) return false;
-    this.#position += steps;
-    this.#paint();
-    return true;
-  }
-
-  /** Go to the next picture, and after the last one, back to the given logs. */
-  #goOn() {
-    if (this.#position < this.#slides.length - 1) return this.#move(1);
+  /** Go back to the given logs. @override */
+  restart() {
     /** @type {HTMLElement | null} */
     const opener = this.frame.aside.querySelector("[aria-pressed=true]");
     this.#show(undefined);
     opener?.focus({ preventScroll: true });
   }
 
-  /** @param {KeyboardEvent} event */
-  #runShortcut(event) {
-    const direction = horizontalDirection(event);
-    if (direction) this.#move(direction);
-    return direction !== 0;
-  }
-
-  #paint() {
-    const { frame, data } = this;
-    const slide = this.#slides[this.#position];
-    const count = Math.max(1, indexCount([data.overview, ...this.#slides]));
+  /** @override */
+  paint() {
+    const { frame, data, place: slide } = this;
+    const count = Math.max(1, indexCount([data.overview, ...this.stops]));
     const isDense = slide.rows.length > ROOMY.logs || count > ROOMY.entries;
     fill(frame.picture)`
       <div class="ex-logs" data-dense=${isDense} tabindex="0" role="group" aria-label="The logs">
@@ -90,7 +61,7 @@ class Examined {
       ${this.#runPart()}`;
     fill(frame.aside)`${data.sections.map((section) => this.#sectionPart(section))}`;
     showStrip(frame, this.#strip());
-    showWays(frame, this.#story ? { back: this.#position > 0 && (() => this.#move(-1)) } : {});
+    this.showBack(this.#story ? {} : { back: undefined });
     frame.caption.show({ headline: slide.headline, reason: slide.remark });
   }
 
@@ -124,10 +95,8 @@ class Examined {
 
   #strip() {
     if (!this.#story) return { tag: "Your logs", words: "*Choose a button beside an answer* to see the reason." };
-    const count = this.#slides.length;
-    const press = () => this.#goOn();
-    const main = this.#position === count - 1 ? startAgain(press) : { label: "Next", press };
-    return { tag: `Picture ${this.#position + 1} of ${count}`, words: `*${this.#story.spoken}*`, main };
+    const tag = `Picture ${this.position + 1} of ${this.stops.length}`;
+    return { tag, words: `*${this.#story.spoken}*`, main: this.mainButton() };
   }
 }
 

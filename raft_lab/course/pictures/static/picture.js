@@ -1,8 +1,6 @@
 /** What the scripts of simple pictures share. Their class in Python is `Picture`, in view/widget.py. */
 
-import { setData } from "../../../view/static/common/dom.js";
 import { consume } from "../../../view/static/common/keyboard.js";
-import { showStrip } from "../../../view/static/frame/strip.js";
 
 /** From this width on, a picture has its parts side by side. The style sheets use the same number. */
 export const WIDE = 900;
@@ -26,17 +24,6 @@ export function rendererOf(View) {
       frame.close();
     };
   };
-}
-
-/**
- * Show a move of a story. Like that of a lab's tour, its strip keeps one height, so that the picture does not jump.
- * @param {import("../../../view/static/frame/frame.js").WidgetFrame} frame
- * @param {import("../../../view/static/frame/strip.js").Strip} strip
- */
-export function showMove(frame, strip) {
-  frame.strip.classList.add("rl-tour");
-  setData(frame.strip, { ended: Boolean(strip.main && strip.main.isQuiet) });
-  showStrip(frame, strip);
 }
 
 /**

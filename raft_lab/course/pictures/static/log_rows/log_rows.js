@@ -1,13 +1,11 @@
 /** Logs as rows, and a handle that chooses among runs. A story of a few pages can come before the handle. */
 
-import { ignoreSecondClicks } from "../../../../view/static/common/clicks.js";
 import { fill, markup } from "../../../../view/static/common/dom.js";
-import { recall, remember } from "../../../../view/static/common/memory.js";
+import { recall } from "../../../../view/static/common/memory.js";
 import { initialize } from "../../../../view/static/common/saved_widget.js";
-import { WidgetFrame } from "../../../../view/static/frame/frame.js";
-import { showWays } from "../../../../view/static/frame/ways.js";
 import { Handle } from "../handle.js";
-import { rendererOf, showMove } from "../picture.js";
+import { rendererOf } from "../picture.js";
+import { StoryPlayer } from "../player.js";
 import { ballotPart, salePart } from "./ballot.js";
 import { copyingPart } from "./copying.js";
 import { Layout } from "./layout.js";
@@ -17,47 +15,43 @@ import { tallyPart } from "./tally.js";
 
 /** @import { Scene, Shot } from "./types.d.ts" */
 
-class LogRowsPicture {
+/** @extends {StoryPlayer<number>} */
+class LogRowsPicture extends StoryPlayer {
   /**
    * @param {HTMLElement} container
    * @param {Scene} scene
    * @param {Model} model
    */
   constructor(container, scene, model) {
+    super(container, [...scene.story.keys(), scene.story.length], { label: scene.title, model });
     this.scene = scene;
-    this.model = model;
-    /** The page of the story. After the last one, the handle appears. */
-    this.page = Math.min(recall(model, "page") ?? 0, scene.story.length);
-    this.handle = new Handle(scene, model, () => this.#paint());
-    this.frame = new WidgetFrame(container, {
-      label: scene.title,
-      onRoom: () => this.#paint(),
-      remote: {
-        back: () => (this.#hasHandle && this.handle.remote.back()) || this.#turnTo(this.page - 1),
-        forward: () => this.#turnTo(this.page + 1) || this.handle.remote.forward(),
-      },
-    });
-    ignoreSecondClicks(this.frame.strip);
+    this.place = Math.min(recall(model, "page") ?? 0, scene.story.length);
+    this.handle = new Handle(scene, model, () => this.paint());
   }
 
+  /** The handle appears after the story's last page. */
   get #hasHandle() {
-    return this.page === this.scene.story.length;
+    return this.isAtEnd;
   }
 
-  /**
-   * @param {number} page
-   * @returns {boolean} whether there is such a page
-   */
-  #turnTo(page) {
-    if (page < 0 || page > this.scene.story.length) return false;
-    this.page = page;
-    remember(this.model, { page });
-    this.#paint();
-    return true;
+  /** @override */
+  memory() {
+    return { page: this.place };
   }
 
-  #paint() {
-    const { frame, scene, handle, page } = this;
+  /** @override */
+  forward() {
+    return super.forward() || this.handle.remote.forward();
+  }
+
+  /** @override */
+  back() {
+    return (this.#hasHandle && this.handle.remote.back()) || super.back();
+  }
+
+  /** @override */
+  paint() {
+    const { frame, scene, handle, place: page } = this;
     const shot = this.#hasHandle ? handle.run : scene.story[page].run;
     const layout = new Layout(frame.room.width, scene, this.#hasHandle);
     fill(frame.picture)`
@@ -68,16 +62,15 @@ class LogRowsPicture {
         </svg>
         ${this.#hasHandle && handle.sliderPart(layout.rail)}
       </div>`;
-    const back = page > 0 && (() => this.#turnTo(page - 1));
     if (this.#hasHandle) {
       frame.strip.classList.add("rl-tour");
-      handle.showIn(frame, back || undefined);
+      handle.showIn(frame, page > 0 ? () => super.back() : undefined);
       return;
     }
     const { task, then } = scene.story[page];
-    const main = { label: then, press: () => this.#turnTo(page + 1) };
-    showMove(frame, { tag: `${scene.title} · ${page + 1} of ${scene.story.length + 1}`, words: task, main });
-    showWays(frame, { back });
+    const tag = `${scene.title} · ${page + 1} of ${this.stops.length}`;
+    this.showMove({ tag, words: task, main: this.mainButton(then) });
+    this.showBack();
     frame.caption.show({ headline: shot.ending.headline, reason: shot.ending.reason });
     frame.showDisaster(false);
   }

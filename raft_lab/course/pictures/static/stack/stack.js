@@ -3,18 +3,15 @@
  * then sums them up.
  */
 
-import { ignoreSecondClicks } from "../../../../view/static/common/clicks.js";
 import { fill, makeSvg, markup, setAttribute, setData } from "../../../../view/static/common/dom.js";
-import { recall, remember } from "../../../../view/static/common/memory.js";
+import { recall } from "../../../../view/static/common/memory.js";
 import { readingMs } from "../../../../view/static/common/reading.js";
 import { initialize } from "../../../../view/static/common/saved_widget.js";
 import { prefersReducedMotion } from "../../../../view/static/common/theme.js";
-import { WidgetFrame } from "../../../../view/static/frame/frame.js";
-import { startAgain } from "../../../../view/static/frame/strip.js";
-import { showWays } from "../../../../view/static/frame/ways.js";
 import { finishAnimations } from "../../../../view/static/cluster_picture/animations.js";
 import { Autoplay } from "../autoplay.js";
-import { rendererOf, showMove } from "../picture.js";
+import { rendererOf } from "../picture.js";
+import { StoryPlayer } from "../player.js";
 import { stackLayout } from "./layout.js";
 import { floorPart, logsPart, recordPart } from "./logs.js";
 import { animateStack } from "./motion.js";
@@ -25,11 +22,10 @@ const FRAME_MS = 1200;
 /** A move with many frames plays them faster, to end within this time. */
 const LONGEST_MOVE_MS = 9000;
 
-class Stack {
+/** @extends {StoryPlayer<number>} */
+class Stack extends StoryPlayer {
   autoplay = new Autoplay();
   #picture = makeSvg("svg", { class: "rl-art", role: "img" });
-  /** The number of the frame on screen. */
-  #shown = 0;
   #isMoving = false;
 
   /**
@@ -38,46 +34,52 @@ class Stack {
    * @param {Model} model
    */
   constructor(container, story, model) {
+    super(container, [0, ...story.moves.map(({ end }) => end)], { label: story.task, kind: "rl-stack", model });
     this.story = story;
-    this.model = model;
-    /** The frames at which the story waits for the reader. */
-    this.stops = [0, ...story.moves.map(({ end }) => end)];
-    this.#shown = this.stops[recall(model, "moves_done")] ?? 0;
-    /** @type {WidgetFrame} */
-    this.frame = new WidgetFrame(container, {
-      label: story.task,
-      kind: "rl-stack",
-      onRoom: () => this.#paint(),
-      remote: { back: () => this.#goBack(), forward: () => this.#goOn() },
-    });
-    ignoreSecondClicks(this.frame.strip);
+    this.place = this.stops[recall(model, "moves_done")] ?? 0;
     this.frame.picture.append(this.#picture);
     this.#paintWords();
   }
 
-  get #movesDone() {
-    return this.stops.findLastIndex((stop) => stop <= this.#shown);
+  /** @override */
+  get position() {
+    return this.stops.findLastIndex((stop) => stop <= this.place);
   }
 
   get #isAtStop() {
-    return this.stops.includes(this.#shown);
+    return this.stops.includes(this.place);
   }
 
-  /** Play the next move, or skip to the end of the one that plays. Return false at the end of the story. */
-  #goOn() {
-    const move = this.story.moves[this.#movesDone];
-    if (!move) return false;
-    if (this.#isMoving) this.#stopAt(move.end);
-    else this.#play(move);
+  /** @override @param {number} direction */
+  neighbour(direction) {
+    return direction < 0 ? this.stops.findLast((stop) => stop < this.place) : super.neighbour(direction);
+  }
+
+  /** @override */
+  memory() {
+    return this.#isAtStop ? { moves_done: this.position, is_solved: this.isAtEnd } : undefined;
+  }
+
+  /** @override @param {number | undefined} number of a frame, at which a move that plays is broken off */
+  goTo(number) {
+    this.autoplay.stop();
+    this.#isMoving = false;
+    return super.goTo(number);
+  }
+
+  /** Play the next move, or skip to the end of the one that plays. @override */
+  forward() {
+    if (this.#isMoving || this.isAtEnd) return super.forward();
+    this.#play(this.story.moves[this.position]);
     return true;
   }
 
   /** @param {StackMove} move it lasts long enough to read what to watch */
   #play({ end, watch }) {
-    const pauses = Math.max(1, end - this.#shown - 1);
+    const pauses = Math.max(1, end - this.place - 1);
     const moveMs = Math.max(readingMs(watch), Math.min(pauses * FRAME_MS, LONGEST_MOVE_MS));
     this.autoplay.play(() => {
-      this.#isMoving = this.#shown + 1 < end;
+      this.#isMoving = this.place + 1 < end;
       this.#showNextFrame();
       return this.#isMoving;
     }, () => moveMs / pauses);
@@ -85,54 +87,32 @@ class Stack {
 
   /** Show the next frame with its own caption. */
   #takeSingleStep() {
-    this.#stopAt(this.#shown);
-    if (this.#shown < this.story.frames.length - 1) this.#showNextFrame();
-  }
-
-  /** Go back to where the latest move began. Return false at the beginning of the story. */
-  #goBack() {
-    const stop = this.stops.findLast((one) => one < this.#shown);
-    if (stop === undefined) return false;
-    this.#stopAt(stop);
-    return true;
-  }
-
-  /** @param {number} stop */
-  #stopAt(stop) {
-    this.autoplay.stop();
-    this.#isMoving = false;
-    this.#show(stop);
+    this.goTo(this.place);
+    if (this.place < this.story.frames.length - 1) this.#showNextFrame();
   }
 
   #showNextFrame() {
-    const [before, frame] = this.story.frames.slice(this.#shown);
-    this.#show(this.#shown + 1);
+    const [before, frame] = this.story.frames.slice(this.place);
+    super.goTo(this.place + 1);
     if (!prefersReducedMotion()) animateStack(this.#picture, before, frame, this.#layout());
   }
 
-  /** @param {number} number of a frame */
-  #show(number) {
-    this.#shown = number;
-    if (this.#isAtStop) remember(this.model, { moves_done: this.#movesDone });
-    if (number === this.stops.at(-1)) remember(this.model, { is_solved: true });
-    this.#paintWords();
-    this.#paint();
-  }
-
   get #showsLogs() {
-    return this.#shown >= this.story.logs_from;
+    return this.place >= this.story.logs_from;
   }
 
   #layout() {
     return stackLayout(this.frame.room, this.#showsLogs);
   }
 
-  #paint() {
+  /** @override */
+  paint() {
+    this.#paintWords();
     const { frames, has_api } = this.story;
-    const frame = frames[this.#shown];
+    const frame = frames[this.place];
     const layout = this.#layout();
-    const isFolded = this.#shown === 0 && !this.#showsLogs;
-    const cards = this.#shown === 0 ? frame.cards.map((card) => ({ ...card, label: null })) : frame.cards;
+    const isFolded = this.place === 0 && !this.#showsLogs;
+    const cards = this.place === 0 ? frame.cards.map((card) => ({ ...card, label: null })) : frame.cards;
     const record = isFolded ? { ...frame.record, revision: 0, annotation: "" } : frame.record;
     const floorName = this.#showsLogs ? "etcd: Raft’s logs" : "etcd";
     finishAnimations(this.#picture);
@@ -147,20 +127,19 @@ class Stack {
   }
 
   #paintWords() {
-    const { note, cards } = this.story.frames[this.#shown];
+    const { note, cards } = this.story.frames[this.place];
     const isDisaster = isSoldTwice(cards);
     setData(this.frame.strip, { moving: this.#isMoving });
-    showMove(this.frame, this.#stripNow());
+    this.showMove(this.#stripNow());
     const badges = note && markup`<span class="rl-relative">${note}</span>`;
     this.frame.showDisaster(isDisaster);
     this.frame.caption.show({ ...this.#captionNow(), badges, isLoud: isDisaster });
     const last = this.story.frames.length - 1;
-    const isOff = this.#shown === last;
-    showWays(this.frame, {
-      back: this.#shown > 0 && (() => this.#goBack()),
+    const isOff = this.place === last;
+    this.showBack({
       more: [
         { label: "Single step", press: () => this.#takeSingleStep(), isOff },
-        { label: "Skip to the end", press: () => this.#stopAt(last), isOff },
+        { label: "Skip to the end", press: () => this.goTo(last), isOff },
       ],
     });
   }
@@ -168,19 +147,17 @@ class Stack {
   #captionNow() {
     if (this.#isMoving) return { headline: "" };
     const { frames, moves } = this.story;
-    const { headline, reason } = moves.find(({ end }) => end === this.#shown)?.summary ?? frames[this.#shown];
+    const { headline, reason } = moves.find(({ end }) => end === this.place)?.summary ?? frames[this.place];
     return { headline, reason };
   }
 
-  /** @returns {import("../../../../view/static/frame/strip.js").Strip} */
   #stripNow() {
     const { task, moves, ending } = this.story;
-    const move = moves[this.#movesDone];
-    if (!move) return { tag: `${task} · the end`, words: ending, main: startAgain(() => this.#stopAt(0)) };
-    const onTheWay = [move.watch, this.#isMoving ? "Skip" : "Next"];
-    const [words, label] = this.#isAtStop ? [move.text, move.label] : onTheWay;
-    const tag = `${task} · move ${this.#movesDone + 1} of ${moves.length}`;
-    return { tag, words, main: { label, press: () => this.#goOn() } };
+    const tag = `${task} · ${this.progress}`;
+    const move = moves[this.position];
+    if (!move) return { tag, words: ending, main: this.mainButton() };
+    if (this.#isAtStop) return { tag, words: move.text, main: this.mainButton(move.label) };
+    return { tag, words: move.watch, main: this.mainButton(this.#isMoving ? "Skip" : "Next") };
   }
 }
 

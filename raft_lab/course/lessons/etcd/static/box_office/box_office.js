@@ -3,13 +3,12 @@
 import { customerPart, hallSeatPart, soldTwicePart } from "../../../../../view/static/art/hall.js";
 import { placedPart } from "../../../../../view/static/art/pen.js";
 import { fill, markup } from "../../../../../view/static/common/dom.js";
-import { recall, remember } from "../../../../../view/static/common/memory.js";
+import { recall } from "../../../../../view/static/common/memory.js";
 import { initialize } from "../../../../../view/static/common/saved_widget.js";
 import { buttonPart } from "../../../../../view/static/frame/buttons.js";
-import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
 import { startAgain } from "../../../../../view/static/frame/strip.js";
-import { AnswerBar } from "../../../../pictures/static/answer_bar.js";
 import { rendererOf } from "../../../../pictures/static/picture.js";
+import { StoryPlayer } from "../../../../pictures/static/player.js";
 import { keyStepsOf } from "./key_steps.js";
 
 /** @typedef {import("../../../../../view/static/art/people.js").Mood} Mood */
@@ -36,6 +35,12 @@ import { keyStepsOf } from "./key_steps.js";
  * @property {OfficeMove[]} moves
  */
 
+/**
+ * All moves from the beginning, and whether the reader has just been told that no others sell the seat twice either.
+ * The player's stops are the beginning, and the key steps of the answer.
+ * @typedef {{moves: OfficeMove[], showsProof?: boolean}} Place
+ */
+
 const WANTED_SEAT = "14";
 /** The distance of each customer from the seat, in pixels. */
 const CUSTOMER_X = 140;
@@ -51,98 +56,77 @@ const TASKS = {
   freeze: `*Can you sell seat ${WANTED_SEAT} twice?* Once a worker has the lock, you can freeze it.`,
 };
 
-class BoxOffice {
-  /** The key step of the answer that is on screen, counted from 1; or 0 while the reader chooses the moves. */
-  #told = 0;
-  /** @type {OfficeMove[]} */
-  #moves = [];
-  /** Has the reader just been told that no sequence of calls sells the seat twice? */
-  #showsProof = false;
-
+/** @extends {StoryPlayer<Place>} */
+class BoxOffice extends StoryPlayer {
   /**
    * @param {HTMLElement} container
    * @param {{frames: OfficeFrame[], solution: number[] | null, fault: string}} data
    * @param {Model} model
    */
   constructor(container, { frames, solution, fault }, model) {
-    this.model = model;
-    this.#moves = recall(model, "moves") ?? [];
+    const way = solution && movesAlong(frames, solution);
+    const keySteps = keyStepsOf(way ?? []);
+    const stops = [{ after: 0 }, ...keySteps].map(({ after }) => ({ moves: way?.slice(0, after) ?? [] }));
+    super(container, stops, { label: "The box office", model, countsDoubleClicks: true });
+    /** @type {Place} */
+    this.place = { moves: recall(model, "moves") ?? [] };
     this.offices = frames;
-    this.solution = solution && movesAlong(frames, solution);
-    this.keySteps = keyStepsOf(this.solution ?? []);
+    this.solution = way;
+    this.keySteps = keySteps;
     this.asksAboutCrash = fault === "crash";
     this.task = TASKS[fault];
-    this.frame = new WidgetFrame(container, {
-      label: "The box office",
-      onRoom: () => this.#paint(),
-      remote: { back: () => this.#goBack(), forward: () => this.#goForward() },
-    });
-    this.bar = new AnswerBar(this.frame, {
-      next: () => this.#goForward(),
-      back: () => this.#goBack(),
-      restart: () => this.#goTo([]),
-      skipToEnd: () => this.#tell(this.keySteps.length),
-    });
   }
 
   get #office() {
-    return this.offices[this.#moves.at(-1)?.to ?? this.offices.length - 1];
+    return this.offices[this.place.moves.at(-1)?.to ?? this.offices.length - 1];
   }
 
   get #isTelling() {
-    return this.#told > 0 && this.#told < this.keySteps.length;
+    return this.position > 0 && !this.isAtEnd;
   }
 
-  /** @param {number} keyStep counted from 1; 0 is the beginning */
-  #tell(keyStep) {
-    const after = this.keySteps[keyStep - 1]?.after ?? 0;
-    this.#goTo(this.solution?.slice(0, after) ?? [], keyStep);
+  /** @override */
+  memory() {
+    return { moves: this.place.moves, is_solved: this.#office.sold_twice !== "" };
   }
 
-  /**
-   * @param {OfficeMove[]} moves all moves from the beginning
-   * @param {number} [told] the key step of the answer at which they end
-   */
-  #goTo(moves, told = 0) {
-    this.#moves = moves;
-    this.#told = told;
-    remember(this.model, { moves });
-    if (this.#office.sold_twice) remember(this.model, { is_solved: true });
-    this.#showsProof = false;
-    this.#paint();
-  }
-
-  #goBack() {
-    if (this.#told) return this.#tell(this.#told - 1);
-    if (this.#showsProof) return this.#goTo(this.#moves);
-    if (!this.#moves.length) return false;
-    this.#goTo(this.#moves.slice(0, -1));
+  /** @override @param {number} direction */
+  neighbour(direction) {
+    if (direction > 0) return this.#isTelling ? super.neighbour(direction) : this.#nextPlace();
+    if (this.position > 0) return super.neighbour(direction);
+    const { moves, showsProof } = this.place;
+    if (showsProof) return { moves };
+    return moves.length > 0 ? { moves: moves.slice(0, -1) } : undefined;
   }
 
   /**
    * Follow the solution. If there is none, or the reader has left it, let the workers take turns. After the last move,
    * say so if no other order sells the seat twice either.
    */
-  #goForward() {
-    if (this.#isTelling) return this.#tell(this.#told + 1);
+  #nextPlace() {
     const { moves } = this.#office;
     const planned = moves.find((move) => this.solution?.includes(move));
-    const inTurn = moves.find(({ kind, customer }) => kind === "call" && customer !== this.#moves.at(-1)?.customer);
+    const inTurn = moves.find(({ kind, customer }) =>
+      kind === "call" && customer !== this.place.moves.at(-1)?.customer
+    );
     const move = planned ?? inTurn ?? moves[0];
-    if (move) return this.#goTo([...this.#moves, move]);
-    if (this.solution || this.#showsProof) return false;
-    this.#reveal();
+    if (move) return this.#after(move);
+    return this.solution || this.place.showsProof ? undefined : this.#answer();
   }
 
-  /** Begin to tell a shortest way to a double sale, or else show the answer to the task. */
-  #reveal() {
-    if (this.solution) return this.#tell(1);
-    if (this.asksAboutCrash) this.#goTo(movesWithCrash(this.offices));
-    this.#showsProof = true;
-    this.#paint();
+  /** @param {OfficeMove} move */
+  #after(move) {
+    return { moves: [...this.place.moves, move] };
   }
 
-  #paint() {
+  /** Return the first key step of a shortest way to a double sale, or else the answer to the task. */
+  #answer() {
+    if (this.solution) return this.stops[1];
+    return { moves: this.asksAboutCrash ? movesWithCrash(this.offices) : this.place.moves, showsProof: true };
+  }
+
+  /** @override */
+  paint() {
     const office = this.#office;
     const { frame } = this;
     const isSoldTwice = office.sold_twice !== "";
@@ -161,14 +145,14 @@ class BoxOffice {
 
   #paintStrip() {
     const { sold_twice, moves } = this.#office;
-    const { restart } = this.bar.actions;
-    const main = (sold_twice !== "" || moves.length === 0 || this.#showsProof) && startAgain(restart);
-    const progress = this.#isTelling ? { step: this.#told, steps: this.keySteps.length } : undefined;
+    const restart = () => this.restart();
+    const main = (sold_twice !== "" || moves.length === 0 || this.place.showsProof) && startAgain(restart);
+    const told = this.#isTelling && { step: this.position, steps: this.keySteps.length };
     /** @type {import("../../../../../view/static/frame/strip.js").Move[]} */
-    const more = [{ label: "Show the answer", press: () => this.#reveal() }];
-    const hasBegun = this.#moves.length > 0 || this.#showsProof;
+    const more = [{ label: "Show the answer", press: () => this.goTo(this.#answer()) }];
+    const hasBegun = this.place.moves.length > 0 || this.place.showsProof;
     if (hasBegun && !main) more.push(startAgain(restart));
-    this.bar.show({ tag: "Try it", words: this.task, main }, progress, hasBegun, more);
+    this.showAnswer({ tag: "Try it", words: this.task, main }, told, more);
   }
 
   /** Keep the keyboard in the picture after the focused button, such as "Crash", has disappeared. */
@@ -181,13 +165,13 @@ class BoxOffice {
   #caption() {
     const { sold_twice, moves } = this.#office;
     if (sold_twice) return { headline: "Two tickets. One seat.", reason: this.#whySoldTwice() };
-    if (this.#showsProof) {
+    if (this.place.showsProof) {
       if (this.asksAboutCrash) return this.#ending("No sequence of calls sells the seat twice.");
       const reason = "The lab has tried every sequence of calls that these buttons allow.";
       return { headline: "No. These workers never sell the seat twice.", reason };
     }
-    if (this.#isTelling) return this.keySteps[this.#told - 1];
-    const latest = this.#moves.at(-1);
+    if (this.#isTelling) return this.keySteps[this.position - 1];
+    const latest = this.place.moves.at(-1);
     if (!latest) return { headline: `Ben and Cleo both want seat ${WANTED_SEAT}.` };
     if (moves.length > 0) return latest;
     return this.#ending(this.asksAboutCrash ? "" : "Could another sequence sell it twice?");
@@ -202,19 +186,19 @@ class BoxOffice {
     const waiting = workers.find(({ state }) => state === "waits");
     const owners = workers.filter(({ ticket }) => ticket).map(({ customer }) => customer);
     let headline = owners.length === 1 ? `One ticket, and ${owners[0]} has it.` : "No seat was sold twice.";
-    let reason = this.#moves.at(-1)?.headline ?? "";
+    let reason = this.place.moves.at(-1)?.headline ?? "";
     if (waiting) {
       headline = `${waiting.customer}'s worker waits forever.`;
       reason = "It waits for a change in etcd, but nobody is left to make one.";
-    } else if (this.#moves.some(({ kind }) => kind === "expire") && this.asksAboutCrash) {
+    } else if (this.place.moves.some(({ kind }) => kind === "expire") && this.asksAboutCrash) {
       reason = "The lease of the crashed worker ran out, and the other worker went on.";
     }
     return { headline, reason: `${reason} ${lastWords}`.trim() };
   }
 
   #whySoldTwice() {
-    const expiry = this.#moves.find(({ kind }) => kind === "expire");
-    const since = expiry ? this.#moves.slice(this.#moves.indexOf(expiry)) : [];
+    const expiry = this.place.moves.find(({ kind }) => kind === "expire");
+    const since = expiry ? this.place.moves.slice(this.place.moves.indexOf(expiry)) : [];
     const late = since.find(({ kind, customer }) => kind === "wake" && customer === expiry?.customer);
     if (late) return `${late.customer}'s worker lost the lock while it was frozen, and carried on without knowing.`;
     return `Ben and Cleo both have seat ${this.#office.sold_twice}, although etcd answered every request correctly.`;
@@ -225,13 +209,15 @@ class BoxOffice {
     const possible = this.#office.moves.filter((move) => move.customer === customer);
     const call = possible.find(({ kind }) => kind === "call");
     const fault = possible.find(({ kind }) => kind !== "call" && kind !== "expire");
-    const lines = this.#moves.flatMap((move, position) => move.customer === customer ? [linePart(move, position)] : []);
+    const lines = this.place.moves.flatMap((move, position) =>
+      move.customer === customer ? [linePart(move, position)] : []
+    );
     return markup`
       <section class="pic-card pic-worker" aria-label="${customer}'s worker" data-state=${state}>
         <strong class="pic-card-head">${customer}'s worker</strong>
         <div class="pic-moves">
           <button class="rl-button pic-call" aria-disabled=${!call}
-            click=${() => call && this.#goTo([...this.#moves, call])}>
+            click=${() => call && this.goTo(this.#after(call))}>
             ${call ? `▶ ${call.label}` : IDLE_WORDS[state] ?? "stopped here"}
           </button>
           ${fault && this.#moveButton(fault)}
@@ -256,7 +242,7 @@ class BoxOffice {
 
   /** @param {OfficeMove} move */
   #moveButton(move) {
-    return buttonPart(move.label, () => this.#goTo([...this.#moves, move]));
+    return buttonPart(move.label, () => this.goTo(this.#after(move)));
   }
 }
 

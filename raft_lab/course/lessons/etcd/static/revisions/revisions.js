@@ -3,15 +3,12 @@
  * Both only show what would happen: the store gets no request.
  */
 
-import { ignoreSecondClicks } from "../../../../../view/static/common/clicks.js";
 import { fill } from "../../../../../view/static/common/dom.js";
-import { recall, remember } from "../../../../../view/static/common/memory.js";
+import { recall } from "../../../../../view/static/common/memory.js";
 import { listenTo } from "../../../../../view/static/common/model.js";
 import { initialize } from "../../../../../view/static/common/saved_widget.js";
-import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
-import { showWays } from "../../../../../view/static/frame/ways.js";
 import { drawnSliderPart } from "../../../../pictures/static/drawn_slider.js";
-import { showMove } from "../../../../pictures/static/picture.js";
+import { StoryPlayer } from "../../../../pictures/static/player.js";
 import { handlePart, lanesPart } from "./lanes.js";
 import { Layout } from "./layout.js";
 import { hasCut, INSTRUCTIONS, movesOf, settled } from "./moves.js";
@@ -24,23 +21,16 @@ const ABOUT_THE_NUMBERS = {
   reason: "create_revision says when the key was created, and mod_revision when it was last written.",
 };
 
-class RevisionsPicture {
-  /** @type {Place} */
-  #chosenPlace;
-
+/** @extends {StoryPlayer<Place>} */
+class RevisionsPicture extends StoryPlayer {
   /**
    * @param {HTMLElement} container
    * @param {Model} model
    */
   constructor(container, model) {
+    super(container, movesOf(model.get("data")), { label: "The revisions of your store", model });
     this.model = model;
-    this.#chosenPlace = recall(model, "place") ?? { stage: "now", revision: 0 };
-    this.frame = new WidgetFrame(container, {
-      label: "The revisions of your store",
-      onRoom: () => this.paint(),
-      remote: { back: () => this.#goTo(this.#position - 1), forward: () => this.#goTo(this.#position + 1) },
-    });
-    ignoreSecondClicks(this.frame.strip);
+    this.place = recall(model, "place") ?? this.place;
   }
 
   /** @returns {Past} */
@@ -48,44 +38,39 @@ class RevisionsPicture {
     return this.model.get("data");
   }
 
+  /** The store may have changed since the reader chose the place. */
   get #place() {
-    return settled(this.#past, this.#chosenPlace);
+    return settled(this.#past, this.place);
   }
 
-  get #position() {
-    return movesOf(this.#past).findIndex(({ stage }) => stage === this.#place.stage);
+  /** @override */
+  get position() {
+    return this.stops.findIndex(({ stage }) => stage === this.#place.stage);
   }
 
-  /**
-   * @param {number} position
-   * @returns {boolean} whether there is such a move
-   */
-  #goTo(position) {
-    const move = movesOf(this.#past)[position];
-    if (!move) return false;
-    const { stage, revision } = move;
-    const isSolved = stage === "recovered";
-    const keepsHandle = isSolved || (stage === "numbers" && !hasCut(this.#place));
-    this.#choose({ stage, revision: keepsHandle ? this.#place.revision : revision });
-    if (isSolved) remember(this.model, { is_solved: true });
-    return true;
+  /** @override @param {number} direction */
+  neighbour(direction) {
+    const move = super.neighbour(direction);
+    if (!move) return undefined;
+    const keepsHandle = move.stage === "recovered" || (move.stage === "numbers" && !hasCut(this.#place));
+    return settled(this.#past, keepsHandle ? { ...move, revision: this.#place.revision } : move);
+  }
+
+  /** @override */
+  memory() {
+    return { place: this.#place, is_solved: this.#place.stage === "recovered" };
   }
 
   /** @param {number} revision */
   #dragTo(revision) {
     const { stage } = this.#place;
-    this.#choose({ stage: stage === "now" ? "past" : stage, revision });
+    this.goTo(settled(this.#past, { stage: stage === "now" ? "past" : stage, revision }));
   }
 
-  /** @param {Place} place */
-  #choose(place) {
-    this.#chosenPlace = settled(this.#past, place);
-    remember(this.model, { place: this.#chosenPlace });
-    this.paint();
-  }
-
+  /** @override */
   paint() {
     const [past, place] = [this.#past, this.#place];
+    this.stops = movesOf(past); // a store that has grown offers more moves
     const layout = new Layout(this.frame.room.width, past);
     const results = new Results(past, place, layout);
     fill(this.frame.picture)`
@@ -113,19 +98,14 @@ class RevisionsPicture {
 
   #paintStrip() {
     const { first, latest, watch } = this.#past;
-    const moves = movesOf(this.#past);
-    const next = (this.#position + 1) % moves.length;
-    const isAtEnd = next === 0;
     let words = INSTRUCTIONS[this.#place.stage];
     if (first === latest) words = "There is no earlier revision to look at. *Put a key in your code, to make one.*";
-    else if (isAtEnd && !watch) words = "To try a watch here, you need one more revision. *Put a key in your code.*";
-    const press = () => this.#goTo(next);
-    showMove(this.frame, {
-      tag: `Look into the past · ${isAtEnd ? "the end" : `move ${next} of ${moves.length - 1}`}`,
-      words,
-      main: moves.length > 1 && { label: moves[next].label, press, isQuiet: isAtEnd },
-    });
-    showWays(this.frame, { back: this.#position > 0 && (() => this.#goTo(this.#position - 1)) });
+    else if (this.isAtEnd && !watch) {
+      words = "To try a watch here, you need one more revision. *Put a key in your code.*";
+    }
+    const main = this.stops.length > 1 && this.mainButton(movesOf(this.#past)[this.position + 1]?.label);
+    this.showMove({ tag: `Look into the past · ${this.progress}`, words, main });
+    this.showBack();
   }
 
   /**

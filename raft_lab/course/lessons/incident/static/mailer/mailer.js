@@ -3,11 +3,8 @@
 import { customerPicture } from "../../../../../view/static/art/hall.js";
 import { fill, markup } from "../../../../../view/static/common/dom.js";
 import { initialize } from "../../../../../view/static/common/saved_widget.js";
-import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
-import { SimpleQuestion } from "../../../../../view/static/frame/simple_question.js";
-import { startAgain } from "../../../../../view/static/frame/strip.js";
-import { AnswerBar } from "../../../../pictures/static/answer_bar.js";
 import { rendererOf } from "../../../../pictures/static/picture.js";
+import { StoryPlayer } from "../../../../pictures/static/player.js";
 
 /** @typedef {{revision: number, customer: string, seat: string, is_mailed: boolean}} MailedSale */
 
@@ -25,70 +22,26 @@ import { rendererOf } from "../../../../pictures/static/picture.js";
 
 const CUSTOMER_SCALE = 0.58;
 
-class Mailer {
-  #position = 0;
-
+/** @extends {StoryPlayer<MailerFrame>} */
+class Mailer extends StoryPlayer {
   /**
    * @param {HTMLElement} container
    * @param {{storyboard: Storyboard, question: {text: string, answers: QuizAnswer[]}}} data
    * @param {Model} model
    */
   constructor(container, { storyboard, question }, model) {
+    const { plain, bumped } = storyboard;
+    const label = "The mailer after a restore";
+    super(container, [...plain.frames, ...bumped.frames], { label, model, countsDoubleClicks: true });
     this.storyboard = storyboard;
-    this.restore = storyboard.plain;
-    const onFindOut = () => this.#goTo(storyboard.plain, 1);
-    this.question = new SimpleQuestion(question, { model, onFindOut, onChange: () => this.#paint() });
-    if (this.question.isMarked) this.#position = this.restore.frames.length - 1;
-    this.frame = new WidgetFrame(container, {
-      label: "The mailer after a restore",
-      onRoom: () => this.#paint(),
-      remote: { back: () => this.#goBack(), forward: () => this.#goForward() },
-    });
-    this.bar = new AnswerBar(this.frame, {
-      next: () => this.#goForward(),
-      back: () => this.#goBack(),
-      restart: () => this.#goTo(storyboard.plain, 0),
-      skipToEnd: () => this.#goTo(this.restore, this.restore.frames.length - 1),
-    });
-    this.frame.aside.append(this.question.element);
+    this.question = this.ask(question, plain.frames.length - 1);
+    if (this.question.isMarked) this.place = plain.frames[plain.frames.length - 1];
   }
 
-  get #isAtEnd() {
-    return this.#position === this.restore.frames.length - 1;
-  }
-
-  /**
-   * @param {Restore} restore
-   * @param {number} position
-   */
-  #goTo(restore, position) {
-    this.restore = restore;
-    this.#position = position;
-    if (this.#position > 0) this.question.lock();
-    if (this.#isAtEnd) this.question.mark();
-    this.#paint();
-  }
-
-  /** Take a step. The restore that bumps the revision comes after the plain one. */
-  #goForward() {
-    const { plain, bumped } = this.storyboard;
-    if (!this.#isAtEnd) this.#goTo(this.restore, this.#position + 1);
-    else if (this.restore === plain) this.#goTo(bumped, 0);
-    else return false;
-  }
-
-  #goBack() {
-    const { plain, bumped } = this.storyboard;
-    if (this.#position > 0) this.#goTo(this.restore, this.#position - 1);
-    else if (this.restore === bumped) this.#goTo(plain, plain.frames.length - 1);
-    else return false;
-  }
-
-  #paint() {
-    const { picture, caption } = this.frame;
-    const { old } = this.storyboard;
-    const { title, sales, frames } = this.restore;
-    const step = frames[this.#position];
+  /** @override */
+  paint() {
+    const { frame: { picture, caption }, storyboard: { old, plain, bumped }, place: step } = this;
+    const { title, sales } = plain.frames.includes(step) ? plain : bumped;
     fill(picture)`
       <div class="pic-mail">
         ${clusterPart("The old cluster", old)}
@@ -100,20 +53,15 @@ class Mailer {
   }
 
   #paintStrip() {
-    const { bar, question, storyboard: { bumped } } = this;
-    const [step, { length }] = [this.#position, this.restore.frames];
-    if (this.restore === bumped) {
-      const strip = {
-        tag: "The repair",
-        words: "*See what the mailer gets now.*",
-        main: startAgain(bar.actions.restart),
-      };
-      bar.show(strip, this.#isAtEnd ? undefined : { step: step + 1, steps: length }, true);
-    } else if (this.#isAtEnd) {
-      const main = { label: "Restore with --bump-revision", press: () => this.#goTo(bumped, 0) };
-      bar.show({ ...question.strip, main }, undefined, true);
+    const { plain, bumped } = this.storyboard;
+    const step = bumped.frames.indexOf(this.place) + 1;
+    if (step > 0) {
+      const strip = { tag: "The repair", words: "*See what the mailer gets now.*", main: this.mainButton() };
+      this.showAnswer(strip, !this.isAtEnd && { step, steps: bumped.frames.length });
+    } else if (this.place === plain.frames.at(-1)) {
+      this.showAnswer({ ...this.question.strip, main: this.mainButton("Restore with --bump-revision") }, false);
     } else {
-      bar.showQuestion(question, { step, steps: length - 1 });
+      this.showQuestion();
     }
   }
 }

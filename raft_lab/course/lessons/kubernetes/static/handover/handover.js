@@ -1,13 +1,12 @@
 /** A leader that is cut off, and the pod that takes over. Dragging the pause chooses another run. */
 
-import { ignoreSecondClicks } from "../../../../../view/static/common/clicks.js";
 import { fill } from "../../../../../view/static/common/dom.js";
-import { recall, remember } from "../../../../../view/static/common/memory.js";
+import { recall } from "../../../../../view/static/common/memory.js";
 import { initialize } from "../../../../../view/static/common/saved_widget.js";
-import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
 import { startAgain } from "../../../../../view/static/frame/strip.js";
 import { drawnSliderPart } from "../../../../pictures/static/drawn_slider.js";
-import { rendererOf, showMove } from "../../../../pictures/static/picture.js";
+import { rendererOf } from "../../../../pictures/static/picture.js";
+import { StoryPlayer } from "../../../../pictures/static/player.js";
 import { Drawing } from "./drawing.js";
 import { Layout } from "./layout.js";
 import { CutOffStory, gapOf, PauseStory } from "./stories.js";
@@ -16,54 +15,40 @@ import { CutOffStory, gapOf, PauseStory } from "./stories.js";
 
 /** The axis goes on for at least this long after pod-b's start, and after pod-a's stop. */
 const SECONDS_AFTER = 3;
-const START = { position: 0 };
 
-class HandoverPicture {
+/** @extends {StoryPlayer<Place>} */
+class HandoverPicture extends StoryPlayer {
   /**
    * @param {HTMLElement} container
    * @param {Facts} facts
    * @param {Model} model
    */
   constructor(container, facts, model) {
-    this.facts = facts;
-    this.model = model;
-    this.hasPause = facts.runs.length > 1;
+    const hasPause = facts.runs.length > 1;
     /** @type {Story} */
-    this.story = this.hasPause ? new PauseStory(facts) : new CutOffStory(facts);
-    const { stops } = this.story;
+    const story = hasPause ? new PauseStory(facts) : new CutOffStory(facts);
+    const label = hasPause ? "A leader that is paused" : "A leader that is cut off";
+    super(container, story.stops.map((position) => ({ position })), { label, model });
+    this.facts = facts;
+    this.hasPause = hasPause;
+    this.story = story;
     const saved = recall(model, "place");
-    /** @type {Place} */
-    this.place = saved?.position <= Math.max(...stops) ? saved : START;
-    this.frame = new WidgetFrame(container, {
-      label: this.hasPause ? "A leader that is paused" : "A leader that is cut off",
-      onRoom: () => this.#paint(),
-      remote: {
-        back: () => this.#stopAt(stops.findLast((stop) => stop < this.place.position)),
-        forward: () => this.#stopAt(stops.find((stop) => stop > this.place.position)),
-      },
-    });
-    ignoreSecondClicks(this.frame.strip);
+    if (saved?.position <= Math.max(...story.stops)) this.place = saved;
   }
 
-  /**
-   * @param {number | undefined} position
-   * @returns {boolean} whether there is such a stop
-   */
-  #stopAt(position) {
-    if (position === undefined) return false;
-    this.#goTo({ position });
-    return true;
+  /** @override @param {number} direction */
+  neighbour(direction) {
+    if (direction < 0) return this.stops.findLast(({ position }) => position < this.place.position);
+    return this.stops.find(({ position }) => position > this.place.position);
   }
 
-  /** @param {Place} place */
-  #goTo(place) {
-    this.place = place;
-    remember(this.model, { place });
-    if (!this.story.momentAt(place).choices.length) remember(this.model, { is_solved: true });
-    this.#paint();
+  /** @override */
+  memory() {
+    return { place: this.place, is_solved: this.story.momentAt(this.place).choices.length === 0 };
   }
 
-  #paint() {
+  /** @override */
+  paint() {
     const { frame, facts, hasPause } = this;
     const moment = this.story.momentAt(this.place);
     const runs = facts.runs.filter(({ lease }) => lease === moment.run.lease);
@@ -82,9 +67,9 @@ class HandoverPicture {
 
   /** @param {Moment} moment */
   #paintStrip({ progress, words, choices }) {
-    const moves = choices.map(({ label, place }) => ({ label, press: () => this.#goTo(place) }));
-    const buttons = moves.length > 1 ? { choices: moves } : { main: moves[0] ?? startAgain(() => this.#goTo(START)) };
-    showMove(this.frame, { tag: `${this.story.title} · ${progress}`, words, ...buttons });
+    const moves = choices.map(({ label, place }) => ({ label, press: () => this.goTo(place) }));
+    const buttons = moves.length > 1 ? { choices: moves } : { main: moves[0] ?? startAgain(() => this.restart()) };
+    this.showMove({ tag: `${this.story.title} · ${progress}`, words, ...buttons });
   }
 
   /**
@@ -102,7 +87,7 @@ class HandoverPicture {
       max: runs.length - 1,
       value: runs.indexOf(run),
       valueText: `${run.pause} s`,
-      onDrag: (chosen) => this.#goTo({ position: this.facts.runs.indexOf(runs[chosen]) }),
+      onDrag: (chosen) => this.goTo({ position: this.facts.runs.indexOf(runs[chosen]) }),
     });
   }
 }

@@ -1,12 +1,11 @@
 /** A puzzle: split the servers during a change of members, so that both sides sell. Python has played every split. */
 
-import { ignoreSecondClicks } from "../../../../../view/static/common/clicks.js";
 import { fill, markup } from "../../../../../view/static/common/dom.js";
-import { recall, remember } from "../../../../../view/static/common/memory.js";
+import { recall } from "../../../../../view/static/common/memory.js";
 import { initialize } from "../../../../../view/static/common/saved_widget.js";
-import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
 import { showStrip, startAgain } from "../../../../../view/static/frame/strip.js";
 import { rendererOf, WIDE } from "../../../../pictures/static/picture.js";
+import { StoryPlayer } from "../../../../pictures/static/player.js";
 import { scenePart } from "./split_scene.js";
 
 /**
@@ -22,55 +21,40 @@ import { scenePart } from "./split_scene.js";
 
 const QUESTION = "Can both sides sell seat 14?";
 
-class Splits {
+/** @extends {StoryPlayer<Choice>} */
+class Splits extends StoryPlayer {
   /**
    * @param {HTMLElement} container
    * @param {{movable: string[], tour: string[], stages: Stage[]}} data
    * @param {Model} model
    */
   constructor(container, { movable, tour, stages }, model) {
-    this.movable = movable;
-    this.stages = stages;
-    this.model = model;
-    /** What the remote shows. In later stages, it goes straight to the point. */
-    this.stops = stages.flatMap((_, stage) => {
+    // In later stages, the remote goes straight to the point.
+    const stops = stages.flatMap((_, stage) => {
       return (stage === 0 ? tour : tour.slice(-1)).map((withCleo) => ({ stage, withCleo }));
     });
-    /** @type {Choice | undefined} */
+    super(container, stops, { label: "Servers on the two sides of a partition", model });
+    this.movable = movable;
+    this.stages = stages;
     const saved = recall(model, "choice");
-    /** @type {Choice} */
-    this.choice = saved && stages[saved.stage]?.splits[saved.withCleo] ? saved : this.stops[0];
-    this.frame = new WidgetFrame(container, {
-      label: "Servers on the two sides of a partition",
-      onRoom: () => this.#paint(),
-      remote: { back: () => this.#goBy(-1), forward: () => this.#goBy(1) },
-    });
-    ignoreSecondClicks(this.frame.strip);
+    if (stages[saved?.stage]?.splits[saved.withCleo]) this.place = saved;
   }
 
   get #split() {
-    return this.stages[this.choice.stage].splits[this.choice.withCleo];
+    return this.stages[this.place.stage].splits[this.place.withCleo];
   }
 
-  /**
-   * Go to a neighbouring stop of the remote. From a split of the reader's own, go to the first stop of its stage.
-   * @param {number} direction
-   * @returns {boolean} false if there is no further stop
-   */
-  #goBy(direction) {
-    const { stage, withCleo } = this.choice;
+  /** @override @param {number} direction */
+  neighbour(direction) {
+    const { stage, withCleo } = this.place;
     const index = this.stops.findIndex((stop) => stop.stage === stage && stop.withCleo === withCleo);
-    const next = index < 0 ? this.stops.find((stop) => stop.stage === stage) : this.stops[index + direction];
-    if (next) this.#choose(next);
-    return next !== undefined;
+    // From a split of the reader's own, the remote goes to the first stop of its stage.
+    return index < 0 ? this.stops.find((stop) => stop.stage === stage) : this.stops[index + direction];
   }
 
-  /** @param {Choice} choice */
-  #choose(choice) {
-    this.choice = choice;
-    remember(this.model, { choice });
-    if (this.#split.makes_the_point) remember(this.model, { is_solved: true });
-    this.#paint();
+  /** @override */
+  memory() {
+    return { choice: this.place, is_solved: this.#split.makes_the_point };
   }
 
   /** @param {string} server */
@@ -86,7 +70,7 @@ class Splits {
       return;
     }
     const moved = isWithCleo ? names.filter((name) => name !== server) : [...names, server];
-    this.#choose({ stage: this.choice.stage, withCleo: moved.sort().join(" ") });
+    this.goTo({ stage: this.place.stage, withCleo: moved.sort().join(" ") });
   }
 
   #invitation() {
@@ -94,8 +78,9 @@ class Splits {
     return `Click ${servers} to move it.`;
   }
 
-  #paint() {
-    const { frame, stages, choice, movable } = this;
+  /** @override */
+  paint() {
+    const { frame, stages, place: choice, movable } = this;
     const split = this.#split;
     const isOpening = choice === this.stops[0];
     const hasStages = stages.length > 1;
@@ -120,9 +105,9 @@ class Splits {
   /** The split stays as it is, so that the reader can compare the phases. */
   #phasesPart() {
     const buttons = this.stages.map(({ name, winners }, stage) => {
-      const choose = () => this.#choose({ stage, withCleo: this.choice.withCleo });
+      const choose = () => this.goTo({ stage, withCleo: this.place.withCleo });
       return markup`
-        <button class="rl-button" aria-pressed="${stage === this.choice.stage}" click=${choose}
+        <button class="rl-button" aria-pressed="${stage === this.place.stage}" click=${choose}
           aria-label="Phase ${stage + 1}: ${name}. Winner uses: ${winners}">
           <span>${stage + 1}<span class="pic-phase-name">. ${name} </span></span>
           <small>Winner uses: ${winners}</small>
@@ -132,9 +117,9 @@ class Splits {
   }
 
   #mainMove() {
-    const stage = this.choice.stage + 1;
-    if (stage === this.stages.length) return startAgain(() => this.#choose(this.stops[0]));
-    const goOn = () => this.#choose({ stage, withCleo: this.choice.withCleo });
+    const stage = this.place.stage + 1;
+    if (stage === this.stages.length) return startAgain(() => this.restart());
+    const goOn = () => this.goTo({ stage, withCleo: this.place.withCleo });
     return { label: this.stages[stage].button, press: goOn, isQuiet: !this.#split.makes_the_point };
   }
 }

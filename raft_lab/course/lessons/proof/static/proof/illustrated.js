@@ -1,13 +1,11 @@
 /** A proof that appears one part at a time, beside the logs of a run. They mark what the current part speaks of. */
 
 import { fill, markup } from "../../../../../view/static/common/dom.js";
-import { horizontalDirection } from "../../../../../view/static/common/keyboard.js";
 import { initialize } from "../../../../../view/static/common/saved_widget.js";
-import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
 import { questionStrip } from "../../../../../view/static/frame/question.js";
-import { showStrip, startAgain } from "../../../../../view/static/frame/strip.js";
-import { showWays } from "../../../../../view/static/frame/ways.js";
+import { showStrip } from "../../../../../view/static/frame/strip.js";
 import { rendererOf } from "../../../../pictures/static/picture.js";
+import { StoryPlayer } from "../../../../pictures/static/player.js";
 import { indexesPart, rowPart } from "./board.js";
 
 /**
@@ -18,40 +16,24 @@ import { indexesPart, rowPart } from "./board.js";
  * @typedef {{servers: import("./board.js").Row[], confirmed?: string[]}} Logs
  */
 
-class IllustratedProof {
-  #position = 0;
-
+/** @extends {StoryPlayer<ArgumentPart>} */
+class IllustratedProof extends StoryPlayer {
   /**
    * @param {HTMLElement} container
    * @param {{name: string, question: string, lines: IllustratedLine[], moments: Record<string, Logs>}} data
    */
   constructor(container, data) {
+    const parts = data.lines.flatMap((line) => line.parts);
+    super(container, parts, { label: `The proof of ${data.name}`, hasArrowKeys: true, countsDoubleClicks: true });
     this.data = data;
-    this.parts = data.lines.flatMap((line) => line.parts);
     const rows = Object.values(data.moments).flatMap(({ servers }) => servers);
     this.longestLog = Math.max(...rows.map(({ log }) => log.length));
-    this.frame = new WidgetFrame(container, {
-      label: `The proof of ${data.name}`,
-      remote: { back: () => this.#goTo(this.#position - 1), forward: () => this.#goTo(this.#position + 1) },
-      onKey: (event) => {
-        const direction = horizontalDirection(event);
-        if (direction) this.#goTo(this.#position + direction);
-        return direction !== 0;
-      },
-    });
-    this.#goTo(0);
+    this.paint();
   }
 
-  /**
-   * Show a part of the argument, and return whether there is one at this position.
-   * @param {number} position
-   */
-  #goTo(position) {
-    const { frame, data, parts } = this;
-    const part = parts[position];
-    if (!part) return false;
-    this.#position = position;
-    const isLast = part === parts.at(-1);
+  /** @override */
+  paint() {
+    const { frame, data, place: part, position } = this;
     const newClaim = data.lines.find((line) => line.parts[0] === part)?.claim;
     fill(frame.picture)`
       <div class="proof-illustrated">
@@ -59,11 +41,9 @@ class IllustratedProof {
         ${logsPart(data.moments[part.moment], part, this.longestLog)}
         <p class="rl-sr" aria-live="polite" aria-atomic="true">${position > 0 && `${newClaim ?? ""} ${part.why}`}</p>
       </div>`;
-    const main = isLast ? startAgain(() => this.#goTo(0)) : { label: "Next", press: () => this.#goTo(position + 1) };
-    showStrip(frame, { ...questionStrip(data.question, data.name), main });
-    showWays(frame, { back: position > 0 && (() => this.#goTo(position - 1)) });
+    showStrip(frame, { ...questionStrip(data.question, data.name), main: this.mainButton() });
+    this.showBack();
     frame.caption.show({ headline: part.headline, reason: part.reason });
-    return true;
   }
 
   /**
@@ -71,15 +51,14 @@ class IllustratedProof {
    * @param {number} number
    */
   #linePart({ claim, parts }, number) {
-    const current = this.parts[this.#position];
-    const show = (/** @type {ArgumentPart} */ part) => () => this.#goTo(this.parts.indexOf(part));
-    const isAhead = (/** @type {ArgumentPart} */ part) => this.parts.indexOf(part) > this.#position;
+    const show = (/** @type {ArgumentPart} */ part) => () => this.goTo(part);
+    const isAhead = (/** @type {ArgumentPart} */ part) => this.stops.indexOf(part) > this.position;
     const reasons = parts.map((part) => {
-      const mark = part === current && "step";
+      const mark = part === this.place && "step";
       return markup`<p aria-current=${mark} data-ahead=${isAhead(part)} click=${show(part)}>${part.why}</p>`;
     });
     return markup`
-      <li data-current=${parts.includes(current)} data-ahead=${isAhead(parts[0])}>
+      <li data-current=${parts.includes(this.place)} data-ahead=${isAhead(parts[0])}>
         <b click=${show(parts[0])}><span>${number}.</span> ${claim}</b>
         ${reasons}
       </li>`;

@@ -3,14 +3,12 @@
 import { make, markup } from "../../../../../view/static/common/dom.js";
 import { initialize } from "../../../../../view/static/common/saved_widget.js";
 import { prefersReducedMotion } from "../../../../../view/static/common/theme.js";
-import { WidgetFrame } from "../../../../../view/static/frame/frame.js";
-import { showStrip, startAgain } from "../../../../../view/static/frame/strip.js";
-import { showWays } from "../../../../../view/static/frame/ways.js";
+import { showStrip } from "../../../../../view/static/frame/strip.js";
+import { StoryPlayer } from "../../../../pictures/static/player.js";
 import { Side } from "./side.js";
 
-class Pair {
-  /** The number of the moment that the runs show, or are on their way to. */
-  #moment = 0;
+/** @extends {StoryPlayer<number>} */
+class Pair extends StoryPlayer {
   /** @type {Side[]} */
   sides = [];
 
@@ -19,18 +17,14 @@ class Pair {
    * @param {PairPicture} picture
    */
   constructor(container, { title, sides, moments, show, entry }) {
+    const label = "Two runs side by side";
+    super(container, [...moments.keys()], { label, kind: "rl-pair", hasArrowKeys: true, countsDoubleClicks: true });
     this.title = title;
     this.moments = moments;
-    this.frame = new WidgetFrame(container, {
-      label: "Two runs side by side",
-      kind: "rl-pair",
-      onKey: (event) => this.#runShortcut(event),
-      remote: { back: () => this.#back(), forward: () => this.#next() },
-    });
     const options = { show, entry: entry ?? undefined };
-    this.sides = sides.map((side) => new Side(this.frame, side, options, () => this.#update()));
+    this.sides = sides.map((side) => new Side(this.frame, side, options, () => this.paint()));
     this.frame.picture.append(make("div", { class: "rl-pair-sides" }, ...this.sides.map((side) => side.element)));
-    this.#update();
+    this.paint();
   }
 
   close() {
@@ -46,62 +40,49 @@ class Pair {
   get #nextMoment() {
     const isAhead = (/** @type {number[]} */ steps) =>
       this.sides.some(({ session }, side) => session.cursor < steps[side]);
-    return this.moments.findIndex(({ steps }, number) => number > this.#moment || isAhead(steps));
+    return this.moments.findIndex(({ steps }, number) => number > this.place || isAhead(steps));
   }
 
-  /** Play on to the next moment. If the runs are still on their way, skip the rest of it. */
-  #next() {
-    if (this.#isPlaying) return this.#goTo(this.#moment);
-    return this.#goTo(this.#nextMoment, !prefersReducedMotion());
+  /** @override */
+  get isAtEnd() {
+    return this.#nextMoment < 0 && !this.#isPlaying;
   }
 
-  #back() {
-    return this.#goTo(this.#moment - 1);
+  /** Play on to the next moment. If the runs are still on their way, skip the rest of it. @override */
+  forward() {
+    if (this.#isPlaying) return this.goTo(this.place);
+    return this.goTo(this.stops[this.#nextMoment], !prefersReducedMotion());
   }
 
-  /**
-   * @param {number} number of a moment
-   * @param {boolean} [plays]
-   * @returns {boolean} whether there is such a moment
-   */
-  #goTo(number, plays = false) {
-    if (!this.moments[number]) return false;
-    this.#moment = number;
+  /** @override @param {number | undefined} number of the moment that the runs should show, or play on to */
+  goTo(number, plays = false) {
+    if (number === undefined) return false;
+    this.place = number; // each side paints while it moves
     this.sides.forEach((side, position) => side.goTo(this.moments[number].steps[position], plays));
-    this.#update();
-    return true;
+    return super.goTo(number);
   }
 
-  /** @param {KeyboardEvent} event */
-  #runShortcut({ key }) {
-    if (key === "ArrowRight") this.#next();
-    else if (key === "ArrowLeft") this.#back();
-    else return false;
-    return true;
-  }
-
-  #update() {
+  /** @override */
+  paint() {
     const { moments, sides } = this;
     const last = moments[moments.length - 1];
     sides.forEach((side, position) => side.update(moments[0].steps[position], last.steps[position]));
-    const isAtEnd = this.#nextMoment < 0 && !this.#isPlaying;
     // The words of later moments could give their outcome away, so their buttons have only numbers.
     const stops = moments.map((_, number) =>
       markup`
-        <button class="rl-pair-stop" aria-label="Moment ${number + 1}" aria-current=${number === this.#moment && "step"}
-          click=${() => this.#goTo(number)}>${number + 1}</button>`
+        <button class="rl-pair-stop" aria-label="Moment ${number + 1}" aria-current=${number === this.place && "step"}
+          click=${() => this.goTo(number)}>${number + 1}</button>`
     );
     this.frame.caption.show({ headline: this.#momentWords() });
-    const next = { label: this.#isPlaying ? "Skip" : "Next", press: () => this.#next() };
-    const main = isAtEnd ? startAgain(() => this.#goTo(0)) : next;
+    const main = this.mainButton(this.#isPlaying ? "Skip" : "Next");
     showStrip(this.frame, { tag: this.title || "Side by side", words: "*Compare the two runs.*", main });
     const controls = markup`<div class="rl-pair-stops" role="group" aria-label="Key moments">${stops}</div>`;
-    showWays(this.frame, { back: this.#moment > 0 && (() => this.#back()), controls });
+    this.showBack({ controls });
   }
 
   /** Return the words of the moment only while both runs show it. */
   #momentWords() {
-    const { words, steps } = this.moments[this.#moment];
+    const { words, steps } = this.moments[this.place];
     if (this.#isPlaying) return "";
     const isShown = this.sides.every(({ session }, side) => !session.isReady || session.cursor === steps[side]);
     return isShown ? words : "You are taking single steps.";
