@@ -3,8 +3,8 @@
 The card of a wrong answer says what happened, what the code did, and why that can hurt. What Raft does instead is
 folded, so students can work it out first.
 
-Each element is written with a class. In a lab, view/static/lab/verdict.css styles these classes. A card on its own gets
-inline styles instead, because some editors remove a style sheet from an output. Its colours follow the notebook's text.
+Each element is written with a class, and then gets inline styles, because some editors remove a style sheet from an
+output. Its colours follow the notebook's text. In a lab, view/static/lab/verdict.css makes it tighter if room is short.
 """
 
 import re
@@ -83,7 +83,8 @@ def with_inline_styles(content: str) -> str:
 def card_for_lab(verdict: "Verdict") -> dict[str, str]:
     """Return the `html` of a verdict for a lab's aside, and the `id` by which the lab finds the card of `card_of`."""
     content = verdict._content()
-    return {"id": _id_of(content), "html": content}
+    html = _START_TAG.sub(lambda start: f'{_with_inline_style(start)} class="rl-verdict-{start["part"]}"', content)
+    return {"id": _id_of(content), "html": html}
 
 
 def situation_prefix(step_number: int | None) -> str:
