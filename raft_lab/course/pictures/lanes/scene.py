@@ -4,13 +4,11 @@ from collections.abc import Sequence
 from dataclasses import KW_ONLY, asdict, dataclass
 from typing import Literal
 
+from raft_lab.course.pictures.handle import Side, Tone
 from raft_lab.course.pictures.lanes.parts import Hue, Part
 from raft_lab.view.lab.encoding.frames import compress
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture
-
-Tone = Literal["harm", "calm", "stuck", "saved"]
-"""How a run ends: a promise is broken, nothing is at stake, nothing moves, or the rule has prevented the harm."""
 
 
 @dataclass(frozen=True)
@@ -83,15 +81,6 @@ class Axis:
 
 
 @dataclass(frozen=True)
-class Side:
-    """One side of the switch. In its `task`, *asterisks* make the action bold."""
-
-    label: str
-    task: str
-    runs: Sequence[Run]
-
-
-@dataclass(frozen=True)
 class Scene:
     """A race that the reader tries to win, first without a rule, and then with it.
 
@@ -106,7 +95,7 @@ class Scene:
     title: str
     lanes: Sequence[Lane]
     axis: Axis
-    sides: tuple[Side, Side]
+    sides: tuple[Side[Run], Side[Run]]
     _: KW_ONLY
     start: int = 0
     invitation: str = "Turn the rule on"
@@ -117,12 +106,11 @@ class Scene:
 def lanes_picture(scene: Scene) -> Picture:
     """Return the widget of a scene. It has all runs, so it needs no kernel. Its attribute `scene` is the scene."""
     first = scene.sides[0]
-    sides = [{"label": side.label, "task": side.task, "runs": list(map(_encoded, side.runs))} for side in scene.sides]
     data = {
         "title": scene.title,
         "lanes": [asdict(lane) for lane in scene.lanes],
         "axis": {"begin": scene.axis.begin, "end": scene.axis.end, "ticks": [list(tick) for tick in scene.axis.ticks]},
-        "sides": compress(sides),  # a saved notebook contains every run
+        "sides": compress([side.encode(_encoded) for side in scene.sides]),  # a saved notebook contains every run
         "start": scene.start % len(first.runs),
         "invitation": scene.invitation,
         "goal": scene.goal,

@@ -5,7 +5,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from raft_lab import Cluster, RequestVoteReply
-from raft_lab.course.pictures.log_rows.scene import SEAT, Shot, Tone, rows_of, ticket_holders
+from raft_lab.course.pictures.handle import Tone
+from raft_lab.course.pictures.log_rows.scene import SEAT, Shot, rows_of, ticket_holders
 from raft_lab.raft import Log
 from raft_lab.sim import World
 from raft_lab.sim.scenarios import Director

@@ -2,17 +2,15 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
-from typing import Literal
 
 from raft_lab import Cluster
+from raft_lab.course.pictures.handle import Side, Tone
 from raft_lab.sim import World
 from raft_lab.view.lab.encoding.slips import encode_entry
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture
 
 SEAT = 14
-
-Tone = Literal["harm", "calm", "stuck", "saved"]
 
 
 @dataclass(frozen=True)
@@ -34,15 +32,6 @@ class Shot:
     world: World
     run: Cluster
     tone: Tone = "calm"
-
-
-@dataclass(frozen=True)
-class Side:
-    """One side of the rule's switch, with its label, its instruction, and a shot for each position."""
-
-    label: str
-    task: str
-    shots: list[Shot]
 
 
 @dataclass(frozen=True)
@@ -80,24 +69,23 @@ class Rail:
     stretches: Sequence[Stretch] = ()
 
 
-def rows_picture(title: str, rail: Rail, *sides: Side, goal: Tone = "harm", story: Sequence[Page] = ()) -> Picture:
+def rows_picture(
+    title: str, rail: Rail, *sides: Side[Shot], goal: Tone = "harm", story: Sequence[Page] = ()
+) -> Picture:
     """Return the widget of a scene. Its attribute `shots` has the shots of each side, with their runs."""
     data = asdict(rail) | {
         "title": title,
         "goal": goal,
         "invitation": "Try Raft’s rule",
         "story": [{"task": page.task, "then": page.then, "run": _encode(page.shot, "")} for page in story],
-        "sides": [
-            {"label": side.label, "task": side.task, "runs": list(map(_encode, side.shots, rail.positions))}
-            for side in sides
-        ],
+        "sides": [side.encode(_encode, rail.positions) for side in sides],
     }
     lines = [title, *(page.shot.headline for page in story)]
     for side in sides:
-        for position, shot in zip(rail.positions, side.shots, strict=True):
+        for position, shot in zip(rail.positions, side.runs, strict=True):
             lines.append(f"{side.label}: {rail.label} {position}. {shot.headline}")
     return Picture(
-        "course/pictures/static/log_rows/log_rows.js", data, "\n".join(lines), shots=[side.shots for side in sides]
+        "course/pictures/static/log_rows/log_rows.js", data, "\n".join(lines), shots=[side.runs for side in sides]
     )
 
 

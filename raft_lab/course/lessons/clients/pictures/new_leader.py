@@ -3,8 +3,9 @@
 from collections.abc import Iterator
 
 from raft_lab import Shop, check_linearizable, without
+from raft_lab.course.pictures.handle import Side
 from raft_lab.course.pictures.lanes.parts import Bar, Mark, Message, Part
-from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
+from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene
 from raft_lab.course.staging.race import EARLIER, LATER, Race, staged_shop
 
 POSITIONS = range(15, 246, 10)

@@ -4,8 +4,9 @@ from collections.abc import Iterator
 from functools import partial
 
 from raft_lab import Shop, without
+from raft_lab.course.pictures.handle import Side
 from raft_lab.course.pictures.lanes.parts import Bar, Mark, Message, Part
-from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
+from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene
 from raft_lab.course.staging.race import EARLIER, LATER, Race, staged_shop
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply
 from raft_lab.sim.shop.orders import owners

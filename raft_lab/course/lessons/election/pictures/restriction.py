@@ -2,8 +2,9 @@
 
 from raft_lab import Cluster, Server, Shop, without
 from raft_lab.base.words import counted
+from raft_lab.course.pictures.handle import Side
 from raft_lab.course.pictures.log_rows.contest import Contest, Scale, by_last_term, contest
-from raft_lab.course.pictures.log_rows.scene import SEAT, Rail, Shot, Side, rows_picture
+from raft_lab.course.pictures.log_rows.scene import SEAT, Rail, Shot, rows_picture
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.view.widget import Picture

@@ -9,8 +9,9 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from raft_lab import Cluster, RequestVote, RequestVoteReply, Shop, Timing
+from raft_lab.course.pictures.handle import Side
 from raft_lab.course.pictures.lanes.parts import Band, Bar, Message, Part, Timer
-from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
+from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene
 from raft_lab.course.staging.race import EARLIER, LATER, NEVER_MS, Race
 from raft_lab.raft.messages import AppendEntries
 from raft_lab.sim.schedule import DRAWS, draw as throw

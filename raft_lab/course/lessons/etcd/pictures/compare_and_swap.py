@@ -4,8 +4,9 @@ from collections.abc import Generator, Iterator
 from typing import Any, NamedTuple
 
 from raft_lab.course.lessons.etcd.clauses.store_script import quiet_etcd
+from raft_lab.course.pictures.handle import Side
 from raft_lab.course.pictures.lanes.parts import Bar, Message, Part
-from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
+from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene
 from raft_lab.course.staging.race import EARLIER, LATER, Race
 from raft_lab.kv import KV, Clients, KeyValue, KVServer, Pause, Put, Range, Txn, mod_revision
 

@@ -17,8 +17,9 @@ from raft_lab.course.lessons.kubernetes.pictures.handover import (
     Handover,
     handover,
 )
+from raft_lab.course.pictures.handle import Side
 from raft_lab.course.pictures.lanes.parts import Band, Bar, Fence, Mark, Message, Part
-from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene, Side
+from raft_lab.course.pictures.lanes.scene import Axis, Ending, Lane, Person, Run, Scene
 
 PAUSES_S = range(21)
 

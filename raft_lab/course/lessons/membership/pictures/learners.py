@@ -3,7 +3,8 @@
 import copy
 
 from raft_lab import Cluster, Server, Shop, with_rules, without
-from raft_lab.course.pictures.log_rows.scene import SEAT, Rail, Shot, Side, rows_picture, ticket_holders
+from raft_lab.course.pictures.handle import Side
+from raft_lab.course.pictures.log_rows.scene import SEAT, Rail, Shot, rows_picture, ticket_holders
 from raft_lab.sim.scenarios.director import Director, committed
 from raft_lab.view.widget import Picture
 

@@ -1,7 +1,8 @@
 """Lesson 04: the leader S1 removes itself, and counts each confirmation on the old and on the new list."""
 
 from raft_lab import Cluster, Shop
-from raft_lab.course.pictures.log_rows.scene import Rail, Shot, Side, Stretch, Tone, rows_of, rows_picture
+from raft_lab.course.pictures.handle import Side, Tone
+from raft_lab.course.pictures.log_rows.scene import Rail, Shot, Stretch, rows_of, rows_picture
 from raft_lab.raft import Configuration
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director

@@ -9,13 +9,13 @@ from dataclasses import replace
 
 from raft_lab import Cluster, Server, Shop, with_rules, without
 from raft_lab.course.lessons.replication.checks.figure_8 import ORDERS_INDEX, before_bens_order, elect_s1_for_term_4
+from raft_lab.course.pictures.handle import Side
 from raft_lab.course.pictures.log_rows.contest import Contest, by_last_term, contest
 from raft_lab.course.pictures.log_rows.scene import (
     SEAT,
     Page,
     Rail,
     Shot,
-    Side,
     Stretch,
     rows_of,
     rows_picture,
