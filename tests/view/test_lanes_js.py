@@ -25,8 +25,8 @@ MODULES = [
 SCENES = {
     module.__name__.rpartition(".")[2]: function
     for module in sorted(MODULES, key=str)
-    for name, function in inspect.getmembers(module, inspect.isfunction)
-    if name.endswith("scene") and function.__annotations__.get("return") is Scene
+    for name, function in inspect.getmembers(module, callable)
+    if name.endswith("scene") and inspect.signature(function).return_annotation is Scene
 }
 
 
