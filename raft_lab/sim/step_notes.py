@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from weakref import WeakKeyDictionary
 
 if TYPE_CHECKING:  # the narrator reads these notes, and a step calls the narrator
+    from raft_lab.sim.actions import Action
     from raft_lab.sim.tape import Step
 
 
@@ -25,6 +26,43 @@ class Departure(NamedTuple):
     words: str
     is_in_caption: bool = False
 
+
+class Finding(NamedTuple):
+    """What a check knows about a run, for the workbench.
+
+    Attributes:
+        wrong_step: the number of the step in which the check has found the mistake, or None.
+        stall: what never happens, as a part of a sentence, such as "S1 does not commit entry 2"; or ''.
+        failing: the action after the last step, if its handler fails.
+        unreached: for a right answer, the student's lines that no test has run, each as its file and its number.
+        edit: if the run is an earlier failing one on the edited code, where the two first differ.
+    """
+
+    wrong_step: int | None = None
+    stall: str = ""
+    failing: Action | None = None
+    unreached: frozenset[tuple[str, int]] = frozenset()
+    edit: Edit | None = None
+
+
+class Edit(NamedTuple):
+    """The first step of a run that an edit changes.
+
+    Attributes:
+        before: that step with the earlier code. Its trace was made while that code still ran as it did.
+        now: the number of that step with the edited code.
+        ending_before: how the earlier run ended, in a few words, such as "SOLD TWICE".
+        ending_now: the same for this run. A repaired run is no pass.
+    """
+
+    before: Step
+    now: int
+    ending_before: str
+    ending_now: str
+
+
+findings: WeakKeyDictionary[Step, Finding] = WeakKeyDictionary()
+"""For the first step of a run that a check or a search has found."""
 
 departures: WeakKeyDictionary[Step, Departure] = WeakKeyDictionary()
 """The steps of a found run that differ from Raft's; see `check/compare/departures.py`."""

@@ -76,7 +76,7 @@ def _without_side_effects(bindings: Any) -> Iterator[None]:
         for namespace, name, value in bindings:
             if type(namespace) is dict and name in namespace:
                 undoing.callback(namespace.__setitem__, name, value)
-            if isinstance(value, random.Random):
+            if isinstance(value, random.Random):  # noqa: S311  it only restores one
                 undoing.callback(value.setstate, value.getstate())
             elif isinstance(value, list | set | dict | deque):
                 undoing.callback(_put_back, value, value.copy())
