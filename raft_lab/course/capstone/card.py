@@ -94,6 +94,7 @@ def _praise(verdict: "CapstoneVerdict") -> list[str]:
         paragraph(escape(verdict.headline), "headline"),
         paragraph(f"{brief_of(len(STAGES)).achieved} {_WHAT_FOLLOWS}"),
         *remark_of(verdict),
+        *invitation(verdict),
         paragraph(marked_up(verdict.looked), "quiet"),
     ]
 
@@ -106,7 +107,7 @@ def _next_stage(verdict: "CapstoneVerdict") -> list[str]:
     parts = [paragraph(headline, "headline")]
     if len(verdict.unwritten) < len(stage.needs):
         parts.append(paragraph(marked_up(f"Its check begins when you have also written {names(verdict.unwritten)}.")))
-    return [*parts, *remark_of(verdict), _instructions(stage.number)]
+    return [*parts, *remark_of(verdict), *invitation(verdict), _instructions(stage.number)]
 
 
 def _instructions(stage: int) -> str:
@@ -134,6 +135,4 @@ def _mistake(verdict: "CapstoneVerdict") -> list[str]:
         parts.append(paragraph(marked_up(verdict.looked), "quiet"))
     if verdict.rule:
         parts.append(folded("Show the rule", paragraph(marked_up(verdict.rule))))
-    if run:
-        parts.append(paragraph(invitation(verdict, run), "quiet"))
-    return parts
+    return parts + invitation(verdict)

@@ -10,7 +10,7 @@ from raft_lab.base.errors import FailureKind
 from raft_lab.base.values import FrozenMap
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.directed_runs.continuation import Harmed, harm_after
-from raft_lab.check.directed_runs.promises.stalls import match_indexes
+from raft_lab.check.directed_runs.promises.stalls import first_wrong_step, match_indexes
 from raft_lab.check.directed_runs.server_step import ServerStep, sending_step, useful_actions
 from raft_lab.check.directed_runs.trial import Broken, Trial
 from raft_lab.check.fuzz.stepper import most_similar
@@ -18,7 +18,7 @@ from raft_lab.course.capstone.harm import watch_for_harm
 from raft_lab.course.exercises.feedback.shrinking import shrunk
 from raft_lab.raft import Message
 from raft_lab.sim import Violation, World
-from raft_lab.sim.actions import Action, Crash, Deliver, Duplicate
+from raft_lab.sim.actions import Action, Crash, Deliver, Duplicate, Restart
 
 _BUDGET = 3000  # steps for shortening a run
 _ENDLESS = (FailureKind.STEP_LIMIT, FailureKind.ENDLESS)
@@ -107,8 +107,11 @@ def _signature(broken: Broken) -> tuple[object, ...]:
 
 def shown_run(evidence: Evidence, violation: Violation) -> tuple[Counterexample, int]:
     """Return the run from the cause of its mistake on, and the number of the wrong step in it."""
-    steps, count = evidence.steps, len(evidence.broken.steps)
-    first = _first_shown(evidence.broken)
+    steps, mistake = evidence.steps, evidence.broken.mistake
+    count = steps.index(first_wrong_step(evidence.broken.steps, mistake)) + 1
+    first = _first_shown(Broken(steps[:count], mistake))
+    if count < len(evidence.broken.steps):
+        steps = (*steps[:count], *_without_idle_steps(steps[count:]))
     start = _world_before(steps, first)
     in_flight = Counter(start.network)
     actions: list[Action] = []
@@ -124,6 +127,16 @@ def shown_run(evidence: Evidence, violation: Violation) -> tuple[Counterexample,
         if number == count:
             wrong_step = len(actions)
     return Counterexample(start, tuple(actions), violation, shortest=False), wrong_step
+
+
+def _without_idle_steps(steps: Sequence[ServerStep]) -> list[ServerStep]:
+    """Return the last steps of a stall, the earlier ones that change a server, and those that send their messages."""
+    kept = list(steps[-_LEAD_IN - 1 :])
+    for step in reversed(steps[: -_LEAD_IN - 1]):
+        is_cause = not set(_awaited(kept)).isdisjoint(step.outcome.messages)
+        if is_cause or step.new != step.old or isinstance(step.action, Crash | Restart):
+            kept.insert(0, step)
+    return kept
 
 
 def _first_shown(broken: Broken) -> int:

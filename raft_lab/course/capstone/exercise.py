@@ -3,22 +3,26 @@
 from dataclasses import replace
 from typing import Any
 
+from raft_lab import Cluster, Server
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import names
 from raft_lab.check.directed_runs.directed import DIRECTED_RUNS, LONG_DIRECTED_RUNS, WITH_A_BACKLOG
-from raft_lab.check.directed_runs.directed_run import DirectedRun
+from raft_lab.check.directed_runs.directed_run import MANY, DirectedRun
 from raft_lab.check.directed_runs.wandering import random_directed_runs
 from raft_lab.course.capstone.evidence import Evidence, evidence_for
 from raft_lab.course.capstone.explanation import explained, failed_at
 from raft_lab.course.capstone.further_runs import further_runs
 from raft_lab.course.capstone.page_answer import PageAnswer
+from raft_lab.course.capstone.partner import partner
 from raft_lab.course.capstone.remarks import missing_term_test, remarks_on
 from raft_lab.course.capstone.search import FoundMistake, MistakeSearch
 from raft_lab.course.capstone.stages import ENGINE_REPLIES, POINTS_PER_STAGE, STAGES, stages_written
 from raft_lab.course.capstone.verdict import CapstoneVerdict
 from raft_lab.course.exercises.check_modes import is_awaited, is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
+from raft_lab.course.exercises.feedback.edits import finding_of, note
 from raft_lab.course.exercises.verdict import evidence
+from raft_lab.one_page.host import hosted
 
 _REOPENED = (
     "This stage may have passed before. Your later stages differ from the engine's, "
@@ -63,6 +67,31 @@ class Capstone:
             return self._judge(page, seed, is_at_once=is_awaited())
         except HandlerError as error:  # outside of any run, such as in `__init__`
             return CapstoneVerdict(False, str(error), failure_kind=error.kind)
+
+    def _run_for(self, verdict: CapstoneVerdict, answer: Any) -> Cluster | None:
+        """See `RunsInACluster`."""
+        if verdict.counterexample:
+            cluster = verdict.counterexample.cluster()
+            return (
+                cluster
+                if finding_of(cluster).failing
+                else note(cluster, wrong_step=verdict.wrong_step, stall=verdict._stall)
+            )
+        if verdict.failed_stage or not verdict.stages_passed:
+            return None
+        cluster = Cluster(3, server=PageAnswer(answer).server(verdict.stages_passed, MANY))
+        cluster.timeout("S1")
+        cluster.deliver_all()
+        cluster.order("Ben", seat=14, server="S1")
+        for _ in range(2):  # a page may wait for a heartbeat to send the order, and again to report the commit
+            cluster.heartbeat("S1")
+            cluster.deliver_all()
+        cluster.goto(2)  # the first vote
+        return cluster
+
+    def _server_like(self, earlier: Any, answer: Any) -> type[Server]:
+        """See `RunsInACluster`."""
+        return hosted(answer, partner(earlier.max_entries_per_message), only=earlier.handlers)
 
     def _judge(self, page: PageAnswer, seed: int, is_at_once: bool) -> CapstoneVerdict:
         defined = page.defines()

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from raft_lab.check.directed_runs.promises.stalls import first_wrong_step
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.course.capstone.evidence import Evidence, shown_run
 from raft_lab.course.capstone.notes import caveat_on, notes_on
@@ -14,6 +15,7 @@ from raft_lab.course.exercises.feedback.harms import harm_of
 from raft_lab.course.exercises.verdict import EXPLORATION
 from raft_lab.sim import Violation
 
+_RETRY = 13  # the rule on what a leader does after a refusal
 _NO_HARM_FOUND = "The check has found no run in which this harms a customer, but Raft does not allow this step."
 
 
@@ -45,15 +47,18 @@ def explained(page: PageAnswer, finding: FoundMistake, evidence: Evidence) -> Ca
         verdict = replace(verdict, harm=kind.harm, code=code, failure_kind=error.kind)
         return replace(verdict, counterexample=run, wrong_step=number)
 
-    promise = f'The rule "{contents().rules[kind.rule - 1].name}"' if kind.rule else "The contract"
+    cause = first_wrong_step(evidence.broken.steps, mistake)
+    rule = _RETRY if mistake.name == "never_goes_on" and not getattr(cause.message, "success", True) else kind.rule
+    promise = f'The rule "{contents().rules[rule - 1].name}"' if rule else "The contract"
     violation = evidence.harmed.violation if evidence.harmed else Violation(promise, sentence, (wrong.new.id,))
     run, number = shown_run(evidence, violation)
     when = "After" if violation.invariant == "Leader Completeness" else "In"  # the leader may have won much earlier
     harm = kind.harm or _NO_HARM_FOUND
     if evidence.harmed:
         harm = f"{when} step {len(run.actions)}, {violation.reason} {harm_of(violation)}"
-    verdict = replace(verdict, counterexample=run, wrong_step=number, harm=harm, code=finding.lines(page, wrong))
-    return replace(verdict, rule=_rule_in_words(kind.rule), rule_number=kind.rule)
+    verdict = replace(verdict, counterexample=run, wrong_step=number, harm=harm, code=finding.lines(page, cause))
+    stall = sentence.partition(". ")[0].removesuffix(".") if kind.is_stall else ""
+    return replace(verdict, rule=_rule_in_words(rule), rule_number=rule, _stall=stall)
 
 
 def _rule_in_words(number: int) -> str:

@@ -2,9 +2,12 @@
 
 import linecache
 import re
+import sys
 from collections.abc import Iterator
+from contextlib import suppress
 from itertools import chain, pairwise
-from types import FunctionType
+from traceback import walk_stack
+from types import FrameType, FunctionType
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
@@ -14,14 +17,17 @@ from raft_lab.course.capstone.own_work import borrowed
 from raft_lab.course.capstone.partner import partner
 from raft_lab.course.capstone.stages import names_that_play, names_up_to
 from raft_lab.course.exercises.allowed import not_allowed
+from raft_lab.guard.printing import silence
 from raft_lab.guard.student_code import functions_in, student_code
 from raft_lab.guard.tracing.listing import CodeLine, lines_run
+from raft_lab.guard.work_limit import is_students_file
 from raft_lab.one_page.fields import first_fields
 from raft_lab.one_page.host import Host, hosted
 from raft_lab.one_page.page import Page, instructions_of
 from raft_lab.one_page.raft import Raft
 from raft_lab.raft import Event, Server, State
 
+_HANDLERS = ("on_", "become_")  # how their names begin
 _USUAL_FIELDS = frozenset(vars(Raft("S1", [], None)))  # type: ignore[no-untyped-call]
 
 
@@ -62,7 +68,28 @@ class PageAnswer:
     def lines(self, stage: int, entries_per_message: int, state: State, event: Event) -> tuple[tuple[Any, ...], ...]:
         """Return the fields of each `CodeLine` that runs when such a `server` handles an event."""
         server = self.server(stage, entries_per_message)
-        return tuple(tuple(line) for line in lines_run(lambda: server.step(state, event), ("on_", "become_")))
+        return tuple(tuple(line) for line in lines_run(lambda: server.step(state, event), _HANDLERS))
+
+    def functions_called(self, stage: int, entries_per_message: int, state: State, event: Event) -> tuple[str, ...]:
+        """Return the names of the student's handlers that run in such a step, and of the functions that they call.
+
+        Points can depend on this, so it does not use the tracer, which gives up in a long step.
+        """
+        called = set()
+
+        def note_call(frame: FrameType, happening: str, _: object) -> None:
+            is_students = happening == "call" and is_students_file(frame.f_code.co_filename)
+            if is_students and any(caller.f_code.co_name.startswith(_HANDLERS) for caller, _ in walk_stack(frame)):
+                called.add(frame.f_code.co_name)
+
+        server, profiler = self.server(stage, entries_per_message), sys.getprofile()
+        sys.setprofile(note_call)
+        try:
+            with suppress(HandlerError), silence():
+                server.step(state, event)
+        finally:
+            sys.setprofile(profiler)
+        return tuple(sorted(called))
 
     def lines_of_persistent(self) -> tuple[tuple[Any, ...], ...]:
         """Return the fields of each `CodeLine` that sets `persistent`, in the cell or file of the page's `__init__`."""

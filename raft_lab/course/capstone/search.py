@@ -68,10 +68,12 @@ class FoundMistake(NamedTuple):
         mistake, steps = self.broken.mistake, self.broken.steps
         if "error" in mistake.details and mistake.details["error"].kind:  # a step that never ends cannot be traced
             return page.own_fields()
-        code = self.lines(page, steps[-1])
-        if mistake.kind.is_stall and (sending := sending_step(steps)):
-            code += self.lines(page, sending)
-        return page.own_fields(tuple(line.function for line in code))
+        functions: tuple[str, ...] = ()
+        for step in (steps[-1], sending_step(steps) if mistake.kind.is_stall else None):
+            if step and not isinstance(step.action, Crash):
+                entries_per_message = self.directed_run.entries_per_message
+                functions += page.functions_called(self.playing, entries_per_message, step.old, event_of(step.action))
+        return page.own_fields(functions)
 
 
 def _points_outside(state: State) -> bool:

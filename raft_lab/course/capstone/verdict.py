@@ -31,6 +31,7 @@ class CapstoneVerdict(Verdict):
     caveat: str = ""
     wrong_step: int = 0
     rule_number: int = 0
+    _stall: str = ""  # what never happens, for the workbench
 
     @property
     def blamed(self) -> tuple[int, ...]:

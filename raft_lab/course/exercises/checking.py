@@ -8,6 +8,7 @@ from typing import Any, cast
 
 from raft_lab.base.garbage import seldom_collecting
 from raft_lab.course.exercises.check_modes import awaited, is_recording, may_record, without_records
+from raft_lab.course.exercises.feedback.reached_lines import watching_lines
 from raft_lab.course.exercises.our_answers import Borrowed, kept_from
 from raft_lab.course.exercises.verdict import Verdict, with_remark
 from raft_lab.course.exercises.way_out import with_a_way_out
@@ -61,16 +62,22 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
     return cast(Check, checked)
 
 
-def _for_a_student(exercise: object, answer: Any, seed: int, judge: Callable[[], Verdict]) -> Verdict:
+def _for_a_student(exercise: Any, answer: Any, seed: int, judge: Callable[[], Verdict]) -> Verdict:
     """Return the verdict in a notebook: with the record for the grader, and with help for a student who is stuck."""
     try:
         from raft_lab.course.records.recording import judge_and_record
 
-        verdict = judge_and_record(exercise, answer, seed, judge)
+        with watching_lines(answer) as unreached:
+            verdict = judge_and_record(exercise, answer, seed, judge)
+        if not callable(answer):
+            return verdict
+        if "breakpoint()" not in verdict.summary:  # the capstone refuses it
+            verdict = with_remark(verdict, remark_on_breakpoints(answer))
+        verdict = with_a_way_out(verdict, exercise, answer)
+        if not hasattr(exercise, "_run_for"):
+            return verdict
+        from raft_lab.course.exercises.feedback.workbench import with_a_workbench  # other tasks need no comparisons
+
+        return with_a_workbench(verdict, exercise, answer, unreached)
     except KeyboardInterrupt:
         raise _Interrupted from None
-    if not callable(answer):
-        return verdict
-    if "breakpoint()" not in verdict.summary:  # the capstone refuses it
-        verdict = with_remark(verdict, remark_on_breakpoints(answer))
-    return with_a_way_out(verdict, exercise, answer)

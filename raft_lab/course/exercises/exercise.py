@@ -14,6 +14,7 @@ from typing import ClassVar, NamedTuple
 from raft_lab import Bounds, Cluster, Counterexample, HandlerError, Server
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.values import Value
+from raft_lab.check.compare.departures import differing_steps
 from raft_lab.check.compare.differences import Difference, compare_in, departure, differences, needs_own_runs
 from raft_lab.check.compare.purity import refuse_impure, share_verdict
 from raft_lab.check.compare.situations.drawn import Drawn, drawn_situations, planned_runs, possible_in
@@ -21,6 +22,7 @@ from raft_lab.check.compare.situations.situation import Situation
 from raft_lab.check.compare.situations.small import small_situations
 from raft_lab.check.compare.situations.topics import Topic, topics_of
 from raft_lab.check.compare.wording import extent_in_words
+from raft_lab.check.counterexample import played
 from raft_lab.check.fuzz.campaign import random_runs
 from raft_lab.check.fuzz.mixes import SWARM, Mix
 from raft_lab.check.fuzz.plan import Plan
@@ -28,10 +30,12 @@ from raft_lab.course.exercises.allowed import changes_the_checks, not_allowed
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.feedback.card import situation_prefix
+from raft_lab.course.exercises.feedback.cases import run_at_work, run_of_case
+from raft_lab.course.exercises.feedback.edits import finding_of, note
 from raft_lab.course.exercises.feedback.harmful_runs import harm_after_a_mistake, preferring_safety
-from raft_lab.course.exercises.feedback.harms import harm_of, harm_of_step, needs_logs, what_went_wrong
+from raft_lab.course.exercises.feedback.harms import harm_of, harm_of_step, mistake_in_run, needs_logs
 from raft_lab.course.exercises.feedback.searching import explore_from
-from raft_lab.course.exercises.feedback.with_orders import begun_by_raft, retold, retold_random_run
+from raft_lab.course.exercises.feedback.with_orders import begun_by_raft, retold, retold_random_run, server_like
 from raft_lab.course.exercises.feedback.wrong_step import on_an_error, with_the_wrong_step
 from raft_lab.course.exercises.missing_methods import borrowed_methods, server_without
 from raft_lab.course.exercises.own_methods import of_proxy
@@ -42,12 +46,16 @@ from raft_lab.guard.student_code import student_code
 from raft_lab.sim import World
 from raft_lab.sim.actions import Deliver, OnServer
 from raft_lab.sim.invariants.of_raft.order import SAFETY as SAFETY
+from raft_lab.sim.switches.switching import switched
 
 WALKING = replace(SWARM, name="exercise", options=("one entry a message",), sizes=(3, 3, 3, 4, 5))
 """The mix of random runs. It leaves out optional rules, such as pre-vote, that may call the missing methods."""
 
 _ALWAYS_CHECKED = ("Progress", "Linearizability", "No Handler Fails")  # in random runs, whatever `invariants` says
 _STEPS_BETWEEN_LOOKS = 20  # how often a `Goal` looks whether it is reached
+_STEPS_OF_A_STALL = 60  # how many steps of a missed goal are searched for the mistake
+_AFTER_THE_MISTAKE = 8  # how many more are shown
+_OTHER_CASES = 40  # in how many situations to look for an error that a lab can show
 
 Opening = Callable[[type[Server]], Cluster]
 """A function that makes a cluster of the answer's servers in a certain state."""
@@ -114,6 +122,16 @@ class Goal(Value):
             cluster.step(_STEPS_BETWEEN_LOOKS)
         return self.reached(cluster.world)
 
+    def _run_of(self, answer: type[Server]) -> Cluster:
+        """Return the beginning of the run that misses the goal, until shortly after it first differs from Raft."""
+        trial = self.begin(answer)
+        start = trial.now
+        trial.step(_STEPS_OF_A_STALL)
+        wrong = next((step.id - start.id for step, _ in differing_steps(trial.history[start.id + 1 :])), None)
+        cluster = Cluster.resume(start.world, start.schedule)
+        cluster.step(wrong + _AFTER_THE_MISTAKE if wrong else _STEPS_OF_A_STALL)
+        return note(played(cluster), wrong_step=wrong, stall=self.otherwise)
+
 
 def new_cluster(size: int) -> Opening:
     """Return an opening in which nothing has happened yet, with `size` servers."""
@@ -155,7 +173,7 @@ class Exercise:
         walks: the number of random runs. Like the next three, it is not an argument; a subclass can change it.
         actions: how many actions each random run has before its faults are healed.
         mix: what happens in the random runs; None for the default of `fuzz`.
-        show: the parts that the lab of a wrong answer opens with, as for `cluster.lab()`.
+        show: the parts that the lab of a wrong answer opens with if it cannot show code, as for `cluster.lab()`.
 
     Example:
         >>> from raft_lab.course import LOG_IS_UP_TO_DATE
@@ -422,7 +440,7 @@ class Exercise:
             return on_an_error(Verdict(False, difference._error, layer=mistake.layer, states=mistake.tried), difference)
         summary = harm = rule = ""
         if counterexample is not None:
-            summary = f"With your handler, {what_went_wrong(counterexample.violation)}"
+            summary = f"With your handler, {mistake_in_run(counterexample)}"
             harm = harm_of(counterexample.violation)
             difference = self._difference_beside(counterexample, smallest=difference)
         elif mistake.missed_goal:
@@ -436,7 +454,31 @@ class Exercise:
             harm = harm_of_step(difference.about)
         verdict = Verdict(False, summary, difference, counterexample, layer=mistake.layer, states=mistake.tried)
         is_plain_without_logs = counterexample is not None and not needs_logs(counterexample.violation)
+        if mistake.missed_goal:
+            verdict = replace(verdict, _make_run=mistake.missed_goal._run_of)
         return replace(verdict, harm=harm, rule=rule, show=() if is_plain_without_logs else self.show)
+
+    def _run_for(self, verdict: Verdict, answer: type[Server]) -> Cluster | None:
+        """See `RunsInACluster`."""
+        difference = verdict.difference
+        if verdict.counterexample:
+            cluster = verdict.counterexample.cluster()
+            number = difference.step_number if difference else None
+            return note(cluster, wrong_step=number or finding_of(cluster).wrong_step)
+        if verdict._make_run:
+            return verdict._make_run(answer)
+        if verdict.passed:
+            return run_at_work(answer, self._drawn(answer, seed=0))
+        if not (difference and difference.step):
+            return None
+        drawn = self._drawn(answer, seed=0)
+        case = run_of_case(difference.step, switched(answer, on=difference.rules_on), drawn)
+        if case is None and difference.about == "error":  # a lab refuses some events, such as a needless snapshot
+            cases = (run_of_case(one.situation, answer, [one]) for one in drawn[:_OTHER_CASES])
+            case = next((other for other in cases if other and finding_of(other).failing), None)
+        return case and note(case, wrong_step=case.now.id or None)
+
+    _server_like = staticmethod(server_like)
 
     def _difference_beside(self, counterexample: Counterexample, smallest: Difference | None) -> Difference | None:
         """Return the difference to show with a run: its first step that breaks the rule, or else the smallest case."""

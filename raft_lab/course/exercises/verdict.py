@@ -1,7 +1,8 @@
 """The result of a check."""
 
+from collections.abc import Callable
 from dataclasses import field, replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from raft_lab.base.errors import FailureKind
 from raft_lab.base.values import Value
@@ -11,6 +12,7 @@ from raft_lab.course.exercises.feedback.listing import listing_as_html
 from raft_lab.course.exercises.record import Record
 from raft_lab.guard.printing import silence
 from raft_lab.guard.tracing.listing import CodeLine, listing_as_text
+from raft_lab.sim import Cluster
 
 if TYPE_CHECKING:  # a lab that only gives a tick need not load the comparisons
     from raft_lab.check.compare.differences import Difference
@@ -27,7 +29,7 @@ def evidence(tried: str) -> str:
 
 
 class Verdict(Value):
-    """The result of a check. A notebook displays it beside the run that breaks the answer.
+    """The result of a check. A notebook displays it above a run of the answer, in the workbench.
 
     A notebook folds away the rule and what Raft does. `print(verdict)` shows everything.
 
@@ -50,7 +52,7 @@ class Verdict(Value):
         remark: for a safe answer, which rule it lacks, or where it is needlessly slow; or ''. It costs no points.
         code: the student's lines that ran in the wrong step, with their values and what they printed.
         picture: HTML that a notebook shows, or ''. For a wrong answer, it takes the place of `looked`.
-        show: the parts that the lab with the `counterexample` opens with, as for `cluster.lab()`.
+        show: the parts of the lab with the `counterexample`, if that is not the workbench; see `cluster.lab()`.
         failure_kind: if the answer's code failed, the `kind` of its `HandlerError`.
 
     Example:
@@ -81,6 +83,9 @@ class Verdict(Value):
     remark: str = field(default="", kw_only=True)
     code: tuple[CodeLine, ...] = field(default=(), compare=False, kw_only=True)
     _way_out: str = field(default="", compare=False, kw_only=True)  # HTML with our answer, folded; see `way_out.py`
+    _make_run: Callable[[Any], Cluster | None] | None = field(default=None, compare=False, kw_only=True)  # for a class
+    _cluster: Cluster | None = field(default=None, compare=False, kw_only=True)  # see `feedback/workbench.py`
+    _news: str = field(default="", compare=False, kw_only=True)  # about an edit, or about lines that never ran
 
     def __post_init__(self) -> None:
         if self.counterexample is not None:  # a search may have found it, and would give the answer away
@@ -126,7 +131,8 @@ class Verdict(Value):
 
     def _appendix(self) -> str:
         """Return the HTML that needs the whole width, and so comes after the card and its lab."""
-        return listing_as_html(self._title_of_code(), self.code) + self._way_out
+        listing = "" if self._cluster else listing_as_html(self._title_of_code(), self.code)
+        return listing + self._way_out
 
     def _content(self) -> str:
         """Return the HTML inside this verdict's card."""
@@ -135,9 +141,13 @@ class Verdict(Value):
     def _ipython_display_(self) -> None:
         from IPython.display import display
 
-        # This output is what the grader reads. The lab hides it on screen, and shows the verdict beside the run.
+        # This output is what the grader reads. A lab without code hides it, and shows it beside the run.
         display({"text/html": card_of(self), "text/plain": str(self)}, raw=True)  # type: ignore[no-untyped-call]
-        if self.counterexample is not None:
+        if self._cluster is not None:
+            with silence():
+                lab = self._cluster.lab(show="code")
+            display(lab)  # type: ignore[no-untyped-call]
+        elif self.counterexample is not None:
             with silence():
                 # Verdicts name steps by the numbers that the clock shows.
                 lab = self.counterexample.cluster().lab(show=(*self.show, "clock"))

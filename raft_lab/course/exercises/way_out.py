@@ -17,6 +17,7 @@ from raft_lab.course.folders import folder_of
 from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.progress.answers import memory
 from raft_lab.guard.student_code import student_code
+from raft_lab.guard.tracing.disclosure import OF_THE_CAPSTONE
 
 ATTEMPTS = 3
 """How many different wrong answers a student checks before the verdict offers a right one."""
@@ -38,11 +39,15 @@ def with_a_way_out(verdict: Verdict, exercise: object, answer: Any) -> Verdict:
     part = f"{task.name} {stage}" if task.is_capstone else task.name
     has_passed = not failed_stage if task.is_capstone else verdict.passed
     if not has_passed:
-        memory.wrong_answers.setdefault(part, set()).add(_fingerprint(answer))
+        memory.wrong_answers.setdefault(part, set()).add(fingerprint(answer))
     is_time = has_passed or len(memory.wrong_answers[part]) >= ATTEMPTS
     reasons = folder_of(task.lesson).read("solutions.toml")["why"]
     if not (is_time and part in reasons and may_offer_an_answer(task)):
         return verdict
+    if not task.is_capstone:
+        memory.offered.update(getattr(exercise, "missing", [task.defines]))
+    elif verdict.passed:
+        memory.offered.update(OF_THE_CAPSTONE)
     if task.is_capstone:
         code = textwrap.indent(code_of_stage(task.solution, stage), "    ")
     else:
@@ -50,7 +55,7 @@ def with_a_way_out(verdict: Verdict, exercise: object, answer: Any) -> Verdict:
     return replace(verdict, _way_out=_offer(code, stage, reasons[part], has_passed))
 
 
-def _fingerprint(answer: Any) -> Hashable:
+def fingerprint(answer: Any) -> Hashable:
     """Return what two answers share if they differ only in comments and layout."""
     code = student_code(answer)
     functions = frozenset(

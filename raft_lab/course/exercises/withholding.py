@@ -7,9 +7,11 @@ from typing import NamedTuple
 from raft_lab.base.browser import on_a_page
 from raft_lab.course.copies.assigned import comes_from_assign
 from raft_lab.course.copies.notebook_files import DamagedNotebook, versions_in
+from raft_lab.course.folders import lesson_folders
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress import folder
-from raft_lab.guard.tracing.disclosure import are_turned_off
+from raft_lab.course.progress.answers import memory
+from raft_lab.guard.tracing.disclosure import Disclosure, are_turned_off
 
 
 def may_offer_an_answer(task: Task) -> bool:
@@ -26,6 +28,31 @@ def may_offer_an_answer(task: Task) -> bool:
     ]  # it may be renamed
     copies = [file for file in candidates if task.name in _facts_of(file).grade_ids]
     return bool(copies) and not any(is_assigned(file) for file in (*copies, running) if file)
+
+
+def disclosure_in_a_notebook(method: str) -> Disclosure:
+    """Return how the workbench shows one of our methods that solve a task.
+
+    An assignment withholds all of them, because its students may get any other task later.
+    """
+    home = folder.beside_the_notebooks()
+    if home is None:
+        return Disclosure.OPEN
+    if are_turned_off(home):
+        return Disclosure.WITHHELD
+    if not on_a_page():
+        running, notebooks = folder.running_notebook(), list(home.glob("*.ipynb"))
+        if not any(map(_is_of_the_course, [running] if running else notebooks)):
+            return Disclosure.OPEN
+        if any(map(is_assigned, filter(None, [running, *notebooks]))):
+            return Disclosure.WITHHELD
+    return Disclosure.OPEN if method in memory.offered else Disclosure.FOLDED
+
+
+def _is_of_the_course(notebook: Path) -> bool:
+    """Return whether a notebook is a lesson or an assignment. Only those with tasks are recognized under any name."""
+    is_named = any(notebook.name.startswith(lesson.notebook) for lesson in lesson_folders())
+    return is_named or is_assigned(notebook) or bool(_facts_of(notebook).grade_ids)
 
 
 def is_assigned(notebook: Path) -> bool:

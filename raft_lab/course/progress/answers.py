@@ -36,6 +36,8 @@ class Memory:
         achievements: everything that was achieved, by its key.
         unsaved: why an achievement could not be saved, by its key.
         wrong_answers: a fingerprint of each wrong answer, by the name of its task and the capstone's stage.
+        offered: the names of our methods that a verdict has offered as its answer.
+        failing_runs: the run of the latest wrong answer, by its exercise.
     """
 
     def __init__(self) -> None:
@@ -48,6 +50,8 @@ class Memory:
         self.achievements: dict[str, Achievement] = {}
         self.unsaved: dict[str, str] = {}
         self.wrong_answers: dict[str, set[object]] = {}
+        self.offered: set[str] = set()
+        self.failing_runs: dict[object, Any] = {}
 
 
 memory = Memory()

@@ -12,13 +12,20 @@ _UNSET = ("", "0", "false", "no")
 
 PAGE = "page"
 """Stands for all methods of Raft on one page."""
-ANSWERS = frozenset(
+OF_THE_CAPSTONE = frozenset(
+    {
+        *(PAGE, "observe_term", "on_election_timeout", "become_leader"),
+        *("on_client_request", "on_heartbeat_timeout", "on_append_entries_reply"),
+    }
+)
+"""The page, and the engine's methods that play those of its stages for which no other lesson asks."""
+ANSWERS = OF_THE_CAPSTONE | frozenset(
     {
         *("log_is_up_to_date", "on_request_vote", "may_vote_for", "on_request_vote_reply", "tally"),
         *("on_append_entries", "store_entries", "log_matches", "conflicts", "known_match"),
         *("refuse_entries", "retry_from", "advance_commit_index", "may_commit"),
         *("on_compact", "crashed", "on_install_snapshot", "keeps_tail", "has_quorum", "after_commit"),
-        *("apply_in_session", "was_applied", "answer_reads", "is_confirmed", "may_take_read_index", "choose", PAGE),
+        *("apply_in_session", "was_applied", "answer_reads", "is_confirmed", "may_take_read_index", "choose"),
     }
 )
 """Our methods that students write themselves. A test compares this with the tasks."""

@@ -45,6 +45,37 @@ def blame_for_stall(steps: Sequence[ServerStep], first: int, leader: State, foll
     return step, Mistake("follower_never_commits", index=last)
 
 
+def first_wrong_step(steps: Sequence[ServerStep], mistake: Mistake) -> ServerStep:
+    """Return the step since which a leader has been in a state from which it does not go on; by default, the last.
+
+    The step that `blame_for_stall` returns only shows that the state stays, and may run nothing but correct lines.
+    """
+    last = steps[-1]
+    for step in reversed(steps):
+        if step.new.id == last.new.id:
+            if step.new.current_term != last.new.current_term or not _is_stuck(step.new, last, mistake):
+                break
+            if not _is_stuck(step.old, last, mistake):
+                return step
+    return last
+
+
+def _is_stuck(state: State, last: ServerStep, mistake: Mistake) -> bool:
+    """Return whether a leader's indexes already contradict each other as they do in the `last` step of a stall."""
+    if not isinstance(state.role, Leader):
+        return False
+    if mistake.name in ("waits_for_later_entries", "never_commits"):
+        index = mistake.details.get("index", last.new.log.last_index)
+        copies = 1 + sum(match >= index for match in match_indexes(state).values())
+        return copies >= last.majority and state.commit_index < index
+    if mistake.name in ("never_goes_on", "storm") and last.message:
+        known = state.role.progress[last.message.src]
+        return known.next_index <= known.match_index
+    if mistake.name == "never_sends":
+        return state.role.progress[mistake.details["peer"]].next_index > state.log.last_index + 1
+    return False
+
+
 def _last_step_of(server: str, steps: Sequence[ServerStep]) -> ServerStep:
     return next(step for step in reversed(steps) if step.new.id == server)
 

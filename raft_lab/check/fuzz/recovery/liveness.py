@@ -10,6 +10,7 @@ from typing import NamedTuple, cast
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import inflected, names
+from raft_lab.check.counterexample import AFTER_THE_RUN
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.check.fuzz.variants import is_changed_raft
 from raft_lab.guard.explaining import explained
@@ -42,7 +43,6 @@ ELECTION = "A Leader Is Elected"
 PROGRESS = "Progress"  # a new command is committed, and every healthy member applies it
 ANSWERS = "Clients Get Answers"
 GOALS = (ELECTION, PROGRESS, ANSWERS)
-AFTER_THE_RUN = "after this run, "  # a report leaves these words out if the run has no actions
 
 STEPS = 3000  # how many timers and messages may come before progress. None of 3,000 runs of Raft needed over 1,000.
 LEAST_WAIT_US = 500_000  # after less simulated time, a search for harm does not call the servers stuck

@@ -4,22 +4,24 @@ from dataclasses import replace
 from typing import cast
 
 from raft_lab.base.words import counted, names
+from raft_lab.check.compare.departures import differing_steps
 from raft_lab.check.compare.wording import log_in_words, role_in_words
-from raft_lab.check.counterexample import Counterexample
+from raft_lab.check.counterexample import AFTER_THE_RUN, Counterexample, has_users_code
 from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.generation.relatives import has_own_quorums
 from raft_lab.check.fuzz.mixes import Mix
 from raft_lab.check.fuzz.recovery.continuation import continue_aside
-from raft_lab.check.fuzz.recovery.liveness import AFTER_THE_RUN, recover, servers_that_owe_progress
+from raft_lab.check.fuzz.recovery.liveness import recover, servers_that_owe_progress
 from raft_lab.check.fuzz.shrink import Shrinker, replay
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.raft import Server, State
-from raft_lab.sim import Action, World, actions as act
+from raft_lab.sim import Action, Step, World, actions as act
 from raft_lab.sim.tape import ViolationKind
 
 REPLAYS = 600  # how many candidates to try
 PATIENCE = 300  # how many steps a candidate gets to make progress. The result is checked with the full number.
 MAX_SETTLING_ACTIONS = 20  # how many actions may be added, to show how the servers get stuck
+MAX_ACTIONS_TO_A_MISTAKE = 60  # how many may be added instead, to show a step that differs from Raft
 _FEW_LEADERS = 3  # if more are elected during the wait, the report says so
 SHORT_RUNS = 80  # how many runs of three servers to try. About one in ten reaches a deadlock of pre-votes.
 SHORT_ACTIONS = 150
@@ -45,9 +47,12 @@ def explain_standstill(found: Counterexample, server: type[Server], only_harm: b
     world, healthy = stepper.world, servers_that_owe_progress(stepper)
     waiting = recover(stepper, run.violation.invariant).actions
     settling = _until_settled(run, waiting, healthy)
-    if run.actions and 0 < len(settling) <= MAX_SETTLING_ACTIONS:
-        longer = replay(run, run.start, (*run.actions, *settling), only_harm=only_harm)
-        run = run if longer is None else replace(longer, minimal=False)
+    if not run.actions or len(settling) > MAX_SETTLING_ACTIONS:
+        settling = []
+    for added in filter(None, (_until_it_differs(run, waiting, settling), settling)):
+        if longer := replay(run, run.start, (*run.actions, *added), only_harm=only_harm):
+            run = replace(longer, minimal=False)
+            break
     if only_harm:
         problem = run.violation.reason.partition(AFTER_THE_RUN)[2]
         return replace(run, ending=f"{_outline_in_words(world, stepper.world, healthy)}\nAnd {problem}")
@@ -126,6 +131,32 @@ def _until_settled(run: Counterexample, waiting: list[Action], healthy: frozense
         if any(_outline(before.servers[name]) != _outline(stepper.world.servers[name]) for name in healthy):
             needed = len(actions)
     return actions[:needed]
+
+
+def _until_it_differs(run: Counterexample, waiting: list[Action], settling: list[Action]) -> list[Action]:
+    """Return what leads to the first step of the wait in which a user's class differs from Raft in a new way.
+
+    A class may go wrong only after the last fault. Return nothing if the run already shows this, with its `settling`.
+    """
+    if not has_users_code(run.start.behaviour):
+        return []
+    shown = replace(run, actions=(*run.actions, *settling)).cluster().history
+    known = {_event_in(step) for step, _ in differing_steps(shown)}
+    later = replace(run, actions=(*run.actions, *waiting[:PATIENCE])).cluster().history[len(run.actions) + 1 :]
+    wrong = next((step for step, _ in differing_steps(later) if _event_in(step) not in known), None)
+    if wrong is None:
+        return []
+    needed: list[Action] = []
+    for step in reversed(later[: later.index(wrong) + 1]):
+        has_effect = step.parent is not None and step.world.servers != step.parent.world.servers
+        is_cause = any(act.Deliver(message) in needed for message in step.transition.sent)
+        if step.action and (step is wrong or has_effect or is_cause or isinstance(step.action, act.Stall)):
+            needed.insert(0, step.action)
+    return needed if len(needed) <= MAX_ACTIONS_TO_A_MISTAKE else []
+
+
+def _event_in(step: Step) -> type:
+    return type(step.action.message if isinstance(step.action, act.Deliver) else step.action)
 
 
 def _outline(state: State) -> tuple[object, ...]:

@@ -128,8 +128,7 @@ def _judgement(verdict: "Verdict") -> list[str]:
         parts.append(paragraph(marked_up(verdict.looked), "quiet" if verdict.passed else "text"))
     if verdict.rule:
         parts.append(folded("Show the rule", paragraph(marked_up(verdict.rule))))
-    if verdict.counterexample:
-        parts.append(paragraph(invitation(verdict, verdict.counterexample), "quiet"))
+    parts += invitation(verdict)
     if links := _links_for(verdict.summary):
         parts.append(paragraph(links, "quiet"))
     if verdict.advice:
@@ -204,17 +203,29 @@ def _situation(verdict: "Verdict", difference: "Difference") -> str:
     seen = situation if is_said else situation + paragraph(f"<b>{marked_up(deed)}</b>")
     expected = "" if difference.about in ("error", "purity") else difference.expected.removesuffix(";") + "."
     solution = (paragraph(marked_up(expected)) if expected else "") + rule
+    if verdict._cluster:  # the workbench shows a situation, and needs the room
+        step = "" if is_said or number is None else paragraph(f"<b>Step {number}:</b> {marked_up(deed)}")
+        box = element("div", "case", paragraph(title, "heading") + (situation if step else seen) + solution)
+        return step + folded("What should happen here?", box)
     fold = folded("What should happen here?", solution) if solution else ""
     return element("div", "case", paragraph(title, "heading") + seen + fold)
 
 
-def invitation(verdict: "Verdict", run: "Counterexample") -> str:
-    """Return HTML that says what the lab beside the card shows, and what comes below it."""
-    if verdict._way_out and not verdict.passed:
+def invitation(verdict: "Verdict") -> list[str]:
+    """Return the paragraphs about a verdict's run, and about what comes below it. The workbench explains itself."""
+    is_offered = verdict._way_out and not (verdict.passed or verdict.is_reminder)
+    if verdict._cluster:
+        offer = "<b>One right answer is below the lab.</b>" if is_offered else ""
+        words = f"{marked_up(verdict._news)} {offer}".strip()
+        return [paragraph(words)] if words else []
+    if verdict.counterexample is None:
+        return []
+    if is_offered:
         below = "Your lines and one right answer are" if verdict.code else "One right answer is"
     else:
         below = "Your lines are" if verdict.code else ""
-    return _what_the_lab_shows(run) + (f" <b>{below} below the lab.</b>" if below else "")
+    words = _what_the_lab_shows(verdict.counterexample) + (f" <b>{below} below the lab.</b>" if below else "")
+    return [paragraph(words, "quiet")]
 
 
 def _what_the_lab_shows(run: "Counterexample") -> str:

@@ -4,8 +4,11 @@ import re
 import tomllib
 from pathlib import Path
 
+from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.recovery.liveness import PROGRESS
+from raft_lab.raft import AppendEntries
 from raft_lab.sim import Violation
+from raft_lab.sim.actions import Deliver
 from raft_lab.sim.invariants.alarms import risk_of
 from raft_lab.sim.invariants.reading import order_in
 
@@ -17,6 +20,19 @@ def what_went_wrong(violation: Violation) -> str:
     """Return the violation's reason as the second half of a sentence."""
     reason = violation.reason
     return reason[0].lower() + reason[1:] if _ORDINARY_FIRST_WORD.match(reason) else reason
+
+
+def mistake_in_run(run: Counterexample) -> str:
+    """Do the same for a run. Log Matching's own sentence would hide that a follower has stored an entry twice."""
+    arrival = run.actions[-1] if run.actions else None
+    m = arrival.message if isinstance(arrival, Deliver) else None
+    if run.violation.invariant == "Log Matching" and isinstance(m, AppendEntries):
+        log = run.cluster().world.servers[m.dst].log
+        for index, entry in enumerate(m.entries, start=m.prev_log_index + 1):
+            places = [place for place, stored in log if stored == entry and place >= index]
+            if len(places) > m.entries.count(entry) and places[0] == index:
+                return f"{m.dst} stores entry {index} twice: at index {index}, and again at index {places[-1]}."
+    return what_went_wrong(run.violation)
 
 
 def needs_logs(violation: Violation) -> bool:

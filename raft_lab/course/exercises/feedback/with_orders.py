@@ -18,6 +18,7 @@ from raft_lab.check.fuzz.report import Finding
 from raft_lab.course.exercises.feedback.searching import explore_from
 from raft_lab.sim import actions
 from raft_lab.sim.shop.server import as_shop
+from raft_lab.sim.switches.switching import switched
 from raft_lab.sim.traits import ServerTraits
 
 # The standard state machine never refuses an order, so each is for a seat of its own.
@@ -88,6 +89,15 @@ def _needs_a_shop(found: Counterexample) -> bool:
         isinstance(action, actions.Read) or (isinstance(action, actions.Propose) and action.client)
         for action in found.actions
     )
+
+
+def server_like(earlier: type[Server], answer: type[Server]) -> type[Server]:
+    """Return a class with the code of `answer`, and with the rules, customers and promises of an `earlier` one."""
+    traits = ServerTraits(earlier)
+    server = switched(answer, on=traits.rules_on, off=traits.rules_off)
+    settings = {"takes_orders": traits.takes_orders, "promises": traits.declared_promises}
+    server = type(answer.__name__, (server,), {**settings, "__module__": answer.__module__})
+    return as_shop(server) if traits.sells_tickets else server
 
 
 def _taking_orders(answer: type[Server]) -> type[Server]:

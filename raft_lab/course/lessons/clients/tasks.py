@@ -18,7 +18,9 @@ from raft_lab import (
     Snapshot,
     without,
 )
-from raft_lab.check.compare.situations.situation import THREE, make_leader, make_state
+from raft_lab.check.compare.differences import stepped
+from raft_lab.check.compare.situations.situation import THREE, Situation, make_leader, make_state
+from raft_lab.course.exercises.feedback.cases import run_of_case
 from raft_lab.course.exercises.feedback.sessions import first_wrong_command
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever
@@ -156,14 +158,15 @@ class _Sessions(LessonExercise):
         commands = [Command("add tickets 1", "Dan", seq, time_us) for time_us, seq in enumerate((0, 1, 1))]
         log = Log(Snapshot(THREE), [Entry(1, Noop()), *(Entry(1, command) for command in commands)])
         stored = AppendEntriesReply("S2", "S1", term=1, success=True, match_index=log.last_index)
-        leader = answer.step(make_leader(1, (), {"S2": 0, "S3": 0}, log=log), Receive(stored))
+        case = Situation(make_leader(1, (), {"S2": 0, "S3": 0}, log=log), Receive(stored))
+        leader = stepped(answer, case)
         committed = AppendEntries("S2", "S1", 1, log.last_index, 1, entries=(), leader_commit=log.last_index)
         follower = answer.step(make_state(1, log=log), Receive(committed))
         if leader.state.machine == follower.state.machine:
             return verdict
         summary = "After Dan repeats a command, the leader and a follower have different sessions for him."
         rule = "Every server must apply an entry in the same way, regardless of its role (§5.3)."
-        return Verdict(False, summary, rule=rule, layer=SITUATIONS, states=1)
+        return Verdict(False, summary, rule=rule, layer=SITUATIONS, states=1, _make_run=partial(run_of_case, case))
 
 
 APPLY_IN_SESSION = _Sessions(

@@ -14,7 +14,14 @@ from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, lea
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.course.lessons.replication.checks.figure_8 import ORDERS_INDEX, with_five_servers
-from raft_lab.course.lessons.replication.checks.log_repair import L_AND_F, logs_to_repair, repair, shortened, waste_in
+from raft_lab.course.lessons.replication.checks.log_repair import (
+    L_AND_F,
+    logs_to_repair,
+    repair,
+    run_of_repair,
+    shortened,
+    waste_in,
+)
 from raft_lab.guard.tracing.listing import lines_run
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.scenarios import Director
@@ -52,9 +59,9 @@ class _BackUp(LessonExercise):
                 if is_ours(answer):  # the grader's proxy has no lines
                     return verdict
                 code = lines_run(partial(repair, answer, logs), handlers=("refuse_entries",), last_call=True)
-                return replace(verdict, code=tuple(code))
+                return replace(verdict, code=tuple(code), _make_run=partial(run_of_repair, logs))
         walks = {"one by one": L_AND_F.one_by_one(), "your code": repair(answer, L_AND_F)}
-        return replace(verdict, picture=L_AND_F.picture(walks))
+        return replace(verdict, picture=L_AND_F.picture(walks), _make_run=partial(run_of_repair, L_AND_F))
 
 
 BACK_UP = _BackUp(

@@ -3,8 +3,8 @@
 import textwrap
 from itertools import groupby
 
-from raft_lab.check.counterexample import Counterexample
-from raft_lab.check.fuzz.recovery.liveness import AFTER_THE_RUN, GOALS
+from raft_lab.check.counterexample import AFTER_THE_RUN, Counterexample
+from raft_lab.check.fuzz.recovery.liveness import GOALS
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.raft import Log, State
 from raft_lab.sim import Step

@@ -6,11 +6,14 @@ from dataclasses import replace
 from itertools import product
 from typing import NamedTuple
 
-from raft_lab import AppendEntries, AppendEntriesReply, RequestVoteReply, Server
+from raft_lab import AppendEntries, AppendEntriesReply, Cluster, RequestVote, RequestVoteReply, Server
 from raft_lab.check.compare.situations.situation import make_state
+from raft_lab.check.counterexample import played
 from raft_lab.course.lessons.replication.checks.repair_picture import Walk, repair_picture
 from raft_lab.raft.state import ElectionTimeout, Receive
+from raft_lab.sim.actions import Deliver
 from raft_lab.sim.choices import Choices
+from raft_lab.sim.scenarios import Director
 
 _OWN_TERMS = ("L", "LL", "FL", "LF", "FFL", "LFF", "FLFL", "LFLFF", "FFFFFL")
 """Whose entries follow the common ones, term by term: the leader's or the follower's."""
@@ -131,6 +134,22 @@ def repair(server: type[Server], logs: Logs) -> Walk:
             return Walk(next_indexes, is_accepted=reply is not None)
         leader = server.step(leader.state, Receive(reply))
     return Walk(next_indexes, is_accepted=False)
+
+
+def run_of_repair(logs: Logs, server: type[Server]) -> Cluster:
+    """Return such a repair as a run for the workbench. S3 has the leader's log."""
+    term = max((*logs.leader, *logs.follower), default=0)
+    terms = {"S1": logs.leader, "S2": logs.follower, "S3": logs.leader}
+    states = {name: replace(make_state(term, log, commit=logs.committed), id=name) for name, log in terms.items()}
+    world = Cluster(3, server=server).world
+    for state in states.values():
+        world = world.with_state(state)
+    director = Director(Cluster.at(world)).elect("S1", "S3").lose_all(lambda m: isinstance(m, RequestVote))
+    cluster = Cluster.at(director.cluster.world)
+    for _ in range(2 * len(repair(server, logs).next_indexes)):
+        if message := next((m for m in cluster.messages if "S2" in (m.src, m.dst)), None):
+            cluster.perform(Deliver(message))
+    return played(cluster)
 
 
 def shortened(server: type[Server], logs: Logs) -> Logs:

@@ -1,0 +1,65 @@
+"""Give a verdict in a notebook the run for its workbench. This happens after the check, and changes no result."""
+
+from dataclasses import replace
+from typing import Any, Protocol
+
+from raft_lab import Cluster, Server
+from raft_lab.base.errors import FailureKind
+from raft_lab.course.exercises.feedback.edits import fate_of, kept, note, replayed, with_the_edit
+from raft_lab.course.exercises.feedback.reached_lines import Unreached, unreached_in_words
+from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.exercises.way_out import fingerprint
+from raft_lab.course.progress.answers import memory
+from raft_lab.guard.printing import silence
+
+
+class RunsInACluster(Protocol):
+    """An exercise whose answers are the code of servers."""
+
+    def _run_for(self, verdict: Any, answer: Any) -> Cluster | None:
+        """Return a run that shows the answer's mistake, or a right answer at work; or None if there is none."""
+
+    def _server_like(self, earlier: Any, answer: Any) -> type[Server]:
+        """Return a class with the code of `answer`, and with the settings of the class of an `earlier` run."""
+
+
+def with_a_workbench(verdict: Verdict, exercise: RunsInACluster, answer: Any, unreached: Unreached) -> Verdict:
+    """Return the same verdict with its run, and with news about the previous run or about lines that never ran."""
+    if verdict.failure_kind not in (None, FailureKind.STEP_LIMIT):  # such a step cannot be repeated safely
+        return verdict
+    try:
+        with silence():
+            cluster = exercise._run_for(verdict, answer)
+            if cluster is None:
+                return verdict
+            if not (verdict.passed or verdict.is_reminder):
+                return _after_a_failure(verdict, exercise, answer, cluster)
+            if verdict.counterexample:  # the task was to hide a bug
+                return replace(verdict, _cluster=cluster)
+            cluster = note(_repaired_run(exercise, answer) or cluster, unreached=frozenset(unreached))
+            return replace(verdict, _cluster=cluster, _news=unreached_in_words(unreached))
+    except Exception:  # no answer, however odd, may lose its verdict over a picture
+        return verdict
+
+
+def _after_a_failure(verdict: Verdict, exercise: RunsInACluster, answer: Any, cluster: Cluster) -> Verdict:
+    """Keep the new failing run. If it begins like the previous one, compare them; otherwise tell that one's fate."""
+    previous = memory.failing_runs.get(exercise)
+    memory.failing_runs[exercise] = run = kept(cluster, fingerprint(answer))
+    if previous is None or previous.code == run.code:
+        return replace(verdict, _cluster=cluster)
+    replay = replayed(previous, exercise._server_like(previous.steps[0].world.behaviour, answer))
+    if replay.changed and with_the_edit(cluster, previous, replay.changed):
+        return replace(verdict, _cluster=cluster)
+    return replace(verdict, _cluster=cluster, _news=fate_of(previous, replay))
+
+
+def _repaired_run(exercise: RunsInACluster, answer: Any) -> Cluster | None:
+    """Return the previous failing run on code that has passed, if a step has changed and nothing goes wrong."""
+    previous = memory.failing_runs.pop(exercise, None)
+    if previous is None:
+        return None
+    replay = replayed(previous, exercise._server_like(previous.steps[0].world.behaviour, answer))
+    if replay.changed is None or replay.has_failed or replay.cluster.violations:
+        return None  # the earlier code may have spoiled the state in which the run begins
+    return with_the_edit(replay.cluster, previous, replay.changed)
