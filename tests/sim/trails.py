@@ -1,0 +1,79 @@
+"""Follow the workbench's trail by a search, as a reader who always clicks the best value."""
+
+import difflib
+from collections import deque
+
+from raft_lab.check.compare.departures import differing_steps
+from raft_lab.guard.tracing.evidence import values_of
+from raft_lab.sim.actions import Crash
+from raft_lab.sim.why.endings import why_broken, why_stuck
+from raft_lab.sim.why.hop import Hop
+from raft_lab.sim.why.origins import why_field, why_sent, why_value
+from raft_lab.sim.why.stayed import why_stayed
+from raft_lab.sim.why.steps import trace_of
+
+MOST_CLICKS = 5
+
+
+class Edit:
+    """The lines of a student's code that differ from the right code, and the places at which lines are missing."""
+
+    def __init__(self, right, wrong):
+        self.changed, self.gaps, self.is_about_a_crash = set(), set(), False
+        old, new = right.splitlines(), wrong.splitlines()
+        for kind, begin, end, first, last in difflib.SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
+            if kind != "equal":
+                self.changed.update(range(first + 1, last + 1))
+                self.gaps.update([first] if end - begin > last - first else [])
+                self.is_about_a_crash |= "persistent" in "".join(old[begin:end])
+
+    def is_reached_by(self, hop):
+        """Return whether a hop marks a changed line, or opens the method that lacks one."""
+        if isinstance(hop.step.action, Crash):
+            return self.is_about_a_crash or any(call.function.is_students for call in trace_of(hop.step).calls)
+        if hop._visit is None:  # a step that differs from Raft's marks no line
+            return any(self._lacks_a_line(call.function) for call in trace_of(hop.step).calls)
+        marked = [visit for visit in (hop._visit, *hop._visit.guards()) if visit.call.function.is_students]
+        statements = {(visit.call.function, visit.node) for visit in marked}
+        is_changed = any(function.statements.get(n) is node for function, node in statements for n in self.changed)
+        return is_changed or self._lacks_a_line(hop._visit.call.function)
+
+    def _lacks_a_line(self, function):
+        node = function.node
+        return function.is_students and node and any(node.lineno <= gap <= node.end_lineno for gap in self.gaps)
+
+
+def first_hops(cluster):
+    """Yield the hops that the workbench offers at the end of a run."""
+    yield why_broken(*cluster.violations[0]) if cluster.violations else why_stuck(cluster.now)
+    for step, words in differing_steps(cluster.history):
+        yield Hop(step, words)
+        break
+
+
+def next_hops(hop):
+    """Yield a hop for each value that the step of a hop shows."""
+    step, trace = hop.step, trace_of(hop.step)
+    for visit in trace.visits:
+        for _, seen in values_of(visit, only_deciding=visit is not hop._visit):
+            yield why_value(step, seen)
+            if seen.origin and seen.origin.kind == "field":
+                yield why_stayed(step, step.action.actor, seen.origin.name)
+        yield from (why_field(step, step.action.actor, change.key) for change in visit.changes)
+    for sending in trace.sendings:
+        yield from (why_sent(step, sending.message, field) for field in ("src", *sending.parts))
+
+
+def shortest_trail(cluster, edit, starts=first_hops):
+    """Return the hops from the end of a run to the edit, or None if `MOST_CLICKS` are not enough."""
+    waiting = deque([hop] for hop in starts(cluster) if hop)
+    known = set()
+    while waiting:
+        trail = waiting.popleft()
+        if edit.is_reached_by(trail[-1]):
+            return trail
+        for hop in next_hops(trail[-1]) if len(trail) < MOST_CLICKS else ():
+            if hop and (place := (hop.step.id, hop._visit and hop._visit.index)) not in known:
+                known.add(place)
+                waiting.append([*trail, hop])
+    return None
