@@ -1,6 +1,6 @@
 """The scenes of the lessons: one module for each lesson, and one function for each cell that shows something.
 
-    from raft_lab.course.lessons.tour import start
+    from raft_lab.course.scenes import start
 
     start.three_servers()
 

@@ -9,7 +9,6 @@
     narration/               a step's sentence (wording.toml), and its headline in the lab (captions/)
     scenarios/               prepared runs
     switches/                the course's rules, and for each clause a server without it
-    clauses/                 for each clause, a run that shows the harm
     given_logs/              logs that a user types in: whether they can occur, and what can be lost
     saved/                   run files, share lines and links
     shop/                    the ticket shop, and the harms to its customers

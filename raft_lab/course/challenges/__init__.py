@@ -4,8 +4,6 @@ challenge.py        plays the runs, and shrinks the first one that does harm; st
 agents.py           runs the student's code, in the grader's sandbox if there is one
 transcript.py       what has happened in a run, and its picture
 python_mistakes.py  advice on mistakes in Python
-chunks.py           lesson 03: receive a snapshot in chunks
-moving.py           lesson 04: move a cluster
-web_page.py         lesson 06: keep a copy of the seats
-handover/           lesson 07: an elector with a token and a clean shutdown
+
+The challenges themselves are in the folders of their lessons, as in `course/lessons/compaction/challenge.py`.
 """

@@ -12,9 +12,6 @@
     shop.py            combines several answers into one class of servers
       shared_names.py  keeps their helpers and fields apart
     places.py          links to lessons and exercises
-    opening_night.py   is the story of the finale, which `scenes/finale.py` shows
-      dry_run.py       plays it in advance, to see which handlers run
-      cast_html.py     lists them
     map.py             finds out what the map of the course says
       map_html.py      draws it, with the styles in `look.py`
 

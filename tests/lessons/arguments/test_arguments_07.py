@@ -1,4 +1,7 @@
-"""Run the examples with which lesson 07 earns its rules. `course/test_own_elector.py` runs its loop."""
+"""Run the examples with which lesson 07 earns its rules.
+
+`tests/course/lessons/kubernetes/test_own_elector.py` runs its loop.
+"""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""The runs that answer the questions of lesson 10. `scenes/incident.py` makes the clusters with which they begin."""
+"""The runs that answer the questions of lesson 10. `scenes.py` makes the clusters with which they begin."""
 
 from raft_lab import Cluster
 from raft_lab.course.staging.steps import run_until

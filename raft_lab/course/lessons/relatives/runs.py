@@ -1,4 +1,4 @@
-"""The runs that answer the questions of lesson 11. `scenes/relatives.py` makes the clusters with which they begin."""
+"""The runs that answer the questions of lesson 11. `scenes.py` makes the clusters with which they begin."""
 
 from raft_lab import Cluster
 from raft_lab.sim.scenarios import Director
