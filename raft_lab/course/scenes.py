@@ -4,9 +4,9 @@
 
     start.three_servers()
 
-A scene sets the stage, so that its cell gives no answer away and needs no earlier cell. Each call begins afresh. Most
-scenes return a `Lab`, whose attribute `cluster` lets you continue in code. To read how a scene is made, put `??` after
-its name.
+`dir(scenes)` lists them. A scene sets the stage, so that its cell gives no answer away and needs no earlier cell. Each
+call begins afresh. Most scenes return a `Lab`, whose attribute `cluster` lets you continue in code. To read how a scene
+is made, put `??` after its name.
 """
 
 from types import ModuleType
@@ -18,6 +18,7 @@ _MODULES = {
     for folder in lesson_folders()
     for name in folder.outline.get("scenes", [folder.path.name])
 }
+__all__ = list(_MODULES)
 
 
 def __getattr__(name: str) -> ModuleType:
@@ -28,4 +29,4 @@ def __getattr__(name: str) -> ModuleType:
 
 
 def __dir__() -> list[str]:
-    return list(_MODULES)
+    return __all__

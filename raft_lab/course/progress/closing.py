@@ -3,11 +3,11 @@
 from dataclasses import replace
 from html import escape
 
+from raft_lab.course.folders import lesson_folders
 from raft_lab.course.progress import folder, look, map_html, places
 from raft_lab.course.progress.map_html import Card, Summary
 
-_GAME = "12"
-_CAPSTONE = "14"
+_GAME = next(folder.notebook[:2] for folder in lesson_folders() if folder.outline.get("has_the_game"))
 _PAGES = {"figure-2.md": "all rules", "glossary.md": "the glossary"}
 
 
@@ -78,7 +78,11 @@ def first_part_after(lesson: Card, cards: tuple[Card, ...]) -> Card | None:
 def lesson_after(lesson: Card, cards: tuple[Card, ...]) -> Card | None:
     """Return the student's next lesson of the course. From its last lesson on, that is the capstone."""
     later = [card for card in cards if card.address and card.stop.number > lesson.stop.number]
-    return next((card for card in later if not card.stop.is_optional or card.stop.number == _CAPSTONE), None)
+    return next((card for card in later if not card.stop.is_optional or _has_the_capstone(card)), None)
+
+
+def _has_the_capstone(card: Card) -> bool:
+    return any(item.task and item.task.is_capstone for item in card.stop.items)
 
 
 def way_on(following: Card) -> str:
