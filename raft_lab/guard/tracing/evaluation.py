@@ -9,7 +9,7 @@ import ast
 import dataclasses
 import functools
 import operator
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, MutableMapping, MutableSequence, MutableSet
 from enum import Enum
 from types import BuiltinFunctionType, FrameType, MethodType
 from typing import Any
@@ -147,13 +147,18 @@ class Evaluation:
         frame = self._frame
         if self._bound and name in self._bound:
             return dataclasses.replace(self._bound[name])
-        if name not in frame.f_locals:
+        variables = frame.f_locals
+        if name not in variables:
             is_local = name in frame.f_code.co_varnames
             return _seen(UNKNOWN if is_local else frame.f_globals.get(name, frame.f_builtins.get(name, UNKNOWN)))
         if name in _assigned_inside(self._visit.node):  # it may be assigned meanwhile
             return Seen(UNKNOWN)
-        value, known = frame.f_locals[name], self._visit.call.variables.get(name)
-        return dataclasses.replace(known, text=shown(value)) if known and known.value is value else _seen(value)
+        value, known = variables[name], self._visit.call.variables.get(name)
+        return (
+            Seen(value, shown(value), known.origin, known.path, known.parts)
+            if known and known.value is value
+            else _seen(value)
+        )
 
     def _attribute(self, node: ast.expr, owner: Seen, name: str) -> Seen:
         if owner.value is UNKNOWN:
@@ -196,6 +201,8 @@ class Evaluation:
         if isinstance(function, type):
             names = getattr(function, "_fields", None) or getattr(function, "__match_args__", ())
             return Seen(UNKNOWN, parts=dict(zip(names, arguments, strict=False)) | named)
+        if is_built_in and owner and isinstance(owner.value, MutableSequence | MutableSet | MutableMapping):
+            raise _Waits  # Python does not report when `pop` has run, so all that follows it stays unknown
         return Seen(UNKNOWN) if is_built_in else self._wait_for(node)
 
     def _wait_for(self, node: ast.expr) -> Seen:

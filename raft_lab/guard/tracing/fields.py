@@ -1,5 +1,6 @@
 """Put values into a few words, and notice which fields of a server change. This runs none of the student's code."""
 
+import functools
 import re
 from collections.abc import Iterator, Sequence
 from enum import Enum
@@ -21,12 +22,16 @@ _MAX_DEPTH = 3
 _LONG_NUMBER = 1_000_000  # from here on, digits are grouped
 _NO_FIELDS = ("id", "peers", "host", "now", "machine", "own_fields")
 _ATOMS = (type(None), bool, int, float, str, bytes)
+_ROLES = (Follower, PreCandidate, Candidate, Leader)
+_IMMUTABLE = (*_ATOMS, Value, Log)
 _IN_A_ROLE = re.compile(r"^role\.(?:progress(\[\w+\])\.)?(\w+)")
 _LAST_OF_LOG = re.compile(r"^log\.(last_index|last_term)$")
 
 
 def shown(value: Any) -> str:
     """Return a value in a few words, or '' if it is too large, or if showing it might run the student's code."""
+    if callable(value):
+        return ""
     text = _in_words(value)
     return text if len(text) <= MAX_CHARS else ""
 
@@ -37,7 +42,7 @@ def _in_words(value: Any, depth: int = 0) -> str:
         return "" if abs(value) >= 10**MAX_CHARS else f"{value:_}" if abs(value) >= _LONG_NUMBER else str(value)
     if kind in _ATOMS:
         return repr(value)
-    if issubclass(kind, Follower | PreCandidate | Candidate | Leader):
+    if issubclass(kind, _ROLES):
         return f"a {kind.__name__}"
     if issubclass(kind, Enum):
         return f"{kind.__name__}.{value._name_}"
@@ -93,6 +98,7 @@ def _terms_of(entries: Sequence[Any]) -> str:
     return f"(terms {', '.join(terms)})" if terms else "no entries"
 
 
+@functools.lru_cache(maxsize=4096)
 def key_of(path: str) -> str:
     """Return a field's usual name. "role.progress[S2].next_index" is "next_index[S2]", as on a page."""
     key = _IN_A_ROLE.sub(lambda part: part[2] + (part[1] or ""), path)
@@ -145,7 +151,7 @@ class Fields:
         for name, value in (attributes_of(self.server) if self._has_slots else vars(self.server)).items():
             if name[0] != "_" and name not in _NO_FIELDS:
                 known = self._parts.get(name)
-                if not (known and known[0] is value and issubclass(type(value), Value | Log)):
+                if not (known and known[0] is value and isinstance(value, _IMMUTABLE)):
                     known = self._parts[name] = value, dict(_parts_of(name, value))
                 values |= known[1]
         return values
@@ -155,7 +161,7 @@ def _parts_of(key: str, value: Any, depth: int = 0) -> Iterator[tuple[str, Any]]
     kind = type(value)
     if kind in _ATOMS or kind is Log or depth == _MAX_DEPTH:
         yield key, value
-    elif issubclass(kind, Follower | PreCandidate | Candidate | Leader):
+    elif issubclass(kind, _ROLES):
         yield key, value
         yield from _parts_of_role(value)
     elif issubclass(kind, dict | FrozenMap):

@@ -206,6 +206,9 @@ class _Tracer(io.TextIOBase):
             return
         if _ends_in(top.frame.f_code)[top.frame.f_lasti // 2] != (site.end_lineno, site.end_col_offset):
             return
+        called = top.evaluation.known(getattr(site, "func", None))
+        if called and called.value is UNKNOWN and frame.f_code.co_name != _name_of(site):  # such as the key of `sort`
+            return
         self._note_changes()
         call, returned = self._returned or (None, None)
         is_its_result = call and returned and returned.value is result and call.function.name == _name_of(site)

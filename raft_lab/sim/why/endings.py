@@ -43,10 +43,7 @@ def why_broken(step: "Step", violation: "Violation") -> Hop:
 def why_stuck(step: "Step") -> Hop | None:
     """Return why the field stays at which a run makes no progress, or None if no line has kept it so."""
     running = [state for name, state in step.world.servers.items() if not step.world.standstill(name)]
-    for name, key in _fields_that_lag(running):
-        if hop := why_stayed(step, name, key):
-            return hop
-    return None
+    return next(filter(None, (why_stayed(step, name, key) for name, key in _fields_that_lag(running))), None)
 
 
 def _fields_that_lag(running: list[State]) -> list[tuple[str, str]]:
@@ -54,7 +51,7 @@ def _fields_that_lag(running: list[State]) -> list[tuple[str, str]]:
     leader = max((state for state in running if state.is_leader), key=lambda state: state.current_term, default=None)
     if leader is None or not isinstance(leader.role, Leader):
         candidates = [state for state in latest if isinstance(state.role, Candidate)]
-        return [(state.id, "role") for state in [*candidates, *latest]]
+        return [(state.id, key) for key in ("votes", "voted_for", "current_term") for state in [*candidates, *latest]]
     last, names = leader.log.last_index, [state.id for state in running]
     behind = [peer for peer, known in leader.role.progress.items() if peer in names and known.match_index < last]
     return [
