@@ -43,7 +43,7 @@ def disclosure_in_a_notebook(method: str) -> Disclosure:
     if not on_a_page():
         running, notebooks = folder.running_notebook(), list(home.glob("*.ipynb"))
         if not any(map(_is_of_the_course, [running] if running else notebooks)):
-            return Disclosure.OPEN
+            return Disclosure.OPEN if running else Disclosure.WITHHELD  # as in Colab, where it may be assigned
         if any(map(is_assigned, filter(None, [running, *notebooks]))):
             return Disclosure.WITHHELD
     return Disclosure.OPEN if method in memory.offered else Disclosure.FOLDED

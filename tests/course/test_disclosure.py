@@ -1,0 +1,103 @@
+"""The workbench gives no answer away."""
+
+import inspect
+import json
+
+import pytest
+
+from course.answer_cells import LESSONS, filled_in, solved
+from course.student import copy_lessons, new_kernel
+from raft_lab import Cluster, Server, as_server, one_page
+from raft_lab.course.capstone.stages import STAGES, names_up_to
+from raft_lab.course.declarations.graded import GRADED
+from raft_lab.course.declarations.nbgrader_cells import with_nbgrader_cells
+from raft_lab.guard.tracing.disclosure import ANSWERS, NO_ANSWERS_FILE, NO_ANSWERS_VARIABLE, Disclosure, disclosure_of
+
+pytestmark = pytest.mark.slow
+
+UP_TO_DATE = GRADED["up-to-date"]
+ELSEWHERE = {"persist": "crashed", "persistent": "crashed", "on_any_message": "observe_term"}  # the engine's names
+METHODS = [getattr(Server, name) for name in sorted(ANSWERS) if hasattr(Server, name)]
+
+
+@pytest.fixture
+def home(tmp_path, monkeypatch):
+    """Return a folder in which lesson 01 is running."""
+    monkeypatch.setenv("JPY_SESSION_NAME", str(tmp_path / f"{UP_TO_DATE.lesson}.ipynb"))
+    return copy_lessons(tmp_path, "01")
+
+
+def assign(file):
+    lesson = json.loads((LESSONS / f"{UP_TO_DATE.lesson}.ipynb").read_text(encoding="utf-8"))
+    file.write_text(json.dumps(with_nbgrader_cells(lesson, UP_TO_DATE.lesson)), encoding="utf-8")
+
+
+def disclosures():
+    return {disclosure_of(function.__code__) for function in (*METHODS, one_page.Raft.on_request_vote)}
+
+
+def test_every_method_that_a_task_asks_for_is_an_answer():
+    asked = {name for task in GRADED.values() for name in getattr(task.exercise, "missing", ())}
+    asked |= {*names_up_to(len(STAGES)), GRADED["choose"].defines}
+    assert {ELSEWHERE.get(name, name) for name in asked} <= ANSWERS
+
+
+def test_a_script_and_an_own_notebook_show_everything(home, monkeypatch):
+    assert disclosures() == {Disclosure.OPEN}
+    (home / "mine.ipynb").write_text('{"cells": []}', encoding="utf-8")
+    monkeypatch.setenv("JPY_SESSION_NAME", str(home / "mine.ipynb"))
+    with new_kernel(home):
+        assert disclosures() == {Disclosure.OPEN}
+
+
+def test_a_lesson_folds_an_answer_until_its_verdict_offers_it(home):
+    with new_kernel(home) as kernel:
+        kernel.run(filled_in(UP_TO_DATE, "return True"))
+        assert disclosures() == {Disclosure.FOLDED}
+        kernel.run(solved(UP_TO_DATE))
+        assert disclosure_of(Server.log_is_up_to_date.__code__) is Disclosure.OPEN
+        assert disclosure_of(Server.tally.__code__) is Disclosure.FOLDED
+
+
+@pytest.mark.parametrize(
+    "place", ["assignment", "beside an assignment", "unknown notebook", "Colab", "file", "variable"]
+)
+def test_where_no_answer_is_offered_all_are_withheld_even_after_a_pass(home, monkeypatch, place):
+    if place == "file":
+        (home / NO_ANSWERS_FILE).touch()
+    elif place == "variable":
+        monkeypatch.setenv(NO_ANSWERS_VARIABLE, "1")
+    elif place == "Colab":
+        (home / f"{UP_TO_DATE.lesson}.ipynb").unlink()
+    else:
+        assign(home / (f"{UP_TO_DATE.lesson}.ipynb" if place == "assignment" else "homework.ipynb"))
+    if place == "unknown notebook":
+        monkeypatch.delenv("JPY_SESSION_NAME")
+    with new_kernel(home) as kernel:
+        kernel.run(solved(UP_TO_DATE))
+        assert disclosures() == {Disclosure.WITHHELD}
+
+
+def long_lines_of(*functions):
+    lines = (line.partition("  #")[0].strip() for each in functions for line in inspect.getsource(each).splitlines())
+    return {line for line in lines if len(line) > 40 and "self." in line}
+
+
+def test_an_assignment_has_none_of_their_text_in_lines_why_a_widget_or_a_saved_output(home):
+    assign(home / f"{UP_TO_DATE.lesson}.ipynb")
+    with new_kernel(home) as kernel:
+        kernel.run(filled_in(UP_TO_DATE, "return True"))
+        verdict = kernel.shell.user_ns["_"]
+        texts = [kernel.text, verdict._content(), verdict._appendix()]
+        clusters = [verdict._cluster, Cluster(3), Cluster(3, server=as_server(one_page.Raft))]
+        for cluster in clusters[1:]:
+            cluster.run_until(leader=True)
+            cluster.run_until(cluster.propose("set x 1"))
+            texts += [str(cluster.why(cluster.leader, field)) for field in ("commit_index", "voted_for", "role")]
+        for cluster in clusters:
+            texts += [str(step.lines) for step in cluster.history]
+            texts.append(repr(cluster.lab(show="code").get_state()))  # a notebook saves a part of this
+    shown = "\n".join(texts)
+    assert "return True" in shown
+    assert "on_request_vote" in shown
+    assert [line for line in long_lines_of(*METHODS, one_page.Raft) if line in shown] == []
