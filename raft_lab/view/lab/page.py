@@ -19,6 +19,7 @@ from raft_lab.view.lab.encoding.relatives import name_of_relative
 from raft_lab.view.payload import Json
 
 _LAB_SCRIPT = "lab/lab.js"
+WORKBENCH_SCRIPT = "workbench/workbench.js"
 _PAGE = Template((STATIC / "lab/page.html").read_text(encoding="utf-8"))
 
 
@@ -87,6 +88,7 @@ def save(
     speed: float | None = None,
     names: Mapping[str, str] | None = None,
     withholds_all_clear: bool = False,
+    code: str = "",
 ) -> Path:
     """Write the page of one run with all its branches, open at the current step, and return its path.
 
@@ -100,6 +102,7 @@ def save(
         speed: the initial speed of Play; if None, the lab's script chooses.
         names: what to call the servers, by their ids. Runs that were read from logs have such names.
         withholds_all_clear: whether the lab shows no ✓ for invariants, because the logs of the run have not earned one.
+        code: for a workbench, the code of the steps as one chunk.
 
     Raises:
         TraceError: if the page cannot be written.
@@ -114,6 +117,8 @@ def save(
     options |= telling.background(cluster, has_task=False)
     if name_of_relative(cluster.world):
         options["rules"] = frames.rule_book(cluster.world)
-    tapes = [recording(cluster, title=title)]
+    tape, script = recording(cluster, title=title), _LAB_SCRIPT
+    if code:
+        tape["code"], script = code, WORKBENCH_SCRIPT
     usual_title = f"A run of {ServerTraits(cluster.world.behaviour).algorithm}"
-    return write_own(path, with_runs(title or usual_title, body, tapes, options=options), OWN_PAGE)
+    return write_own(path, with_runs(title or usual_title, body, [tape], options=options, widget=script), OWN_PAGE)

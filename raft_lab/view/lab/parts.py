@@ -9,6 +9,7 @@ PARTS: dict[str, str] = tomllib.loads(Path(__file__).with_suffix(".toml").read_t
 USUAL = ("logs", "commands", "network")
 EVERYTHING = "everything"
 RING = "ring"
+CODE = "code"
 CONTROLS = ("commands", "network", "members", "snapshots", "next-event", "play", "speed")
 """The parts that only add buttons and menus, which nobody misses in a still picture."""
 

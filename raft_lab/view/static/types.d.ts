@@ -382,6 +382,8 @@ interface TapeState {
   names?: Record<string, string>;
   /** How many steps there have been, if the last ones are missing here. */
   total?: number;
+  /** For a workbench, a chunk with one `CodeNews`. */
+  code?: string;
 }
 
 // The session and its kernel

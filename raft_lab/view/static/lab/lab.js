@@ -50,8 +50,9 @@ export class Lab {
    * @param {Model} model
    * @param {HTMLElement} container
    * @param {Embedding} [frameOptions]
+   * @param {(lab: Lab) => import("../workbench/bench.js").Bench} [makeBench] for a lab that shows its code
    */
-  constructor(model, container, frameOptions = {}) {
+  constructor(model, container, frameOptions = {}, makeBench) {
     const options = model.get("options") ?? {};
     const session = sessionOf(model);
     const parts = new Parts(options.show, () => this.#arrangeParts(), () => isLed(model));
@@ -71,7 +72,8 @@ export class Lab {
       ...frameOptions,
     });
     this.root = this.widgetFrame.root;
-    this.root.classList.toggle("rl-judged", Boolean(options.verdict));
+    const showsVerdict = Boolean(options.verdict) && !makeBench; // code needs the whole width
+    this.root.classList.toggle("rl-judged", showsVerdict);
     this.story = new Story(session, options.story);
     /** @type {Painter} */
     this.painter = new Painter(this);
@@ -81,7 +83,11 @@ export class Lab {
 
     /** @type {(target: Target, anchor: HTMLElement | SVGElement) => void} */
     const onClick = (target, anchor) => input.onClicked(target, anchor);
-    this.clusterPicture = new ClusterPicture(onClick);
+    this.onClick = onClick;
+    /** @type {import("../workbench/bench.js").Bench | undefined} */
+    this.bench = makeBench?.(this);
+    /** @type {ClusterPicture} */
+    this.clusterPicture = this.bench?.picture ?? new ClusterPicture(onClick);
     this.tabs = new Tabs(session, parts, onClick);
     this.controls = new ClusterControls(session, parts, (servers) => this.clusterPicture.mark(servers));
     this.sentence = new Sentence(parts, this.controls);
@@ -103,7 +109,7 @@ export class Lab {
     this.layout = new Layout(this);
 
     input.listen();
-    if (options.verdict) this.#cleanUps.push(showVerdict(this.widgetFrame.aside, options.verdict));
+    if (showsVerdict) this.#cleanUps.push(showVerdict(this.widgetFrame.aside, options.verdict));
     this.#connect();
     if (options.play !== undefined) this.#playOnceVisible(options.play);
   }
@@ -113,6 +119,7 @@ export class Lab {
     for (const cleanUp of this.#cleanUps) cleanUp();
     this.session.detach(this.model);
     this.painter.close();
+    this.bench?.close();
     this.widgetFrame.close();
   }
 

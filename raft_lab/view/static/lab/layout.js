@@ -78,7 +78,7 @@ export class Layout {
     const width = root.clientWidth;
     const isStacked = width < NARROWEST_WITH_COLUMNS && !options.parent;
     const isPrologue = this.lab.narrator.leave !== undefined; // its "Next" must stay in place when customers appear
-    if (isStacked || parts.has(...LONG_PARTS)) {
+    if (isStacked || this.lab.bench || parts.has(...LONG_PARTS)) {
       this.#placeDesk({ desk: "below-band" });
       // The views may be below the screen's edge, but a button must be on one screen with what it does.
       const controlsHeight = isStacked && !parts.showsAll ? this.#heightOfControls() : 0;

@@ -111,7 +111,8 @@ export class Narrator {
    * @returns {boolean} whether the key was used
    */
   onKey(key) {
-    const { parts, tour } = this.lab;
+    const { parts, tour, bench } = this.lab;
+    if (bench?.onKey(key)) return true;
     if (key === "Escape" && this.leave) {
       this.leave();
       return true;

@@ -117,7 +117,7 @@ export class Painter {
   /** Whether the present step is animated: it follows the step that is shown, or the user has skipped ahead to it. */
   #canUnfold() {
     const { step, hasSkipped } = this.lab.session;
-    return step.parent !== NO_STEP && (step.parent === this.#shownStep || hasSkipped);
+    return !this.lab.bench && step.parent !== NO_STEP && (step.parent === this.#shownStep || hasSkipped);
   }
 
   /**
@@ -235,8 +235,10 @@ export class Painter {
     const { widgetFrame, transport, tour, narrator, task, model } = this.lab;
     if (model.get("options")?.hasOwnButton || (widgetFrame.options.parent && !task)) return undefined;
     const main = tour.strip && !narrator.action ? undefined : transport.mainMove(next);
-    showStrip(widgetFrame, { ...instructionOf(this.lab), ...main && { main, choices: [] } });
-    return main;
+    const usual = { ...instructionOf(this.lab), ...main && { main, choices: [] } };
+    const strip = this.lab.bench?.strip(usual) ?? usual;
+    showStrip(widgetFrame, strip);
+    return main && (strip.main || undefined);
   }
 
   /** Paint the band again, unless the next step is about to bring its own caption. */
@@ -258,5 +260,6 @@ export class Painter {
     this.lab.widgetFrame.caption.show(this.pace.readablePart(this.#shownStep, texts));
     this.lab.narrator.caption = texts;
     this.lab.transport.isAtDisaster = isAnnouncing;
+    this.lab.bench?.paintBand();
   }
 }

@@ -40,6 +40,7 @@ export class Past {
   get isAside() {
     const { model, parts } = this.lab;
     const { verdict, ask, tour, hasOwnButton } = this.#options;
+    if (this.lab.bench) return true;
     if (verdict) return false;
     const hasTask = Boolean(ask || tour || hasOwnButton || model.get("progress")?.task);
     return hasTask || parts.leadsWith("play") || parts.leadsWith("next-event");

@@ -21,6 +21,11 @@ export class SavedTape {
    */
   latest;
   /**
+   * In a workbench, returns the code of the steps as one chunk.
+   * @type {(() => Promise<string>) | undefined}
+   */
+  packCode;
+  /**
    * The compressed chunks whose steps are all confirmed, by their first steps. Such a chunk can change only by growing.
    * @type {WeakMap<Step, {chunk: string, length: number}>}
    */
@@ -64,9 +69,10 @@ export class SavedTape {
       if (start + steps.length <= confirmedSize) this.#confirmedChunks.set(steps[0], { chunk, length: steps.length });
       chunks.push(chunk);
     }
+    const code = await this.packCode?.();
     const wasReplacedMeanwhile = tape !== this.session.tape;
     if (wasReplacedMeanwhile) return;
-    this.latest = { packed: chunks, cursor, title, names };
+    this.latest = { packed: chunks, cursor, title, names, ...code && { code } };
     if (totalAtOpening > confirmedSize) this.latest.total = totalAtOpening;
     sessionsByState.set(this.latest, this.session);
     model.set("tape", this.latest);

@@ -1,0 +1,263 @@
+/** What the workbench shows besides the lab's step: a trail of answers, a line that was found, or a failing handler. */
+
+import { fill, make, setData } from "../common/dom.js";
+import { listenTo } from "../common/model.js";
+import { bookOf } from "./code_book.js";
+import { editLine } from "./editing.js";
+import { stripOf, trailPart } from "./guidance.js";
+import { BenchPicture } from "./picture.js";
+
+const NEEDS_PYTHON = "*This needs a running Python,* and here is only a recording. You can still go through its steps.";
+const NO_CELL = "*No cell on this page has that line.* If you have changed the cell, run it again.";
+
+export class Bench {
+  /** @type {Trail | undefined} */
+  trail;
+  /**
+   * The line that the reader has run to.
+   * @type {Hop | undefined}
+   */
+  #found;
+  /** The step that the trail, the found line and the remark belong to. */
+  #stepId = -1;
+  /** What the strip says in place of its instruction, or "". */
+  remark = "";
+  isSearching = false;
+  /** Has the reader gone back from a failing handler to the step before it? */
+  isBeforeFailure = false;
+  /** @type {{ticket: string, onAnswer: (answer: BenchAnswer) => void} | undefined} */
+  #awaited;
+  #sentence = make("div", { class: "rl-wb-trail", "aria-live": "polite" });
+
+  /** @param {import("../lab/lab.js").Lab} lab needs only its model, its session and its frame so far */
+  constructor(lab) {
+    this.lab = lab;
+    this.session = lab.session;
+    this.book = bookOf(lab.session, lab.model);
+    /** @type {BenchPicture} */
+    this.picture = new BenchPicture(this);
+    lab.root.classList.add("rl-workbench");
+    lab.widgetFrame.caption.element.after(this.#sentence);
+    // This listener comes before the session's, so the code of a new step is there when the step is painted.
+    this.close = listenTo(lab.model, { "msg:custom": (message) => this.#receive(message) });
+    Promise.all([this.session.loaded, this.book.loaded]).then(() => this.#open());
+  }
+
+  #open() {
+    const { book, session } = this;
+    const { opens_at, wrong_step, end } = book.notes;
+    const isUntouched = !book.hasOpened && session.cursor === end;
+    book.hasOpened = true;
+    if (isUntouched && opens_at !== null && !(book.failing && opens_at === wrong_step)) this.goTo(opens_at);
+    this.#repaint();
+  }
+
+  /** @param {{code?: CodeNews, answer?: BenchAnswer, type?: string}} message */
+  #receive(message) {
+    if (!message?.code) return;
+    const [hadCode, hadDifferences] = [this.code, this.book.differences.length];
+    this.book.receive(message);
+    queueMicrotask(() => { // by then, the session has the message's steps
+      const awaited = this.#awaited;
+      if (message.type === "refused") this.stopSearch();
+      else if (awaited && message.answer?.ticket === awaited.ticket) awaited.onAnswer(message.answer);
+      else if (this.code !== hadCode || this.book.differences.length !== hadDifferences) this.#repaint();
+      if (this.session.isReady) this.book.fetchMissing();
+    });
+  }
+
+  #repaint() {
+    this.lab.painter.repaint();
+  }
+
+  // What is on screen
+
+  get hop() {
+    return this.trail?.stops.at(-1)?.hop ?? this.#found;
+  }
+
+  get showsFailure() {
+    return this.book.failing?.after === this.session.cursor && !this.isBeforeFailure;
+  }
+
+  /** @returns {StepCode | undefined} */
+  get code() {
+    return this.hop?.code ?? (this.showsFailure ? this.book.failing?.code : this.book.codeOf(this.session.cursor));
+  }
+
+  /** The step before an edit, if the step on screen is to be compared with it. */
+  get edit() {
+    const { edit } = this.book.notes;
+    return edit?.now === this.session.cursor && !this.hop && !this.showsFailure ? edit : undefined;
+  }
+
+  /** Note which step the lab shows. At another step, the trail ends. */
+  followCursor() {
+    if (this.session.cursor !== this.#stepId) {
+      this.isBeforeFailure = false;
+      this.#forget();
+    }
+    this.#stepId = this.session.cursor;
+    this.book.fetchMissing();
+  }
+
+  #forget() {
+    this.trail = this.#found = undefined;
+    this.remark = "";
+  }
+
+  /** @param {import("../frame/strip.js").Strip} usual what a lab's strip would say */
+  strip(usual) {
+    return stripOf(this, usual);
+  }
+
+  /** Show the trail's sentence in place of the caption. */
+  paintBand() {
+    const { root, widgetFrame } = this.lab;
+    const sentence = trailPart(this);
+    setData(root, { trail: Boolean(sentence) });
+    if (sentence) widgetFrame.showDisaster(false);
+    fill(this.#sentence)`${sentence}`;
+    if (sentence) requestAnimationFrame(() => this.#sentence.scrollTo(0, this.#sentence.scrollHeight));
+  }
+
+  // Moving
+
+  /**
+   * Go to a step, which a long run may have to fetch first.
+   * @param {number} id
+   * @param {() => void} [onArrival] chooses what to show there
+   */
+  goTo(id, onArrival = () => {}) {
+    const { tape, earlier } = this.session;
+    earlier.visit(() => (id < this.session.tape.first ? -1 : Math.min(id, tape.size - 1)), () => {
+      this.#forget();
+      onArrival();
+      this.#repaint();
+    });
+  }
+
+  /** @param {Trail} trail */
+  #showTrail(trail) {
+    const hop = trail.stops.at(-1)?.hop;
+    if (!hop) return this.goTo(trail.origin);
+    this.goTo(hop.code.step < 0 ? this.session.cursor : hop.code.step, () => this.trail = trail);
+  }
+
+  /** @param {number} count how many answers to keep */
+  shortenTrail(count) {
+    if (this.trail) this.#showTrail({ ...this.trail, stops: this.trail.stops.slice(0, count) });
+  }
+
+  /**
+   * @param {string} key
+   * @returns {boolean} whether the workbench uses it. The button Back comes here as "ArrowLeft".
+   */
+  onKey(key) {
+    if (key === "ArrowUp" || key === "ArrowDown") return this.picture.moveFocus(key === "ArrowUp" ? -1 : 1);
+    if (key === "Escape" && this.isSearching) this.stopSearch();
+    else if (key === "Escape" && this.hop) this.goTo(this.session.cursor);
+    else if (key === "ArrowLeft" && this.trail) this.shortenTrail(-1);
+    else if (key === "ArrowLeft" && this.showsFailure) this.showFailure(false);
+    else if (key === "ArrowRight" && this.isBeforeFailure) this.showFailure(true);
+    else if (key === "ArrowRight" && this.session.atTip && !this.session.isReadOnly) this.session.stepOnce();
+    else return false;
+    return true;
+  }
+
+  /** @param {boolean} isShown */
+  showFailure(isShown) {
+    this.goTo(this.book.failing?.after ?? this.session.cursor, () => this.isBeforeFailure = !isShown);
+  }
+
+  /** @param {string} remark */
+  #say(remark) {
+    this.remark = remark;
+    this.lab.painter.paintNextStep();
+  }
+
+  // Questions
+
+  /**
+   * Ask the kernel. Only the latest question gets its answer.
+   * @param {Record<string, unknown>} request
+   * @param {(answer: BenchAnswer) => void} onAnswer
+   */
+  #ask(request, onAnswer) {
+    const { session } = this;
+    if (session.isReadOnly) return this.#say(NEEDS_PYTHON);
+    this.isSearching = request.do === "find";
+    this.#awaited = { ticket: String(Math.random()), onAnswer };
+    session.pause();
+    session.kernel.reportCursor();
+    session.link.request({ ...request, ticket: this.#awaited.ticket });
+  }
+
+  /** @type {AskWhy} */
+  askWhy = (question, words) => {
+    const isEnding = question.about === "ending";
+    const newTrail = { start: words, isHarm: isEnding, origin: this.session.cursor, stops: [] };
+    const step = isEnding ? this.session.cursor : this.code?.step ?? this.session.cursor;
+    this.#extend(isEnding ? newTrail : this.trail ?? newTrail, { step, ...question });
+  };
+
+  /** Replace the latest answer about a field: ask why it has stayed instead of why it was set, or the reverse. */
+  askOtherQuestion() {
+    const { question, other } = this.trail?.stops.at(-1) ?? {};
+    if (!this.trail || !question || !other) return;
+    this.#extend({ ...this.trail, stops: this.trail.stops.slice(0, -1) }, { ...question, how: other });
+  }
+
+  /**
+   * @param {Trail} trail
+   * @param {WhyQuestion} question
+   */
+  #extend(trail, question) {
+    const visited = trail.stops.map(({ hop }) => hop.place);
+    this.#ask({ do: "why", question, visited }, ({ hop, other, remark = "" }) => {
+      if (!hop) return this.#say(remark.replaceAll("`", ""));
+      // What was there from the start has no step, so the reader stays where they are.
+      const shown = hop.code.step === 0 ? { ...hop, code: this.code ?? hop.code } : hop;
+      this.#showTrail({ ...trail, stops: [...trail.stops, { hop: shown, question, other }] });
+    });
+  }
+
+  /**
+   * Go to the next step that runs a line. If there is none, show what has kept it from running.
+   * @param {number} id of the function
+   * @param {number} line
+   */
+  runTo(id, line) {
+    const { session } = this;
+    const known = this.book.stepsThatRun(id, line);
+    if (session.isReadOnly && known.length) return this.goTo(known.find((step) => step > session.cursor) ?? known[0]);
+    const origin = session.cursor;
+    /** @param {BenchAnswer} answer */
+    const onAnswer = ({ hop, has_run, remark, searched, total }) => {
+      if (searched) {
+        this.#ask({ do: "find" }, onAnswer);
+        return this.#say(`*Looking for line ${line}…* ${searched} of ${total} steps are searched.`);
+      }
+      this.isSearching = false;
+      if (!hop) return this.#say(remark ?? "");
+      if (has_run) return this.goTo(hop.code.step, () => this.#found = hop);
+      this.#showTrail({ start: `This run never reaches line ${line}`, isHarm: false, origin, stops: [{ hop }] });
+    };
+    this.#ask({ do: "find", at: origin, last: session.tape.tip, function: id, line }, onAnswer);
+  }
+
+  stopSearch() {
+    this.isSearching = false;
+    this.#awaited = undefined;
+    this.#say("");
+    this.#repaint();
+  }
+
+  /**
+   * @param {CodeFunction} source
+   * @param {number} line
+   */
+  async openInCell(source, line) {
+    if (!await editLine(this.lab.root, source, line)) this.#say(NO_CELL);
+  }
+}

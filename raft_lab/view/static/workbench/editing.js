@@ -1,0 +1,37 @@
+/**
+ * Put the cursor into a line of the student's cell. The workbench has no editor, so it asks the page with the event
+ * "raft-lab-edit". Our extension of JupyterLab and the site's editors listen to that.
+ */
+
+/**
+ * @param {HTMLElement} root
+ * @param {CodeFunction} source
+ * @param {number} line
+ * @returns {Promise<boolean>} whether a cell has that line
+ */
+export async function editLine(root, source, line) {
+  if (document.fullscreenElement) await document.exitFullscreen();
+  // The first cell that matches takes the event. So try the whole function first: another cell may have a part of it.
+  return [true, false].some((needsAllLines) => {
+    const detail = { placeIn: (/** @type {string} */ cell) => placeIn(cell, source, line, needsAllLines) };
+    return !root.dispatchEvent(new CustomEvent("raft-lab-edit", { bubbles: true, cancelable: true, detail }));
+  });
+}
+
+/**
+ * Return where a function's line is in a cell, counted from 0. The cell may have been edited since it ran.
+ * @param {string} cell
+ * @param {CodeFunction} source
+ * @param {number} number
+ * @param {boolean} needsAllLines whether the function must be there without any change
+ * @returns {{line: number, column: number} | undefined}
+ */
+export function placeIn(cell, { rows }, number, needsAllLines) {
+  const lines = cell.split("\n").map((text) => text.trimEnd());
+  const head = lines.lastIndexOf(rows[0].text);
+  const shift = head - rows[0].number;
+  const wanted = rows.find((row) => row.number === number)?.text ?? "";
+  if (head < 0 || (needsAllLines && rows.some((row) => lines[row.number + shift] !== row.text))) return undefined;
+  const line = lines[number + shift] === wanted ? number + shift : lines.indexOf(wanted, head);
+  return line < 0 ? undefined : { line, column: wanted.search(/\S/) };
+}

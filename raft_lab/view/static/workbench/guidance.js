@@ -1,0 +1,147 @@
+/** The workbench's words: what the strip asks for, and the trail as a sentence. They state only facts of the run. */
+
+import { markup } from "../common/dom.js";
+
+/** @typedef {import("./bench.js").Bench} Bench */
+/** @typedef {import("../frame/strip.js").Strip} Strip */
+
+const OTHER_QUESTIONS = { set: "Where was it set?", stayed: "Why has it stayed?" };
+/** In a longer trail, only the first answer and the last two have their words. */
+const LONGEST_WHOLE_TRAIL = 3;
+
+/**
+ * Return what has gone wrong at the step on screen, as the beginning of a sentence, and its stamp.
+ * @param {Bench} bench
+ * @returns {{words: string, stamp: string, isStall?: boolean} | undefined}
+ */
+export function endingOf({ session: { frame, cursor }, book: { notes } }) {
+  if (frame.disaster) return { words: frame.disaster.headline.replace(/[.!]$/, ""), stamp: frame.disaster.stamp };
+  const broken = Object.keys(frame.invariants).find((name) => frame.invariants[name]);
+  if (broken) return { words: `“${broken}” is broken`, stamp: "BROKEN" };
+  if (!notes.stall || cursor !== notes.end) return undefined;
+  return { words: notes.stall[0].toUpperCase() + notes.stall.slice(1), stamp: "STUCK", isStall: true };
+}
+
+/**
+ * @param {Bench} bench
+ * @param {Strip} usual
+ * @returns {Strip}
+ */
+export function stripOf(bench, usual) {
+  if (bench.isSearching && bench.remark) {
+    const main = { label: "Stop", press: () => bench.stopSearch(), isQuiet: true };
+    return { tag: "Workbench", words: bench.remark, main };
+  }
+  const strip = taskOf(bench, usual);
+  return { ...strip, words: bench.remark || strip.words, controls: [strip.controls, differenceButtonPart(bench)] };
+}
+
+/**
+ * @param {Bench} bench
+ * @param {Strip} usual
+ * @returns {Strip}
+ */
+function taskOf(bench, usual) {
+  const { session, book: { notes }, lab, trail } = bench;
+  const tag = "Workbench";
+  const edit = editMove(bench);
+  if (trail) {
+    const main = edit ?? { label: "Start again", press: () => bench.shortenTrail(0), isQuiet: true };
+    if (edit) return { tag: "Why?", words: "*Is the marked code right?* If it is, click a value to ask why.", main };
+    const place = bench.code?.blocks.some((block) => block.is_marked) ? "This code is Raft’s own" : "No line did this";
+    return { tag: "Why?", words: `*${place}.* Click a value to ask why.`, main };
+  }
+  if (bench.showsFailure) return { tag, words: "*Your handler fails here.* Click a value to ask why.", main: edit };
+  const hasOtherTask = lab.tour.strip || lab.prediction.text || lab.model.get("progress")?.task;
+  if (hasOtherTask || lab.narrator.action || session.playing) return hasOtherTask ? usual : { ...usual, tag };
+  const toTheEnd = { label: "See how it ends", press: () => bench.goTo(notes.end) };
+  if (bench.edit) {
+    const words = "*Compare the two outcomes.* This is the first step that your edit changes.";
+    return { tag: "The same run again", words, main: session.cursor < notes.end ? toTheEnd : usual.main };
+  }
+  const ending = endingOf(bench);
+  if (ending) {
+    const main = { label: "Why?", press: () => bench.askWhy({ about: "ending" }, ending.words) };
+    return { tag, words: "*Find the line that did this.* Click the stamp, or any value, to ask why.", main };
+  }
+  if (session.cursor === notes.wrong_step && !bench.hop) {
+    const words = "*The check has found a mistake in this step.* Click a value to ask why.";
+    return { tag, words, main: session.cursor < notes.end ? toTheEnd : edit ?? usual.main };
+  }
+  const main = bench.isBeforeFailure ? { label: "Step", press: () => bench.showFailure(true) } : usual.main;
+  return { tag, words: "*Step through it.* Click a line to run to it, or a value to ask why.", main };
+}
+
+/**
+ * Return the button that opens the marked line in its cell. Without a marked line, it opens the student's handler.
+ * @param {Bench} bench
+ */
+function editMove(bench) {
+  const { code, book: { functions }, trail } = bench;
+  const own = code?.blocks.filter((block) => !functions[block.function].file) ?? [];
+  const block = own.find((each) => each.is_marked) ?? (trail ? undefined : own[0]);
+  const source = block && functions[block.function];
+  if (!block || !source?.rows.length) return undefined;
+  const line = markedLineOf(block);
+  const label = line ? `Edit line ${line}` : "Edit your code";
+  return { label, press: () => bench.openInCell(source, line || source.rows[0].number) };
+}
+
+/**
+ * @param {CodeBlock} [block]
+ * @returns {number} 0 if it has none
+ */
+function markedLineOf(block) {
+  return Number(Object.entries(block?.lines ?? {}).find(([, line]) => line.mark === "marked")?.[0] ?? 0);
+}
+
+/** @param {Bench} bench */
+function differenceButtonPart(bench) {
+  const { tape, cursor } = bench.session;
+  const all = bench.book.differences.filter(({ step }) => step < tape.first || tape.isOnBranch(step));
+  const place = bench.trail ? -1 : all.findIndex(({ step }) => step === cursor);
+  const next = all[(place + 1) % all.length];
+  if (!next || (next.step === cursor && !bench.trail)) return undefined;
+  const label = `${next === all[0] ? "First" : "Next"} step that differs from Raft`;
+  return markup`<button class="rl-button rl-wb-differs" click=${() => bench.goTo(next.step)}>${label}</button>`;
+}
+
+/**
+ * Describe what the band says in place of the step's caption, if anything.
+ * @param {Bench} bench
+ */
+export function trailPart(bench) {
+  const { trail, code, book } = bench;
+  if (!trail) return bench.showsFailure && code ? failurePart(code) : undefined;
+  const { start, stops, isHarm } = trail;
+  const clauses = stops.map(({ hop }, place) => {
+    const isLast = place === stops.length - 1;
+    const isCut = stops.length > LONGEST_WHOLE_TRAIL && place > 0 && place < stops.length - 2;
+    const returnHere = () => bench.shortenTrail(place + 1);
+    const badge = markup`
+      <button class="rl-wb-badge" title=${hop.words.replaceAll("`", "")} click=${returnHere}>${place + 1}</button>`;
+    const joint = markup`<span class="rl-wb-joint">${place ? ", because " : " because "}</span>`;
+    return markup`<span>${joint}${badge}<span data-last=${isLast}>${isCut ? "…" : withCode(hop.words)}</span></span>`;
+  });
+  const { other, hop } = stops[stops.length - 1];
+  const block = hop.words.includes("already") ? undefined : code?.blocks.find((each) => each.is_marked);
+  const line = markedLineOf(block);
+  const place = line ? ` in line ${line}` : block ? ` in Raft’s own ${book.functions[block.function].name}` : "";
+  const question = other &&
+    markup`<button class="rl-wb-other" click=${() => bench.askOtherQuestion()}>${OTHER_QUESTIONS[other]}</button>`;
+  const isAlarming = isHarm && !book.notes.stall;
+  return markup`<p><strong data-harm=${isAlarming}>${withCode(start)}</strong>${clauses}${`${place}. `}${question}</p>`;
+}
+
+/** @param {StepCode} code */
+function failurePart({ actor, blocks }) {
+  const lines = blocks.flatMap((block) => Object.values(block.lines));
+  const error = lines.findLast((line) => line.error)?.error;
+  const words = error ? ` It raises ${error}` : " The step cannot happen, so the run ends here.";
+  return markup`<p><strong data-harm="true">${`In the next step, ${actor}’s handler fails.`}</strong>${words}</p>`;
+}
+
+/** @param {string} words with code between backticks */
+function withCode(words) {
+  return words.split("`").map((piece, place) => (place % 2 ? markup`<code>${piece}</code>` : piece));
+}

@@ -1,0 +1,255 @@
+/** Describe one function: its lines, each value directly below its name, and what the lines have decided or changed. */
+
+import { markup } from "../common/dom.js";
+import { counted } from "../common/words.js";
+import { isBareCondition, withoutLongComment } from "./folding.js";
+
+/**
+ * @typedef {object} ListingHost
+ * @property {import("./bench.js").Bench} bench
+ * @property {number} columns how many characters fit into a line
+ * @property {boolean} hasCounts whether we know how often each line runs
+ * @property {(listing: Listing, isOpen: boolean) => void} setOpen
+ * @property {(steps: number[]) => void} ring marks steps in the lanes
+ */
+/** @typedef {{from: number, to: number, values?: Value[]}} Stretch a condition, or a name with its values */
+
+const TOKEN =
+  /("[^"]*"|'[^']*'|#.*$|\b(?:def|if|elif|else|for|in|while|return|and|or|not|is|del|continue|break|match|case|raise)\b)/;
+/** In a comprehension, a name has many values. */
+const MOST_VALUES_OF_A_NAME = 5;
+
+/**
+ * @param {Listing} listing
+ * @param {ListingHost} host
+ */
+export function listingPart(listing, host) {
+  const { source: { rows, file }, isOpen, hidden, version, key } = listing;
+  const body = (isOpen ? rows.slice(1) : []).map((row, place) => {
+    if (!hidden.has(row.number)) return rowPart(listing, row, host);
+    return hidden.has(rows[place].number) ? undefined : foldPart(listing, place + 1, host);
+  });
+  return markup`
+    <div class="rl-wb-block" key=${key} role="group" aria-label=${listing.source.name} data-ours=${Boolean(file)}
+      data-version=${version}>${headPart(listing, host)}${body}</div>`;
+}
+
+/**
+ * Describe a value. If it has an origin, it is a button.
+ * @param {string} name
+ * @param {string} text
+ * @param {(() => void) | false} ask
+ */
+export function valuePart(name, text, ask) {
+  if (!ask) return markup`<span class="rl-wb-value">${text}</span>`;
+  /** @param {MouseEvent} event */
+  const onClick = (event) => {
+    event.stopPropagation(); // its line must not be run to
+    ask();
+  };
+  return markup`
+    <button class="rl-wb-value" title="Why?" aria-label=${`${name} is ${text}. Why?`} click=${onClick}>${text}</button>`;
+}
+
+/**
+ * Describe a row that the arrow keys can reach, and that Enter presses.
+ * @param {object} row
+ * @param {Value} [row.count]
+ * @param {Value} [row.number]
+ * @param {Value} row.content
+ * @param {(() => void) | false} row.press
+ * @param {(string | false | undefined)[]} [row.classes]
+ * @param {(isOver: boolean) => void} [row.hover]
+ */
+export function plainRowPart({ count, number, content, press, classes = [], hover }) {
+  /** @param {KeyboardEvent} event */
+  const onKey = (event) => {
+    if (event.key !== "Enter" || event.shiftKey || event.target !== event.currentTarget || !press) return;
+    event.preventDefault();
+    event.stopPropagation();
+    press();
+  };
+  const onClick = () => press && getSelection()?.type !== "Range" && press();
+  return markup`
+    <div class=${["rl-wb-row", press && "rl-wb-pressable", ...classes]} tabindex="-1" click=${onClick} keydown=${onKey}
+      pointerenter=${() => hover?.(true)} pointerleave=${() => hover?.(false)}>
+      <span class="rl-wb-count">${count}</span>
+      <span class="rl-wb-number">${number}</span>
+      ${content}
+    </div>`;
+}
+
+/**
+ * @param {Listing} listing
+ * @param {ListingHost} host
+ */
+function headPart(listing, { setOpen, bench, columns }) {
+  const { source: { name, file, rows }, block, isOpen, version } = listing;
+  const [call, calls] = block?.call ?? [1, 1];
+  const effects = isOpen ? [] : block?.effects.slice(0, columns > 70 ? 2 : 1) ?? [];
+  const isMarked = !isOpen && Boolean(block?.is_marked);
+  const about = block?.is_folded && !isOpen ? "our answer to a task: click to open it" : rows.length ? file : "";
+  const tag = markup`
+    <span class="rl-wb-tag">
+      ${isOpen && calls > 1 && `call ${call} of ${calls} `}
+      ${(version || file) && markup`<b data-version=${version}>${version ?? "Raft’s own code"}</b>`}
+      <span>${` ${about}`}</span>
+    </span>`;
+  const unread = (block?.unread ?? []).filter(({ line }) => line === rows[0].number);
+  const stretches = unread.map(({ from, to, text }) => ({ from, to, values: [valuePart("", text, false)] }));
+  const text = isOpen ? rows[0].text.replace(/ -> .*:$/, ":") : name;
+  const code = codePart(text, text.search(/\S/), text.length, isOpen ? stretches : []);
+  const notes = effects.map((change) => notePart(`${change.key} ${change.old} → ${change.new}`));
+  return plainRowPart({
+    count: isMarked && bench.trail ? badgePart(bench.trail) : rows.length > 0 && (isOpen ? "▾" : "▸"),
+    number: isOpen && rows[0].number,
+    content: markup`<div class="rl-wb-text">${tag}${code}${notes}</div>`,
+    press: rows.length > 0 && (() => setOpen(listing, !isOpen)),
+    classes: ["rl-wb-head", isMarked && "rl-wb-marked"],
+  });
+}
+
+/**
+ * @param {Listing} listing
+ * @param {number} first the place of the first row that is folded away
+ * @param {ListingHost} host
+ */
+function foldPart(listing, first, { setOpen }) {
+  const { source: { rows }, hidden, block } = listing;
+  const end = rows.findIndex((row, place) => place > first && !hidden.has(row.number));
+  const folded = rows.slice(first, end < 0 ? undefined : end);
+  const ran = folded.filter((row) => block?.lines[row.statement]).length;
+  const lines = counted(folded.length, "line");
+  const words = ran ? `${folded.length} more lines, of which ${ran} ran` : `${lines} did not run`;
+  const style = `--rl-wb-indent: ${indentOf(rows[first], rows[0])}ch`;
+  const content = markup`<div class="rl-wb-text" style=${style}><span class="rl-wb-folded">${words}</span></div>`;
+  return plainRowPart({ number: "⋮", content, press: () => setOpen(listing, true) });
+}
+
+/**
+ * @param {Listing} listing
+ * @param {CodeRow} row
+ * @param {ListingHost} host
+ */
+function rowPart({ id, source, block, skipped, version, added }, row, { bench, columns, hasCounts, ring }) {
+  const { number, statement } = row;
+  const line = block?.lines[statement];
+  const isOld = version === "before";
+  const isFirst = number === statement;
+  const text = withoutLongComment(row.text, columns + source.rows[0].text.search(/\S/));
+  const isBare = line !== undefined && isBareCondition(text, line);
+  const stretches = line ? stretchesOf(line, number, text, !isOld && bench.askWhy) : [];
+  const code = codePart(text, text.search(/\S/), text.length, isBare ? [] : stretches);
+  const isLast = !source.rows.some((other) => other.statement === statement && other.number > number);
+  const isCounted = hasCounts && isFirst && !source.file && !isOld;
+  const times = isCounted ? bench.book.stepsThatRun(id, statement).length : undefined;
+  const notes = [
+    isBare && markup`<span class="rl-wb-note">${stretches.map(({ values }) => values)}</span>`,
+    line && isLast && !isBare && outcomePart(line),
+    number === skipped && notePart("did not run", "rl-wb-missed"),
+    row.is_unreached && notePart("no test ran this line", "rl-wb-verdict"),
+  ];
+  const content = markup`
+    <div class="rl-wb-text" style="--rl-wb-indent: ${indentOf(row, source.rows[0])}ch">
+      ${block && isFirst && markup`<span class="rl-sr">${line ? "ran: " : "did not run: "}</span>`}
+      ${code}${notes}
+      ${isLast && line?.printed && markup`<div class="rl-wb-printed"><span>prints</span>${line.printed}</div>`}
+      ${isLast && line?.error && markup`<div class="rl-wb-printed rl-wb-error"><span>raises</span>${line.error}</div>`}
+    </div>
+    ${statement > 0 && !isOld && markup`<span class="rl-wb-go" aria-hidden="true">Run to this line</span>`}`;
+  const isNew = added?.has(number);
+  const badge = isFirst && line?.mark === "marked" && bench.trail && badgePart(bench.trail);
+  return plainRowPart({
+    count: badge || (isNew ? markup`<b>${isOld ? "−" : "+"}</b>` : times !== undefined && `${times}×`),
+    number,
+    content,
+    press: statement > 0 && !isOld && (() => bench.runTo(id, statement)),
+    hover: (isOver) => ring(isOver ? bench.book.stepsThatRun(id, statement) : []),
+    classes: [
+      line ? "rl-wb-ran" : block && "rl-wb-idle",
+      line?.mark && `rl-wb-${line.mark}`,
+      isNew && !isOld && "rl-wb-guard",
+      number === skipped && "rl-wb-skipped",
+      row.is_unreached && "rl-wb-unreached",
+    ],
+  });
+}
+
+/**
+ * @param {CodeRow} row
+ * @param {CodeRow} head
+ */
+function indentOf(row, head) {
+  return Math.max(0, row.text.search(/\S/) - head.text.search(/\S/) - 2); // that leaves room for 100 characters
+}
+
+/** @param {Trail} trail */
+function badgePart({ stops }) {
+  return markup`<span class="rl-wb-badge">${stops.length}</span>`;
+}
+
+/**
+ * @param {string} words
+ * @param {string} [kind]
+ */
+function notePart(words, kind) {
+  return markup`<span class=${["rl-wb-note", kind]}>${words}</span>`;
+}
+
+/** @param {CodeLine} line */
+function outcomePart({ truth, changes, result, mark }) {
+  if (truth !== undefined) return notePart(truth ? "✓ true" : "✕ false", "rl-wb-verdict");
+  if (!changes) return result && (mark || result.length < 12) && notePart(`→ ${result}`);
+  const [{ key, old, new: value }] = changes;
+  return notePart(`${changes.length > 1 ? `${key} ` : ""}${old} → ${value}`);
+}
+
+/**
+ * Return the conditions and the names in one row of a statement, the outer ones first.
+ * @param {CodeLine} line
+ * @param {number} number
+ * @param {string} text
+ * @param {AskWhy | false} askWhy
+ * @returns {Stretch[]}
+ */
+function stretchesOf({ values = [], tests = [], visit }, number, text, askWhy) {
+  /** @type {Map<string, Stretch & {values: Value[]}>} */
+  const names = new Map();
+  for (const { from, to, place, text: value } of values.filter(({ line }) => line === number)) {
+    const name = text.slice(from, to);
+    const ask = askWhy && place !== undefined &&
+      (() => askWhy({ about: "value", visit, place }, `\`${name}\` was \`${value}\``));
+    const stretch = names.get(`${from} ${to}`) ?? { from, to, values: [] };
+    if (stretch.values.length < MOST_VALUES_OF_A_NAME) stretch.values.push(valuePart(name, value, ask));
+    names.set(`${from} ${to}`, stretch);
+  }
+  const conditions = tests.filter(({ line }) => line === number);
+  return [...conditions, ...names.values()].sort((a, b) => a.from - b.from || b.to - a.to);
+}
+
+/**
+ * Describe a piece of a line. A name and its values stay together when the line wraps.
+ * @param {string} text
+ * @param {number} start
+ * @param {number} end
+ * @param {Stretch[]} stretches within that piece, the outer ones first
+ * @returns {Value}
+ */
+function codePart(text, start, end, stretches) {
+  if (!stretches.length) return colouredPart(text.slice(start, end));
+  const [{ from, to, values }, ...others] = stretches;
+  const inner = codePart(text, from, to, others.filter((other) => other.from < to));
+  const stretch = values
+    ? markup`<span class="rl-wb-named"><span>${inner}</span><span class="rl-wb-values">${values}</span></span>`
+    : markup`<span class="rl-wb-test">${inner}</span>`;
+  const rest = codePart(text, to, end, others.filter((other) => other.from >= to));
+  return [colouredPart(text.slice(start, from)), stretch, rest];
+}
+
+/** @param {string} code */
+function colouredPart(code) {
+  return code.split(TOKEN).map((token, place) => {
+    if (place % 2 === 0 || /^["']/.test(token)) return token;
+    return token[0] === "#" ? markup`<i>${token}</i>` : markup`<span class="rl-wb-keyword">${token}</span>`;
+  });
+}

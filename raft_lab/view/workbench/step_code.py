@@ -1,0 +1,179 @@
+"""Encode the code of one step. Of each function, the browser gets one call, and of each line, one visit."""
+
+import ast
+import dataclasses
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+
+from raft_lab.guard.tracing.disclosure import Disclosure, disclosure_of
+from raft_lab.guard.tracing.evidence import conditions, is_worth_showing, truth_of, values_of
+from raft_lab.guard.tracing.fields import shown
+from raft_lab.guard.tracing.source import Function
+from raft_lab.guard.tracing.trace import Call, Seen, Trace, Visit, net_changes
+from raft_lab.raft import Message
+from raft_lab.sim import Step, actions
+from raft_lab.view.payload import Json, cut
+from raft_lab.view.workbench.functions import FunctionTable
+
+_MAX_MESSAGES = 24  # that one step sends
+
+
+def encode_code(step: Step, trace: Trace, table: FunctionTable, marked: Visit | None = None) -> Json:
+    """Return a step's event, lines and effects. The marked line shows all that it read, and so do its conditions."""
+    lit = [marked, *marked.guards()] if marked else []
+    calls: dict[int, list[Call]] = defaultdict(list)
+    for call in trace.calls:
+        is_inside_closed = _is_closed(call) and call.caller is not None and _is_closed(call.caller.call)
+        is_lit = any(visit.call is call for visit in lit)
+        if not is_inside_closed and (is_lit or _is_worth_a_block(call, trace)):
+            calls[table.number_of(call.function, is_withheld=_is_closed(call))].append(call)
+    return {
+        "step": step.id,
+        "actor": step.action.actor if step.action else "",
+        "event": _event_of(step.action),
+        "blocks": [{"function": number, **_block(each, trace, lit)} for number, each in calls.items()],
+        "own": table.numbers_in(step.world.behaviour),
+        "changes": _changes_in(trace.visits),
+        "sends": [_message(message) for message in step.transition.sent[:_MAX_MESSAGES]],
+        "obstacle": trace.obstacle,
+    }
+
+
+def all_seen(visit: Visit) -> list[Seen]:
+    """Return the values that a line has read. The browser refers to them by their places in this list."""
+    return [seen for values in visit.seen.values() for seen in values]
+
+
+def _is_closed(call: Call) -> bool:
+    """Return whether a call shows only its name and its effects."""
+    return call.is_withheld or (call.function.node is None and not call.function.is_students)
+
+
+def _is_worth_a_block(call: Call, trace: Trace) -> bool:
+    if _is_closed(call):
+        has_effects = any(visit.changes or visit.actions for visit in trace.inside(call))
+        return has_effects or call.function.name.startswith("on_")
+    return is_worth_showing(call)
+
+
+def _is_folded(call: Call) -> bool:
+    """Return whether a call is a part of our answer to a task that the reader has not solved yet."""
+    functions = [call.function, *(visit.call.function for visit in call.callers())]
+    ours = (each for each in functions if not each.is_students)
+    return not call.function.is_students and any(disclosure_of(each.code) is Disclosure.FOLDED for each in ours)
+
+
+# --- Blocks ---
+def _block(calls: list[Call], trace: Trace, lit: Sequence[Visit]) -> Json:
+    """Encode the most telling of a function's calls."""
+    visits = [visit for call in calls for visit in call.visits]
+    call = _most_telling(visits, lit).call if visits else calls[-1]
+    if _is_closed(call):
+        inside = [visit for each in calls for visit in trace.inside(each)]
+        is_marked = bool(lit) and lit[0] in inside and _is_closed(lit[0].call)
+        return {"effects": _changes_in(inside), "lines": {}, "ran": [], "is_marked": is_marked}
+    by_line: dict[int, list[Visit]] = defaultdict(list)
+    for visit in call.visits:
+        by_line[visit.number].append(visit)
+    lines = {str(number): _line(_most_telling(each, lit), lit) for number, each in by_line.items()}
+    for visit in visits:
+        if visit.printed:
+            line = lines.setdefault(str(visit.number), {"visit": visit.index})
+            line["printed"] = line.get("printed", "") + visit.printed
+    for line in lines.values():
+        if "printed" in line:
+            line["printed"] = cut(line["printed"].rstrip())
+    return {
+        "effects": _changes_in(visits),
+        "lines": lines,
+        "ran": sorted({visit.number for visit in visits}),
+        "call": [calls.index(call) + 1, len(calls)],
+        "unread": list(_unread_parameters(call)),
+        "is_marked": bool(lit) and lit[0].call is call,
+        "is_folded": _is_folded(call),
+    }
+
+
+def _most_telling(visits: Sequence[Visit], lit: Sequence[Visit]) -> Visit:
+    """Prefer the marked line and its conditions, then an error, then a change, and then the latest with values."""
+
+    def rank(visit: Visit) -> tuple[int, ...]:
+        nearness = len(lit) - lit.index(visit) if visit in lit else 0
+        return nearness, bool(visit.error), bool(visit.changes), bool(visit.seen or visit.results), visit.index
+
+    return max(visits, key=rank)
+
+
+def _line(visit: Visit, lit: Sequence[Visit]) -> Json:
+    function, is_marked = visit.call.function, bool(lit) and visit is lit[0]
+    tests = conditions(visit) if visit.node else []
+    shows_all = is_marked or bool(visit.error)
+    values = values_of(visit, only_deciding=not shows_all) if tests or shows_all else []
+    seen = all_seen(visit)
+    verdict = visit.truth
+    if verdict is None and tests and isinstance(whole := getattr(visit.node, "value", None), ast.expr):
+        verdict = truth_of(visit, whole)
+    line = {
+        "values": [
+            {**_span(function, node), "text": each.text, **({"place": seen.index(each)} if each.origin else {})}
+            for node, each in values
+        ],
+        "tests": [_span(function, test) for test in tests],
+        "changes": _changes_in([visit]),
+        "result": "" if verdict is not None else ", ".join(filter(None, visit.results.values())),
+        "error": visit.error,
+        "mark": "marked" if is_marked else "guard" if visit in lit else "",
+    }
+    known = {"visit": visit.index} if verdict is None else {"visit": visit.index, "truth": verdict}
+    return known | {name: content for name, content in line.items() if content}
+
+
+def _span(function: Function, node: ast.expr | ast.arg) -> Json:
+    """Return where a part of a statement is in its first line. Python counts bytes, and the browser UTF-16 units."""
+    text = function.text(node.lineno).encode()
+    end = node.end_col_offset if node.end_lineno == node.lineno else len(text)
+    start, end = (len(text[:at].decode(errors="ignore").encode("utf-16-le")) // 2 for at in (node.col_offset, end))
+    return {"line": node.lineno, "from": start, "to": end}
+
+
+def _unread_parameters(call: Call) -> Iterator[Json]:
+    """Yield the parameters of a student's function that none of its lines mentions."""
+    node = call.function.node
+    if node is None or not call.function.is_students or call.caller is None or node.name.startswith("on_"):
+        return
+    names = {inner.id for inner in ast.walk(node) if isinstance(inner, ast.Name)}
+    for parameter in node.args.args:
+        if parameter.arg not in names and (text := call.arguments.get(parameter.arg)):
+            yield {**_span(call.function, parameter), "text": f"{text}, never read"}
+
+
+# --- What arrives, and what leaves ---
+def _changes_in(visits: Iterable[Visit]) -> list[Json]:
+    changes = net_changes(list(visits))
+    has_new_role = any(change.key == "role" for change in changes)
+    # A new leader's first guesses about all its peers would hide the rest.
+    telling = (each for each in changes if each.new and (each.old or not (has_new_role and "[" in each.key)))
+    return [{"key": change.key, "old": change.old, "new": change.new} for change in telling]
+
+
+def _event_of(action: actions.Action | None) -> Json:
+    match action:
+        case actions.Deliver(message):
+            return {"message": _message(message)}
+        case actions.Timeout(server):
+            return {"words": f"{server}’s election timer runs out"}
+        case actions.Heartbeat(server):
+            return {"words": f"{server}’s heartbeat timer runs out"}
+    return {"words": cut(str(action)) if action else "The run begins"}
+
+
+def _message(message: Message) -> Json:
+    """Encode a message without the optional fields that it does not use."""
+    values = ((field, getattr(message, field.name)) for field in dataclasses.fields(message))
+    used = {field.name: shown(value) or "…" for field, value in values if not _is_unused(field.default, value)}
+    fields = {name: text for name, text in used.items() if name not in ("src", "dst")}
+    return {"kind": type(message).__name__, "src": message.src, "dst": message.dst, "fields": fields}
+
+
+def _is_unused(default: object, value: object) -> bool:
+    return type(default) is type(value) and type(value) is not bool and not default and not value
