@@ -9,7 +9,7 @@ import ast
 import dataclasses
 import functools
 import operator
-from collections.abc import Callable, Iterator, MutableMapping, MutableSequence, MutableSet
+from collections.abc import Callable, Iterator, MappingView, MutableMapping, MutableSequence, MutableSet
 from enum import Enum
 from types import BuiltinFunctionType, FrameType, MethodType
 from typing import Any
@@ -45,7 +45,6 @@ _OPERATORS: dict[type, Callable[..., Any]] = {
 _PURE_FUNCTIONS = (len, min, max, sum, abs, any, all, sorted, range, bool, int, set, frozenset, list, tuple, isinstance)
 _PURE_METHODS = ("get", "keys", "values", "items", "count", "index", "union", "intersection", "issubset")
 _LITERALS: dict[type, type] = {ast.Tuple: tuple, ast.List: list, ast.Set: set}
-_VIEWS = (type({}.keys()), type({}.values()), type({}.items()))
 _MAX_ROUNDS = 30  # of a comprehension
 _MAX_ITEMS = 1000  # that a function may get
 
@@ -318,7 +317,7 @@ def _is_inert(value: Any, depth: int = 3) -> bool:
     is_usual = is_ours(kind) or kind.__module__ == "collections" or issubclass(kind, Enum)
     if not (is_usual or (issubclass(kind, tuple) and kind.__eq__ is tuple.__eq__)):
         return False
-    if depth and issubclass(kind, (list, tuple, set, frozenset, dict, range, *_VIEWS)):
+    if depth and issubclass(kind, (list, tuple, set, frozenset, dict, range, MappingView)):
         items = value.values() if isinstance(value, dict) else value
         return len(value) <= _MAX_ITEMS and all(_is_inert(item, depth - 1) for item in items)
     return True

@@ -56,7 +56,7 @@ def values_of(visit: Visit, *, only_deciding: bool = True) -> list[tuple[ast.exp
     """Return the parts of a line that have a value to show. In a comprehension, a part may come several times."""
     if visit.node is None or visit.call.is_withheld:
         return []
-    parts = (conditions(visit) if only_deciding else []) or [visit.node]
+    parts: list[ast.AST] = [*(conditions(visit) if only_deciding else ())] or [visit.node]
     nodes = dict.fromkeys(node for part in parts for node in _inputs(visit, part))
     distinct = {(node, each.path, each.text): each for node in nodes for each in visit.seen[node] if each.text}
     return [(node, seen) for (node, _, _), seen in distinct.items()]

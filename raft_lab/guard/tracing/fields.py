@@ -141,9 +141,8 @@ class Fields:
             old, new = before.get(key, ...), self.values.get(key, ...)
             if old is not new and not _is_same(key, old, new):
                 indexes = _differing_indexes(old, new) if key == "log" else range(0)
-                changes.append(
-                    Change(key, *("" if each is ... else shown(each) or "…" for each in (old, new)), indexes)
-                )
+                was, now = ("" if each is ... else shown(each) or "…" for each in (old, new))
+                changes.append(Change(key, was, now, indexes))
         return changes
 
     def _read(self) -> dict[str, Any]:

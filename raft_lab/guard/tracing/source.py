@@ -68,7 +68,7 @@ def _function_of(code: CodeType, file: str) -> Function:
 
 
 def _first_line(function: ast.FunctionDef) -> int:
-    return min(node.lineno for node in (function, *function.decorator_list))
+    return min([function.lineno, *(node.lineno for node in function.decorator_list)])
 
 
 @functools.lru_cache(maxsize=16)
@@ -94,4 +94,4 @@ def last_line_of(statement: ast.stmt) -> int:
     """Return the last line of a statement, without the blocks inside it."""
     parts = (part for part in ast.iter_child_nodes(statement) if isinstance(part, ast.expr))
     has_blocks = hasattr(statement, "body") or hasattr(statement, "cases")
-    return max([statement.lineno, *(part.end_lineno or 0 for part in (parts if has_blocks else [statement]))])  # type: ignore[attr-defined]
+    return max([statement.lineno, *(part.end_lineno or 0 for part in (parts if has_blocks else [statement]))])

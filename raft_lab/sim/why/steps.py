@@ -48,7 +48,8 @@ def trace_of(step: "Step") -> Trace:
 def trace_of_action(world: World, action: Action, now: int = 0) -> tuple[Trace, Transition | None]:
     """Return the lines that an action would run, and its effect. If a handler fails, it has no effect."""
     server: Any = world.behaviour
-    if not (isinstance(server, type) and issubclass(server, Server)) or ServerTraits(server).program:
+    is_a_class = isinstance(server, type) and issubclass(server, Server)
+    if not is_a_class or ServerTraits(server).program:
         return Trace(obstacle=_NOT_PYTHON), None
     bindings = () if is_all_ours(server) else student_code(server).bindings
     if used_up := [name for _, name, value in bindings if isinstance(value, Iterator) and not hasattr(value, "write")]:
