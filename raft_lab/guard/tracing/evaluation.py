@@ -9,7 +9,7 @@ import ast
 import dataclasses
 import functools
 import operator
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, MappingView, MutableMapping, MutableSequence, MutableSet
 from enum import Enum
 from types import BuiltinFunctionType, FrameType, MethodType
 from typing import Any
@@ -45,7 +45,6 @@ _OPERATORS: dict[type, Callable[..., Any]] = {
 _PURE_FUNCTIONS = (len, min, max, sum, abs, any, all, sorted, range, bool, int, set, frozenset, list, tuple, isinstance)
 _PURE_METHODS = ("get", "keys", "values", "items", "count", "index", "union", "intersection", "issubset")
 _LITERALS: dict[type, type] = {ast.Tuple: tuple, ast.List: list, ast.Set: set}
-_VIEWS = (type({}.keys()), type({}.values()), type({}.items()))
 _MAX_ROUNDS = 30  # of a comprehension
 _MAX_ITEMS = 1000  # that a function may get
 
@@ -147,13 +146,18 @@ class Evaluation:
         frame = self._frame
         if self._bound and name in self._bound:
             return dataclasses.replace(self._bound[name])
-        if name not in frame.f_locals:
+        variables = frame.f_locals
+        if name not in variables:
             is_local = name in frame.f_code.co_varnames
             return _seen(UNKNOWN if is_local else frame.f_globals.get(name, frame.f_builtins.get(name, UNKNOWN)))
         if name in _assigned_inside(self._visit.node):  # it may be assigned meanwhile
             return Seen(UNKNOWN)
-        value, known = frame.f_locals[name], self._visit.call.variables.get(name)
-        return dataclasses.replace(known, text=shown(value)) if known and known.value is value else _seen(value)
+        value, known = variables[name], self._visit.call.variables.get(name)
+        return (
+            Seen(value, shown(value), known.origin, known.path, known.parts)
+            if known and known.value is value
+            else _seen(value)
+        )
 
     def _attribute(self, node: ast.expr, owner: Seen, name: str) -> Seen:
         if owner.value is UNKNOWN:
@@ -196,6 +200,8 @@ class Evaluation:
         if isinstance(function, type):
             names = getattr(function, "_fields", None) or getattr(function, "__match_args__", ())
             return Seen(UNKNOWN, parts=dict(zip(names, arguments, strict=False)) | named)
+        if is_built_in and owner and isinstance(owner.value, MutableSequence | MutableSet | MutableMapping):
+            raise _Waits  # Python does not report when `pop` has run, so all that follows it stays unknown
         return Seen(UNKNOWN) if is_built_in else self._wait_for(node)
 
     def _wait_for(self, node: ast.expr) -> Seen:
@@ -311,7 +317,7 @@ def _is_inert(value: Any, depth: int = 3) -> bool:
     is_usual = is_ours(kind) or kind.__module__ == "collections" or issubclass(kind, Enum)
     if not (is_usual or (issubclass(kind, tuple) and kind.__eq__ is tuple.__eq__)):
         return False
-    if depth and issubclass(kind, (list, tuple, set, frozenset, dict, range, *_VIEWS)):
+    if depth and issubclass(kind, (list, tuple, set, frozenset, dict, range, MappingView)):
         items = value.values() if isinstance(value, dict) else value
         return len(value) <= _MAX_ITEMS and all(_is_inert(item, depth - 1) for item in items)
     return True
