@@ -1,7 +1,9 @@
 """The workbench gives no answer away."""
 
+import base64
 import inspect
 import json
+import zlib
 
 import pytest
 
@@ -78,6 +80,16 @@ def test_where_no_answer_is_offered_all_are_withheld_even_after_a_pass(home, mon
         assert disclosures() == {Disclosure.WITHHELD}
 
 
+def unpacked(data):
+    """Return all texts in a widget's data, also those that are compressed."""
+    if isinstance(data, dict | list | tuple):
+        return "\n".join(map(unpacked, data.values() if isinstance(data, dict) else data))
+    try:
+        return unpacked(json.loads(zlib.decompress(base64.b64decode(data))))
+    except (zlib.error, ValueError, TypeError):
+        return str(data)
+
+
 def long_lines_of(*functions):
     lines = (line.partition("  #")[0].strip() for each in functions for line in inspect.getsource(each).splitlines())
     return {line for line in lines if len(line) > 40 and "self." in line}
@@ -96,8 +108,8 @@ def test_an_assignment_has_none_of_their_text_in_lines_why_a_widget_or_a_saved_o
             texts += [str(cluster.why(cluster.leader, field)) for field in ("commit_index", "voted_for", "role")]
         for cluster in clusters:
             texts += [str(step.lines) for step in cluster.history]
-            texts.append(repr(cluster.lab(show="code").get_state()))  # a notebook saves a part of this
-    shown = "\n".join(texts)
-    assert "return True" in shown
+        widgets = [unpacked(cluster.lab(show="code").get_state()) for cluster in clusters]  # notebooks save a part
+    shown = "\n".join([*texts, *widgets])
+    assert "return True" in widgets[0]
     assert "on_request_vote" in shown
     assert [line for line in long_lines_of(*METHODS, one_page.Raft) if line in shown] == []

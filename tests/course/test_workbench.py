@@ -61,7 +61,7 @@ def test_an_error_stops_before_its_action(check):
 def test_a_case_without_harm_gets_a_run_that_raises_no_false_alarm(check):
     verdict = check("leave-joint", WRONG["leave-joint"]["a removed leader goes too soon"])
     cluster = verdict._cluster
-    assert verdict.summary == "Your code lets S1 step down before the configuration without S1 is committed."
+    assert verdict.summary == "Your code gives up leadership before the configuration without S1 is committed."
     assert cluster.tape.start.world.servers["S1"] == verdict.difference.step.state
     assert [cluster[name].log.last_index for name in ("S2", "S3")] == [2, 2]
     assert (finding_of(cluster).wrong_step, cluster.leader, len(cluster.violations)) == (1, None, 0)

@@ -42,7 +42,7 @@ def role(case: Case) -> Contrast | None:
     name, log = case.before.id, case.actual.state.log
     is_leaving = not log.configuration.is_voter(name) and case.actual.state.commit_index < log.configuration_index
     if isinstance(expected, Leader) and case.before.is_leader and is_leaving:
-        deed = f"your code lets {name} step down before the configuration without {name} is committed."
+        deed = f"your code gives up leadership before the configuration without {name} is committed."
         return Contrast(f"{name} should still be the leader;", deed)
     return Contrast(
         f"{case.before.id} should now be {role_in_words(expected)};",

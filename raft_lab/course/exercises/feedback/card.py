@@ -176,6 +176,8 @@ def remark_of(verdict: "Verdict") -> list[str]:
 
 
 def _tag(verdict: "Verdict") -> str:
+    if verdict._cluster:  # the workbench needs the height
+        return ""
     if verdict.passed:
         return element("span", "passed", "Passed")
     if verdict.harm and verdict.counterexample:
