@@ -128,7 +128,9 @@ class Lesson:
         Raises:
             KeyError: if `solutions.toml` has no solution with this name.
         """
-        solution = _our_page() if name == CAPSTONE else folder_of(self.notebook).read("solutions.toml")["code"][name]
+        # The file is read for the capstone, too, because the grader's process needs it after it has lost its files.
+        solutions = folder_of(self.notebook).read("solutions.toml")
+        solution = _our_page() if name == CAPSTONE else solutions["code"][name]
         self.tasks.append(Task(name, title, self.notebook, cell, defines, check, solution))
 
 
