@@ -139,8 +139,8 @@ def test_a_cluster_that_cannot_go_on_is_found_without_any_fault(server, reason):
     assert finding.violation.invariant == PROGRESS
     assert reason in finding.violation.reason
     small = finding.counterexample
-    assert small.actions == (), "nothing has to happen before"
-    assert small.minimal
+    assert len(small.actions) <= 2, "it needs no fault, and ends with the first wrong step"
+    assert "differs from Raft" in small.sentences()[-1]
     assert "and its commit_index is 0." in small.ending
     assert str(small).endswith(small.ending)
     cluster = small.cluster()
