@@ -55,6 +55,7 @@ def every_widget() -> list[Widget]:
     store = KV(Cluster(3, server=KVServer))
     widgets = [
         Cluster(3).lab(),
+        Cluster(3).lab(show="code"),
         side_by_side({"one": Cluster(3), "other": Cluster(3)}),
         FIGURE_8_RUN.play(),
         play(1),

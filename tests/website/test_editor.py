@@ -99,3 +99,14 @@ def test_a_long_line_scrolls_with_its_colours(page, field):
     field.press_sequentially("x" * 80)
     page.wait_for_function("editor.element.scrollLeft > 200 && document.querySelector('textarea').scrollLeft === 0")
     assert page.evaluate("document.documentElement.scrollWidth") == 390
+
+
+def test_a_workbench_puts_the_cursor_into_its_line(field):
+    field.fill("def f():\n    return 1")
+    field.blur()
+    is_unanswered = field.page.evaluate("""() => document.body.dispatchEvent(new CustomEvent("raft-lab-edit", {
+      bubbles: true, cancelable: true, detail: { placeIn: () => ({ line: 1, column: 4 }) },
+    }))""")
+    press(field, "x")
+    assert not is_unanswered
+    assert field.input_value() == "def f():\n    xreturn 1"

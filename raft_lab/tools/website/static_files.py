@@ -10,6 +10,7 @@ from pathlib import Path
 from raft_lab.base.lessons_folder import PACKAGE
 from raft_lab.view.assets import Script, bundle, entries_in
 from raft_lab.view.bundler.styles import joined_styles
+from raft_lab.view.lab.page import WORKBENCH_SCRIPT
 from raft_lab.view.widget import Widget
 
 SITE_STATIC = Path(__file__).parent / "static"
@@ -53,6 +54,7 @@ def widget_entries() -> list[str]:
 
 def entries_that_talk() -> Iterator[str]:
     """Yield the entries whose widgets always need Python."""
+    yield WORKBENCH_SCRIPT  # a `Lab` has it in place of its class's script
     for folder in _FOLDERS_WITH_WIDGETS:
         for module in pkgutil.walk_packages(import_module(folder).__path__, f"{folder}."):
             for value in vars(import_module(module.name)).values():

@@ -1,6 +1,7 @@
 """The text of the functions that a workbench shows."""
 
 import ast
+import zlib
 from pathlib import Path
 
 from raft_lab.base.authorship import is_all_ours
@@ -12,6 +13,8 @@ from raft_lab.view.payload import Json
 class FunctionTable:
     """Numbers the functions, so that the browser gets each text only once.
 
+    A number is a checksum. So a run that was recorded for the site agrees with the Python that takes it over.
+
     Args:
         unreached: the lines that no test has run, each as its file and its number.
 
@@ -20,7 +23,7 @@ class FunctionTable:
     """
 
     def __init__(self, unreached: frozenset[tuple[str, int]] = frozenset()) -> None:
-        self.encoded: list[Json] = []
+        self.encoded: dict[int, Json] = {}
         self._unreached = unreached
         self._numbers: dict[tuple[object, str, bool], int] = {}
         self._functions: dict[int, Function] = {}
@@ -29,11 +32,11 @@ class FunctionTable:
         """Return a function's number. Of a withheld function, the browser learns only the name."""
         key = function.code, function.code.co_filename, is_withheld
         if key not in self._numbers:
-            number = self._numbers[key] = len(self.encoded)
             file = "" if function.is_students else Path(function.code.co_filename).name
-            rows = [] if is_withheld else self._rows_of(function)
-            self.encoded.append({"name": function.name, "file": file, "rows": rows})
-            if rows:
+            encoded = {"name": function.name, "file": file, "rows": [] if is_withheld else self._rows_of(function)}
+            number = self._numbers[key] = zlib.crc32(repr(encoded).encode())
+            self.encoded[number] = encoded
+            if encoded["rows"]:
                 self._functions[number] = function
         return self._numbers[key]
 

@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Iterator
+from dataclasses import replace
 
 from raft_lab.guard.tracing.source import Function
 from raft_lab.sim import Cluster, Step
@@ -60,7 +61,7 @@ class LineSearch:
                 if self.found:
                     return
             elif not is_new and (self.obstacle is None or self.obstacle.step.id < step.id):
-                self.obstacle = why_not(step, self._function, self.number) or self.obstacle
+                self.obstacle = self._obstacle_in(step) or self.obstacle
             if time.monotonic() > deadline_s:
                 return
 
@@ -70,6 +71,11 @@ class LineSearch:
             if is_the_line and not visit.call.is_withheld:
                 return Hop(step, f"line {self.number} ran", visit)
         return None
+
+    def _obstacle_in(self, step: Step) -> Hop | None:
+        hop = why_not(step, self._function, self.number)
+        # The trail's sentence already begins with these words.
+        return hop and replace(hop, words=hop.words.removeprefix(f"line {self.number} did not run, as "))
 
     def _foreseen(self) -> list[Step]:
         cluster, now = self._cluster, self._cluster.now

@@ -39,7 +39,7 @@ class WorkbenchSession(LabSession):
         cluster = self.cluster
         finding = self._finding
         self._table = FunctionTable(finding.unreached)
-        self._sent_functions = 0
+        self._sent_functions: set[int] = set()
         self._sent: dict[int, object] = {}  # by a step's number, all that its code depends on
         self._wanted: list[Step] = []
         self._differences: list[Json] = []
@@ -81,8 +81,10 @@ class WorkbenchSession(LabSession):
         if edit := finding.edit:
             before = encode_code(edit.before, trace_of(edit.before), self._table)
             notes["edit"] = {**edit._asdict(), "before": before}
-        code = {"notes": notes, **self._news(steps)}
-        return compress([code | {"first_function": 0, "functions": self._table.encoded}])
+        sent_before = self._sent_functions
+        code = {"notes": notes, **self._news(steps), "functions": self._table.encoded}
+        self._sent_functions = sent_before or self._sent_functions  # this chunk may be for another browser or a file
+        return compress([code])
 
     def _more_for_update(self, new_steps: range, likely: list[Step]) -> Json:
         tape = self.cluster.tape
@@ -107,10 +109,11 @@ class WorkbenchSession(LabSession):
             marked = error.own() if error else next(reversed(trace.visits), None)
             assert step.parent is not None
             news["failing"] = {"after": step.parent.id, "code": encode_code(step, trace, self._table, marked)}
-        first, self._sent_functions = self._sent_functions, len(self._table.encoded)
+        functions = self._table.encoded
+        news["functions"] = {str(number): functions[number] for number in functions.keys() - self._sent_functions}
+        self._sent_functions = set(functions)
         is_all_compared = self._compared >= len(self.cluster.tape) or self.cluster.driver is not None
-        news |= {"differences": self._differences, "is_all_compared": is_all_compared}
-        return news | {"first_function": first, "functions": self._table.encoded[first:]}
+        return news | {"differences": self._differences, "is_all_compared": is_all_compared}
 
     def _compare_with_raft(self) -> None:
         """Look for differences from Raft in some more steps."""
@@ -130,9 +133,9 @@ class WorkbenchSession(LabSession):
     def _change_cluster(self, request: Json, shown: Step) -> None:
         tape = self.cluster.tape
         match request:
-            case {"do": "code", "steps": list(numbers), "functions": int(functions_in_browser)}:
+            case {"do": "code", "steps": list(numbers), "functions": list(functions_in_browser)}:
                 self._wanted = [tape[number] for number in numbers[:WINDOW] if tape.first <= number < len(tape)]
-                self._sent_functions = min(self._sent_functions, functions_in_browser)
+                self._sent_functions = set(functions_in_browser)
             case {"do": "compare"}:
                 self._compare_with_raft()
             case {"do": "why", "ticket": str(ticket), "question": dict(question), "visited": list(visited)}:

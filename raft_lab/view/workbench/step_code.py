@@ -16,6 +16,8 @@ from raft_lab.view.payload import Json, cut
 from raft_lab.view.workbench.functions import FunctionTable
 
 _MAX_MESSAGES = 24  # that one step sends
+_ALWAYS = ("match_index", "prev_log_index", "entries", "leader_commit")  # fields of messages
+_NEVER = ("src", "dst", "sent_at")
 
 
 def encode_code(step: Step, trace: Trace, table: FunctionTable, marked: Visit | None = None) -> Json:
@@ -168,12 +170,12 @@ def _event_of(action: actions.Action | None) -> Json:
 
 
 def _message(message: Message) -> Json:
-    """Encode a message without the optional fields that it does not use."""
-    values = ((field, getattr(message, field.name)) for field in dataclasses.fields(message))
-    used = {field.name: shown(value) or "…" for field, value in values if not _is_unused(field.default, value)}
-    fields = {name: text for name, text in used.items() if name not in ("src", "dst")}
+    """Encode a message without its optional fields, unless it uses them."""
+    values = {field: getattr(message, field.name) for field in dataclasses.fields(message)}
+    used = (field for field, value in values.items() if field.name in _ALWAYS or not _is_default(field.default, value))
+    fields = {field.name: shown(values[field]) or "…" for field in used if field.name not in _NEVER}
     return {"kind": type(message).__name__, "src": message.src, "dst": message.dst, "fields": fields}
 
 
-def _is_unused(default: object, value: object) -> bool:
-    return type(default) is type(value) and type(value) is not bool and not default and not value
+def _is_default(default: object, value: object) -> bool:
+    return type(default) is type(value) and default == value

@@ -8,11 +8,13 @@
  *     saving.js           saves at each ✓ and when the reader leaves the window, and keeps saves apart
  *     notice.js           says that a lesson has a new version, or is not trusted
  *     talk.js             lets a lecturer show the code that readers are asked to change
+ *     editing.js          puts the cursor into the line that a workbench names, in any notebook
  *
- * It leaves other notebooks alone, and sends no code to a kernel before the reader runs a cell.
+ * Otherwise, it leaves other notebooks alone. It sends no code to a kernel before the reader runs a cell.
  */
 
 import { importWhatIsMissing, noteBatch, runWhatIsMissing } from "./any_cell_first.js";
+import { editLine } from "./editing.js";
 import { cellAround, isLesson } from "./lesson.js";
 import { noticesOfServer, showNotices } from "./notice.js";
 import { keepPlace, noteLink, notePlace } from "./place.js";
@@ -65,6 +67,10 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
     addEventListener("raft-lab-solved", ({ detail }) => { // from view/static/common/saved_widget.js
       const panel = notebooks.find(({ context }) => context === detail);
       if (panel) saveSuccess(panel, app);
+    });
+    addEventListener("raft-lab-edit", (event) => {
+      const panel = notebooks.find(({ node }) => node.contains(event.target));
+      if (panel) editLine(panel.content, event);
     });
     commands.commandExecuted.connect(noteLink);
     notebooks.forEach((panel) => onOpened(panel, commands));

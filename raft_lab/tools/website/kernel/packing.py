@@ -1,11 +1,12 @@
 """Sort all modules into packs, and compile them. This runs in Pyodide while the site is built.
 
-Only Pyodide can write bytecode that Pyodide reads, and only it knows which modules it needs to start. There are five
+Only Pyodide can write bytecode that Pyodide reads, and only it knows which modules it needs to start. There are six
 packs. The first is loaded at once (`unpacking.py`), and the others when one of their modules is imported (`packs.py`):
 
 - "first" has what Pyodide needs to start, and what a lab of Raft or the game needs;
 - "exercises" is small, and has what checks a reader's code, with random runs and searches;
 - "advanced" is small, and has what only the later lessons about Raft need, with histories, charts and the card;
+- "workbench" is small, and has what shows the code of a step, with the source code of the engine;
 - "second" has the folders of raft_lab for etcd, Kubernetes and checks, and the libraries that they need;
 - "rest" has all other modules, as source code. Only a reader's own code imports them.
 
@@ -81,6 +82,8 @@ ADVANCED = (
     "view/unfinished.py",
 )
 """The folders and files of raft_lab that are in the pack "advanced"."""
+WORKBENCH = ("sim/why/", "view/workbench/")
+"""The folders of raft_lab that are in the pack "workbench"."""
 LOADED_LATER = (
     "kv/",
     "kube/",
@@ -143,6 +146,7 @@ TRIED_IN_VAIN = ("yaml.cyaml",)
 
 _OURS = f"{PACKAGES}/raft_lab/"
 _SHOWN_TO_READERS = f"{_OURS}one_page/raft.py"  # lesson 14 needs its source
+_TRACED = re.compile(rf"{_OURS}raft/\w+\.py")  # the workbench shows their lines
 _WITHOUT_DOCSTRINGS = 2  # a level of optimization
 _INTERNAL = (
     "base/",
@@ -179,6 +183,7 @@ _INTERNAL = (
     "view/lab/",
     "view/picture/",
     "view/values/",
+    "view/workbench/",
     "tools/website/",
 )
 """The folders of raft_lab that lose their docstrings. In the others, `help()` and the invariants need them."""
@@ -192,11 +197,12 @@ Files = dict[str, bytes]
 
 
 def make_packs() -> dict[str, bytes]:
-    """Return "boot", the zip file with the first pack, and the packs "exercises", "advanced", "second" and "rest"."""
+    """Return "boot", the zip file with the first pack, and the other packs by their names."""
     generated_code.reuse()
     files = _standard_library() | _installed_files()
     libraries = [path for path in files if not path.startswith(_OURS)]
     ours = [path for path in files if path.startswith(_OURS) and not _is_in(UNUSED_FOLDERS, path)]
+    sources = {path: files[path] for path in ours if _TRACED.fullmatch(path)}
 
     encodings = _take(files, _paths_of([name for name in sys.modules if name.startswith("encodings")], libraries))
     used_first = _loaded_with(USED_FIRST)
@@ -204,16 +210,24 @@ def make_packs() -> dict[str, bytes]:
     first |= _take(files, [path for path in ours if _pack_of(path) == "first"])
     exercises = _take(files, [path for path in ours if _pack_of(path) == "exercises"])
     advanced = _take(files, [path for path in ours if _pack_of(path) == "advanced"])
+    workbench = _take(files, [path for path in ours if _pack_of(path) == "workbench"])
     first[generated_code.SAVED] = generated_code.saved()
     advanced |= _take(files, _paths_of(_loaded_with(USED_BY_ADVANCED), libraries))
     # The modules that are named here count even if their import fails.
     used_later = _loaded_with([*map(_module_in, ours), *USED_BY_CHECKS]) | {*USED_BY_CHECKS, *TRIED_IN_VAIN}
     second = _take(files, [*ours, *_paths_of(used_later, libraries)])
 
-    to_compile = {"first": first, "exercises": exercises, "advanced": advanced, "second": second}
+    to_compile = {
+        "first": first,
+        "exercises": exercises,
+        "advanced": advanced,
+        "workbench": workbench,
+        "second": second,
+    }
     packs = {name: _compiled(pack) for name, pack in to_compile.items()} | {"rest": files}
     homes = {_module_in(path): (name, path) for name, pack in packs.items() for path in pack if _module_in(path)}
     packs["first"][HOMES] = json.dumps(homes).encode()
+    packs["workbench"] |= sources
     packed = {name: lzma.compress(marshal.dumps(pack), filters=[_LZMA]) for name, pack in packs.items()}
     return {"boot": _boot_zip(encodings, packed.pop("first")), **packed}
 
@@ -225,6 +239,8 @@ def _pack_of(path: str) -> str:
             return _pack_in_lesson(lesson, Path(path).relative_to(lesson.path).as_posix())
     if _is_in(LOADED_LATER, path):
         return "second"
+    if _is_in(WORKBENCH, path):
+        return "workbench"
     if _is_in(ADVANCED, path):
         return "advanced"
     return "exercises" if _is_in(EXERCISES, path) and _module_in(path) else "first"

@@ -193,6 +193,7 @@ export class PageModel {
 
 /**
  * Compare two values of widgets. Different versions of zlib may compress the same tape differently.
+ * A workbench fetches the code that it lacks, so its code need not be equal.
  * @param {any} one
  * @param {any} other
  * @returns {Promise<boolean>}
@@ -204,6 +205,6 @@ async function areEqual(one, other) {
     const names = Object.keys({ ...one, ...other });
     return (await Promise.all(names.map((name) => areEqual(one[name], other[name])))).every(Boolean);
   }
-  const unpacked = async (/** @type {any} */ tape) => ({ ...tape, packed: await unpackSteps(tape.packed) });
+  const unpacked = async (/** @type {any} */ tape) => ({ ...tape, code: "", packed: await unpackSteps(tape.packed) });
   return JSON.stringify(await unpacked(one)) === JSON.stringify(await unpacked(other));
 }

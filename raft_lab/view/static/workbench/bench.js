@@ -216,9 +216,8 @@ export class Bench {
     const visited = trail.stops.map(({ hop }) => hop.place);
     this.#ask({ do: "why", question, visited }, ({ hop, other, remark = "" }) => {
       if (!hop) return this.#say(remark.replaceAll("`", ""));
-      // What was there from the start has no step, so the reader stays where they are.
-      const shown = hop.code.step === 0 ? { ...hop, code: this.code ?? hop.code } : hop;
-      this.#showTrail({ ...trail, stops: [...trail.stops, { hop: shown, question, other }] });
+      if (hop.code.step === 0) return this.#say(`${hop.words.replaceAll("`", "")}.`); // no step has set it
+      this.#showTrail({ ...trail, stops: [...trail.stops, { hop, question, other }] });
     });
   }
 

@@ -4,6 +4,8 @@ import { packChunk, unpackChunk } from "../common/chunks.js";
 
 /** We ask for the code of this many steps on each side of one that we lack. */
 const NEIGHBOURS = 3;
+/** As in session.py. Of such a run, we fetch all steps, a few at a time, so that a saved notebook has them. */
+const SHORT_RUN = 120;
 /** In a longer run, nobody counts how often a line runs. */
 const LONGEST_COUNTED_RUN = 300;
 
@@ -21,8 +23,8 @@ export function bookOf(session, model) {
 }
 
 export class CodeBook {
-  /** @type {CodeFunction[]} */
-  functions = [];
+  /** @type {Record<number, CodeFunction>} */
+  functions = {};
   /** @type {RunNotes} */
   notes = { end: 0, opens_at: null, wrong_step: null, stall: "" };
   /** @type {CodeNews["differences"]} */
@@ -66,8 +68,8 @@ export class CodeBook {
   }
 
   /** @param {CodeNews} news */
-  #add({ first_function, functions, steps, differences, is_all_compared, failing, notes }) {
-    for (const [offset, source] of functions.entries()) this.functions[first_function + offset] = source;
+  #add({ functions, steps, differences, is_all_compared, failing, notes }) {
+    Object.assign(this.functions, functions);
     for (const code of steps) this.#steps.set(code.step, code);
     this.differences = differences;
     this.#isAllCompared = is_all_compared;
@@ -78,7 +80,7 @@ export class CodeBook {
   #packed() {
     const { functions, differences, failing, notes } = this;
     const steps = [...this.#steps.values()].filter(({ step }) => this.session.tape.has(step));
-    const news = { first_function: 0, functions, steps, differences, is_all_compared: true, failing, notes };
+    const news = { functions, steps, differences, is_all_compared: true, failing, notes };
     return packChunk(/** @type {any[]} */ ([news]));
   }
 
@@ -92,15 +94,15 @@ export class CodeBook {
     return numbers.every((number) => this.functions[number]) ? code : undefined;
   }
 
-  /** Ask for the code that we lack around the step on screen, or else for more comparisons with Raft. */
+  /** Ask for the code that we lack around the step on screen or in a short run, or else for more comparisons with Raft. */
   fetchMissing() {
     const { tape, cursor, isReadOnly, kernel, confirmedSize } = this.session;
     if (this.#request || isReadOnly || !this.#isLoaded) return;
     const depth = tape.depth(cursor);
     const near = tape.branch.slice(Math.max(0, depth - NEIGHBOURS), depth + NEIGHBOURS + 1);
-    const steps = near.filter((id) => id < confirmedSize && !this.codeOf(id));
-    const gap = this.functions.findIndex((source) => !source);
-    const functions = gap < 0 ? this.functions.length : gap;
+    const wanted = tape.size <= SHORT_RUN ? new Set([cursor, ...near, ...tape.branch]) : [cursor, ...near];
+    const steps = [...wanted].filter((id) => id < confirmedSize && !this.codeOf(id));
+    const functions = Object.keys(this.functions).map(Number);
     if (steps.length) this.#request = kernel.ask({ do: "code", steps, functions });
     else if (!this.#isAllCompared) this.#request = kernel.ask({ do: "compare" });
   }

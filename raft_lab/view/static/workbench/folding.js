@@ -5,6 +5,13 @@
 
 /** @typedef {{columns: number, height: number, row: number, values: number}} CodeRoom in characters and pixels */
 
+/**
+ * A way to save room: close a function, leave it out, or hide the rows with these numbers.
+ * @typedef {{listing: Listing, how: "close" | "omit" | number[]}} Fold
+ */
+
+/** So many lines in a row that did not run are folded even if there is room. */
+const LONG_STRETCH = { ours: 4, own: 9 };
 const IMPORTANCE = { skipped: 0, ran: 1, decides: 2, guard: 3, marked: 4 };
 const BLOCK_PADDING = 5;
 /** What a verdict or a change adds to a line, in characters. */
@@ -14,34 +21,82 @@ const NOTE_LENGTH = 10;
  * Fold the listings until they fit, or until only what matters is left.
  * @param {Listing[]} listings
  * @param {CodeRoom} room
- * @param {(listing: Listing) => boolean} isPinned whether the reader has opened it, so that it stays as it is
+ * @param {(listing: Listing) => boolean} isPinned whether the reader has opened or closed it, so that it stays so
+ * @returns {Listing[]}
  */
-export function foldToFit(listings, room, isPinned) {
-  const free = listings.filter((listing) => listing.block && !isPinned(listing));
-  const isOurs = (/** @type {Listing} */ { source }) => source.file !== "";
-  const handlers = free.filter(({ isOpen, source }) => isOpen && source.name.startsWith("on_"));
-  const marked = free.filter((listing) => listing.source.rows.some((row) => rank(listing, row) === IMPORTANCE.marked));
-  const main = handlers.findLast((listing) => !isOurs(listing)) ?? free.find((each) => !isOurs(each)) ??
-    handlers.at(-1);
-  const kept = marked.length ? marked : [main ?? free[0]];
-  const others = free.filter((listing) => !kept.includes(listing)).reverse();
-  const close = (/** @type {Listing} */ listing) => () => listing.isOpen = false;
-  const hide = (/** @type {number} */ below) => (/** @type {Listing} */ listing) => () => hideRuns(listing, below, 2);
-  const hasGuard = (/** @type {Listing} */ { block }) => Object.values(block?.lines ?? {}).some((line) => line.mark);
-  const moves = [
-    ...free.toReversed().map(hide(IMPORTANCE.ran)),
-    ...others.filter((listing) => isOurs(listing) && !hasGuard(listing)).map(close),
-    ...others.map(hide(IMPORTANCE.decides)),
-    ...others.filter((listing) => !hasGuard(listing)).map(close),
-    ...free.toReversed().map(hide(IMPORTANCE.decides)),
-    ...others.map(close),
-    ...marked.map(hide(IMPORTANCE.guard)),
-  ];
-  for (const listing of free) hideRuns(listing, IMPORTANCE.ran, isOurs(listing) ? 4 : 9);
-  for (const move of moves) {
-    if (listings.reduce((sum, listing) => sum + heightOf(listing, room), 0) <= room.height) return;
-    move();
+export function foldedToFit(listings, room, isPinned) {
+  /** @type {Fold[]} */
+  let folds = [];
+  const resultOf = (/** @type {Fold[]} */ chosen) => {
+    return listings.flatMap((listing) => (isPinned(listing) ? listing : folded(listing, chosen) ?? []));
+  };
+  const fits = (/** @type {Fold[]} */ chosen) => {
+    return resultOf(chosen).reduce((sum, listing) => sum + heightOf(listing, room), 0) <= room.height;
+  };
+  for (const fold of foldsInOrder(listings)) {
+    if (fits(folds)) break;
+    folds.push(fold);
   }
+  // The last fold may have freed more room than was needed.
+  for (const fold of folds.toReversed().slice(1)) {
+    const others = folds.filter((other) => other !== fold);
+    if (fits(others)) folds = others;
+  }
+  return resultOf(folds);
+}
+
+/**
+ * Return the ways to save room, those first that hide the least.
+ * @param {Listing[]} listings
+ * @returns {Fold[]}
+ */
+function foldsInOrder(listings) {
+  const open = listings.filter(({ isOpen }) => isOpen).reverse();
+  const own = open.filter(({ source }) => !source.file);
+  const isHandler = (/** @type {Listing} */ { source }) => source.name.startsWith("on_");
+  const marked = open.filter((listing) => listing.version || highestRank(listing) === IMPORTANCE.marked);
+  const kept = marked.length ? marked : [own.find(isHandler) ?? own.at(-1) ?? open.find(isHandler) ?? open.at(-1)];
+  const others = open.filter((listing) => !kept.includes(listing));
+  const unlit = others.filter((listing) => highestRank(listing) < IMPORTANCE.guard);
+  const quiet = listings.filter((listing) => {
+    const { source, block } = listing;
+    const hasNothingToTell = !block?.effects.length && !block?.is_marked && highestRank(listing) < IMPORTANCE.guard;
+    return source.file && hasNothingToTell && !isHandler(listing) && !kept.includes(listing);
+  });
+  /** @type {(chosen: Listing[], how: "close" | "omit") => Fold[]} */
+  const whole = (chosen, how) => chosen.map((listing) => ({ listing, how }));
+  /** @type {(chosen: Listing[], importance: number) => Fold[]} */
+  const below = (chosen, importance) => {
+    return chosen.flatMap((listing) => stretchesBelow(listing, importance, 2).map((how) => ({ listing, how })));
+  };
+  return [
+    ...below(open, IMPORTANCE.ran),
+    ...whole(unlit.filter(({ source }) => source.file), "close"),
+    ...whole(quiet, "omit"),
+    ...below(others, IMPORTANCE.decides),
+    ...whole(unlit, "close"),
+    ...below(open, IMPORTANCE.decides),
+    ...whole(others, "close"),
+    ...below(marked, IMPORTANCE.guard),
+  ];
+}
+
+/**
+ * @param {Listing} listing
+ * @param {Fold[]} folds
+ * @returns {Listing | undefined}
+ */
+function folded(listing, folds) {
+  const ways = folds.filter((fold) => fold.listing === listing).map(({ how }) => how);
+  if (ways.includes("omit")) return undefined;
+  if (ways.includes("close") || !listing.isOpen) return { ...listing, isOpen: false };
+  const long = stretchesBelow(listing, IMPORTANCE.ran, LONG_STRETCH[listing.source.file ? "ours" : "own"]);
+  return { ...listing, hidden: new Set([...long, ...ways.filter((how) => typeof how !== "string")].flat()) };
+}
+
+/** @param {Listing} listing */
+function highestRank(listing) {
+  return Math.max(0, ...listing.source.rows.map((row) => rank(listing, row)));
 }
 
 /**
@@ -57,19 +112,19 @@ function rank({ block, skipped, added }, { number, statement, is_unreached }) {
 }
 
 /**
- * Fold each stretch of rows that are less important than this, unless it is too short to be worth it.
+ * Return the stretches of rows that are less important than this, and long enough to be worth folding.
  * @param {Listing} listing
  * @param {number} importance
  * @param {number} shortest
  */
-function hideRuns(listing, importance, shortest) {
+function stretchesBelow(listing, importance, shortest) {
   /** @type {number[][]} */
   const stretches = [[]];
   for (const row of listing.source.rows.slice(1)) {
     if (rank(listing, row) < importance) stretches[stretches.length - 1].push(row.number);
     else stretches.push([]);
   }
-  for (const number of stretches.filter(({ length }) => length >= shortest).flat()) listing.hidden.add(number);
+  return stretches.filter(({ length }) => length >= shortest);
 }
 
 /**

@@ -1,6 +1,7 @@
 /** The workbench's words: what the strip asks for, and the trail as a sentence. They state only facts of the run. */
 
 import { markup } from "../common/dom.js";
+import { sentencesOf } from "../run/key_steps.js";
 
 /** @typedef {import("./bench.js").Bench} Bench */
 /** @typedef {import("../frame/strip.js").Strip} Strip */
@@ -15,7 +16,11 @@ const LONGEST_WHOLE_TRAIL = 3;
  * @returns {{words: string, stamp: string, isStall?: boolean} | undefined}
  */
 export function endingOf({ session: { frame, cursor }, book: { notes } }) {
-  if (frame.disaster) return { words: frame.disaster.headline.replace(/[.!]$/, ""), stamp: frame.disaster.stamp };
+  if (frame.disaster) {
+    const { headline, reason, stamp } = frame.disaster;
+    const [sentence] = sentencesOf(sentencesOf(headline).length > 1 ? reason : headline); // not "Two tickets. One seat."
+    return { words: (sentence ?? headline).replace(/[.!]$/, ""), stamp };
+  }
   const broken = Object.keys(frame.invariants).find((name) => frame.invariants[name]);
   if (broken) return { words: `“${broken}” is broken`, stamp: "BROKEN" };
   if (!notes.stall || cursor !== notes.end) return undefined;
@@ -123,14 +128,23 @@ export function trailPart(bench) {
     const joint = markup`<span class="rl-wb-joint">${place ? ", because " : " because "}</span>`;
     return markup`<span>${joint}${badge}<span data-last=${isLast}>${isCut ? "…" : withCode(hop.words)}</span></span>`;
   });
-  const { other, hop } = stops[stops.length - 1];
-  const block = hop.words.includes("already") ? undefined : code?.blocks.find((each) => each.is_marked);
-  const line = markedLineOf(block);
-  const place = line ? ` in line ${line}` : block ? ` in Raft’s own ${book.functions[block.function].name}` : "";
+  const { other } = stops[stops.length - 1];
+  const block = code?.blocks.find((each) => each.is_marked);
+  const place = block ? placeOf(block, book.functions[block.function]) : "";
   const question = other &&
     markup`<button class="rl-wb-other" click=${() => bench.askOtherQuestion()}>${OTHER_QUESTIONS[other]}</button>`;
   const isAlarming = isHarm && !book.notes.stall;
   return markup`<p><strong data-harm=${isAlarming}>${withCode(start)}</strong>${clauses}${`${place}. `}${question}</p>`;
+}
+
+/**
+ * @param {CodeBlock} block
+ * @param {CodeFunction} source
+ */
+function placeOf(block, { name, file }) {
+  const line = markedLineOf(block);
+  if (file) return ` in Raft’s own ${name}`;
+  return line ? ` in line\u00a0${line}` : ` in ${name}`;
 }
 
 /** @param {StepCode} code */

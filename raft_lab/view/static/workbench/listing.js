@@ -16,6 +16,8 @@ import { isBareCondition, withoutLongComment } from "./folding.js";
 
 const TOKEN =
   /("[^"]*"|'[^']*'|#.*$|\b(?:def|if|elif|else|for|in|while|return|and|or|not|is|del|continue|break|match|case|raise)\b)/;
+/** About how many characters of a head its tag "Raft’s own code" takes. */
+const TAG_LENGTH = 18;
 /** In a comprehension, a name has many values. */
 const MOST_VALUES_OF_A_NAME = 5;
 
@@ -86,7 +88,8 @@ export function plainRowPart({ count, number, content, press, classes = [], hove
 function headPart(listing, { setOpen, bench, columns }) {
   const { source: { name, file, rows }, block, isOpen, version } = listing;
   const [call, calls] = block?.call ?? [1, 1];
-  const effects = isOpen ? [] : block?.effects.slice(0, columns > 70 ? 2 : 1) ?? [];
+  const effects = (isOpen ? [] : block?.effects ?? []).map((change) => `${change.key} ${change.old} → ${change.new}`);
+  const room = columns - name.length - (file ? TAG_LENGTH : 0);
   const isMarked = !isOpen && Boolean(block?.is_marked);
   const about = block?.is_folded && !isOpen ? "our answer to a task: click to open it" : rows.length ? file : "";
   const tag = markup`
@@ -99,7 +102,9 @@ function headPart(listing, { setOpen, bench, columns }) {
   const stretches = unread.map(({ from, to, text }) => ({ from, to, values: [valuePart("", text, false)] }));
   const text = isOpen ? rows[0].text.replace(/ -> .*:$/, ":") : name;
   const code = codePart(text, text.search(/\S/), text.length, isOpen ? stretches : []);
-  const notes = effects.map((change) => notePart(`${change.key} ${change.old} → ${change.new}`));
+  const notes = effects.filter((_, place) => effects.slice(0, place + 1).join("  ").length < room).map((words) =>
+    notePart(words)
+  );
   return plainRowPart({
     count: isMarked && bench.trail ? badgePart(bench.trail) : rows.length > 0 && (isOpen ? "▾" : "▸"),
     number: isOpen && rows[0].number,
@@ -119,8 +124,8 @@ function foldPart(listing, first, { setOpen }) {
   const end = rows.findIndex((row, place) => place > first && !hidden.has(row.number));
   const folded = rows.slice(first, end < 0 ? undefined : end);
   const ran = folded.filter((row) => block?.lines[row.statement]).length;
-  const lines = counted(folded.length, "line");
-  const words = ran ? `${folded.length} more lines, of which ${ran} ran` : `${lines} did not run`;
+  let words = `${folded.length} more lines, of which ${ran} ran`;
+  if (ran === 0 || ran === folded.length) words = `${counted(folded.length, "line")} ${ran ? "ran" : "did not run"}`;
   const style = `--rl-wb-indent: ${indentOf(rows[first], rows[0])}ch`;
   const content = markup`<div class="rl-wb-text" style=${style}><span class="rl-wb-folded">${words}</span></div>`;
   return plainRowPart({ number: "⋮", content, press: () => setOpen(listing, true) });

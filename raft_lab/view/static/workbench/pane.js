@@ -3,14 +3,15 @@
 import { fill, make, markup, setAttribute } from "../common/dom.js";
 import { hueOf } from "../common/theme.js";
 import { counted } from "../common/words.js";
-import { foldToFit } from "./folding.js";
+import { foldedToFit } from "./folding.js";
 import { listingPart, plainRowPart, valuePart } from "./listing.js";
 
 const NOT_SAVED = "The code of this step was not saved. With a running Python, the lab can show it.";
 const REST = "rest";
 // In pixels, as in workbench.css
 const GUTTER = 70;
-const LETTER = { code: 7.23, words: 6.9 };
+const BORDERS = 13;
+const LETTER = { code: 7.23, words: 6.7 };
 const ROWS = { usual: { row: 17, values: 18, bar: 22 }, forFingers: { row: 20, values: 32, bar: 34 } };
 
 export class Pane {
@@ -23,6 +24,7 @@ export class Pane {
   #toggled = new Map();
   /** @type {StepCode | undefined} */
   #shown;
+  #hasScrolled = false;
 
   /**
    * @param {import("./bench.js").Bench} bench
@@ -33,6 +35,7 @@ export class Pane {
     this.bench = bench;
     this.ring = ring;
     this.repaint = repaint;
+    this.#lines.addEventListener("scroll", () => this.#hasScrolled = true);
     setAttribute(this.#lines, "aria-label", "Lines. Up and Down choose one, and Enter runs to it.");
   }
 
@@ -55,8 +58,11 @@ export class Pane {
     const outcome = edit ? this.#comparisonPart(code, edit) : code.actor && code.step >= 0 && this.#outcomePart(code);
     const sizes = isForFingers ? ROWS.forFingers : ROWS.usual;
     const rowsOf = (/** @type {Value} */ part) => Math.ceil(lengthOf(part) * LETTER.words / (width - 20));
-    const bars = [event, ...remarks, ...edit && Array.isArray(outcome) ? outcome : [outcome]];
-    const barsHeight = bars.reduce((/** @type {number} */ sum, bar) => sum + rowsOf(bar) * sizes.bar, 14);
+    const paragraphs = Array.isArray(outcome) && (edit || rowsOf(outcome) > 1) ? outcome : [outcome];
+    const barsHeight = [event, ...remarks, ...paragraphs].map(rowsOf).reduce(
+      (sum, rows) => sum + rows * sizes.bar,
+      BORDERS,
+    );
     const columns = Math.floor((width - GUTTER) / LETTER.code);
     this.#paintLines(code, { ...sizes, columns, height: height - barsHeight });
     fill(this.element)`
@@ -77,9 +83,9 @@ export class Pane {
 
   /** @param {StepCode | undefined} code */
   #turnTo(code) {
-    const hadScrolled = this.#toggled.size > 0 || !this.#shown?.blocks.length;
-    const isMarked = (/** @type {StepCode | undefined} */ each) => each?.blocks.some((block) => block.is_marked);
-    if (hadScrolled || isMarked(code) || isMarked(this.#shown)) requestAnimationFrame(() => this.#scrollToMarkedLine());
+    const isMarked = code?.blocks.some((block) => block.is_marked);
+    if (isMarked || this.#hasScrolled) requestAnimationFrame(() => this.#scrollToMarkedLine());
+    this.#hasScrolled = false;
     this.#shown = code;
     this.#toggled.clear();
   }
@@ -111,13 +117,13 @@ export class Pane {
     const rest = code.own.filter((id) => !listings.some((listing) => listing.id === id));
     const hasRestRow = rest.length > 0 && listings.length > 0 && !bench.edit;
     const height = room.height - (hasRestRow ? room.row + 4 : 0);
-    foldToFit(listings, { ...room, height }, ({ key }) => this.#toggled.has(key));
+    const fitting = foldedToFit(listings, { ...room, height }, ({ key }) => this.#toggled.has(key));
     /** @type {(listing: {key: string}, isOpen: boolean) => void} */
     const setOpen = ({ key }, isOpen) => {
       this.#toggled.set(key, isOpen);
       this.repaint();
     };
-    const hasCounts = bench.book.isComplete && bench.session.tape.branch.length > 1;
+    const hasCounts = bench.book.isComplete && bench.session.tape.branch.length > 1 && code.step >= 0;
     const host = { bench, ring, setOpen, columns: room.columns, hasCounts };
     const showsRest = !listings.length || this.#toggled.get(REST) === true;
     const unreached = rest.flatMap((id) => bench.book.functions[id].rows).filter((row) => row.is_unreached).length;
@@ -128,7 +134,7 @@ export class Pane {
       press: () => setOpen({ key: REST }, !showsRest),
     });
     fill(this.#lines)`
-      ${listings.map((listing) => listingPart(listing, host))}
+      ${fitting.map((listing) => listingPart(listing, host))}
       ${hasRestRow && markup`<div class="rl-wb-block" key="rest">${restRow}</div>`}
       ${showsRest && rest.map((id) => listingPart(this.#listingOf(id, undefined, true), host))}`;
   }

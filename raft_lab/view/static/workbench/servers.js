@@ -25,7 +25,7 @@ const BRIDGE = 8;
 const SLIP = { width: 35, pitch: 37.4 };
 const WITH_HEAD = { height: 62, head: 21, tile: 0 };
 const WITH_TILE = { height: 39, head: 0, tile: 40 };
-const GAP = 4;
+const GAP = 5;
 const ABOVE_CARDS = 14;
 const FOOT_HEIGHT = { customers: 84, stamp: 34 };
 const STALL_COLOURS = { plate: INK, outline: PEN, ink: PAPER };
@@ -52,7 +52,7 @@ export function serversPart(bench, room, chosen) {
   const names = Object.keys(frame.servers);
   const spare = room.height - leastServersHeight(bench, false);
   // The last step decides, so that the servers stay in place from step to step.
-  const hasCustomers = spare >= FOOT_HEIGHT.customers && customersIn(tape.frame(tape.tip)).length > 0;
+  const hasCustomers = spare >= FOOT_HEIGHT.customers && customersIn(tape.frame(tape.tip), frame).length > 0;
   const foot = hasCustomers ? FOOT_HEIGHT.customers : Math.min(spare, FOOT_HEIGHT.stamp);
   const pitch = Math.min((room.height - ABOVE_CARDS - foot) / names.length, 110);
   const shape = pitch >= WITH_HEAD.height + 2 * GAP ? WITH_HEAD : WITH_TILE;
@@ -70,7 +70,7 @@ export function serversPart(bench, room, chosen) {
     <g aria-hidden="true">${indexes}</g>
     <g>${cards}</g>
     <g>${arrowsPart(bench, (name, share) => topOf(name) + form.height * share)}</g>
-    <g aria-hidden="true">${hasCustomers && customersPart(frame, room)}</g>
+    <g aria-hidden="true">${hasCustomers && customersPart(frame, tape.frame(tape.tip), room)}</g>
     <g>${stampPart(bench, { x: room.width / 2, y: room.height - (hasCustomers ? 66 : 17) })}</g>`;
 }
 
@@ -152,7 +152,7 @@ function labelPart(name, role, term, y, { width, height, head, tile }) {
       shapePart(`M${x + tile} ${y}v${height}H${x + 9}q-9 0 -9 -9V${y + 9}q0 -9 9 -9z`, HUE, "none"),
       textPart({ x: x + tile / 2, y: y + 18 }, name, { ...style, size: 14, weight: BOLD }),
       textPart({ x: x + tile / 2, y: y + 33 }, role === "crashed" ? "down" : `term ${term}`, style),
-      isLeader && placedPart({ x: x + tile / 2, y: y - 1, scale: 0.7 }, shapePart(CROWN, INK, PAPER, 1.5)),
+      isLeader && placedPart({ x: x + tile / 2, y: y - 5, scale: 0.7 }, shapePart(CROWN, INK, PAPER, 1.5)),
     ];
   }
   return [
@@ -222,21 +222,23 @@ function arrowsPart({ session: { tape, cursor, frame, step }, lab, showsFailure 
 }
 
 /**
- * Return the two customers to draw: those who were harmed, or else the latest ones.
+ * Return the two customers to draw: those whom the run harms, or else the latest ones.
  * @param {Frame} frame
+ * @param {Frame} last the run's last frame
  */
-function customersIn({ clients = {}, disaster }) {
+function customersIn({ clients = {} }, last) {
   const asking = Object.entries(clients).filter(([, client]) => client.is_customer && client.state !== "idle");
-  const victims = asking.filter(([name]) => disaster?.victims.includes(name));
-  return (victims.length ? victims : asking.sort(([, a], [, b]) => a.rank - b.rank)).slice(-2);
+  const victims = asking.filter(([name]) => last.disaster?.victims.includes(name));
+  return (victims.length ? victims : asking).sort(([, a], [, b]) => a.rank - b.rank).slice(-2);
 }
 
 /**
  * @param {Frame} frame
+ * @param {Frame} last
  * @param {Room} room
  */
-function customersPart(frame, { width, height }) {
-  return customersIn(frame).map(([name, { state, tickets }], place) => {
+function customersPart(frame, last, { width, height }) {
+  return customersIn(frame, last).map(([name, { state, tickets }], place) => {
     const side = place ? -1 : 1;
     const x = width / 2 - side * 86;
     const mood = frame.disaster?.victims.includes(name) ? "shocked" : MOODS[state] ?? "calm";

@@ -73,9 +73,8 @@ interface RunNotes {
 
 /** What each message of the kernel adds. */
 interface CodeNews {
-  /** The number of the first of the `functions`. */
-  first_function: number;
-  functions: CodeFunction[];
+  /** Those that we may lack, by their numbers. */
+  functions: Record<number, CodeFunction>;
   steps: StepCode[];
   /** The steps that differ from Raft's, as far as the kernel has compared them. */
   differences: { step: number; words: string }[];

@@ -54,7 +54,28 @@ export class Editor {
     field.addEventListener("pointerdown", () => this.#tabIndents = true);
     field.addEventListener("blur", () => this.#tabIndents = false);
     field.addEventListener("scroll", () => this.#passScrollingOn());
+    // The editor of the workbench's own cell hears this first. Otherwise, the first one that has the line takes it.
+    addEventListener("raft-lab-edit", (event) => this.#onEditRequest(event, true), { capture: true });
+    addEventListener("raft-lab-edit", (event) => this.#onEditRequest(event, false));
     this.source = source;
+  }
+
+  /**
+   * Put the cursor into the line that a workbench asks for; see `view/static/workbench/editing.js`.
+   * @param {Event} event
+   * @param {boolean} onlyForOwnCell
+   */
+  #onEditRequest(event, onlyForOwnCell) {
+    const isOwnCell = this.element.closest(".cell")?.contains(/** @type {Node} */ (event.target));
+    if (event.defaultPrevented || !this.element.isConnected || (onlyForOwnCell && !isOwnCell)) return;
+    const place = /** @type {CustomEvent} */ (event).detail.placeIn(this.source);
+    if (!place) return;
+    event.preventDefault();
+    const linesAbove = this.source.split("\n").slice(0, place.line);
+    const position = linesAbove.reduce((sum, line) => sum + line.length + 1, place.column);
+    this.#field.focus({ preventScroll: true });
+    this.#field.setSelectionRange(position, position);
+    this.#colours.children[place.line]?.scrollIntoView({ block: "center" });
   }
 
   get source() {

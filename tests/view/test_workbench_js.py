@@ -1,0 +1,109 @@
+"""The workbench in a browser, with a real kernel: clicks, keys, folding, and saved pages."""
+
+import pytest
+
+from browser.driver import expect
+from browser.plain_page import PlainPage
+from raft_lab import Cluster
+from raft_lab.sim.step_notes import Edit, Finding, findings
+from view.workbench_runs import COMPARES_ONLY_LENGTHS, VOTER, class_in, longer_but_older_log
+
+pytestmark = pytest.mark.browser
+
+LAPTOP_HEIGHT = 521
+
+
+@pytest.fixture(scope="module")
+def plain(browser):
+    with browser.new_context(viewport={"width": 1038, "height": 650}, reduced_motion="reduce") as context:
+        yield PlainPage(context.new_page())
+
+
+@pytest.fixture
+def show(plain):
+    """Return a function that shows a cluster's workbench at the size that a laptop has."""
+
+    def shown(cluster):
+        workbench = plain.show(cluster.lab(show="code", height=LAPTOP_HEIGHT))
+        workbench.locator(".rl-wb-row").first.wait_for()
+        return workbench
+
+    yield shown
+    assert plain.errors == []
+
+
+def press(workbench, name):
+    workbench.get_by_role("button", name=name).first.click()
+
+
+def follow_the_double_sale(workbench):
+    workbench.locator(".rl-main").click()
+    press(workbench, "m.vote_granted is True")
+    press(workbench, "is_fit is True")
+    expect(workbench.locator(".rl-main")).to_have_text("Edit line 17")
+
+
+def test_three_clicks_lead_from_the_harm_to_the_guilty_line_and_back_undoes_one(show):
+    workbench = show(longer_but_older_log())
+    follow_the_double_sale(workbench)
+    expect(workbench.locator(".rl-wb-marked")).to_contain_text("return last_log_index")
+    expect(workbench.locator(".rl-wb-trail")).to_contain_text("S3 sent vote_granted=True, because")
+    assert workbench.locator(".rl-wb-code").evaluate("(code) => code.scrollHeight <= code.clientHeight")
+    assert workbench.bounding_box()["height"] <= LAPTOP_HEIGHT
+    press(workbench, "Back")
+    expect(workbench.locator(".rl-main")).to_have_text("Edit line 10")
+
+
+def test_edit_finds_the_line_in_a_cell_that_has_grown_or_says_that_there_is_none(show, plain):
+    workbench = show(longer_but_older_log())
+    follow_the_double_sale(workbench)
+    listen = "(cell) => addEventListener('raft-lab-edit', ({ detail }) => window.place = detail.placeIn(cell))"
+    plain.page.evaluate(listen, f"# a new line\n{COMPARES_ONLY_LENGTHS}")
+    press(workbench, "Edit line 17")
+    expect(workbench.locator(".rl-instruction")).to_contain_text("No cell on this page has that line.")
+    assert plain.page.evaluate("window.place") == {"line": 17, "column": 8}
+
+
+def test_the_keys_choose_a_line_and_run_to_it(show, plain):
+    workbench = show(Cluster(3, server=class_in(VOTER)))
+    workbench.focus()
+    for key in ("ArrowDown", "ArrowDown", "Enter"):
+        plain.page.keyboard.press(key)
+    expect(workbench.locator(".rl-wb-marked")).to_contain_text("is_free =")
+    plain.page.keyboard.press("ArrowRight")
+    expect(workbench).to_have_attribute("data-step", "3")
+
+
+def test_the_first_step_that_differs_from_raft_is_one_click_away(show):
+    workbench = show(longer_but_older_log())
+    press(workbench, "First step that differs from Raft")
+    expect(workbench).to_have_attribute("data-step", "27")
+    expect(workbench.locator(".rl-wb-remark")).to_contain_text("This step differs from Raft")
+
+
+def test_after_an_edit_the_changed_step_shows_both_versions(show):
+    before, now = longer_but_older_log(), longer_but_older_log(VOTER)
+    findings[now.tape.start] = Finding(edit=Edit(before.tape[27], 27, "SOLD TWICE", "no harm"))
+    workbench = show(now)
+    expect(workbench.locator(".rl-wb-block[data-version]")).to_have_count(2)
+    expect(workbench.locator(".rl-wb-outcome p")).to_contain_text(["vote_grantedTrue", "vote_grantedFalse"])
+
+
+def test_a_failing_handler_shows_its_print_and_its_exception_as_text(show):
+    failing = VOTER.replace("self.voted_for = m.src", "print('<b>vote</b>')\n            self.voted_for = m.src[9]")
+    cluster = Cluster(3, server=class_in(failing))
+    cluster.step()
+    workbench = show(cluster)
+    workbench.locator(".rl-main").click()
+    expect(workbench.locator(".rl-wb-printed")).to_contain_text(["<b>vote</b>", "IndexError"])
+    expect(workbench.locator(".rl-main")).to_have_text("Edit line 13")
+
+
+def test_a_saved_page_shows_the_code_and_says_what_needs_python(browser, tmp_path):
+    file = longer_but_older_log().lab(show="code").save_html(tmp_path / "run.html")
+    with browser.new_context(reduced_motion="reduce") as context:
+        page = context.new_page()
+        page.goto(file.as_uri())
+        press(page, "First step that differs from Raft")
+        press(page, "is_fit is True")
+        expect(page.locator(".rl-instruction")).to_contain_text("This needs a running Python")
