@@ -1,1 +1,1 @@
-"""Show a student the result of a check: its card, the lines that ran, and a small run in which they do harm."""
+"""Show a student the result of a check: its card, and a small run of their code for the workbench."""
