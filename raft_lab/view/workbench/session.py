@@ -6,6 +6,7 @@ Tracing takes longer than running. So the browser gets the code of new and likel
 from collections.abc import Iterable
 from functools import cached_property
 
+from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.errors import HandlerError
 from raft_lab.check.compare.departures import differing_steps
 from raft_lab.guard.tracing.trace import Trace
@@ -43,7 +44,8 @@ class WorkbenchSession(LabSession):
         self._sent: dict[int, object] = {}  # by a step's number, all that its code depends on
         self._wanted: list[Step] = []
         self._differences: list[Json] = []
-        self._compared = cluster.tape.first
+        is_raft = is_all_ours(cluster.world.behaviour) and not cluster.now.modified
+        self._compared = len(cluster.tape) if is_raft else cluster.tape.first  # the first step that may still differ
         self._end = cluster.tape[step_notes.endings.get(cluster.tape.start, cluster.now.id)]
         if finding is not _NO_FINDING:
             while onward := cluster.tape.onward(self._end):

@@ -2,6 +2,9 @@
 
 import { cellAround } from "./lesson.js";
 
+/** How long JupyterLab's own scrolling gets to end. */
+const SETTLE_MS = 150;
+
 /** Handle the event "raft-lab-edit". Prefer the workbench's own cell, then those above it, and then those below. */
 export function editLine(notebook, event) {
   const cells = [...notebook.widgets];
@@ -24,4 +27,6 @@ async function putCursorInto(notebook, cell, place) {
   cell.editor.setCursorPosition(place);
   cell.editor.focus();
   cell.editor.revealPosition(place);
+  // That leaves the line at the window's edge, without the lines above it.
+  setTimeout(() => getSelection().anchorNode?.parentElement?.scrollIntoView({ block: "center" }), SETTLE_MS);
 }

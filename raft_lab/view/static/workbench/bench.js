@@ -2,6 +2,7 @@
 
 import { fill, make, setData } from "../common/dom.js";
 import { listenTo } from "../common/model.js";
+import { NO_STEP } from "../run/tape.js";
 import { bookOf } from "./code_book.js";
 import { editLine } from "./editing.js";
 import { stripOf, trailPart } from "./guidance.js";
@@ -19,7 +20,7 @@ export class Bench {
    */
   #found;
   /** The step that the trail, the found line and the remark belong to. */
-  #stepId = -1;
+  #stepId = NO_STEP;
   /** What the strip says in place of its instruction, or "". */
   remark = "";
   isSearching = false;
@@ -76,6 +77,12 @@ export class Bench {
     return this.trail?.stops.at(-1)?.hop ?? this.#found;
   }
 
+  /** Is the code that of an early step of a long run, while the servers are not yet? */
+  get isLoading() {
+    const step = this.hop?.code.step ?? -1;
+    return step >= 0 && step !== this.session.cursor;
+  }
+
   get showsFailure() {
     return this.book.failing?.after === this.session.cursor && !this.isBeforeFailure;
   }
@@ -129,8 +136,8 @@ export class Bench {
    * @param {() => void} [onArrival] chooses what to show there
    */
   goTo(id, onArrival = () => {}) {
-    const { tape, earlier } = this.session;
-    earlier.visit(() => (id < this.session.tape.first ? -1 : Math.min(id, tape.size - 1)), () => {
+    const { session } = this;
+    session.earlier.visit(() => (session.tape.has(id) ? id : NO_STEP), () => {
       this.#forget();
       onArrival();
       this.#repaint();
@@ -141,6 +148,10 @@ export class Bench {
   #showTrail(trail) {
     const hop = trail.stops.at(-1)?.hop;
     if (!hop) return this.goTo(trail.origin);
+    if (hop.code.step >= 0 && hop.code.step < this.session.tape.first) { // to load the steps takes seconds
+      this.trail = trail;
+      this.#repaint();
+    }
     this.goTo(hop.code.step < 0 ? this.session.cursor : hop.code.step, () => this.trail = trail);
   }
 

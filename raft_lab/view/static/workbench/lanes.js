@@ -10,7 +10,7 @@ import { pointerIn } from "../frame/zoom.js";
 const MARGIN = { left: 44, right: 118, narrowRight: 16, top: 10 };
 const NARROWEST_WITH_COUNT = 700;
 const FEWEST_STEPS = 12;
-const PIXELS_PER_STEP = 7;
+const PIXELS_PER_STEP = 12;
 const MOST_STEPS_FOR_A_TRAIL = 500;
 /** @type {Record<string, number>} */
 const THICKNESS = { leader: 10, crashed: 1 };
@@ -49,8 +49,9 @@ export class Lanes {
     const { tape, cursor, frame } = this.bench.session;
     const hasCount = width >= NARROWEST_WITH_COUNT;
     const length = width - MARGIN.left - (hasCount ? MARGIN.right : MARGIN.narrowRight);
-    this.#ids = this.#stepsToShow(Math.floor(length / PIXELS_PER_STEP));
-    this.#stepWidth = length / Math.max(FEWEST_STEPS, this.#ids.length - 0.5);
+    const most = Math.floor(length / PIXELS_PER_STEP);
+    this.#ids = this.#stepsToShow(most);
+    this.#stepWidth = length / Math.max(tape.branch.length > most ? most : FEWEST_STEPS, this.#ids.length - 0.5);
     const height = lanesHeight(frame);
     const count = `step ${cursor} of ${tape.tip}`;
     const dots = this.#ids.filter((id) => tape.step(id).actor).map((id) => this.#pointOf(id));
@@ -85,7 +86,7 @@ export class Lanes {
     const depths = [cursor, ...this.#stepsOfTrail()].map((id) => tape.depth(id));
     const [earliest, latest] = [Math.min(...depths), Math.max(...depths)];
     const half = Math.ceil(most / 2);
-    const start = clamp(Math.round(depths[0] / half - 1) * half, 0, Math.max(0, tape.branch.length - most));
+    const start = tape.branch.length <= most ? 0 : Math.max(0, Math.floor(depths[0] / half - 0.75) * half);
     if (!trail || latest - earliest > MOST_STEPS_FOR_A_TRAIL) return tape.branch.slice(start, start + most);
     return tape.branch.slice(Math.min(start, earliest), Math.max(start + most, latest + 1));
   }
@@ -112,7 +113,10 @@ export class Lanes {
   #pointOf(id) {
     const { tape } = this.bench.session;
     const place = clamp(tape.depth(id) - tape.depth(this.#ids[0]), 0, this.#ids.length - 1);
-    return { x: Math.round(MARGIN.left + place * this.#stepWidth), y: this.#yOf(tape.step(id).actor) };
+    return {
+      x: Math.round(MARGIN.left + place * this.#stepWidth),
+      y: this.#yOf(tape.has(id) ? tape.step(id).actor : ""),
+    };
   }
 
   /** @param {string} name */

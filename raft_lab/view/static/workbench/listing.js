@@ -26,13 +26,13 @@ const MOST_VALUES_OF_A_NAME = 5;
  * @param {ListingHost} host
  */
 export function listingPart(listing, host) {
-  const { source: { rows, file }, isOpen, hidden, version, key } = listing;
+  const { source: { rows, file }, isOpen, hidden, version } = listing;
   const body = (isOpen ? rows.slice(1) : []).map((row, place) => {
     if (!hidden.has(row.number)) return rowPart(listing, row, host);
     return hidden.has(rows[place].number) ? undefined : foldPart(listing, place + 1, host);
   });
   return markup`
-    <div class="rl-wb-block" key=${key} role="group" aria-label=${listing.source.name} data-ours=${Boolean(file)}
+    <div class="rl-wb-block" role="group" aria-label=${listing.source.name} data-ours=${Boolean(file)}
       data-version=${version}>${headPart(listing, host)}${body}</div>`;
 }
 

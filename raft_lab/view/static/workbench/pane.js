@@ -135,7 +135,7 @@ export class Pane {
     });
     fill(this.#lines)`
       ${fitting.map((listing) => listingPart(listing, host))}
-      ${hasRestRow && markup`<div class="rl-wb-block" key="rest">${restRow}</div>`}
+      ${hasRestRow && markup`<div class="rl-wb-block">${restRow}</div>`}
       ${showsRest && rest.map((id) => listingPart(this.#listingOf(id, undefined, true), host))}`;
   }
 

@@ -94,7 +94,7 @@ export class BenchPicture extends ClusterPicture {
     const serversRoom = isStacked
       ? { width: Math.min(width - 16, 420), height: least }
       : { width: SERVERS_WIDTH, height };
-    setData(this.element, { stacked: isStacked });
+    setData(this.element, { stacked: isStacked, loading: this.#bench.isLoading });
     this.element.style.setProperty("--rl-wb-height", `${height}px`);
     this.svg.setAttribute("width", String(serversRoom.width));
     this.svg.setAttribute("height", String(serversRoom.height));
