@@ -5,12 +5,13 @@ from collections import deque
 
 from raft_lab.check.compare.departures import differing_steps
 from raft_lab.guard.tracing.evidence import values_of
+from raft_lab.sim import step_notes
 from raft_lab.sim.actions import Crash
 from raft_lab.sim.why.endings import why_broken, why_stuck
 from raft_lab.sim.why.hop import Hop
 from raft_lab.sim.why.origins import why_field, why_sent, why_value
 from raft_lab.sim.why.stayed import why_stayed
-from raft_lab.sim.why.steps import trace_of
+from raft_lab.sim.why.steps import trace_of, trace_of_action
 
 MOST_CLICKS = 5
 
@@ -38,6 +39,11 @@ class Edit:
         is_changed = any(function.statements.get(n) is node for function, node in statements for n in self.changed)
         return is_changed or self._lacks_a_line(hop._visit.call.function)
 
+    def is_marked_in_the_error(self, cluster, action):
+        """Return whether the line that fails is at the edit. The workbench opens with that line marked."""
+        visits = trace_of_action(cluster.world, action)[0].visits
+        return any(self.is_reached_by(Hop(cluster.tape.start, "", visit.own())) for visit in visits if visit.error)
+
     def _lacks_a_line(self, function):
         node = function.node
         return function.is_students and node and any(node.lineno <= gap <= node.end_lineno for gap in self.gaps)
@@ -45,6 +51,9 @@ class Edit:
 
 def first_hops(cluster):
     """Yield the hops that the workbench offers at the end of a run."""
+    finding = step_notes.findings.get(cluster.tape.start, step_notes.Finding())
+    if finding.wrong_step:
+        yield Hop(cluster.tape[finding.wrong_step], "the workbench opens here")
     yield why_broken(*cluster.violations[0]) if cluster.violations else why_stuck(cluster.now)
     for step, words in differing_steps(cluster.history):
         yield Hop(step, words)
@@ -64,9 +73,11 @@ def next_hops(hop):
         yield from (why_sent(step, sending.message, field) for field in ("src", *sending.parts))
 
 
-def shortest_trail(cluster, edit, starts=first_hops):
+def shortest_trail(cluster, edit):
     """Return the hops from the end of a run to the edit, or None if `MOST_CLICKS` are not enough."""
-    waiting = deque([hop] for hop in starts(cluster) if hop)
+    if (failing := step_notes.findings[cluster.tape.start].failing) and edit.is_marked_in_the_error(cluster, failing):
+        return []
+    waiting = deque([hop] for hop in first_hops(cluster) if hop)
     known = set()
     while waiting:
         trail = waiting.popleft()

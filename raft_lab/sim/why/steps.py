@@ -29,12 +29,20 @@ _DIFFERS = (
 )
 _MAX_KEPT = 400  # traces
 _traces: "WeakKeyDictionary[Step, Trace]" = WeakKeyDictionary()
+_kept: "WeakKeyDictionary[Step, Trace]" = WeakKeyDictionary()
+
+
+def keep_trace(step: "Step") -> None:
+    """Trace a step now, and keep that for as long as the step exists. After an edit, it could not be traced again."""
+    _kept[step] = trace_of(step)
 
 
 def trace_of(step: "Step") -> Trace:
     """Return the lines that ran in a step. If they cannot be known, the trace says why."""
     if step.parent is None or step.action is None or not step.action.actor:
         return Trace(obstacle=NO_CODE)
+    if step in _kept:
+        return _kept[step]
     if step not in _traces:
         if len(_traces) >= _MAX_KEPT:
             del _traces[next(iter(_traces))]

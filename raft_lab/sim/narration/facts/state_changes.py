@@ -49,7 +49,8 @@ def _end_of_role(step: ServerStep) -> Iterator[Fact]:
     if diff.steps_down:
         yield step.fact("steps_down", term=old.current_term)
         yield from meets_rival(step)
-        if diff.led_this_term_before and diff.committed and not new.configuration.is_voter(step.name):
+        has_committed_the_change = diff.committed and new.commit_index >= new.log.configuration_index
+        if diff.led_this_term_before and has_committed_the_change and not new.configuration.is_voter(step.name):
             yield step.fact("is_removed")
     elif isinstance(old.role, Candidate) and isinstance(new.role, Follower):
         yield step.fact("gives_up")
