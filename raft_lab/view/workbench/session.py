@@ -26,6 +26,7 @@ WINDOW = 12  # of a longer run, with the code of this many steps around the curr
 STEPS_IN_A_FILE = 600  # a web page has the code of at most this many
 FAILING = -2  # the number of the step that cannot happen, because its handler fails
 _COMPARED_AT_ONCE = 120  # steps, with Raft
+_NO_FINDING = step_notes.Finding()
 
 
 class WorkbenchSession(LabSession):
@@ -108,7 +109,8 @@ class WorkbenchSession(LabSession):
         if self._failing:
             step, trace = self._failing
             error = next((visit for visit in reversed(trace.visits) if visit.error), None)
-            marked = error.own() if error else next(reversed(trace.visits), None)
+            last = error or next(reversed(trace.visits), None)
+            marked = last.own() if last else None
             assert step.parent is not None
             news["failing"] = {"after": step.parent.id, "code": encode_code(step, trace, self._table, marked)}
         functions = self._table.encoded
@@ -192,9 +194,6 @@ class WorkbenchSession(LabSession):
         if hop._skipped and hop.number:
             encoded["skipped"] = {"function": self._table.number_of(hop._skipped[0]), "line": hop._skipped[1]}
         return encoded
-
-
-_NO_FINDING = step_notes.Finding()
 
 
 def _inputs_of(step: Step) -> object:

@@ -71,7 +71,8 @@ export class Transport {
           aria-disabled=${isOff} click=${press}>${label}</button>`;
     };
     const goBack = () => narrator.onKey("ArrowLeft") || this.shortcuts.ArrowLeft();
-    const canGoBack = session.step.parent !== NO_STEP && !(isGuided && narrator.isAtOpening);
+    const hasEarlierStep = session.step.parent !== NO_STEP && !(isGuided && narrator.isAtOpening);
+    const canGoBack = hasEarlierStep || Boolean(narrator.lab.bench?.canGoBack);
     setVisible(this.scrubber.element, isOpen || parts.has("timeline"));
     if (!this.scrubber.element.hidden) this.scrubber.update();
     this.toolbar.update();

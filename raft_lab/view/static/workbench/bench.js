@@ -79,8 +79,12 @@ export class Bench {
 
   /** Is the code that of an early step of a long run, while the servers are not yet? */
   get isLoading() {
-    const step = this.hop?.code.step ?? -1;
-    return step >= 0 && step !== this.session.cursor;
+    return this.hop !== undefined && this.stepOf(this.hop) !== this.session.cursor;
+  }
+
+  /** Does Back have something to take back before it goes to the previous step? */
+  get canGoBack() {
+    return this.trail !== undefined || this.showsFailure;
   }
 
   get showsFailure() {
@@ -144,15 +148,23 @@ export class Bench {
     });
   }
 
+  /**
+   * Return the step that is on screen together with an answer. A handler that fails has no step of its own.
+   * @param {Hop} hop
+   */
+  stepOf({ code }) {
+    return code.step < 0 ? this.book.failing?.after ?? this.session.cursor : code.step;
+  }
+
   /** @param {Trail} trail */
   #showTrail(trail) {
     const hop = trail.stops.at(-1)?.hop;
     if (!hop) return this.goTo(trail.origin);
-    if (hop.code.step >= 0 && hop.code.step < this.session.tape.first) { // to load the steps takes seconds
+    if (this.stepOf(hop) < this.session.tape.first) { // to load the steps takes seconds
       this.trail = trail;
       this.#repaint();
     }
-    this.goTo(hop.code.step < 0 ? this.session.cursor : hop.code.step, () => this.trail = trail);
+    this.goTo(this.stepOf(hop), () => this.trail = trail);
   }
 
   /** @param {number} count how many answers to keep */

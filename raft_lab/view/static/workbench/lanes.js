@@ -94,9 +94,7 @@ export class Lanes {
   /** Return the step at which the trail begins, and those of its answers. */
   #stepsOfTrail() {
     const { trail } = this.bench;
-    return trail
-      ? [trail.origin, ...trail.stops.map(({ hop }) => hop.code.step < 0 ? trail.origin : hop.code.step)]
-      : [];
+    return trail ? [trail.origin, ...trail.stops.map(({ hop }) => this.bench.stepOf(hop))] : [];
   }
 
   /** @param {string} name */

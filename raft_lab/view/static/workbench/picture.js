@@ -10,7 +10,7 @@ import { leastServersHeight, SERVERS_WIDTH, serversPart } from "./servers.js";
 /** As in workbench.css. In a narrower lab, the servers are above the code. */
 const NARROWEST_WITH_COLUMNS = 700;
 const MARGINS = { width: 6, height: 8 };
-const STAGE_HEIGHT = { lowest: 200, usual: 340, highest: 520, stacked: 560 };
+const STAGE_HEIGHT = { lowest: 200, highest: 420, stacked: 560 };
 
 export class BenchPicture extends ClusterPicture {
   #room = { width: 996, height: 400 };
