@@ -7,6 +7,8 @@ from raft_lab.check.compare.departures import differing_steps
 from raft_lab.guard.tracing.evidence import values_of
 from raft_lab.sim import step_notes
 from raft_lab.sim.actions import Crash
+from raft_lab.sim.narration.key_steps.causes import usual_effect
+from raft_lab.sim.why.differences import why_different
 from raft_lab.sim.why.endings import why_broken, why_stuck
 from raft_lab.sim.why.hop import Hop
 from raft_lab.sim.why.origins import why_field, why_sent, why_value
@@ -25,7 +27,8 @@ class Edit:
         for kind, begin, end, first, last in difflib.SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
             if kind != "equal":
                 self.changed.update(range(first + 1, last + 1))
-                self.gaps.update([first] if end - begin > last - first else [])
+                kept = [line for line in new[first:last] if line.strip() not in ("pass", "return")]
+                self.gaps.update([first] if end - begin > len(kept) else [])
                 self.is_about_a_crash |= "persistent" in "".join(old[begin:end])
 
     def is_reached_by(self, hop):
@@ -56,7 +59,7 @@ def first_hops(cluster):
         yield Hop(cluster.tape[finding.wrong_step], "the workbench opens here")
     yield why_broken(*cluster.violations[0]) if cluster.violations else why_stuck(cluster.now)
     for step, words in differing_steps(cluster.history):
-        yield Hop(step, words)
+        yield why_different(step, usual_effect(step), words)
         break
 
 

@@ -25,7 +25,7 @@ from raft_lab.raft.core import Core
 
 MAX_VISITS = 1500  # statements in one step
 _MAX_LOOKS = 20  # for a mistake in one line of a loop
-_ACTIONS = ("send", "apply", "redirect", "reset_election_timer")
+_ACTIONS = ("send", "apply", "redirect", "answer", "reset_election_timer")
 _PLUMBING = ("Core", "Server", "Hosted", "FixedMembers")  # our classes that only run the handlers
 _NO_HANDLERS = ("__init__", "timers")
 _COPIES = (ast.Name, ast.Attribute, ast.Subscript)

@@ -47,7 +47,7 @@ def why_field(step: "Step", name: str, key: str) -> Hop:
     """Return the line that last changed a server's field, up to this step. A key may name a part, as in "log[3]"."""
     traced = 0
     for earlier, before in steps_of(step, name):
-        if _part_of(before, key) == _part_of(earlier.world.servers[name], key):
+        if part_of(before, key) == part_of(earlier.world.servers[name], key):
             continue
         trace, traced = trace_of(earlier), traced + 1
         if isinstance(earlier.action, Crash | Wipe):
@@ -85,11 +85,11 @@ def _deed(change: Change, key: str) -> str:
     return f"set `{change.key}` to `{change.new}`" if change.new else f"dropped its `{change.key}`"
 
 
-def _part_of(state: State, key: str) -> object:
-    """Return all that a state knows about a field. If that stays the same, no line has changed the field."""
+def part_of(state: State, key: str, *, with_own: bool = True) -> object:
+    """Return all that a state knows about a field, `with_own` also what Raft's own server would not keep."""
     found = _KEY.match(key)
     name, part = (found["name"], found["part"]) if found else (key, None)
-    own = state.extra.get(name), dict(state.extra.get(OWN_FIELDS, ())).get(name)
+    own = (state.extra.get(name), dict(state.extra.get(OWN_FIELDS, ())).get(name)) if with_own else None
     role: Any = state.role
     match name:
         case "log" if part is not None:

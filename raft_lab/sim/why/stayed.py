@@ -3,7 +3,7 @@
 import ast
 import functools
 import itertools
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING
 
 from raft_lab.guard.tracing.source import Function, function_of
@@ -28,22 +28,29 @@ def why_stayed(step: "Step", name: str, key: str) -> Hop | None:
     it is a condition which turned away from calling a method that assigns the field.
     """
     since = why_field(step, name, key).step
-    field, _, peer = key.removesuffix("]").partition("[")
     later = itertools.takewhile(lambda each: each is not since, (each for each, _ in steps_of(step, name)))
-    nearest_call = None
-    for earlier in itertools.islice(_of_each_kind(later, peer), MAX_TRACED):
-        for visit in reversed(trace_of(earlier).visits):
-            function = visit.call.function
-            if visit.node and field in _assigned_by(visit.node) and _is_about(visit, peer):
-                return Hop(earlier, f"{name} left `{key}` as it was", shown_for(visit), _field=(name, key))
-            for line in skipped_by(visit):
-                is_direct = field in _assigned_by(line)
-                if is_direct or (nearest_call is None and _calls_one_that_assigns(line, field, trace_of(earlier))):
-                    hop = _kept_from(earlier, visit, function, line.lineno, f"{name}’s `{key}` stayed", (name, key))
-                    if is_direct:
-                        return hop
-                    nearest_call = hop
-    return nearest_call
+    steps = list(itertools.islice(_of_each_kind(later, key.removesuffix("]").partition("[")[2]), MAX_TRACED))
+    hops = (_kept_in(each, name, key, through_calls) for through_calls in (False, True) for each in steps)
+    return next(filter(None, hops), None)
+
+
+def why_kept_in(step: "Step", name: str, key: str) -> Hop | None:
+    """Do what `why_stayed` does, but look only at this step."""
+    return _kept_in(step, name, key, through_calls=False) or _kept_in(step, name, key, through_calls=True)
+
+
+def _kept_in(step: "Step", name: str, key: str, through_calls: bool) -> Hop | None:
+    """Of several conditions, take the first. The later ones often follow from it."""
+    field, _, peer = key.removesuffix("]").partition("[")
+    trace = trace_of(step)
+    for visit in reversed(trace.visits):
+        if visit.node and field in _assigned_by(visit.node) and _is_about(visit, peer):
+            return Hop(step, f"{name} left `{key}` as it was", shown_for(visit), _field=(name, key))
+    for visit in trace.visits:
+        for line in skipped_by(visit):
+            if _reaches(line, trace, _assigned_by, field) if through_calls else field in _assigned_by(line):
+                return _kept_from(step, visit, line.lineno, f"{name}’s `{key}` stayed", (name, key))
+    return None
 
 
 def _of_each_kind(steps: "Iterator[Step]", peer: str) -> "Iterator[Step]":
@@ -69,23 +76,27 @@ def why_not(step: "Step", function: Function, number: int) -> Hop | None:
     inside = [visit for visit in visits if visit.call.function.code == function.code]
     for visit in reversed(inside):
         if any(line.lineno <= number <= (line.end_lineno or 0) for line in skipped_by(visit)):
-            return _kept_from(step, visit, function, number, f"line {number} did not run")
-    for visit in reversed(visits) if not inside else ():
+            return _kept_from(step, visit, number, f"line {number} did not run")
+    return None if inside else why_not_called(step, function.name)
+
+
+def why_not_called(step: "Step", method: str) -> Hop | None:
+    """Return the last condition in a step that kept a method from being called, also through others; or None."""
+    trace = trace_of(step)
+    for visit in reversed(trace.visits):
         for line in skipped_by(visit):
-            if function.name in _called_by(line):
-                return _kept_from(step, visit, visit.call.function, line.lineno, f"`{function.name}` was not called")
+            if method in _called_by(line) or _reaches(line, trace, _called_by, method):
+                return _kept_from(step, visit, line.lineno, f"`{method}` was not called")
     return None
 
 
-def _kept_from(
-    step: "Step", visit: Visit, function: Function, number: int, words: str, field: tuple[str, str] | None = None
-) -> Hop:
+def _kept_from(step: "Step", visit: Visit, number: int, words: str, field: tuple[str, str] | None = None) -> Hop:
     if visit.call.is_withheld:
         return Hop(step, words, shown_for(visit), _field=field)
     cause = "the loop had nothing to go through"
     if visit.truth is not None:
         cause = f"the condition was {str(visit.truth).lower()}"
-    return Hop(step, f"{words}, as {cause}", visit, (function, number), field)
+    return Hop(step, f"{words}, as {cause}", visit, (visit.call.function, number), field)
 
 
 def skipped_by(visit: Visit) -> list[ast.stmt]:
@@ -137,14 +148,15 @@ def _called_by(statement: ast.stmt) -> frozenset[str]:
     return frozenset() if hasattr(statement, "body") else frozenset(getattr(call, "attr", "") for call in calls)
 
 
-def _calls_one_that_assigns(statement: ast.stmt, field: str, trace: Trace) -> bool:
+def _reaches(statement: ast.stmt, trace: Trace, names_in: Callable[[ast.stmt], frozenset[str]], wanted: str) -> bool:
+    """Return whether a statement leads to a method of the server in which a statement assigns or calls a name."""
     server = type(next((each.value for each in trace.calls[0].variables.values() if each.path == "self"), None))
     names = set(_called_by(statement))
     waiting = list(names)
     for name in waiting:  # it grows by what these call
         code = getattr(getattr(server, name, None), "__code__", None)
         for inner in function_of(code).statements.values() if code else ():
-            if field in _assigned_by(inner):
+            if wanted in names_in(inner):
                 return True
             waiting += _called_by(inner) - names
             names |= _called_by(inner)

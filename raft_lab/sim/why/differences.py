@@ -1,0 +1,60 @@
+"""In a step whose outcome differs from Raft's, find the line that made that outcome, or the condition that skipped one."""
+
+from collections.abc import Iterator
+from dataclasses import fields, replace
+from typing import TYPE_CHECKING
+
+from raft_lab.sim.why.hop import Hop, shown_for
+from raft_lab.sim.why.origins import part_of, why_field, why_sent
+from raft_lab.sim.why.stayed import why_kept_in, why_not_called
+from raft_lab.sim.why.steps import trace_of
+from raft_lab.sim.world import Transition
+
+if TYPE_CHECKING:
+    from raft_lab.sim.tape import Step
+
+_FIELDS = ("current_term", "voted_for", "role", "log", "commit_index", "last_applied", "match_index", "next_index")
+
+
+def why_different(step: "Step", usual: Transition, words: str) -> Hop:
+    """Return a hop with these words. If a line is simply missing, it has no line.
+
+    Args:
+        step: a step of a server.
+        usual: what Raft's own server does in its place.
+        words: what the server does instead.
+    """
+    hop = next((hop for hop in _places(step, usual) if hop and hop.step is step), None)
+    return replace(hop, words=words, _field=None) if hop else Hop(step, words)
+
+
+def _places(step: "Step", usual: Transition) -> Iterator[Hop | None]:
+    """Yield a place for each difference. A wrong field comes first, because the messages usually follow from it."""
+    assert step.action is not None
+    assert step.parent is not None
+    name, own = step.action.actor, step.transition
+    before, after, of_raft = (world.servers[name] for world in (step.parent.world, own.world, usual.world))
+    for key in _FIELDS:
+        if part_of(after, key, with_own=False) != part_of(of_raft, key, with_own=False):
+            has_changed = part_of(after, key, with_own=False) != part_of(before, key, with_own=False)
+            yield why_field(step, name, key) if has_changed else why_kept_in(step, name, key)
+    if after.machine != of_raft.machine or own.answers != usual.answers:
+        yield _why_done(step, "apply", "redirect", "answer")
+    if own.timer_reset != usual.timer_reset:
+        yield _why_done(step, "reset_election_timer")
+    twins = {(sent.dst, type(sent).__name__): sent for sent in usual.sent}
+    for sent in own.sent:
+        twin = twins.pop((sent.dst, type(sent).__name__), None)
+        names = [each.name for each in fields(twin)] if twin else ["src"]
+        if differing := [name for name in names if getattr(sent, name, None) != getattr(twin, name, None)]:
+            yield why_sent(step, sent, differing[0])
+    if twins:
+        yield why_not_called(step, "send")
+
+
+def _why_done(step: "Step", *actions: str) -> Hop | None:
+    """Return the last line that asked the lab for one of these, or else the condition that kept one from asking."""
+    for visit in reversed(trace_of(step).visits):
+        if set(visit.actions) & set(actions):
+            return Hop(step, "", shown_for(visit))
+    return next(filter(None, (why_not_called(step, action) for action in actions)), None)
