@@ -70,6 +70,7 @@ class Evaluation:
         self._look_up = look_up
         self._bound = bound  # the variables of a comprehension, in which nothing can be waited for
         self._known: dict[ast.AST, Seen] = {}
+        self._truths: dict[ast.AST, bool] = {}
 
     def go_on(self) -> None:
         """Read ahead until the statement ends, or needs the result of a call."""
@@ -102,8 +103,14 @@ class Evaluation:
         """Return the value of a part, if it has been evaluated."""
         return self._known.get(node) if node else None
 
+    def truth_of(self, node: ast.expr) -> bool | None:
+        """Return whether a part was true when it was evaluated, or None if that is not known."""
+        return self._truths.get(node)
+
     def _note(self, node: ast.AST, seen: Seen) -> Seen:
         self._known[node], seen.read_in = seen, self._visit
+        if node is getattr(self._visit.node, "test", None) and (truth := _computed(bool, seen).value) is not UNKNOWN:
+            self._truths[node] = truth
         self._visit.seen.setdefault(node, []).append(seen)
         return seen
 

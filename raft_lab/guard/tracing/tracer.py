@@ -260,11 +260,10 @@ class _Tracer(io.TextIOBase):
         self._note_changes()
         match visit.node:
             case ast.If(test, body) | ast.While(test, body) if top.evaluation:
-                seen = top.evaluation.known(test)
                 if body[0].lineno > (test.end_lineno or 0):
                     visit.truth = body[0].lineno <= next_line <= (body[-1].end_lineno or 0)
-                elif seen and type(seen.value) is bool:  # the body is on the same line
-                    visit.truth = seen.value
+                else:  # the body is on the same line
+                    visit.truth = top.evaluation.truth_of(test)
             case ast.For(target, source, body) if body[0].lineno <= next_line <= (body[-1].end_lineno or 0):
                 first = next(each for each in reversed(top.call.visits) if each.node is visit.node and each.seen)
                 self._bind(top, target, None, first.seen.get(source, [None])[-1])

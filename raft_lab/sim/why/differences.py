@@ -1,4 +1,4 @@
-"""In a step whose outcome differs from Raft's, find the line that made that outcome, or the condition that skipped one."""
+"""In a step that differs from Raft's, find the line that made its outcome, or the condition that skipped one."""
 
 from collections.abc import Iterator
 from dataclasses import fields, replace

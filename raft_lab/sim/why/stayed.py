@@ -144,8 +144,10 @@ def _assigned_by(statement: ast.stmt) -> frozenset[str]:
 
 @functools.lru_cache(maxsize=4096)
 def _called_by(statement: ast.stmt) -> frozenset[str]:
-    calls = (node.func for node in ast.walk(statement) if isinstance(node, ast.Call))
-    return frozenset() if hasattr(statement, "body") else frozenset(getattr(call, "attr", "") for call in calls)
+    """Return the functions that a simple statement calls, with the methods of the server and of its host."""
+    nodes = () if hasattr(statement, "body") else ast.walk(statement)
+    calls = (ast.unparse(node.func).rpartition(".") for node in nodes if isinstance(node, ast.Call))
+    return frozenset(name for owner, _, name in calls if owner in ("", "self", "self.host", "super()"))
 
 
 def _reaches(statement: ast.stmt, trace: Trace, names_in: Callable[[ast.stmt], frozenset[str]], wanted: str) -> bool:
