@@ -5,7 +5,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from raft_lab.guard.tracing.source import Function
-from raft_lab.sim import Cluster, Step
+from raft_lab.sim import Step
+from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.sim.why.hop import Hop
 from raft_lab.sim.why.stayed import why_not
 from raft_lab.sim.why.steps import trace_of
@@ -32,7 +33,7 @@ class LineSearch:
     """
 
     def __init__(
-        self, cluster: Cluster, last: Step, function: Function, number: int, *, stays_in_the_run: bool
+        self, cluster: BaseCluster, last: Step, function: Function, number: int, *, stays_in_the_run: bool
     ) -> None:
         self._cluster, self._last, self._function, self.number = cluster, last, function, number
         run, now = last.path(), cluster.now

@@ -45,7 +45,8 @@ class WorkbenchSession(LabSession):
         self._sent: dict[int, object] = {}  # by a step's number, all that its code depends on
         self._wanted: list[Step] = []
         self._differences: list[Json] = []
-        is_raft = is_all_ours(cluster.world.behaviour) and not cluster.now.modified
+        server: object = cluster.world.behaviour
+        is_raft = isinstance(server, type) and is_all_ours(server) and not cluster.now.modified
         self._compared = len(cluster.tape) if is_raft else cluster.tape.first  # the first step that may still differ
         self._end = cluster.tape[step_notes.endings.get(cluster.tape.start, cluster.now.id)]
         if finding is not _NO_FINDING:
@@ -80,7 +81,12 @@ class WorkbenchSession(LabSession):
             first = max(cluster.tape.first, min(middle - window // 2, len(cluster.tape) - window))
             steps = [cluster.now, *steps[first - cluster.tape.first :][:window]]
         steps = [*steps, *cluster.foresee(min(ahead, window))]
-        notes = {"end": self._end.id, "opens_at": opens_at, "wrong_step": finding.wrong_step, "stall": finding.stall}
+        notes: Json = {
+            "end": self._end.id,
+            "opens_at": opens_at,
+            "wrong_step": finding.wrong_step,
+            "stall": finding.stall,
+        }
         if edit := finding.edit:
             before = encode_code(edit.before, trace_of(edit.before), self._table)
             notes["edit"] = {**edit._asdict(), "before": before}

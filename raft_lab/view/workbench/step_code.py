@@ -134,8 +134,17 @@ def _span(function: Function, node: ast.expr | ast.arg) -> Json:
     """Return where a part of a statement is in its first line. Python counts bytes, and the browser UTF-16 units."""
     text = function.text(node.lineno).encode()
     end = node.end_col_offset if node.end_lineno == node.lineno else len(text)
-    start, end = (len(text[:at].decode(errors="ignore").encode("utf-16-le")) // 2 for at in (node.col_offset, end))
-    return {"line": node.lineno, "from": start, "to": end}
+    return {
+        "line": node.lineno,
+        "from": _length_in_browser(text[: node.col_offset]),
+        "to": _length_in_browser(text[:end]),
+    }
+
+
+def _length_in_browser(utf_8: bytes) -> int:
+    """Count UTF-16 units. On the site, that codec would cost a large download."""
+    text = utf_8.decode(errors="ignore")
+    return len(text) if text.isascii() else sum(2 if letter > "\uffff" else 1 for letter in text)
 
 
 def _unread_parameters(call: Call) -> Iterator[Json]:
