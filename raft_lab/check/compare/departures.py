@@ -12,7 +12,7 @@ from typing import Any
 
 from raft_lab.check.compare.case import Case, Contrast, compare_values
 from raft_lab.check.compare.claims import CLAIMS
-from raft_lab.check.compare.differences import situation_of
+from raft_lab.check.compare.situations.situation import situation_of
 from raft_lab.raft import Outcome, State, messages as rpc
 from raft_lab.raft.own_messages import USUAL_KINDS, is_own
 from raft_lab.sim import Step, Transition, step_notes

@@ -24,7 +24,7 @@ from raft_lab.check.compare.purity import impurity, names_servers
 from raft_lab.check.compare.reasons import hint, rule
 from raft_lab.check.compare.situations.drawn import forget_drawn_situations
 from raft_lab.check.compare.situations.reached import reached
-from raft_lab.check.compare.situations.situation import THREE, Crash, Situation, kind_of
+from raft_lab.check.compare.situations.situation import THREE, Crash, Situation, kind_of, situation_of
 from raft_lab.check.compare.situations.small import (
     KINDS,
     all_small_situations,
@@ -38,7 +38,6 @@ from raft_lab.guard.explaining import explained
 from raft_lab.raft import AppendEntries, Log, Server, Snapshot, base
 from raft_lab.raft.own_messages import is_own
 from raft_lab.raft.state import ElectionTimeout, Event, Outcome, Receive
-from raft_lab.sim import Action, World, actions
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.tape import Step
@@ -440,13 +439,3 @@ def departure(step: Step) -> Difference | None:
     now = step.schedule.timing.local(step.action.actor, step.schedule.now_us)
     situation = situation_of(before, step.action, now)
     return None if situation is None else difference(server, situation)
-
-
-def situation_of(world: World, action: Action, now: int = 0) -> Situation | None:
-    """Return the state and the event that an action hands to a server whose clock shows `now`, if there are any."""
-    if isinstance(action, actions.Crash):
-        return Situation(world.servers[action.actor], Crash())
-    event = Receive(action.message) if isinstance(action, actions.Deliver) else getattr(action, "event", None)
-    if event is None or isinstance(action, actions.Wipe):
-        return None
-    return Situation(world.servers[action.actor], event, now)

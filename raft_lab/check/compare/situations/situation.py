@@ -7,6 +7,7 @@ from raft_lab.base.values import FrozenMap, Value
 from raft_lab.raft import Command, Configuration, Entry, Log, Machine, Server, Snapshot
 from raft_lab.raft.messages import AppendEntries, InstallSnapshot, Message, RequestVote
 from raft_lab.raft.state import Event, Follower, Leader, Progress, Receive, Role, State
+from raft_lab.sim import Action, World, actions
 
 
 class Crash(Value):
@@ -120,3 +121,13 @@ def _beyond_small(message: Message) -> int:
     elif isinstance(message, InstallSnapshot):
         last_index = message.snapshot.last_included_index
     return max(0, message.term - _SMALL) + max(0, last_index - _SMALL)
+
+
+def situation_of(world: World, action: Action, now: int = 0) -> Situation | None:
+    """Return the state and the event that an action hands to a server whose clock shows `now`, if there are any."""
+    if isinstance(action, actions.Crash):
+        return Situation(world.servers[action.actor], Crash())
+    event = Receive(action.message) if isinstance(action, actions.Deliver) else getattr(action, "event", None)
+    if event is None or isinstance(action, actions.Wipe):
+        return None
+    return Situation(world.servers[action.actor], event, now)
