@@ -7,7 +7,6 @@ from raft_lab.check.compare.departures import differing_steps
 from raft_lab.guard.tracing.evidence import values_of
 from raft_lab.sim import step_notes
 from raft_lab.sim.actions import Crash
-from raft_lab.sim.narration.key_steps.causes import usual_effect
 from raft_lab.sim.why.differences import why_different
 from raft_lab.sim.why.endings import why_broken, why_stuck
 from raft_lab.sim.why.hop import Hop
@@ -58,8 +57,8 @@ def first_hops(cluster):
     if finding.wrong_step:
         yield Hop(cluster.tape[finding.wrong_step], "the workbench opens here")
     yield why_broken(*cluster.violations[0]) if cluster.violations else why_stuck(cluster.now)
-    for step, words in differing_steps(cluster.history):
-        yield why_different(step, usual_effect(step), words)
+    for step, _ in differing_steps(cluster.history):
+        yield why_different(step)
         break
 
 

@@ -1,9 +1,10 @@
 """In a step that differs from Raft's, find the line that made its outcome, or the condition that skipped one."""
 
 from collections.abc import Iterator
-from dataclasses import fields, replace
+from dataclasses import fields
 from typing import TYPE_CHECKING
 
+from raft_lab.sim.narration.key_steps.causes import usual_effect
 from raft_lab.sim.why.hop import Hop, shown_for
 from raft_lab.sim.why.origins import part_of, why_field, why_sent
 from raft_lab.sim.why.stayed import why_kept_in, why_not_called
@@ -16,16 +17,11 @@ if TYPE_CHECKING:
 _FIELDS = ("current_term", "voted_for", "role", "log", "commit_index", "last_applied", "match_index", "next_index")
 
 
-def why_different(step: "Step", usual: Transition, words: str) -> Hop:
-    """Return a hop with these words. If a line is simply missing, it has no line.
-
-    Args:
-        step: a step of a server.
-        usual: what Raft's own server does in its place.
-        words: what the server does instead.
-    """
-    hop = next((hop for hop in _places(step, usual) if hop and hop.step is step), None)
-    return replace(hop, words=words, _field=None) if hop else Hop(step, words)
+def why_different(step: "Step") -> Hop:
+    """Return the line behind the first thing that a server does otherwise than Raft. That line may be missing."""
+    usual = usual_effect(step)
+    hops = _places(step, usual) if usual else ()
+    return next((hop for hop in hops if hop and hop.step is step), Hop(step, "this step differs from Raft"))
 
 
 def _places(step: "Step", usual: Transition) -> Iterator[Hop | None]:
@@ -56,5 +52,5 @@ def _why_done(step: "Step", *actions: str) -> Hop | None:
     """Return the last line that asked the lab for one of these, or else the condition that kept one from asking."""
     for visit in reversed(trace_of(step).visits):
         if set(visit.actions) & set(actions):
-            return Hop(step, "", shown_for(visit))
+            return Hop(step, f"{step.action and step.action.actor} called `{visit.actions[-1]}`", shown_for(visit))
     return next(filter(None, (why_not_called(step, action) for action in actions)), None)

@@ -34,6 +34,8 @@ def why_value(step: "Step", seen: Seen) -> Hop | None:
         return why_field(step.parent, name, origin.name)
     if origin.kind == "field":
         return _setting(step, name, origin.name, origin.visit)
+    if origin.visit.call.is_withheld and origin.kind == "variable":  # even its name is a part of our answer
+        return Hop(step, "that value was computed", shown_for(origin.visit))
     verb = "returned" if origin.kind == "result" else "was"
     given = origin.visit.results.get("returns" if origin.kind == "result" else origin.name) or seen.text
     return Hop(step, f"`{origin.name}` {verb} `{given}`", _inside_of(origin.visit))

@@ -1,7 +1,6 @@
 """Turn a click in the workbench into an answer from `sim/why/`."""
 
 from collections.abc import Callable, Container
-from dataclasses import replace
 from typing import NamedTuple
 
 from raft_lab.guard.tracing.trace import Trace
@@ -67,7 +66,7 @@ def answer_to(question: Json, step: Step, trace: Trace, stall: Step | None, visi
                 seen = all_seen(trace.visits[visit])[place]
                 if seen.origin and seen.origin.kind == "field":
                     return about_field(name, seen.origin.name, lambda: why_value(step, seen))
-                return Answer(_discreet(why_value(step, seen)), "No earlier line has given this value.")
+                return Answer(why_value(step, seen), "No earlier line has given this value.")
     raise ActionRefused(f"this picture does not work with this version of raft_lab: {question!r}"[:300])
 
 
@@ -76,10 +75,3 @@ def _about_ending(step: Step) -> Answer:
     if broken := next((earlier for earlier in step.path() if earlier.violations), None):
         return Answer(why_broken(broken, broken.violations[0]))
     return Answer(why_stuck(step), "No single line has kept the run from going on. Click a value to ask about it.")
-
-
-def _discreet(hop: Hop | None) -> Hop | None:
-    """A value can come from a variable in our answer to a task, whose name must not be shown."""
-    if hop and hop._visit and hop._visit.call.is_withheld and hop.words.startswith("`"):
-        return replace(hop, words="that value was computed")
-    return hop

@@ -11,6 +11,7 @@ from raft_lab.base.errors import HandlerError
 from raft_lab.check.compare.departures import differing_steps
 from raft_lab.guard.tracing.trace import Trace
 from raft_lab.sim import Step, Transition, actions, step_notes
+from raft_lab.sim.why.differences import why_different
 from raft_lab.sim.why.hop import Hop
 from raft_lab.sim.why.steps import trace_of, trace_of_action
 from raft_lab.view.lab.encoding.frames import compress
@@ -111,7 +112,7 @@ class WorkbenchSession(LabSession):
         """Return the code of some steps with the functions that the browser lacks, and count them as sent."""
         distinct = {step.id: step for step in steps}
         self._sent |= {number: _inputs_of(step) for number, step in distinct.items()}
-        news: Json = {"steps": [encode_code(step, trace_of(step), self._table) for step in distinct.values()]}
+        news: Json = {"steps": [self._code_of(step) for step in distinct.values()]}
         if self._failing:
             step, trace = self._failing
             error = next((visit for visit in reversed(trace.visits) if visit.error), None)
@@ -124,6 +125,12 @@ class WorkbenchSession(LabSession):
         self._sent_functions = set(functions)
         is_all_compared = self._compared >= len(self.cluster.tape) or self.cluster.driver is not None
         return news | {"differences": self._differences, "is_all_compared": is_all_compared}
+
+    def _code_of(self, step: Step) -> Json:
+        """Encode a step's code. If it differs from Raft's, mark the line that made its outcome."""
+        differs = any(difference["step"] == step.id for difference in self._differences)
+        marked = why_different(step)._visit if differs else None
+        return encode_code(step, trace_of(step), self._table, marked)
 
     def _compare_with_raft(self) -> None:
         """Look for differences from Raft in some more steps."""
