@@ -23,6 +23,15 @@ def changed(name):
     return edited_page(*change["edits"]) if "edits" in change else subclass(change["code"])
 
 
+def edit_of(name):
+    """Return the lines of this change. In a subclass, these are all of its own."""
+    right = inspect.getsource(raft) if "edits" in CHANGES[name] else ""
+    wrong = CHANGES[name].get("code", right)
+    for old, new in CHANGES[name].get("edits", ()):
+        wrong = wrong.replace(old, new)
+    return right, wrong
+
+
 def edited_page(*edits):
     """Return servers that run Raft on one page with these replacements, each a pair of an old and a new text."""
     source = inspect.getsource(raft)

@@ -5,7 +5,7 @@ from dataclasses import asdict, replace
 
 import pytest
 
-from check.changes import CHANGES, assert_has_the_right_answer, changed, edited_page
+from check.changes import CHANGES, assert_has_the_right_answer, changed, edit_of, edited_page
 from raft_lab import Cluster, HandlerError, Leader, Server, Shop, as_server, explore, fuzz, shrink, with_rules, without
 from raft_lab.check.compare.departures import note_departures
 from raft_lab.check.fuzz.arguments import make_plan
@@ -19,6 +19,7 @@ from raft_lab.raft.state import ReadDone
 from raft_lab.sim import ActionRefused, actions
 from raft_lab.sim.narration.key_steps.choice import key_steps
 from raft_lab.view.lab.encoding.frames import encode_step
+from sim.trails import check_the_trail
 
 MARK = "This step differs from "
 REFUTED = [name for name, change in CHANGES.items() if change["label"] == "unsafe" and not change.get("is_undecided")]
@@ -59,6 +60,15 @@ def test_the_story_of_an_unsafe_change_marks_a_step_that_differs(name):
     assert marked
     assert not any(is_rafts(step, raft) for step in marked)
     assert all(words in str(report) for words in marked.values())
+    check_the_trail(name, report.counterexample.cluster(), *edit_of(name))
+
+
+@pytest.mark.slow
+@pytest.mark.sample(1)
+@pytest.mark.at_night(8)
+@pytest.mark.parametrize("name", [name for name, change in CHANGES.items() if change["label"] == "stuck"])
+def test_five_clicks_lead_from_a_stall_to_its_change(name):
+    check_the_trail(name, fuzz(changed(name), progress=False).counterexample.cluster(), *edit_of(name))
 
 
 def double_vote(server=Server):

@@ -11,6 +11,7 @@ from raft_lab.course import YOUR_RAFT
 from raft_lab.course.capstone.card import content_of, reminder_of
 from raft_lab.course.exercises.check_modes import awaited, briefly
 from raft_lab.guard.tracing.listing import lines_run
+from sim.trails import check_the_trail
 
 pytestmark = pytest.mark.slow
 
@@ -79,6 +80,8 @@ def test_a_mistake_fails_its_own_stage_with_a_short_run(name):
     broken = {violation.invariant for step in run.cluster().history for violation in step.violations}
     if run.violation.invariant in ("Election Safety", "Leader Completeness", "State Machine Safety"):
         assert run.violation.invariant in broken
+    habits = [edit for edit in WRONG[name][1] if " =>" not in edit]
+    check_the_trail(name, YOUR_RAFT._run_for(verdict, None), edited(habits), edited(WRONG[name][1]))
 
 
 @pytest.mark.sample(1)

@@ -15,6 +15,8 @@ from raft_lab.sim.why.stayed import why_stayed
 from raft_lab.sim.why.steps import trace_of, trace_of_action
 
 MOST_CLICKS = 5
+WITHOUT_A_TRAIL = ()
+"""The mistakes of `check/changes.toml` and of the capstone's bank to which so few clicks do not lead."""
 
 
 class Edit:
@@ -90,3 +92,8 @@ def shortest_trail(cluster, edit):
                 known.add(place)
                 waiting.append([*trail, hop])
     return None
+
+
+def check_the_trail(name, cluster, right_source, wrong_source):
+    trail = shortest_trail(cluster, Edit(right_source, wrong_source))
+    assert (trail is None) == (name in WITHOUT_A_TRAIL), trail or list(first_hops(cluster))
