@@ -107,3 +107,35 @@ def test_a_saved_page_shows_the_code_and_says_what_needs_python(browser, tmp_pat
         press(page, "First step that differs from Raft")
         press(page, "is_fit is True")
         expect(page.locator(".rl-instruction")).to_contain_text("This needs a running Python")
+
+
+def test_a_step_that_differs_marks_the_students_line_and_not_the_engines_that_acted_on_it(show):
+    rule = "class Mine(Shop):\n    def log_is_up_to_date(self, index, term):\n        return True\n"
+    workbench = show(longer_but_older_log(f"from raft_lab import Shop\n{rule}"))
+    press(workbench, "First step that differs from Raft")
+    expect(workbench.locator(".rl-wb-marked")).to_contain_text("return True")
+    expect(workbench.locator(".rl-main")).to_have_text("Edit line 4")
+
+
+def test_a_missing_line_marks_its_method_and_folds_none_of_its_lines_that_ran(show):
+    cluster = Cluster(3, server=class_in(VOTER.replace("self.reset_election_timer()", "\n            pass" * 30)))
+    cluster.step(2)
+    workbench = show(cluster)
+    expect(workbench.locator(".rl-wb-marked")).to_contain_text("def on_request_vote(")
+    expect(workbench.locator(".rl-instruction")).to_contain_text("Is a line wrong or missing")
+    expect(workbench.locator(".rl-wb-folded")).to_have_count(0)
+
+
+def test_a_stall_in_the_wrong_step_offers_its_line_and_no_trail_away_from_it(show):
+    cluster = Cluster(3, server=class_in(VOTER.replace("self.current_term, granted)", "self.current_term, False)")))
+    cluster.step(2)
+    findings[cluster.tape.start] = Finding(wrong_step=2, stall="no server becomes leader")
+    expect(show(cluster).locator(".rl-main")).to_have_text("Edit line 14")
+
+
+def test_the_first_answer_does_not_repeat_its_question(show):
+    cluster = Cluster(3, server=class_in(VOTER))
+    cluster.step(2)
+    workbench = show(cluster)
+    press(workbench, "is_free is True")
+    expect(workbench.locator(".rl-wb-trail")).to_contain_text("it got that value in line")

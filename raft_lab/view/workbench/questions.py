@@ -3,8 +3,9 @@
 from collections.abc import Callable, Container
 from typing import NamedTuple
 
-from raft_lab.guard.tracing.trace import Trace
+from raft_lab.guard.tracing.trace import Call, Trace, Visit
 from raft_lab.sim import ActionRefused, Step, actions
+from raft_lab.sim.why.differences import why_different
 from raft_lab.sim.why.endings import why_broken, why_stuck
 from raft_lab.sim.why.hop import Hop
 from raft_lab.sim.why.origins import why_field, why_sent, why_value
@@ -68,6 +69,19 @@ def answer_to(question: Json, step: Step, trace: Trace, stall: Step | None, visi
                     return about_field(name, seen.origin.name, lambda: why_value(step, seen))
                 return Answer(why_value(step, seen), "No earlier line has given this value.")
     raise ActionRefused(f"this picture does not work with this version of raft_lab: {question!r}"[:300])
+
+
+def code_behind_difference(step: Step, trace: Trace) -> Visit | Call | None:
+    """Return the student's line that makes a step differ from Raft's or, if no line stands out, their handler."""
+    visit = why_different(step)._visit
+    own = [each for each in trace.visits if each.call.function.is_students]
+    if not own or (visit and visit.call.function.is_students):
+        return visit
+    # Raft's own code has only acted on what the student's code gave it.
+    if visit and (earlier := [each for each in own if each.index < visit.index]):
+        return earlier[-1]
+    outermost = [each for each in own if not any(one.call.function.is_students for one in each.call.callers())]
+    return outermost[-1].call
 
 
 def _about_ending(step: Step) -> Answer:

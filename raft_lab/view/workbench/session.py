@@ -11,7 +11,6 @@ from raft_lab.base.errors import HandlerError
 from raft_lab.check.compare.departures import differing_steps
 from raft_lab.guard.tracing.trace import Trace
 from raft_lab.sim import Step, Transition, actions, step_notes
-from raft_lab.sim.why.differences import why_different
 from raft_lab.sim.why.hop import Hop
 from raft_lab.sim.why.steps import trace_of, trace_of_action
 from raft_lab.view.lab.encoding.frames import compress
@@ -19,7 +18,7 @@ from raft_lab.view.lab.session import LabSession
 from raft_lab.view.payload import Json
 from raft_lab.view.workbench.functions import FunctionTable
 from raft_lab.view.workbench.line_search import LineSearch
-from raft_lab.view.workbench.questions import Answer, answer_to, place_of
+from raft_lab.view.workbench.questions import Answer, answer_to, code_behind_difference, place_of
 from raft_lab.view.workbench.step_code import encode_code
 
 SHORT_RUN = 120  # a workbench opens with the code of all steps if there are at most this many
@@ -127,10 +126,10 @@ class WorkbenchSession(LabSession):
         return news | {"differences": self._differences, "is_all_compared": is_all_compared}
 
     def _code_of(self, step: Step) -> Json:
-        """Encode a step's code. If it differs from Raft's, mark the line that made its outcome."""
-        differs = any(difference["step"] == step.id for difference in self._differences)
-        marked = why_different(step)._visit if differs else None
-        return encode_code(step, trace_of(step), self._table, marked)
+        """Encode a step's code. If it differs from Raft's, mark the code that made its outcome."""
+        trace = trace_of(step)
+        differs = step.id in (self._finding.wrong_step, *(difference["step"] for difference in self._differences))
+        return encode_code(step, trace, self._table, code_behind_difference(step, trace) if differs else None)
 
     def _compare_with_raft(self) -> None:
         """Look for differences from Raft in some more steps."""

@@ -106,6 +106,8 @@ function highestRank(listing) {
 function rank({ block, skipped, added }, { number, statement, is_unreached }) {
   const line = block?.lines[statement];
   if (number === skipped || added?.has(number) || line?.mark === "marked" || line?.error) return IMPORTANCE.marked;
+  // To see what a marked method lacks, the reader needs all that it did.
+  if (line && block?.is_marked && !markedLineOf(block)) return IMPORTANCE.marked;
   if (line?.mark || line?.printed) return IMPORTANCE.guard;
   if (line?.tests || line?.changes || is_unreached) return IMPORTANCE.decides;
   return line ? IMPORTANCE.ran : IMPORTANCE.skipped;
@@ -150,6 +152,14 @@ function heightOf({ source: { rows }, block, isOpen, hidden, version }, room) {
     height += (pieces + extraRows) * room.row + Math.min(pieces, values?.length ?? 0) * room.values;
   }
   return height;
+}
+
+/**
+ * @param {CodeBlock} [block]
+ * @returns {number} 0 if it has none
+ */
+export function markedLineOf(block) {
+  return Number(Object.entries(block?.lines ?? {}).find(([, line]) => line.mark === "marked")?.[0] ?? 0);
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { markup } from "../common/dom.js";
 import { sentencesOf } from "../run/key_steps.js";
+import { markedLineOf } from "./folding.js";
 
 /** @typedef {import("./bench.js").Bench} Bench */
 /** @typedef {import("../frame/strip.js").Strip} Strip */
@@ -47,14 +48,17 @@ export function stripOf(bench, usual) {
  * @returns {Strip}
  */
 function taskOf(bench, usual) {
-  const { session, book: { notes }, lab, trail } = bench;
+  const { session, book: { notes, functions }, lab, trail } = bench;
   const tag = "Workbench";
   const edit = editMove(bench);
+  const marked = bench.code?.blocks.find((block) => block.is_marked);
+  const question = marked && !functions[marked.function].file &&
+    (markedLineOf(marked) ? "Is the marked line right?" : "Is a line wrong or missing in the marked method?");
   if (trail) {
     const main = edit ?? { label: "Start again", press: () => bench.shortenTrail(0), isQuiet: true };
-    if (edit) return { tag: "Why?", words: "*Is the marked code right?* If it is, click a value to ask why.", main };
-    const place = bench.code?.blocks.some((block) => block.is_marked) ? "This code is Raft’s own" : "No line did this";
-    return { tag: "Why?", words: `*${place}.* Click a value to ask why.`, main };
+    const place = marked ? "The marked code is Raft’s own" : "No line did this";
+    const lead = question || `${place}${edit && marked ? ", but yours also ran" : ""}.`;
+    return { tag: "Why?", words: `*${lead}* Click a value to ask why.`, main };
   }
   if (bench.showsFailure) return { tag, words: "*Your handler fails here.* Click a value to ask why.", main: edit };
   const hasOtherTask = lab.tour.strip || lab.prediction.text || lab.model.get("progress")?.task;
@@ -65,9 +69,15 @@ function taskOf(bench, usual) {
     return { tag: "The same run again", words, main: session.cursor < notes.end ? toTheEnd : usual.main };
   }
   const ending = endingOf(bench);
+  // A stall's "Why?" would lead away from the code that differs from Raft.
+  if (question && edit && !bench.hop && (!ending || ending.isStall)) {
+    const controls = session.cursor === notes.wrong_step && session.cursor < notes.end &&
+      markup`<button class="rl-button rl-wb-differs" click=${toTheEnd.press}>${toTheEnd.label}</button>`;
+    return { tag, words: `*${question}* Click a value to ask why.`, main: edit, controls };
+  }
   if (ending) {
     const main = { label: "Why?", press: () => bench.askWhy({ about: "ending" }, ending.words) };
-    return { tag, words: "*Find the line that did this.* Click the stamp, or any value, to ask why.", main };
+    return { tag, words: "*Find the line that did this.* Click a value to ask why.", main };
   }
   if (session.cursor === notes.wrong_step && !bench.hop) {
     const words = "*The check has found a mistake in this step.* Click a value to ask why.";
@@ -82,22 +92,14 @@ function taskOf(bench, usual) {
  * @param {Bench} bench
  */
 function editMove(bench) {
-  const { code, book: { functions }, trail } = bench;
+  const { code, book: { functions } } = bench;
   const own = code?.blocks.filter((block) => !functions[block.function].file) ?? [];
-  const block = own.find((each) => each.is_marked) ?? (trail ? undefined : own[0]);
+  const block = own.find((each) => each.is_marked) ?? own[0];
   const source = block && functions[block.function];
   if (!block || !source?.rows.length) return undefined;
   const line = markedLineOf(block);
   const label = line ? `Edit line ${line}` : "Edit your code";
   return { label, press: () => bench.openInCell(source, line || source.rows[0].number) };
-}
-
-/**
- * @param {CodeBlock} [block]
- * @returns {number} 0 if it has none
- */
-function markedLineOf(block) {
-  return Number(Object.entries(block?.lines ?? {}).find(([, line]) => line.mark === "marked")?.[0] ?? 0);
 }
 
 /** @param {Bench} bench */
@@ -125,8 +127,9 @@ export function trailPart(bench) {
     const returnHere = () => bench.shortenTrail(place + 1);
     const badge = markup`
       <button class="rl-wb-badge" title=${hop.words.replaceAll("`", "")} click=${returnHere}>${place + 1}</button>`;
+    const words = place === 0 && hop.words === start ? "it got that value" : hop.words;
     const joint = markup`<span class="rl-wb-joint">${place ? ", because " : " because "}</span>`;
-    return markup`<span>${joint}${badge}<span data-last=${isLast}>${isCut ? "…" : withCode(hop.words)}</span></span>`;
+    return markup`<span>${joint}${badge}<span data-last=${isLast}>${isCut ? "…" : withCode(words)}</span></span>`;
   });
   const { other } = stops[stops.length - 1];
   const block = code?.blocks.find((each) => each.is_marked);

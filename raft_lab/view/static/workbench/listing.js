@@ -2,7 +2,7 @@
 
 import { markup } from "../common/dom.js";
 import { counted } from "../common/words.js";
-import { isBareCondition, withoutLongComment } from "./folding.js";
+import { isBareCondition, markedLineOf, withoutLongComment } from "./folding.js";
 
 /**
  * @typedef {object} ListingHost
@@ -90,8 +90,8 @@ function headPart(listing, { setOpen, bench, columns }) {
   const [call, calls] = block?.call ?? [1, 1];
   const effects = (isOpen ? [] : block?.effects ?? []).map((change) => `${change.key} ${change.old} → ${change.new}`);
   const room = columns - name.length - (file ? TAG_LENGTH : 0);
-  const isMarked = !isOpen && Boolean(block?.is_marked);
-  const about = block?.is_folded && !isOpen ? "our answer to a task: click to open it" : rows.length ? file : "";
+  const isMarked = Boolean(block?.is_marked) && !(isOpen && markedLineOf(block));
+  const about = block?.is_folded && !isOpen ? "spoiler: it solves a task" : rows.length ? file : "";
   const tag = markup`
     <span class="rl-wb-tag">
       ${isOpen && calls > 1 && `call ${call} of ${calls} `}

@@ -102,7 +102,7 @@ export class Pane {
   #remarksOf({ obstacle, step }) {
     const difference = this.bench.book.differences.find((each) => each.step === step);
     const isAsked = difference && !this.bench.trail && !this.bench.edit;
-    return [obstacle, isAsked ? `This step differs from Raft: ${difference.words}` : ""].filter(Boolean);
+    return [obstacle, isAsked ? `This step differs from Raft, because here ${difference.words}` : ""].filter(Boolean);
   }
 
   // The code
@@ -150,7 +150,7 @@ export class Pane {
     return blocks.flatMap((block) => {
       const { name, file } = functions[block.function];
       const isLit = Object.values(block.lines).some((line) => line.mark || line.error);
-      const isIdle = name === "on_any_message" && !block.effects.length;
+      const isIdle = name === "on_any_message" && !block.effects.length && !block.is_marked;
       const isOpen = !block.is_folded && (isLit || (!isIdle && (!file || !hasOwnCode || name.startsWith("on_"))));
       const listing = this.#listingOf(block.function, block, isOpen);
       const old = edit?.before.blocks.find((each) => functions[each.function].name === name);
