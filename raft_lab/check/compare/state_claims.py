@@ -297,7 +297,7 @@ def timer(case: Case) -> Contrast | None:
         )
     return Contrast(
         f"{name} {_why_the_timer_restarts(case)}, so its election timer should restart;",
-        "your code does not call self.reset_election_timer().",
+        "your code does not call reset_election_timer().",
         is_habit=not isinstance(case.message, rpc.AppendEntries | rpc.InstallSnapshot),
     )
 

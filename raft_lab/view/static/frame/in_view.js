@@ -109,7 +109,7 @@ function follow(cell, scroller, { hasRun = false, isInUse = false }, signal) {
 /**
  * Return how far to scroll down so that a cell's output ends at the lower edge, and how far so that it is just in view.
  * Upwards is negative. If the output is too high for that, the top of its main part stays in view. That is its first
- * lab, or else its last part. But of printed text or a traceback, the end matters most.
+ * verdict or lab, or else its last part. But of printed text or a traceback, the end matters most.
  * @param {Element} cell
  * @param {Element} scroller
  */
@@ -117,7 +117,7 @@ function distancesOf(cell, scroller) {
   const parts = [...cell.querySelectorAll(OUTPUTS)].filter((part) => part.clientHeight);
   if (!parts.length) return { toAlign: 0, toShow: 0, fits: true };
   const lastPart = parts[parts.length - 1];
-  const mainPart = parts.find((part) => part.querySelector(".raft-lab")) ?? lastPart;
+  const mainPart = parts.find((part) => part.querySelector(".raft-verdict, .raft-lab")) ?? lastPart;
   const [view, first, main, last] = [scroller, parts[0], mainPart, lastPart].map((one) => one.getBoundingClientRect());
   const fits = last.bottom - first.top <= view.height;
   const topOfMain = mainPart.querySelector(PRINTED) ? Infinity : main.top;
