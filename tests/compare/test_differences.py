@@ -391,7 +391,7 @@ class Falls(Server):
         (HintsForward, "AppendEntries", "answer", "your reply has conflict_index 2"),
         (ForgetsTheRefused, "AppendEntries", "answer", "your reply has prev_log_index 0"),
         (NamesNoRound, "AppendEntries", "reads", "your reply has round 0"),
-        (TimerForgotten, "AppendEntries", "timer", "your code does not call self.reset_election_timer()"),
+        (TimerForgotten, "AppendEntries", "timer", "your code does not call reset_election_timer()"),
         (TimerForAnyone, "RequestVote", "timer", "your code resets the election timer"),
         (SkipsAFollower, "RequestVoteReply", "heartbeat", "sends S2 no heartbeat"),
         (InventsEntries, "AppendEntriesReply", "sending", "your message has prev_log_term 2"),

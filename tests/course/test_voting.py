@@ -89,7 +89,7 @@ def test_to_forget_the_timer_gets_a_remark():
 
     verdict = REQUEST_VOTE.check(Mine)
     assert verdict.passed
-    assert "Your code does not call self.reset_election_timer()" in verdict.remark
+    assert "Your code does not call reset_election_timer()" in verdict.remark
 
 
 @pytest.mark.slow
