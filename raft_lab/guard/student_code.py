@@ -100,7 +100,7 @@ def _reachable_from(definition: Any) -> Iterator[tuple[Any, list[Binding]]]:
     waiting = list(definition.__mro__) if isinstance(definition, type) else [definition]
     while waiting:
         value = waiting.pop()
-        if id(value) in seen or not _is_written_by_student(value, own_package):
+        if id(value) in seen or not is_written_by_student(value, own_package):
             continue
         seen.add(id(value))
         used = _bindings_of(value)
@@ -112,7 +112,7 @@ def _reachable_from(definition: Any) -> Iterator[tuple[Any, list[Binding]]]:
                 waiting.append(binding.value)
 
 
-def _is_written_by_student(value: Any, own_package: str) -> bool:
+def is_written_by_student(value: Any, own_package: str) -> bool:
     """Return whether to look inside a value. `own_package` is where the examined class or function comes from."""
     if isinstance(value, FunctionType) and value.__code__.co_filename == "<string>":
         return False  # a method that `dataclass` generated

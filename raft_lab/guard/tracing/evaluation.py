@@ -9,9 +9,10 @@ import ast
 import dataclasses
 import functools
 import operator
-from collections.abc import Callable, Iterator, MappingView, MutableMapping, MutableSequence, MutableSet
+from collections import deque
+from collections.abc import Callable, Iterator, MappingView
 from enum import Enum
-from types import BuiltinFunctionType, FrameType, MethodType
+from types import BuiltinFunctionType, FrameType, FunctionType
 from typing import Any
 
 from raft_lab.base.authorship import is_ours
@@ -19,6 +20,7 @@ from raft_lab.base.values import FrozenMap
 from raft_lab.guard.reading import UNKNOWN, attribute_of, member_of
 from raft_lab.guard.tracing.fields import shown
 from raft_lab.guard.tracing.trace import Origin, Seen, Visit
+from raft_lab.guard.work_limit import is_students_file
 
 _OPERATORS: dict[type, Callable[..., Any]] = {
     ast.Add: operator.add,
@@ -43,7 +45,8 @@ _OPERATORS: dict[type, Callable[..., Any]] = {
     ast.NotIn: lambda item, items: item not in items,
 }
 _PURE_FUNCTIONS = (len, min, max, sum, abs, any, all, sorted, range, bool, int, set, frozenset, list, tuple, isinstance)
-_PURE_METHODS = ("get", "keys", "values", "items", "count", "index", "union", "intersection", "issubset")
+_COMPARING_METHODS = ("count", "index", "union", "intersection", "issubset")
+_PURE_METHODS = ("get", "keys", "values", "items", *_COMPARING_METHODS)
 _LITERALS: dict[type, type] = {ast.Tuple: tuple, ast.List: list, ast.Set: set}
 _MAX_ROUNDS = 30  # of a comprehension
 _MAX_ITEMS = 1000  # that a function may get
@@ -71,6 +74,7 @@ class Evaluation:
         self._bound = bound  # the variables of a comprehension, in which nothing can be waited for
         self._known: dict[ast.AST, Seen] = {}
         self._truths: dict[ast.AST, bool] = {}
+        self._is_too_early = False  # a call that cannot be waited for runs first, and may change anything
 
     def go_on(self) -> None:
         """Read ahead until the statement ends, or needs the result of a call."""
@@ -97,6 +101,7 @@ class Evaluation:
             origins = (self._known[each].origin for each in inputs if each in self._known)
             result.origin = next(filter(None, origins), None)
         self._note(node, result)
+        self._is_too_early = False
         self.go_on()
 
     def known(self, node: ast.AST | None) -> Seen | None:
@@ -115,7 +120,13 @@ class Evaluation:
         return seen
 
     def _evaluate(self, node: ast.expr) -> Seen:
-        return self._known.get(node) or self._note(node, self._value_of(node))
+        if node in self._known:
+            return self._known[node]
+        is_unsure = self._is_too_early and isinstance(node, ast.Name | ast.Attribute | ast.Subscript)
+        seen = self._note(node, Seen(UNKNOWN) if is_unsure else self._value_of(node))
+        unseen_calls = (each for each in ast.walk(node) if type(each) is ast.Call and each not in self._known)
+        self._is_too_early |= seen.value is UNKNOWN and any(unseen_calls)
+        return seen
 
     def _value_of(self, node: ast.expr) -> Seen:
         match node:
@@ -160,11 +171,7 @@ class Evaluation:
         if name in _assigned_inside(self._visit.node):  # it may be assigned meanwhile
             return Seen(UNKNOWN)
         value, known = variables[name], self._visit.call.variables.get(name)
-        return (
-            Seen(value, shown(value), known.origin, known.path, known.parts)
-            if known and known.value is value
-            else _seen(value)
-        )
+        return dataclasses.replace(known, text=shown(value)) if known and known.value is value else _seen(value)
 
     def _attribute(self, node: ast.expr, owner: Seen, name: str) -> Seen:
         if owner.value is UNKNOWN:
@@ -176,8 +183,8 @@ class Evaluation:
         return seen
 
     def _item(self, node: ast.expr, owner: Seen, key: Seen) -> Seen:
-        items = owner.value
-        if type(items) is FrozenMap or any(type(items).__getitem__ is kind.__getitem__ for kind in _with_items(items)):
+        items, getter = owner.value, member_of(type(owner.value), "__getitem__")
+        if any(getter is kind.__getitem__ for kind in (list, tuple, dict, str, FrozenMap)):
             is_missing = isinstance(items, dict) and not (_is_inert(key.value) and dict.__contains__(items, key.value))
             seen = Seen(UNKNOWN) if is_missing else _computed(lambda place: items[place], key)
             is_from_the_end = isinstance(items, list) and type(key.value) is int and key.value < 0
@@ -192,6 +199,8 @@ class Evaluation:
         owner = self.known(getattr(node.func, "value", None))
         is_built_in = type(function) is BuiltinFunctionType
         if any(function is pure for pure in _PURE_FUNCTIONS) or (is_built_in and function.__name__ in _PURE_METHODS):
+            if owner and function.__name__ in _COMPARING_METHODS and not _is_inert(owner.value):
+                return Seen(UNKNOWN)
             count = len(arguments)
             result = _computed(
                 lambda *values: function(*values[:count], **dict(zip(named, values[count:], strict=True))),
@@ -204,11 +213,11 @@ class Evaluation:
             inputs = (each.origin for each in (owner, *arguments) if each)
             result.origin = result.origin or next(filter(None, inputs), None)
             return result
+        if is_built_in or (isinstance(function, type) and _has_own_magic(function)):
+            self._is_too_early = True  # Python does not report when `pop` or `setattr` has run
         if isinstance(function, type):
             names = getattr(function, "_fields", None) or getattr(function, "__match_args__", ())
             return Seen(UNKNOWN, parts=dict(zip(names, arguments, strict=False)) | named)
-        if is_built_in and owner and isinstance(owner.value, MutableSequence | MutableSet | MutableMapping):
-            raise _Waits  # Python does not report when `pop` has run, so all that follows it stays unknown
         return Seen(UNKNOWN) if is_built_in else self._wait_for(node)
 
     def _wait_for(self, node: ast.expr) -> Seen:
@@ -289,10 +298,6 @@ def _assigned_inside(statement: ast.stmt | None) -> set[str]:
     return {node.target.id for node in nodes if isinstance(node, ast.NamedExpr)}
 
 
-def _with_items(items: Any) -> list[Any]:
-    return [kind for kind in (list, tuple, dict, str) if issubclass(type(items), kind)]
-
-
 def _brackets(key: Seen) -> str:
     return f"[{key.value}]" if type(key.value) in (int, str) else "[]"
 
@@ -316,15 +321,21 @@ def _computed(function: Callable[..., Any], *inputs: Seen, is_blind: bool = Fals
 
 def _is_inert(value: Any, depth: int = 3) -> bool:
     """Return whether computing with a value runs no student's code, uses up no iterator, and takes little time."""
-    kind = type(value)
+    kind: type = type(value)
     if kind in (int, str, bool, type(None), float, bytes, slice):
         return True
-    if isinstance(value, Iterator | MethodType) or callable(value):
+    is_usual = is_ours(kind) or kind.__module__ == "collections" or issubclass(kind, Enum | tuple)
+    if not is_usual or _has_own_magic(kind) or issubclass(kind, Iterator) or callable(value):
         return False
-    is_usual = is_ours(kind) or kind.__module__ == "collections" or issubclass(kind, Enum)
-    if not (is_usual or (issubclass(kind, tuple) and kind.__eq__ is tuple.__eq__)):
-        return False
-    if depth and issubclass(kind, (list, tuple, set, frozenset, dict, range, MappingView)):
-        items = value.values() if isinstance(value, dict) else value
+    if depth and issubclass(kind, (list, tuple, set, frozenset, dict, deque, range, MappingView)):
+        items = (*value, *value.values()) if isinstance(value, dict) else value
         return len(value) <= _MAX_ITEMS and all(_is_inert(item, depth - 1) for item in items)
     return True
+
+
+@functools.lru_cache(maxsize=256)
+def _has_own_magic(kind: type) -> bool:
+    """Return whether Python may call a student's method by itself, such as `__init__` or `__lt__`."""
+    names = (name for base in kind.__mro__ for name in vars(base) if name.startswith("__"))
+    methods = (member_of(kind, name) for name in names if name not in ("__new__", "__repr__", "__annotate_func__"))
+    return any(type(each) is FunctionType and is_students_file(each.__code__.co_filename) for each in methods)

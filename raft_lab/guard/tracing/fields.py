@@ -11,13 +11,14 @@ from raft_lab.base.authorship import is_ours
 from raft_lab.base.values import FrozenMap, Value
 from raft_lab.guard.reading import attribute_of
 from raft_lab.guard.tracing.trace import Change
-from raft_lab.raft.log import Command, Log
+from raft_lab.raft.log import Command, Log, Snapshot
 from raft_lab.raft.membership import Configuration
 from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate
 
 MAX_CHARS = 60  # of a value
 _MAX_TERMS = 8  # of a log
 _MAX_PARTS = 40  # a larger dict counts as one field
+_MAX_LENGTH = 10_000  # of a collection; a longer one would take too long to copy for each line
 _MAX_DEPTH = 3
 _LONG_NUMBER = 1_000_000  # from here on, digits are grouped
 _NO_FIELDS = ("id", "peers", "host", "now", "machine", "own_fields")
@@ -30,9 +31,8 @@ _LAST_OF_LOG = re.compile(r"^log\.(last_index|last_term)$")
 
 def shown(value: Any) -> str:
     """Return a value in a few words, or '' if it is too large, or if showing it might run the student's code."""
-    if callable(value):
-        return ""
-    text = _in_words(value)
+    is_huge = type(value) in (list, tuple, set, dict, str) and len(value) > _MAX_LENGTH
+    text = "" if is_huge or callable(value) else _in_words(value)
     return text if len(text) <= MAX_CHARS else ""
 
 
@@ -49,6 +49,8 @@ def _in_words(value: Any, depth: int = 0) -> str:
     if kind is Log:
         snapshot = f"a snapshot up to entry {value.first_index - 1}, and " if value.first_index > 1 else ""
         return snapshot + _terms_of(value.after(max(value.first_index - 1, value.last_index - _MAX_TERMS - 1)))
+    if kind is Snapshot:
+        return f"a snapshot up to entry {value.last_included_index}"
     if _is_entry(value):
         return f"an entry of term {value.term}"
     if kind in (Configuration, Command):
@@ -107,13 +109,10 @@ def key_of(path: str) -> str:
 
 def attributes_of(thing: object) -> dict[str, Any]:
     """Return the data of an object by name, including that in `__slots__`."""
-    slots = (name for base in type(thing).__mro__ for name, each in vars(base).items() if _is_slot(each))
+    members = (pair for base in type(thing).__mro__ for pair in vars(base).items())
+    slots = (name for name, each in members if type(each) is MemberDescriptorType)
     own = attribute_of(thing, "__dict__")
     return (own if type(own) is dict else {}) | {name: attribute_of(thing, name) for name in slots}
-
-
-def _is_slot(member: object) -> bool:
-    return type(member) is MemberDescriptorType
 
 
 class Fields:

@@ -97,7 +97,7 @@ def lines_run(
 def lines_of(trace: Trace, times: Iterable[str] = ()) -> Lines:
     """Return each line of a trace once. Of our answers to tasks, return only the names and the effects."""
     times = set(times).difference(*(visit.results for visit in trace.visits))  # these may have another unit by now
-    hidden = {call for call in trace.calls if any(map(_is_hidden, [call, *(each.call for each in call.callers())]))}
+    hidden = {call for call in trace.calls if is_hidden(call)}
     functions: dict[Function, list[Call]] = defaultdict(list)
     for call in trace.calls:
         is_inside_hidden = call.caller is not None and call.caller.call in hidden
@@ -105,7 +105,7 @@ def lines_of(trace: Trace, times: Iterable[str] = ()) -> Lines:
             functions[call.function].append(call)
     found: list[CodeLine] = []
     for function, calls in functions.items():
-        if not function.is_students and calls[0] in hidden:
+        if any(call in hidden for call in calls):
             found.append(_only_effects(function, [visit for call in calls for visit in trace.inside(call)]))
         else:
             found += _lines_in(function, [visit for call in calls for visit in call.visits], times)
@@ -114,10 +114,10 @@ def lines_of(trace: Trace, times: Iterable[str] = ()) -> Lines:
     return lines
 
 
-def _is_hidden(call: Call) -> bool:
-    """Text cannot be folded, so it leaves out what the workbench folds."""
-    function = call.function
-    return not function.is_students and (call.is_withheld or disclosure_of(function.code) is not Disclosure.OPEN)
+def is_hidden(call: Call) -> bool:
+    """Return whether text leaves out the lines of a call. It cannot be folded, so it omits what the workbench folds."""
+    ours = [each for each in (call, *(visit.call for visit in call.callers())) if not each.function.is_students]
+    return call in ours and any(one.is_withheld or disclosure_of(one.function.code) != Disclosure.OPEN for one in ours)
 
 
 def _only_effects(function: Function, visits: list[Visit]) -> CodeLine:
@@ -192,7 +192,8 @@ def _in_words(rounds: Sequence[Mapping[str, str]]) -> str:
             while len(values) > 1 and values[-1] == values[-2]:
                 values.pop()
         if set(values) - {"…"}:
-            parts.append(f"{name}{' ' if name == 'returns' else ' = '}{', then '.join(values)}")
+            is_a_verb = name == "returns" or values[0].startswith("stays ")
+            parts.append(f"{name}{' ' if is_a_verb else ' = '}{', then '.join(values)}")
     return "; ".join(parts)
 
 

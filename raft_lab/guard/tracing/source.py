@@ -4,6 +4,7 @@ import ast
 import dis
 import functools
 import linecache
+import re
 import warnings
 from dataclasses import dataclass, field
 from types import CodeType
@@ -59,16 +60,20 @@ def _function_of(code: CodeType, file: str) -> Function:
         number: statement
         for number, statements in statements_in(source).items()
         for statement in reversed(statements)  # of `if done: return`, the line belongs to the `if`
-        if statement.function.name == code.co_name and _first_line(statement.function) == code.co_firstlineno
+        if statement.function.name == code.co_name
+        and (statement.function.decorator_list or [statement.function])[0].lineno == code.co_firstlineno
+        and not isinstance(statement.node, ast.Global | ast.Nonlocal)  # Python never reports these
     }
     if not own:
         return Function(code)
     node = next(iter(own.values())).function
-    return Function(code, node, lines, {number: statement.node for number, statement in own.items()})
+    return Function(code, node, lines, {number: _what_runs(each.node, lines) for number, each in own.items()})
 
 
-def _first_line(function: ast.FunctionDef) -> int:
-    return min([function.lineno, *(node.lineno for node in function.decorator_list)])
+def _what_runs(node: ast.stmt, lines: list[str]) -> ast.stmt:
+    """Python reports the line `case 1: x = y` whether or not the case fits, so its statement is not followed."""
+    is_uncertain = re.match(r"\s*(case|except)\b", lines[node.lineno - 1].encode()[: node.col_offset].decode())
+    return ast.copy_location(ast.Pass(), node) if is_uncertain else node
 
 
 @functools.lru_cache(maxsize=16)

@@ -50,6 +50,7 @@ class Change(NamedTuple):
     old: str
     new: str
     indexes: range = range(0)
+    moment: int = 0  # orders the changes: a line begins before the lines that it calls, but assigns after them
 
     def affects(self, key: str) -> bool:
         """Return whether this changes a field or a part of one, such as "log[3]"."""
@@ -98,7 +99,8 @@ class Visit:
         seen: the value of each part that it has evaluated. In a comprehension, a part has several.
         truth: for an `if` or a `while`, whether its condition held.
         changes: the fields that it changed itself, and not through a traced call.
-        results: the new values of its variables in words, and under "returns" what it returned.
+        results: the new values of its variables in words, and under "returns" what it returned. A field that it
+            has given the same value again is there, too, as in "stays 3".
         actions: what it asked of the lab, such as "send" or "reset_election_timer".
         printed: what it printed.
         slip: why it cannot do what it seems to do, such as a method that is not called; or ''.
@@ -155,12 +157,19 @@ class Trace:
         visits: all their statements, in the order in which they began.
         sendings: the messages that they sent.
         obstacle: why some or all lines are missing, as a sentence; or ''.
+        is_cut_short: whether the step went on after the last of the visits.
     """
 
     calls: list[Call] = field(default_factory=list)
     visits: list[Visit] = field(default_factory=list)
     sendings: list[Sending] = field(default_factory=list)
     obstacle: str = ""
+    is_cut_short: bool = False
+
+    def last_writer(self, key: str) -> Visit | None:
+        """Return the line that has last changed a field, or None."""
+        writers = {change.moment: visit for visit in self.visits for change in visit.changes if change.affects(key)}
+        return writers[max(writers)] if writers else None
 
     def inside(self, call: Call) -> list[Visit]:
         """Return the visits of a call, and of all that it calls."""
@@ -170,6 +179,6 @@ class Trace:
 def net_changes(visits: list[Visit]) -> list[Change]:
     """Return each field that these lines leave with another value, with its first and its last one."""
     changes: dict[str, Change] = {}
-    for change in (change for visit in visits for change in visit.changes):
+    for change in sorted((change for visit in visits for change in visit.changes), key=lambda each: each.moment):
         changes[change.key] = change._replace(old=changes.get(change.key, change).old)
     return [change for change in changes.values() if change.old != change.new or change.indexes]

@@ -2,6 +2,7 @@
 
 import ast
 import functools
+import inspect
 import io
 import itertools
 import sys
@@ -98,6 +99,8 @@ class _Tracer(io.TextIOBase):
         self._only_the_last = only_the_last
         self._message = message
         self._stack: list[_Running] = []
+        self._generators: dict[FrameType, _Running] = {}  # Python reports each `yield` as a return
+        self._moments = itertools.count()
         self._returned: tuple[Call, Seen] | None = None
         self._looks: Counter[tuple[CodeType, int]] = Counter()
         self._error: BaseException | None = None
@@ -108,7 +111,7 @@ class _Tracer(io.TextIOBase):
         return len(text)
 
     def give_up(self, obstacle: str) -> None:
-        self.trace.obstacle = obstacle
+        self.trace.obstacle, self.trace.is_cut_short = obstacle, True
         self._stack.clear()
         sys.settrace(None)
 
@@ -153,6 +156,9 @@ class _Tracer(io.TextIOBase):
         is_withheld = not function.is_students and (
             (caller is not None and caller.call.is_withheld) or disclosure_of(code) is Disclosure.WITHHELD
         )
+        if frame in self._generators:
+            self._stack.append(self._generators[frame])
+            return
         call = Call(function, caller, is_withheld)
         names = [name for name in code.co_varnames[: code.co_argcount + code.co_kwonlyargcount] if name in variables]
         first = variables[names[0]] if names else None
@@ -171,6 +177,8 @@ class _Tracer(io.TextIOBase):
             self.trace = Trace() if self._only_the_last else self.trace
         self.trace.calls.append(call)
         self._stack.append(_Running(call, frame, fields))
+        if code.co_flags & inspect.CO_GENERATOR:
+            self._generators[frame] = self._stack[-1]
 
     def _arguments(self, top: _Running | None, function: str, names: list[str]) -> dict[str, Seen | None]:
         """Return what the caller has given for each parameter, if it has called this function by its name."""
@@ -204,7 +212,8 @@ class _Tracer(io.TextIOBase):
         top = self._stack[-1] if self._stack else None
         if not (top and top.frame is frame.f_back and top.evaluation and (site := top.evaluation.awaited)):
             return
-        if _ends_in(top.frame.f_code)[top.frame.f_lasti // 2] != (site.end_lineno, site.end_col_offset):
+        is_an_item = frame.f_code.co_flags & inspect.CO_GENERATOR  # that is not the value of the call
+        if is_an_item or _ends_in(top.frame.f_code)[top.frame.f_lasti // 2] != (site.end_lineno, site.end_col_offset):
             return
         called = top.evaluation.known(getattr(site, "func", None))
         if called and called.value is UNKNOWN and frame.f_code.co_name != _name_of(site):  # such as the key of `sort`
@@ -279,6 +288,7 @@ class _Tracer(io.TextIOBase):
             for part, its_source in zip(target.elts, source.elts, strict=True):
                 self._bind(top, part, its_source)
             return
+        self._note_a_field_that_stays(top, target)
         given = top.evaluation.known(source) if top.evaluation else None
         for name, _ in unpacked(target, UNKNOWN):
             value = top.frame.f_locals.get(name, UNKNOWN)
@@ -308,7 +318,17 @@ class _Tracer(io.TextIOBase):
 
     def _note_changes(self) -> None:
         if self._stack and (top := self._stack[-1]).fields and top.visit:
-            top.visit.changes += top.fields.changes()
+            top.visit.changes += (change._replace(moment=next(self._moments)) for change in top.fields.changes())
+
+    def _note_a_field_that_stays(self, top: _Running, target: ast.expr) -> None:
+        if not (top.fields and top.evaluation and top.visit and top.visit.node and not top.visit.changes):
+            return
+        part = top.evaluation.known(target.slice) if isinstance(target, ast.Subscript) else None
+        match target.value if isinstance(target, ast.Subscript) else target:
+            case ast.Attribute(ast.Name(owner), name) if top.frame.f_locals.get(owner) is top.fields.server:
+                key = f"{name}[{part.value}]" if part and type(part.value) in (int, str) else name
+                if type(value := top.fields.values.get(key, ...)) in (int, str, bool, type(None)) and shown(value):
+                    top.visit.results[f"self.{key}"] = f"stays {shown(value)}"
 
     def _look_up(self, top: _Running, seen: Seen, owner: Seen, part: str) -> None:
         """Find out where a part of the server, of the message or of another value comes from."""
@@ -317,6 +337,8 @@ class _Tracer(io.TextIOBase):
             seen.origin = Origin("message", part[1:])
         if not (owner.path.startswith("self") and top.fields):
             return
+        if owner.path == "self.log" and owner.value is not attribute_of(top.fields.server, "log"):
+            return  # a variable has kept an earlier log
         seen.path = owner.path + part
         key, values = key_of(seen.path.removeprefix("self.")), top.fields.values
         if group := top.fields.group(key):
@@ -325,8 +347,7 @@ class _Tracer(io.TextIOBase):
         # A variable may still have an old record of a peer, from before the field changed.
         is_current = key in values and (type(seen.value) is not int or key == "log" or values[key] == seen.value)
         if group or is_entry or is_current:
-            writers = (each for each in reversed(self.trace.visits) if any(one.affects(key) for one in each.changes))
-            seen.origin = Origin("field", key, next(writers, None))
+            seen.origin = Origin("field", key, self.trace.last_writer(key))
 
     # Mistakes in Python
 

@@ -33,9 +33,9 @@ def why_broken(step: "Step", violation: "Violation") -> Hop:
     trace = trace_of(step)
     changes = [change for visit in trace.visits for change in visit.changes if change.new]
     fields = [field for field, invariants in _FIELDS_OF.items() if violation.invariant in invariants]
-    meant = [change for field in fields for change in changes if change.affects(field)] or changes[-1:]
-    if meant and (hop := why_field(step, name, meant[0].key)).step is step:
-        return replace(hop, words=f"{hop.words}, {broke}")
+    meant = [change for field in fields for change in changes if change.affects(field)]
+    if changes and (hop := why_field(step, name, (meant[0] if meant else changes[-1]).key)).step is step:
+        return replace(hop, words=f"{hop.words}, {broke}" if meant else f"{hop.words}, in a step {broke}")
     last = trace.sendings[-1].visit if trace.sendings else next(reversed(trace.visits), None)
     return Hop(step, f"{name or 'the cluster'} took a step {broke}", last and shown_for(last))
 

@@ -3,6 +3,7 @@
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from raft_lab.guard.tracing.listing import is_hidden
 from raft_lab.guard.tracing.source import Function
 from raft_lab.guard.tracing.trace import Visit
 
@@ -41,11 +42,11 @@ class Hop:
         return self._visit.text.strip() if self._visit else ""
 
     def __str__(self) -> str:
-        place = f", in line {self.number} of {self.function}" if self.number else ""
-        if self.function and not self.number:
-            place = f", in Raft’s own {self.function}"
+        is_closed = self._visit is not None and is_hidden(self._visit.call)
+        owner = "Raft’s own" if is_closed else f"line {self.number} of"
+        place = f", in {owner} {self.function}" if self.function else ""
         sentence = f"In step {self.step.id}, {self.words}{place}".replace("`", "")
-        return f"{sentence}:\n    {self.line}" if self.line else f"{sentence}."
+        return f"{sentence}:\n    {self.line}" if self.line and not is_closed else f"{sentence}."
 
     __repr__ = __str__
 

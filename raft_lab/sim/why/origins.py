@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from raft_lab.guard.tracing.fields import shown
@@ -16,6 +17,7 @@ if TYPE_CHECKING:
     from raft_lab.sim.tape import Step
 
 _KEY = re.compile(r"(?P<name>\w+)(?:\[(?P<part>[^\]]*)\])?")
+_OF_RAFT = ("log", "role", "leader_id", "votes", "next_index", "match_index", "acked_round", "reads")
 _MAX_TRACED = 60  # steps for one question
 
 
@@ -38,11 +40,8 @@ def why_value(step: "Step", seen: Seen) -> Hop | None:
         return Hop(step, "that value was computed", shown_for(origin.visit))
     verb = "returned" if origin.kind == "result" else "was"
     given = origin.visit.results.get("returns" if origin.kind == "result" else origin.name) or seen.text
-    return Hop(step, f"`{origin.name}` {verb} `{given}`", _inside_of(origin.visit))
-
-
-def _inside_of(visit: Visit) -> Visit:
-    return shown_for(visit) if visit.call.is_withheld else visit
+    visit = shown_for(origin.visit) if origin.visit.call.is_withheld else origin.visit
+    return Hop(step, f"`{origin.name}` {verb} `{given}`", visit)
 
 
 def why_field(step: "Step", name: str, key: str) -> Hop:
@@ -54,12 +53,17 @@ def why_field(step: "Step", name: str, key: str) -> Hop:
         trace, traced = trace_of(earlier), traced + 1
         if isinstance(earlier.action, Crash | Wipe):
             return Hop(earlier, f"{name} lost its `{key}` in a crash", _field=(name, key))
-        for visit in reversed(trace.visits):
-            if any(change.affects(key) for change in visit.changes):
-                return _setting(earlier, name, key, visit)
-        if trace.obstacle or traced >= _MAX_TRACED:
+        if not trace.is_cut_short and (visit := trace.last_writer(key)):
+            hop = _setting(earlier, name, key, visit)
+            is_removed = key.startswith("log[") and part_of(earlier.world.servers[name], key) is None
+            return replace(hop, words=f"{name} removed entry {key[4:-1]} from its log") if is_removed else hop
+        # The tracer misses some changes, such as one inside a student's own object in a list.
+        is_missed = (field := re.split(r"\W", key)[0]) not in _OF_RAFT and not trace.last_writer(field)
+        if is_missed or trace.is_cut_short or not trace.visits or traced >= _MAX_TRACED:
             return Hop(earlier, f"{name}’s `{key}` may have changed, but the lab cannot tell in which line")
     first = step.path()[0]
+    if key.startswith("log[") and part_of(first.world.servers.get(name, step.world.servers[name]), key) is None:
+        return Hop(first, f"{name} had no `{key}`, and no later step wrote it", _field=(name, key))
     return Hop(first, f"{name} already had this `{key}`, and no later step changed it", _field=(name, key))
 
 

@@ -6,7 +6,8 @@ import itertools
 from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING
 
-from raft_lab.guard.tracing.source import Function, function_of
+from raft_lab.guard.reading import blocks_of
+from raft_lab.guard.tracing.source import Function, function_of, last_line_of
 from raft_lab.guard.tracing.trace import Trace, Visit
 from raft_lab.sim.actions import Deliver
 from raft_lab.sim.why.hop import Hop, shown_for
@@ -86,7 +87,9 @@ def why_not_called(step: "Step", method: str) -> Hop | None:
     for visit in reversed(trace.visits):
         for line in skipped_by(visit):
             if method in _called_by(line) or _reaches(line, trace, _called_by, method):
-                return _kept_from(step, visit, line.lineno, f"`{method}` was not called")
+                has_run = any(method in each.actions or method == each.call.function.name for each in trace.visits)
+                words = f"one call of `{method}` was left out" if has_run else f"`{method}` was not called"
+                return _kept_from(step, visit, line.lineno, words)
     return None
 
 
@@ -101,17 +104,32 @@ def _kept_from(step: "Step", visit: Visit, number: int, words: str, field: tuple
 
 def skipped_by(visit: Visit) -> list[ast.stmt]:
     """Return the statements that a condition or an empty loop kept from running, with those inside them."""
-    node, call = visit.node, visit.call
-    function = call.function.node
+    node, call, function = visit.node, visit.call, visit.call.function.node
     skipped: list[ast.stmt] = []
-    if isinstance(node, ast.For) and visit.seen and not visit.results:
+    if isinstance(node, ast.For) and visit.seen and not visit.results and node.body[0].lineno > last_line_of(node):
         skipped = node.body
     elif isinstance(node, ast.If | ast.While) and visit.truth is not None and function:
         taken, skipped = (node.body, node.orelse) if visit.truth else (node.orelse, node.body)
         if taken and isinstance(taken[-1], _LEAVING):
-            skipped = [*skipped, *(each for each in _statements_in(function) if each.lineno > (node.end_lineno or 0))]
-    ran = {each.node for each in call.visits} if skipped else set()
-    return [inner for each in skipped for inner in _statements_in(each) if inner not in ran]
+            skipped = [*skipped, *_left_behind(function, node, taken[-1])]
+    # The body of an `if` on one line has no visit of its own.
+    ran = {each.number for each in call.visits if each.node is not node or each.truth} if skipped else set()
+    return [inner for each in skipped for inner in _statements_in(each) if inner.lineno not in ran]
+
+
+def _left_behind(outer: ast.stmt, condition: ast.stmt, jump: ast.stmt) -> list[ast.stmt]:
+    """Return what follows a condition in the blocks that a jump leaves. `continue` and `break` leave only a loop."""
+    left: list[ast.stmt] = []
+    while outer is not condition:
+        block, inner = next((one, s) for one in blocks_of(outer) for s in one if condition in _statements_in(s))
+        if (
+            isinstance(outer, ast.For | ast.While)
+            and block is outer.body
+            and isinstance(jump, ast.Continue | ast.Break)
+        ):
+            left = []
+        left, outer = [*block[block.index(inner) + 1 :], *left], inner
+    return left
 
 
 @functools.lru_cache(maxsize=4096)
@@ -122,7 +140,7 @@ def _statements_in(node: ast.stmt) -> list[ast.stmt]:
 @functools.lru_cache(maxsize=4096)
 def _assigned_by(statement: ast.stmt) -> frozenset[str]:
     """Return the fields that a simple statement may change. The engine changes a peer's record with `replace`."""
-    if hasattr(statement, "body"):
+    if blocks_of(statement):
         return frozenset()
     names = set()
     for node in ast.walk(statement):
@@ -145,7 +163,7 @@ def _assigned_by(statement: ast.stmt) -> frozenset[str]:
 @functools.lru_cache(maxsize=4096)
 def _called_by(statement: ast.stmt) -> frozenset[str]:
     """Return the functions that a simple statement calls, with the methods of the server and of its host."""
-    nodes = () if hasattr(statement, "body") else ast.walk(statement)
+    nodes = () if blocks_of(statement) else ast.walk(statement)
     calls = (ast.unparse(node.func).rpartition(".") for node in nodes if isinstance(node, ast.Call))
     return frozenset(name for owner, _, name in calls if owner in ("", "self", "self.host", "super()"))
 

@@ -3,12 +3,15 @@
 import contextlib
 import random
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
+from itertools import batched, chain
 from typing import TYPE_CHECKING, Any
 from weakref import WeakKeyDictionary
 
 from raft_lab.base.authorship import is_all_ours
-from raft_lab.guard.student_code import student_code
+from raft_lab.guard.reading import attribute_of
+from raft_lab.guard.student_code import Binding, is_written_by_student, package_of, student_code
 from raft_lab.guard.tracing.trace import Trace
 from raft_lab.guard.tracing.tracer import traced
 from raft_lab.raft import Server
@@ -27,6 +30,8 @@ _DIFFERS = (
     "The lab cannot show this step’s code, because the code now does something else in the same situation. "
     "Has it been edited, or does it use chance, the time or a global variable?"
 )
+_IS_IMPURE = "This code uses chance or changes a global variable, so some values may differ from those of the run."
+_MAX_VALUES = 5000  # outside the server, whose changes are undone
 _MAX_KEPT = 400  # traces
 _traces: "WeakKeyDictionary[Step, Trace]" = WeakKeyDictionary()
 _kept: "WeakKeyDictionary[Step, Trace]" = WeakKeyDictionary()
@@ -64,35 +69,61 @@ def trace_of_action(world: World, action: Action, now: int = 0) -> tuple[Trace, 
         return Trace(obstacle=_USES_UP.format(name=used_up[0])), None
     effects: list[Transition] = []
     message = type(action.message).__name__ if isinstance(action, Deliver) else ""
-    with _without_side_effects(bindings):
+    with _without_side_effects(server, bindings) as undone:
         trace = traced(lambda: effects.append(action.perform(world, now)), message=message)
-    if not (trace.calls or trace.obstacle):
-        trace.obstacle = NO_CODE
+    if not trace.obstacle and (undone or not trace.calls):
+        trace.obstacle = _IS_IMPURE if trace.calls else NO_CODE
     return trace, next(iter(effects), None)
 
 
 def _is_same(step: "Step", action: Action, again: Transition | None) -> bool:
-    if again is None:
-        return False
-    return is_same_outcome(outcome_of(action, step.transition), outcome_of(action, again), step.world.behaviour)
+    usual = outcome_of(action, step.transition)
+    return again is not None and is_same_outcome(usual, outcome_of(action, again), step.world.behaviour)
 
 
 @contextlib.contextmanager
-def _without_side_effects(bindings: Any) -> Iterator[None]:
-    """Afterwards, undo what a student's code has done to chance, and to the global variables that it names."""
-    with contextlib.ExitStack() as undoing:
-        undoing.callback(random.setstate, random.getstate())
-        for namespace, name, value in bindings:
-            if type(namespace) is dict and name in namespace:
-                undoing.callback(namespace.__setitem__, name, value)
-            if isinstance(value, random.Random):  # noqa: S311  it only restores one
-                undoing.callback(value.setstate, value.getstate())
-            elif isinstance(value, list | set | dict | deque):
-                undoing.callback(_put_back, value, value.copy())
-        yield
+def _without_side_effects(server: type, bindings: Sequence[Binding]) -> Iterator[list[Callable[[], object]]]:
+    """Afterwards, undo what a student's code has done to chance and to all that it can name, and list these repairs."""
+    repairs: list[Callable[[], object]] = []
+    found: dict[int, tuple[Any, list[Any]]] = {}
+    values = [*server.__mro__, *(each.value for each in bindings)] if bindings else []
+    dice = {each: each.getstate() for each in (random, *values) if each is random or type(each) is random.Random}  # noqa: S311
+    for value in values:  # it grows by what these contain
+        if id(value) not in found and (content := _content_of(value, server)) is not None:
+            found[id(value)] = value, content
+            values += content[: max(0, _MAX_VALUES - len(values))]
+    try:
+        yield repairs
+    finally:
+        repairs += (partial(each.setstate, state) for each, state in dice.items() if each.getstate() != state)
+        for names, name, value in bindings:
+            if type(names) is dict and names.get(name) is not value:
+                repairs.append(partial(names.__setitem__, name, value))
+        for value, content in found.values():
+            if [*map(id, _content_of(value, server) or ())] != [*map(id, content)]:
+                repairs.append(partial(_put_back, value, content))
+        for repair in repairs:
+            repair()
 
 
-def _put_back(collection: Any, content: Any) -> None:
-    if len(collection) != len(content) or collection != content:
-        collection.clear()
-        (collection.extend if isinstance(collection, list | deque) else collection.update)(content)
+def _content_of(value: Any, server: type) -> list[Any] | None:
+    """Return the objects in a value, or None if it is of no interest. Names and their values take turns."""
+    kind = type(value)
+    if issubclass(kind, dict) or kind in (list, tuple, set, deque):
+        return [*chain.from_iterable(dict.items(value))] if issubclass(kind, dict) else list(value)
+    if not is_written_by_student(value, package_of(server)):
+        return None
+    if issubclass(kind, type):
+        return [each for pair in vars(value).items() if not pair[0].startswith("__") for each in pair]
+    return [attribute_of(value, "__dict__")]
+
+
+def _put_back(value: Any, content: list[Any]) -> None:
+    if isinstance(value, type):
+        for name, member in batched(content, 2, strict=True):
+            if vars(value).get(name) is not member:
+                setattr(value, name, member)
+    elif isinstance(value, list | set | dict | deque):
+        value.clear()
+        refill: Any = value.extend if isinstance(value, list | deque) else value.update
+        refill(dict(batched(content, 2, strict=True)) if isinstance(value, dict) else content)
