@@ -3,6 +3,7 @@
 import ast
 import random
 import re
+import runpy
 import sys
 
 import pytest
@@ -155,7 +156,7 @@ def test_without_arguments_why_explains_the_first_violation():
     step = cluster.deliver("S2", "S3")
 
     assert cluster.why().step is step
-    assert "S3 set voted_for to 'S2', which broke “Votes Stay”" in str(cluster.why())
+    assert "“Votes Stay” broke when S3 set voted_for to 'S2'" in str(cluster.why())
 
 
 @pytest.mark.parametrize(
@@ -249,3 +250,38 @@ def test_no_value_is_read_too_early_or_taken_from_another_call():
 
     assert values[4] == "terms = [5, 6] → total = 7"
     assert "99" not in values[5]
+
+
+def test_why_stays_on_its_branch_and_works_in_a_loaded_run(tmp_path):
+    cluster = Cluster(3)
+    cluster.timeout("S1")
+    cluster.deliver("S1", "S3")
+    cluster.goto(0)
+    cluster.timeout("S2")
+    vote = cluster.deliver("S2", "S3")
+    cluster.deliver_all()
+    cluster.save(tmp_path / "run.json")
+    loaded = Cluster.load(tmp_path / "run.json")
+
+    assert cluster.why("S3", "voted_for").step is vote
+    assert str(loaded.why("S3", "voted_for")) == str(cluster.why("S3", "voted_for"))
+
+
+def test_after_its_step_is_deleted_a_field_has_no_line():
+    cluster = Cluster(3)
+    cluster.step(200)
+
+    assert cluster.let_go(keep=5)
+    assert "already had this voted_for" in str(cluster.why("S3", "voted_for"))
+
+
+def test_a_file_that_was_edited_after_its_import_shows_no_lines_of_the_new_text(tmp_path):
+    file = tmp_path / "mine.py"
+    source = "class Mine(Server):\n    def next_election_term(self):\n        return 3 + self.now\n"
+    file.write_text(source, encoding="utf-8")
+    server = runpy.run_path(str(file), {"Server": Server})["Mine"]
+    file.write_text(source.replace("+", "-"), encoding="utf-8")
+
+    lines = Cluster(3, server=server).timeout("S1").lines
+
+    assert [(line.number, line.text) for line in lines if line.function == "next_election_term"] == [(3, "")]

@@ -14,7 +14,8 @@ from raft_lab.sim.world import Transition
 if TYPE_CHECKING:
     from raft_lab.sim.tape import Step
 
-_FIELDS = ("current_term", "voted_for", "role", "log", "commit_index", "last_applied", "match_index", "next_index")
+_CAUSES = ("current_term", "voted_for", "votes", "match_index", "log")
+_FIELDS = (*_CAUSES, "role", "commit_index", "last_applied", "next_index")  # the later ones follow from the earlier
 
 
 def why_different(step: "Step") -> Hop:
@@ -30,7 +31,8 @@ def _places(step: "Step", usual: Transition) -> Iterator[Hop | None]:
     assert step.parent is not None
     name, own = step.action.actor, step.transition
     before, after, of_raft = (world.servers[name] for world in (step.parent.world, own.world, usual.world))
-    for key in _FIELDS:
+    has_rafts_role = type(after.role) is type(of_raft.role)  # otherwise, the fields of the role differ, too
+    for key in (key for key in _FIELDS if has_rafts_role or key not in ("votes", "match_index")):
         if part_of(after, key, with_own=False) != part_of(of_raft, key, with_own=False):
             has_changed = part_of(after, key, with_own=False) != part_of(before, key, with_own=False)
             yield why_field(step, name, key) if has_changed else why_kept_in(step, name, key)

@@ -27,17 +27,17 @@ _FIELDS_OF = {
 
 def why_broken(step: "Step", violation: "Violation") -> Hop:
     """Return the line in a step that broke an invariant."""
-    name, broke = step.action.actor if step.action else "", f"which broke “{violation.invariant}”"
+    name, broke = step.action.actor if step.action else "", f"“{violation.invariant}” broke when"
     if isinstance(step.action, Crash | Wipe):
-        return Hop(step, f"{name} crashed, {broke}")
+        return Hop(step, f"{broke} {name} crashed")
     trace = trace_of(step)
     changes = [change for visit in trace.visits for change in visit.changes if change.new]
     fields = [field for field, invariants in _FIELDS_OF.items() if violation.invariant in invariants]
     meant = [change for field in fields for change in changes if change.affects(field)]
     if changes and (hop := why_field(step, name, (meant[0] if meant else changes[-1]).key)).step is step:
-        return replace(hop, words=f"{hop.words}, {broke}" if meant else f"{hop.words}, in a step {broke}")
+        return replace(hop, words=f"{broke} {hop.words}" if meant else f"{hop.words}, in a step {broke}")
     last = trace.sendings[-1].visit if trace.sendings else next(reversed(trace.visits), None)
-    return Hop(step, f"{name or 'the cluster'} took a step {broke}", last and shown_for(last))
+    return Hop(step, f"{broke} {name or 'the cluster'} took this step", last and shown_for(last))
 
 
 def why_stuck(step: "Step") -> Hop | None:
