@@ -1,6 +1,7 @@
 """`step.lines` and `cluster.why` state only facts of the run, and never change it."""
 
 import ast
+import inspect
 import random
 import re
 import runpy
@@ -9,16 +10,20 @@ import sys
 import pytest
 
 from check.changes import edited_page, subclass
+from course.pages import page_of
 from raft_lab import Cluster, RaftLabError, Server, Shop, as_server, without
+from raft_lab.course.capstone.stages import names_that_play
 from raft_lab.guard.reading import UNKNOWN
 from raft_lab.guard.tracing.evidence import values_of
 from raft_lab.guard.tracing.fields import shown
-from raft_lab.one_page import Raft
-from raft_lab.sim.actions import Crash, Deliver
+from raft_lab.one_page import Raft, raft
+from raft_lab.one_page.host import hosted
+from raft_lab.sim.actions import Crash, Deliver, Timeout
+from raft_lab.sim.why.differences import call_that_lacks_a_line
 from raft_lab.sim.why.endings import why_stuck
 from raft_lab.sim.why.origins import why_value
 from raft_lab.sim.why.stayed import why_not, why_stayed
-from raft_lab.sim.why.steps import NO_CODE, trace_of
+from raft_lab.sim.why.steps import NO_CODE, trace_of, trace_of_action
 
 VOTER = """
 class Mine(Server):
@@ -269,7 +274,7 @@ def test_why_stays_on_its_branch_and_works_in_a_loaded_run(tmp_path):
 
 def test_after_its_step_is_deleted_a_field_has_no_line():
     cluster = Cluster(3)
-    cluster.step(200)
+    cluster.step(300)
 
     assert cluster.let_go(keep=5)
     assert "already had this voted_for" in str(cluster.why("S3", "voted_for"))
@@ -285,3 +290,34 @@ def test_a_file_that_was_edited_after_its_import_shows_no_lines_of_the_new_text(
     lines = Cluster(3, server=server).timeout("S1").lines
 
     assert [(line.number, line.text) for line in lines if line.function == "next_election_term"] == [(3, "")]
+
+
+def test_a_missing_line_is_sought_in_the_method_that_does_the_rest_of_its_job():
+    page = edited_page(('None\n            self.role = "follower"\n', "None\n"))
+    cluster = Cluster(3, server=page)
+    cluster.timeout("S1")
+    cluster.timeout("S2")
+    cluster.timeout("S2")
+
+    step = cluster.deliver([m for m in cluster.messages if m.dst == "S1"][-1])
+
+    assert call_that_lacks_a_line(step).function.name == "on_any_message"
+
+
+def test_the_engine_is_not_credited_with_what_a_page_does_for_it():
+    source = inspect.getsource(raft).replace("> cluster_size / 2", "> 0")
+    cluster = Cluster(3, server=hosted(page_of(source), only=names_that_play(3)))
+    cluster.timeout("S1")
+    cluster.deliver("S1", "S2")
+    cluster.deliver("S2", "S1")
+
+    assert cluster.why("S1", "commit_index").line == "self.commit_index = index"
+
+
+def test_an_error_that_the_lab_finds_later_is_at_the_line_that_made_it():
+    cluster = Cluster(3, server=edited_page(("self.votes = {self.id}", "self.log[0] = Entry(4, None)")))
+
+    trace, effect = trace_of_action(cluster.world, Timeout("S1"))
+
+    assert effect is None
+    assert [visit.text.split()[0] for visit in trace.visits if visit.error] == ["self.log[0]"]

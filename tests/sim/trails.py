@@ -13,6 +13,7 @@ from raft_lab.sim.why.hop import Hop
 from raft_lab.sim.why.origins import why_field, why_sent, why_value
 from raft_lab.sim.why.stayed import why_stayed
 from raft_lab.sim.why.steps import trace_of, trace_of_action
+from raft_lab.view.workbench.questions import code_behind_difference
 
 MOST_CLICKS = 5
 WITHOUT_A_TRAIL = ()
@@ -36,8 +37,9 @@ class Edit:
         """Return whether a hop marks a changed line, or opens the method that lacks one."""
         if isinstance(hop.step.action, Crash):
             return self.is_about_a_crash or any(call.function.is_students for call in trace_of(hop.step).calls)
-        if hop._visit is None:  # a step that differs from Raft's marks no line
-            return any(self._lacks_a_line(call.function) for call in trace_of(hop.step).calls)
+        if hop._visit is None:  # then the workbench marks a whole method
+            code = code_behind_difference(hop.step, trace_of(hop.step))
+            return code is not None and self._lacks_a_line(getattr(code, "call", code).function)
         marked = [visit for visit in (hop._visit, *hop._visit.guards()) if visit.call.function.is_students]
         statements = {(visit.call.function, visit.node) for visit in marked}
         is_changed = any(function.statements.get(n) is node for function, node in statements for n in self.changed)

@@ -78,7 +78,7 @@ def test_the_first_step_that_differs_from_raft_is_one_click_away(show):
     workbench = show(longer_but_older_log())
     press(workbench, "First step that differs from Raft")
     expect(workbench).to_have_attribute("data-step", "27")
-    expect(workbench.locator(".rl-wb-remark")).to_contain_text("This step differs from Raft")
+    expect(workbench.locator(".rl-wb-remark")).to_contain_text("Unlike in Raft")
 
 
 def test_after_an_edit_the_changed_step_shows_both_versions(show):

@@ -130,10 +130,10 @@ class Visit:
         return next((visit for visit in (self, *self.call.callers()) if visit.call.function.is_students), self)
 
     def guards(self) -> "list[Visit]":
-        """Return the conditions that let this line run, the nearest first. Those of its callers count, too."""
+        """Return the conditions and loops that let this line run, the nearest first, also in its callers."""
         found: dict[ast.stmt, Visit] = {}
         for earlier in reversed(self.call.visits):
-            if earlier.index < self.index and isinstance(test := earlier.node, ast.If | ast.While):
+            if earlier.index < self.index and isinstance(test := earlier.node, ast.If | ast.While | ast.For):
                 could_leave = isinstance(test.body[-1], ast.Return | ast.Continue | ast.Break)
                 if could_leave or test.lineno < self.number <= (test.end_lineno or 0):
                     found.setdefault(test, earlier)

@@ -99,6 +99,7 @@ class _Tracer(io.TextIOBase):
         self._only_the_last = only_the_last
         self._message = message
         self._stack: list[_Running] = []
+        self._pages_calls: list[Call] = []
         self._generators: dict[FrameType, _Running] = {}  # Python reports each `yield` as a return
         self._moments = itertools.count()
         self._returned: tuple[Call, Seen] | None = None
@@ -175,6 +176,8 @@ class _Tracer(io.TextIOBase):
         if top is None:
             self._looks.clear()
             self.trace = Trace() if self._only_the_last else self.trace
+        if fields and not isinstance(fields.server, Core):
+            self._pages_calls.append(call)
         self.trace.calls.append(call)
         self._stack.append(_Running(call, frame, fields))
         if code.co_flags & inspect.CO_GENERATOR:
@@ -275,7 +278,9 @@ class _Tracer(io.TextIOBase):
                     visit.truth = top.evaluation.truth_of(test)
             case ast.For(target, source, body) if body[0].lineno <= next_line <= (body[-1].end_lineno or 0):
                 first = next(each for each in reversed(top.call.visits) if each.node is visit.node and each.seen)
-                self._bind(top, target, None, first.seen.get(source, [None])[-1])
+                self._bind(
+                    top, target, None, first.seen.get(source, [None])[-1] if isinstance(source, _COPIES) else None
+                )
             case ast.Assign([target, *_], value) | ast.AnnAssign(target, _, value) if top.evaluation:
                 self._bind(top, target, value)
             case ast.AugAssign(target) if top.evaluation:
@@ -318,7 +323,12 @@ class _Tracer(io.TextIOBase):
 
     def _note_changes(self) -> None:
         if self._stack and (top := self._stack[-1]).fields and top.visit:
-            top.visit.changes += (change._replace(moment=next(self._moments)) for change in top.fields.changes())
+            changes = top.fields.changes()
+            if changes and not top.call.function.is_students:  # the engine only copies what a page has changed
+                pages = {each for each in self._pages_calls if top.visit in each.callers()}
+                copied = {change.key for call in pages for visit in call.visits for change in visit.changes}
+                changes = [change for change in changes if change.key not in copied]
+            top.visit.changes += (change._replace(moment=next(self._moments)) for change in changes)
 
     def _note_a_field_that_stays(self, top: _Running, target: ast.expr) -> None:
         if not (top.fields and top.evaluation and top.visit and top.visit.node and not top.visit.changes):

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from raft_lab.sim.tape import Step, Violation
 
 _FIELDS_OF = {
-    "role": ("Leader Completeness", "Election Safety", "Elected by a Majority"),
+    "role": ("Leader Completeness", "Election Safety", "Elected by a Majority", "Role Moves"),
     "commit_index": ("Commit Rule", "A Quorum Has It", "State Machine Safety"),
     "log": ("Committed Stays", "A Quorum Has It", "Log Matching", "Leader Append-Only"),
     "voted_for": ("One Vote", "Votes Stay"),
@@ -27,17 +27,17 @@ _FIELDS_OF = {
 
 def why_broken(step: "Step", violation: "Violation") -> Hop:
     """Return the line in a step that broke an invariant."""
-    name, broke = step.action.actor if step.action else "", f"“{violation.invariant}” broke when"
+    name, broke = step.action.actor if step.action else "", f"“{violation.invariant}” broke"
     if isinstance(step.action, Crash | Wipe):
-        return Hop(step, f"{broke} {name} crashed")
+        return Hop(step, f"{broke} when {name} crashed")
     trace = trace_of(step)
     changes = [change for visit in trace.visits for change in visit.changes if change.new]
     fields = [field for field, invariants in _FIELDS_OF.items() if violation.invariant in invariants]
     meant = [change for field in fields for change in changes if change.affects(field)]
     if changes and (hop := why_field(step, name, (meant[0] if meant else changes[-1]).key)).step is step:
-        return replace(hop, words=f"{broke} {hop.words}" if meant else f"{hop.words}, in a step {broke}")
+        return replace(hop, words=f"{broke} {'when' if meant else 'in the step in which'} {hop.words}")
     last = trace.sendings[-1].visit if trace.sendings else next(reversed(trace.visits), None)
-    return Hop(step, f"{broke} {name or 'the cluster'} took this step", last and shown_for(last))
+    return Hop(step, f"{broke} when {name or 'the cluster'} took this step", last and shown_for(last))
 
 
 def why_stuck(step: "Step") -> Hop | None:

@@ -142,7 +142,7 @@ def _computing(sending: Visit, given: Seen | None) -> Visit:
     if given.origin and given.origin.kind in ("variable", "result") and given.origin.visit:
         return given.origin.visit
     if given.path == "constant":  # it has no history, but the choice to send it has
-        return next(iter(sending.guards()), sending)
+        return next((guard for guard in sending.guards() if guard.truth is not None), sending)
     return given.read_in or sending
 
 

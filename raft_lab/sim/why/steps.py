@@ -2,6 +2,7 @@
 
 import contextlib
 import random
+import re
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
@@ -10,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from weakref import WeakKeyDictionary
 
 from raft_lab.base.authorship import is_all_ours
+from raft_lab.base.errors import HandlerError
 from raft_lab.guard.reading import attribute_of
 from raft_lab.guard.student_code import Binding, is_written_by_student, package_of, student_code
 from raft_lab.guard.tracing.trace import Trace
@@ -69,11 +71,31 @@ def trace_of_action(world: World, action: Action, now: int = 0) -> tuple[Trace, 
         return Trace(obstacle=_USES_UP.format(name=used_up[0])), None
     effects: list[Transition] = []
     message = type(action.message).__name__ if isinstance(action, Deliver) else ""
+    errors: list[str] = []
+
+    def perform() -> None:
+        try:
+            effects.append(action.perform(world, now))
+        except HandlerError as error:
+            errors.append(str(error))
+
     with _without_side_effects(server, bindings) as undone:
-        trace = traced(lambda: effects.append(action.perform(world, now)), message=message)
+        trace = traced(perform, message=message)
+    if errors:
+        _note_the_error(trace, errors[0])
     if not trace.obstacle and (undone or not trace.calls):
         trace.obstacle = _IS_IMPURE if trace.calls else NO_CODE
     return trace, next(iter(effects), None)
+
+
+def _note_the_error(trace: Trace, error: str) -> None:
+    """The lab finds some mistakes only after the line that made them. Its error then names that line."""
+    place = re.search(r"line (\d+) of (\w+)", error)
+    named = [each for each in trace.visits if place and (str(each.number), each.call.function.name) == place.groups()]
+    if named and not any(visit.error for visit in named):
+        for visit in trace.visits:
+            visit.error = ""
+        named[-1].error = f"HandlerError: {error.partition(': ')[2].partition(' (line ')[0]}"
 
 
 def _is_same(step: "Step", action: Action, again: Transition | None) -> bool:

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from raft_lab.guard.tracing.source import Function
+from raft_lab.guard.tracing.trace import Trace
 from raft_lab.sim import Step
 from raft_lab.sim.cluster.base_cluster import BaseCluster
 from raft_lab.sim.why.hop import Hop
@@ -57,8 +58,8 @@ class LineSearch:
         for step in self._steps:
             self.searched += 1
             is_new = step.id > self._last.id
-            if found := self._hop_in(step):
-                self.found = self._hop_in(self._run_to(step)) if is_new else found
+            if found := self.hop_in(step):
+                self.found = self.hop_in(self._run_to(step)) if is_new else found
                 if self.found:
                     return
             elif not is_new and (self.obstacle is None or self.obstacle.step.id < step.id):
@@ -66,8 +67,9 @@ class LineSearch:
             if time.monotonic() > deadline_s:
                 return
 
-    def _hop_in(self, step: Step) -> Hop | None:
-        for visit in trace_of(step).visits:
+    def hop_in(self, step: Step, trace: Trace | None = None) -> Hop | None:
+        """Return the first visit of the line in a step, or None. A step that fails brings its own trace."""
+        for visit in (trace or trace_of(step)).visits:
             is_the_line = visit.number == self.number and visit.call.function.code == self._function.code
             if is_the_line and not visit.call.is_withheld:
                 return Hop(step, f"line {self.number} ran", visit)

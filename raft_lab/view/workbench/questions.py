@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from raft_lab.guard.tracing.trace import Call, Trace, Visit
 from raft_lab.sim import ActionRefused, Step, actions
-from raft_lab.sim.why.differences import why_different
+from raft_lab.sim.why.differences import call_that_lacks_a_line, why_different
 from raft_lab.sim.why.endings import why_broken, why_stuck
 from raft_lab.sim.why.hop import Hop
 from raft_lab.sim.why.origins import why_field, why_sent, why_value
@@ -80,6 +80,8 @@ def code_behind_difference(step: Step, trace: Trace) -> Visit | Call | None:
     # Raft's own code has only acted on what the student's code gave it.
     if visit and (earlier := [each for each in own if each.index < visit.index]):
         return earlier[-1]
+    if (call := call_that_lacks_a_line(step)) and call.function.is_students:
+        return call
     outermost = [each for each in own if not any(one.call.function.is_students for one in each.call.callers())]
     return outermost[-1].call
 

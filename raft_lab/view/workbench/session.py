@@ -184,6 +184,8 @@ class WorkbenchSession(LabSession):
         search.go_on()
         if not search.is_over:
             return {"searched": search.searched, "total": search.total}
+        if self._failing and not search.found and (hop := search.hop_in(*self._failing)):
+            return {**self._encoded(Answer(hop)), "has_run": True}
         remark = f"This run never reaches line {search.number}, and no step comes close to it."
         return {**self._encoded(Answer(search.found or search.obstacle, remark)), "has_run": bool(search.found)}
 

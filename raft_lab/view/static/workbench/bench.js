@@ -262,7 +262,7 @@ export class Bench {
       }
       this.isSearching = false;
       if (!hop) return this.#say(remark ?? "");
-      if (has_run) return this.goTo(hop.code.step, () => this.#found = hop);
+      if (has_run) return this.goTo(this.stepOf(hop), () => this.#found = hop);
       this.#showTrail({ start: `This run never reaches line ${line}`, isHarm: false, origin, stops: [{ hop }] });
     };
     this.#ask({ do: "find", at: origin, last: session.tape.tip, function: id, line }, onAnswer);

@@ -102,7 +102,7 @@ export class Pane {
   #remarksOf({ obstacle, step }) {
     const difference = this.bench.book.differences.find((each) => each.step === step);
     const isAsked = difference && !this.bench.trail && !this.bench.edit;
-    return [obstacle, isAsked ? `This step differs from Raft, because here ${difference.words}` : ""].filter(Boolean);
+    return [obstacle, isAsked ? `Unlike in Raft, ${difference.words}` : ""].filter(Boolean);
   }
 
   // The code
