@@ -12,7 +12,8 @@ from add_notes import KEEPS_NOTHING, add_notes
 
 from raft_lab.base.instructors_pages import NOT_FOR_STUDENTS
 from raft_lab.course.copies.notebook_files import DamagedNotebook, versions_in
-from raft_lab.course.exercises.withholding import NO_ANSWERS_FILE, is_assigned
+from raft_lab.course.exercises.withholding import is_assigned
+from raft_lab.guard.tracing.disclosure import NO_ANSWERS_FILE
 from raft_lab.tools.grading.assign import PAGE_ON_PROGRAMS
 
 LESSONS = Path(__file__).resolve().parents[1] / "lessons"

@@ -21,11 +21,7 @@ pytestmark = pytest.mark.external
         ("raft_lab/tools/lease/report.py", "tests/lease tests/test_quality.py", "tests/replay"),
         ("raft_lab/view/static/lab/lab.js", "tests/view tests/browser/test_lab.py", "tests/test_help.py"),
         ("raft_lab/kv/README.md", "tests/manual/test_manual_links.py", "tests/kv tests/laws"),
-        (
-            "raft_lab/course/lessons/election/clauses/timeouts.py",
-            "tests/lessons/test_stored_pictures.py",
-            "tests/lessons",
-        ),
+        ("raft_lab/sim/switches/lesson_01.py", "tests/lessons/test_stored_pictures.py", "tests/lessons"),
         ("binder/add_notes.py", "tests/test_quality.py", "tests/manual"),
         ("lessons/manual/store.md", "tests/manual", "tests/lessons"),
         ("tests/raft/test_log.py", "tests/raft/test_log.py", "tests/raft"),

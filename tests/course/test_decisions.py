@@ -15,7 +15,7 @@ import pytest
 from course.outcomes import LAST_FRAME_ANSWERS, SHOWS_THE_ANSWER, WITHOUT_A_RUN
 from lessons.cells import LESSONS, code_cells, with_its_scenes
 from raft_lab import Cluster
-from raft_lab.course import question, scenes
+from raft_lab.course import lessons as lessons_package, question
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.design.pictures.claims import CLAIMS
@@ -37,7 +37,7 @@ def asked_in_labs() -> dict[str, Callable[[], Lab]]:
 
 
 def all_scenes() -> Iterator[Callable[[], Lab]]:
-    for module in pkgutil.walk_packages(scenes.__path__, f"{scenes.__name__}."):
+    for module in pkgutil.walk_packages(lessons_package.__path__, f"{lessons_package.__name__}."):
         functions = filter(inspect.isfunction, vars(import_module(module.name)).values())
         yield from (function for function in functions if function is not question)  # its docstring asks one
 
@@ -73,7 +73,7 @@ def test_the_run_stops_at_a_step_that_shows_the_answer(name: str) -> None:
 @functools.cache
 def asked_in_pictures() -> dict[str, Callable[[], Any]]:
     """Return the scene of each question of lessons 00 to 07 that a picture answers, by the question's name."""
-    todays = (scene for scene in all_scenes() if scene.__module__.startswith(scenes.__name__))
+    todays = (scene for scene in all_scenes() if scene.__module__.startswith(lessons_package.__name__))
     found = {name: scene for scene in todays for name in ASKED_IN_A_PICTURE.findall(inspect.getsource(scene))}
     return {name: scene for name, scene in found.items() if name < "08"}
 

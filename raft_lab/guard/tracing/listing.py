@@ -51,6 +51,9 @@ class CodeLine(NamedTuple):
         place = f"line {self.number} of {self.function}" if self.number else self.function
         return f"{place}: {self.text.strip()}" if self.text else place
 
+    def _repr_pretty_(self, printer: Any, _is_cycle: bool) -> None:
+        print_lines(printer, list(_rows([self])))
+
 
 class Lines(tuple[CodeLine, ...]):
     """The lines that ran in a step, function by function. It prints as a listing.

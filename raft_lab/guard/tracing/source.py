@@ -61,7 +61,7 @@ def _function_of(code: CodeType, file: str) -> Function:
         for number, statements in statements_in(source).items()
         for statement in reversed(statements)  # of `if done: return`, the line belongs to the `if`
         if statement.function.name == code.co_name
-        and (statement.function.decorator_list or [statement.function])[0].lineno == code.co_firstlineno
+        and next(iter(statement.function.decorator_list), statement.function).lineno == code.co_firstlineno
         and not isinstance(statement.node, ast.Global | ast.Nonlocal)  # Python never reports these
     }
     if not own:

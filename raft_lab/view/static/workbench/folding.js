@@ -14,6 +14,8 @@
 const LONG_STRETCH = { ours: 4, own: 9 };
 const IMPORTANCE = { skipped: 0, ran: 1, decides: 2, guard: 3, marked: 4 };
 const BLOCK_PADDING = 5;
+/** By how many pixels the estimate of all heights may be too low. */
+const ROUNDING = 4;
 /** What a verdict or a change adds to a line, in characters. */
 const NOTE_LENGTH = 10;
 
@@ -31,7 +33,7 @@ export function foldedToFit(listings, room, isPinned) {
     return listings.flatMap((listing) => (isPinned(listing) ? listing : folded(listing, chosen) ?? []));
   };
   const fits = (/** @type {Fold[]} */ chosen) => {
-    return resultOf(chosen).reduce((sum, listing) => sum + heightOf(listing, room), 0) <= room.height;
+    return resultOf(chosen).reduce((sum, listing) => sum + heightOf(listing, room), 0) <= room.height - ROUNDING;
   };
   for (const fold of foldsInOrder(listings)) {
     if (fits(folds)) break;
@@ -78,6 +80,8 @@ function foldsInOrder(listings) {
     ...below(open, IMPORTANCE.decides),
     ...whole(others, "close"),
     ...below(marked, IMPORTANCE.guard),
+    ...whole(listings.filter((listing) => listing.source.file && !kept.includes(listing)), "omit"),
+    ...below(open, IMPORTANCE.marked),
   ];
 }
 

@@ -210,7 +210,7 @@ function arrowsPart({ session: { tape, cursor, frame, step }, lab, showsFailure 
     return markup`
       <g data-hue=${hueOf(message.term)}>
         <path d=${path} fill="none" stroke=${colour} stroke-width="2" stroke-dasharray=${!isArriving && "1 4"} />
-        ${strokePart(`M${CARD_LEFT - 7} ${to - 4}l5 4 -5 4`, colour)}${placedPart(place, tokenPart(message))}
+        ${strokePart(`M${CARD_LEFT - 7} ${to - 4}l5 4 -5 4`, colour)}${placedPart(place, smallPart(tokenPart(message)))}
       </g>`;
   };
   const sent = Object.entries(frame.messages).filter(([id]) => !before.messages[id]).map(([id, message]) => {
@@ -244,7 +244,7 @@ function customersPart(frame, last, { width, height }) {
     const mood = frame.disaster?.victims.includes(name) ? "shocked" : MOODS[state] ?? "calm";
     const words = state === "waiting" || state === "at risk" ? `${name} waits` : name;
     const beside = tickets.length
-      ? placedPart({ x: x + side * 54, y: height - 22, scale: 0.7, turn: side * -5 }, ticketPart(tickets[0]))
+      ? placedPart({ x: x + side * 54, y: height - 22, scale: 0.7, turn: side * -5 }, smallPart(ticketPart(tickets[0])))
       : textPart({ x: x + side * 24, y: height - 8 }, words, {
         colour: SOFT,
         anchor: place ? "end" : "start",
@@ -264,4 +264,12 @@ function stampPart(bench, centre) {
   const colours = ending.isStall ? STALL_COLOURS : undefined;
   const stamp = rubberStampPart(centre, ending.stamp, { size: 15, room: 124, colours });
   return pressablePart(`${ending.words}. Why?`, () => bench.askWhy({ about: "ending" }, ending.words), stamp);
+}
+
+/**
+ * Leave out a drawing's small print, which nobody could read at this size. The pane says the same in words.
+ * @param {unknown} drawing
+ */
+function smallPart(drawing) {
+  return markup`<g class="rl-wb-small">${drawing}</g>`;
 }
