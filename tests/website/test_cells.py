@@ -56,7 +56,9 @@ def test_a_cell_of_an_earlier_edition_names_what_it_continues_and_knows_whose_va
 def test_every_scene_that_uses_the_readers_work_is_listed():
     modules = [
         ast.parse(path.read_text(encoding="utf-8"))
-        for path in Path(scenes.__file__).with_name("lessons").glob("*/**/*.py")
+        for name in dir(scenes)
+        for file in [Path(getattr(scenes, name).__file__)]
+        for path in (file.parent.glob("*.py") if file.stem == "__init__" else [file])
     ]
     functions = {node.name: ast.unparse(node) for tree in modules for node in tree.body if hasattr(node, "name")}
     uses = {name: re.search(r"\bmy_(?:shop|answer)\((\w+)", source) for name, source in functions.items()}

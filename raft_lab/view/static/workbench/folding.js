@@ -14,8 +14,6 @@
 const LONG_STRETCH = { ours: 4, own: 9 };
 const IMPORTANCE = { skipped: 0, ran: 1, decides: 2, guard: 3, marked: 4 };
 const BLOCK_PADDING = 5;
-/** By how many pixels the estimate of all heights may be too low. */
-const ROUNDING = 4;
 /** What a verdict or a change adds to a line, in characters. */
 const NOTE_LENGTH = 10;
 
@@ -33,7 +31,7 @@ export function foldedToFit(listings, room, isPinned) {
     return listings.flatMap((listing) => (isPinned(listing) ? listing : folded(listing, chosen) ?? []));
   };
   const fits = (/** @type {Fold[]} */ chosen) => {
-    return resultOf(chosen).reduce((sum, listing) => sum + heightOf(listing, room), 0) <= room.height - ROUNDING;
+    return resultOf(chosen).reduce((sum, listing) => sum + heightOf(listing, room), 0) <= room.height;
   };
   for (const fold of foldsInOrder(listings)) {
     if (fits(folds)) break;
@@ -45,6 +43,21 @@ export function foldedToFit(listings, room, isPinned) {
     if (fits(others)) folds = others;
   }
   return resultOf(folds);
+}
+
+/**
+ * Close the last functions until all fit. None of their lines has run, so no line matters more than another.
+ * @param {Listing[]} listings
+ * @param {CodeRoom} room
+ * @param {(listing: Listing) => boolean} isPinned
+ */
+export function closedToFit(listings, room, isPinned) {
+  const result = [...listings];
+  for (const [place, listing] of [...listings.entries()].reverse()) {
+    if (result.reduce((sum, each) => sum + heightOf(each, room), 0) <= room.height) break;
+    if (!isPinned(listing)) result[place] = { ...listing, isOpen: false };
+  }
+  return result;
 }
 
 /**

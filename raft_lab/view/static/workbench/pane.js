@@ -3,7 +3,7 @@
 import { fill, make, markup, setAttribute } from "../common/dom.js";
 import { hueOf } from "../common/theme.js";
 import { counted } from "../common/words.js";
-import { foldedToFit } from "./folding.js";
+import { closedToFit, foldedToFit } from "./folding.js";
 import { listingPart, plainRowPart, valuePart } from "./listing.js";
 
 const NOT_SAVED = "The code of this step was not saved. With a running Python, the lab can show it.";
@@ -25,6 +25,8 @@ export class Pane {
   /** @type {StepCode | undefined} */
   #shown;
   #hasScrolled = false;
+  /** By how many pixels the estimate of this step's height has proved too low. */
+  #correction = 0;
 
   /**
    * @param {import("./bench.js").Bench} bench
@@ -64,7 +66,8 @@ export class Pane {
       BORDERS,
     );
     const columns = Math.floor((width - GUTTER) / LETTER.code);
-    this.#paintLines(code, { ...sizes, columns, height: height - barsHeight });
+    this.#paintLines(code, { ...sizes, columns, height: height - barsHeight - this.#correction });
+    requestAnimationFrame(() => this.#correctEstimate(height));
     fill(this.element)`
       <div class="rl-wb-event">${event}</div>
       <div>${remarks.map((words) => markup`<p class="rl-wb-remark">${words}</p>`)}</div>
@@ -87,7 +90,20 @@ export class Pane {
     if (isMarked || this.#hasScrolled) requestAnimationFrame(() => this.#scrollToMarkedLine());
     this.#hasScrolled = false;
     this.#shown = code;
+    this.#correction = 0;
     this.#toggled.clear();
+  }
+
+  /**
+   * Fold more if the lines are too high after all. The browser needs their layout now anyway, in order to paint.
+   * @param {number} height of the pane
+   */
+  #correctEstimate(height) {
+    const hidden = this.#lines.scrollHeight - this.#lines.clientHeight;
+    if (hidden <= 0 || this.#toggled.size || this.#correction > height / 2) return;
+    this.#correction += Math.max(hidden, ROWS.usual.row);
+    this.repaint();
+    this.#scrollToMarkedLine();
   }
 
   /** If folding was not enough, the code scrolls. */
@@ -117,7 +133,8 @@ export class Pane {
     const rest = code.own.filter((id) => !listings.some((listing) => listing.id === id));
     const hasRestRow = rest.length > 0 && listings.length > 0 && !bench.edit;
     const height = room.height - (hasRestRow ? room.row + 4 : 0);
-    const fitting = foldedToFit(listings, { ...room, height }, ({ key }) => this.#toggled.has(key));
+    const isPinned = (/** @type {Listing} */ { key }) => this.#toggled.has(key);
+    const fitting = foldedToFit(listings, { ...room, height }, isPinned);
     /** @type {(listing: {key: string}, isOpen: boolean) => void} */
     const setOpen = ({ key }, isOpen) => {
       this.#toggled.set(key, isOpen);
@@ -133,10 +150,11 @@ export class Pane {
       content: markup`<div class="rl-wb-rest">${words}</div>`,
       press: () => setOpen({ key: REST }, !showsRest),
     });
+    const others = showsRest ? rest.map((id) => this.#listingOf(id, undefined, true)) : [];
     fill(this.#lines)`
       ${fitting.map((listing) => listingPart(listing, host))}
       ${hasRestRow && markup`<div class="rl-wb-block">${restRow}</div>`}
-      ${showsRest && rest.map((id) => listingPart(this.#listingOf(id, undefined, true), host))}`;
+      ${(listings.length ? others : closedToFit(others, room, isPinned)).map((each) => listingPart(each, host))}`;
   }
 
   /**
