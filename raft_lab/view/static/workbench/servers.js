@@ -268,7 +268,7 @@ function stampPart(bench, centre) {
 
 /**
  * Leave out a drawing's small print, which nobody could read at this size. The pane says the same in words.
- * @param {unknown} drawing
+ * @param {Value} drawing
  */
 function smallPart(drawing) {
   return markup`<g class="rl-wb-small">${drawing}</g>`;
