@@ -5,7 +5,6 @@ import doctest
 import html
 import inspect
 import re
-import tomllib
 from collections import Counter
 from importlib import import_module
 from pathlib import Path
@@ -22,6 +21,7 @@ from manual.reference.pages import COMMAND, generated_pages, stored_pages
 from manual.reference.sources import parse
 from raft_lab import RULES, Cluster, Server
 from raft_lab.cli.dispatch import build_parser
+from raft_lab.course.folders import lesson_folders
 from raft_lab.game import LEVELS
 from raft_lab.sim import scenarios
 from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS
@@ -178,8 +178,7 @@ def test_a_name_links_to_what_it_means_in_its_own_docstring():
 
 
 def test_no_page_gives_a_solution_away():
-    path = Path(raft_lab.__file__).parent / "course" / "lessons" / "solutions.toml"
-    solutions = tomllib.loads(path.read_text(encoding="utf-8")).values()
+    solutions = [code for folder in lesson_folders() for code in folder.read("solutions.toml").get("code", {}).values()]
     lines = {line.strip() for solution in solutions for line in solution.splitlines() if len(line.strip()) > 30}
     lines = {line for line in lines if not line.startswith("def ")}  # an exercise names the method to write
     moves = {level.solution for level in LEVELS if level.solution}

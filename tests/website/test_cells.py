@@ -12,8 +12,8 @@ from compatibility.releases import release
 from raft_lab import Cluster, Timing
 from raft_lab.base.browser import PAGE_VARIABLE
 from raft_lab.course import scenes, sweep
-from raft_lab.course.lessons.graded import GRADED
-from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
+from raft_lab.course.declarations.graded import GRADED
+from raft_lab.course.declarations.nbgrader_cells import with_nbgrader_cells
 from raft_lab.tools.website.content.cells import READ_PROGRESS, RUN_AN_ANSWER, cell_on_page, check_recorded_cells
 from raft_lab.tools.website.content.wording import worded_for_page
 from raft_lab.tools.website.errors import CannotPublish
@@ -56,7 +56,9 @@ def test_a_cell_of_an_earlier_edition_names_what_it_continues_and_knows_whose_va
 def test_every_scene_that_uses_the_readers_work_is_listed():
     modules = [
         ast.parse(path.read_text(encoding="utf-8"))
-        for path in Path(scenes.__file__).parents[2].glob("*/scenes/**/*.py")
+        for name in dir(scenes)
+        for file in [Path(getattr(scenes, name).__file__)]
+        for path in (file.parent.glob("*.py") if file.stem == "__init__" else [file])
     ]
     functions = {node.name: ast.unparse(node) for tree in modules for node in tree.body if hasattr(node, "name")}
     uses = {name: re.search(r"\bmy_(?:shop|answer)\((\w+)", source) for name, source in functions.items()}

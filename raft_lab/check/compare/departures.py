@@ -12,7 +12,7 @@ from typing import Any
 
 from raft_lab.check.compare.case import Case, Contrast, compare_values
 from raft_lab.check.compare.claims import CLAIMS
-from raft_lab.check.compare.differences import situation_of
+from raft_lab.check.compare.situations.situation import situation_of
 from raft_lab.raft import Outcome, State, messages as rpc
 from raft_lab.raft.own_messages import USUAL_KINDS, is_own
 from raft_lab.sim import Step, Transition, step_notes
@@ -38,6 +38,18 @@ def note_departures(run: Sequence[Step], *, reveals_raft: bool) -> None:
             step_notes.departures[step] = step_notes.Departure(about, mark, is_in_caption=True)
         elif step.action and not (contrast.is_habit or traits.is_relative):
             step_notes.departures[step] = step_notes.Departure(about, _deed(contrast, step.action.actor))
+
+
+def differing_steps(run: Sequence[Step]) -> Iterator[tuple[Step, str]]:
+    """Yield each step that differs from Raft's, with what the server does there. Harmless habits come last."""
+    habits = []
+    for step, _, contrast in list(_departures(run, is_free=True)) or _departures(run, is_free=False):
+        found = step, _deed(contrast, step.action.actor if step.action else "").removeprefix("In this step, ")
+        if contrast.is_habit:
+            habits.append(found)
+        else:
+            yield found
+    yield from habits
 
 
 def _deed(contrast: Contrast, name: str) -> str:

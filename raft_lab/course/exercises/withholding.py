@@ -1,19 +1,17 @@
 """Decide where a verdict may offer our answer: only in a lesson that is known not to be an assignment."""
 
 import functools
-import os
 from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.browser import on_a_page
 from raft_lab.course.copies.assigned import comes_from_assign
 from raft_lab.course.copies.notebook_files import DamagedNotebook, versions_in
+from raft_lab.course.folders import lesson_folders
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress import folder
-
-NO_ANSWERS_VARIABLE = "RAFT_LAB_NO_ANSWERS"  # an instructor sets it for a hub
-NO_ANSWERS_FILE = "no-answers.txt"  # a browser has no such variables, so the site has this file beside its lessons
-_UNSET = ("", "0", "false", "no")
+from raft_lab.course.progress.answers import memory
+from raft_lab.guard.tracing.disclosure import Disclosure, are_turned_off
 
 
 def may_offer_an_answer(task: Task) -> bool:
@@ -32,10 +30,29 @@ def may_offer_an_answer(task: Task) -> bool:
     return bool(copies) and not any(is_assigned(file) for file in (*copies, running) if file)
 
 
-def are_turned_off(lessons: Path) -> bool:
-    """Return whether an instructor has turned off our answers, everywhere or for a folder of lessons."""
-    is_set = os.environ.get(NO_ANSWERS_VARIABLE, "").strip().lower() not in _UNSET
-    return is_set or os.path.exists(lessons / NO_ANSWERS_FILE)  # noqa: PTH110  raises no error
+def disclosure_in_a_notebook(method: str) -> Disclosure:
+    """Return how the workbench shows one of our methods that solve a task.
+
+    An assignment withholds all of them, because its students may get any other task later.
+    """
+    home = folder.beside_the_notebooks()
+    if home is None:
+        return Disclosure.OPEN
+    if are_turned_off(home):
+        return Disclosure.WITHHELD
+    if not on_a_page():
+        running, notebooks = folder.running_notebook(), list(home.glob("*.ipynb"))
+        if not any(map(_is_of_the_course, [running] if running else notebooks)):
+            return Disclosure.OPEN if running else Disclosure.WITHHELD  # as in Colab, where it may be assigned
+        if any(map(is_assigned, filter(None, [running, *notebooks]))):
+            return Disclosure.WITHHELD
+    return Disclosure.OPEN if method in memory.offered else Disclosure.FOLDED
+
+
+def _is_of_the_course(notebook: Path) -> bool:
+    """Return whether a notebook is a lesson or an assignment. Only those with tasks are recognized under any name."""
+    is_named = any(notebook.name.startswith(lesson.notebook) for lesson in lesson_folders())
+    return is_named or is_assigned(notebook) or bool(_facts_of(notebook).grade_ids)
 
 
 def is_assigned(notebook: Path) -> bool:

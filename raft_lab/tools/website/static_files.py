@@ -7,9 +7,10 @@ from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
 
-from raft_lab.view.assets import STATIC, Script, bundle
-from raft_lab.view.bundler.scripts import has_default_export
+from raft_lab.base.lessons_folder import PACKAGE
+from raft_lab.view.assets import Script, bundle, entries_in
 from raft_lab.view.bundler.styles import joined_styles
+from raft_lab.view.lab.page import WORKBENCH_SCRIPT
 from raft_lab.view.widget import Widget
 
 SITE_STATIC = Path(__file__).parent / "static"
@@ -48,11 +49,12 @@ def _without_parts_for_notebooks(module: str) -> str:
 
 def widget_entries() -> list[str]:
     """Return the entry of each widget that a reader's code may show, such as "lab/lab.js"."""
-    return sorted(path.relative_to(STATIC).as_posix() for path in STATIC.rglob("*.js") if has_default_export(path))
+    return [*entries_in(PACKAGE / "view"), *entries_in(PACKAGE / "course")]
 
 
 def entries_that_talk() -> Iterator[str]:
     """Yield the entries whose widgets always need Python."""
+    yield WORKBENCH_SCRIPT  # a `Lab` has it in place of its class's script
     for folder in _FOLDERS_WITH_WIDGETS:
         for module in pkgutil.walk_packages(import_module(folder).__path__, f"{folder}."):
             for value in vars(import_module(module.name)).values():

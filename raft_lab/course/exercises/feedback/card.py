@@ -3,8 +3,8 @@
 The card of a wrong answer says what happened, what the code did, and why that can hurt. What Raft does instead is
 folded, so students can work it out first.
 
-Each element is written with a class. In a lab, view/static/lab/verdict.css styles these classes. A card on its own gets
-inline styles instead, because some editors remove a style sheet from an output. Its colours follow the notebook's text.
+Each element is written with a class, and then gets inline styles, because some editors remove a style sheet from an
+output. Its colours follow the notebook's text. In a lab, view/static/lab/verdict.css makes it tighter if room is short.
 """
 
 import re
@@ -83,7 +83,8 @@ def with_inline_styles(content: str) -> str:
 def card_for_lab(verdict: "Verdict") -> dict[str, str]:
     """Return the `html` of a verdict for a lab's aside, and the `id` by which the lab finds the card of `card_of`."""
     content = verdict._content()
-    return {"id": _id_of(content), "html": content}
+    html = _START_TAG.sub(lambda start: f'{_with_inline_style(start)} class="rl-verdict-{start["part"]}"', content)
+    return {"id": _id_of(content), "html": html}
 
 
 def situation_prefix(step_number: int | None) -> str:
@@ -127,8 +128,7 @@ def _judgement(verdict: "Verdict") -> list[str]:
         parts.append(paragraph(marked_up(verdict.looked), "quiet" if verdict.passed else "text"))
     if verdict.rule:
         parts.append(folded("Show the rule", paragraph(marked_up(verdict.rule))))
-    if verdict.counterexample:
-        parts.append(paragraph(invitation(verdict, verdict.counterexample), "quiet"))
+    parts += invitation(verdict)
     if links := _links_for(verdict.summary):
         parts.append(paragraph(links, "quiet"))
     if verdict.advice:
@@ -176,6 +176,8 @@ def remark_of(verdict: "Verdict") -> list[str]:
 
 
 def _tag(verdict: "Verdict") -> str:
+    if verdict._cluster:  # the workbench needs the height
+        return ""
     if verdict.passed:
         return element("span", "passed", "Passed")
     if verdict.harm and verdict.counterexample:
@@ -203,17 +205,29 @@ def _situation(verdict: "Verdict", difference: "Difference") -> str:
     seen = situation if is_said else situation + paragraph(f"<b>{marked_up(deed)}</b>")
     expected = "" if difference.about in ("error", "purity") else difference.expected.removesuffix(";") + "."
     solution = (paragraph(marked_up(expected)) if expected else "") + rule
+    if verdict._cluster:  # the workbench shows a situation, and needs the room
+        step = "" if is_said or number is None else paragraph(f"<b>Step {number}:</b> {marked_up(deed)}")
+        box = element("div", "case", paragraph(title, "heading") + (situation if step else seen) + solution)
+        return step + folded("What should happen here?", box)
     fold = folded("What should happen here?", solution) if solution else ""
     return element("div", "case", paragraph(title, "heading") + seen + fold)
 
 
-def invitation(verdict: "Verdict", run: "Counterexample") -> str:
-    """Return HTML that says what the lab beside the card shows, and what comes below it."""
-    if verdict._way_out and not verdict.passed:
+def invitation(verdict: "Verdict") -> list[str]:
+    """Return the paragraphs about a verdict's run, and about what comes below it. The workbench explains itself."""
+    is_offered = verdict._way_out and not (verdict.passed or verdict.is_reminder)
+    if verdict._cluster:
+        offer = "<b>One right answer is below the lab.</b>" if is_offered else ""
+        words = f"{marked_up(verdict._news)} {offer}".strip()
+        return [paragraph(words)] if words else []
+    if verdict.counterexample is None:
+        return []
+    if is_offered:
         below = "Your lines and one right answer are" if verdict.code else "One right answer is"
     else:
         below = "Your lines are" if verdict.code else ""
-    return _what_the_lab_shows(run) + (f" <b>{below} below the lab.</b>" if below else "")
+    words = _what_the_lab_shows(verdict.counterexample) + (f" <b>{below} below the lab.</b>" if below else "")
+    return [paragraph(words, "quiet")]
 
 
 def _what_the_lab_shows(run: "Counterexample") -> str:

@@ -1,0 +1,1 @@
+"""Find the tasks that the lessons declare, and their cells in notebooks."""

@@ -1,0 +1,1 @@
+"""How the tasks of lesson 08 are checked."""

@@ -1,0 +1,1 @@
+"""What the scenes of lesson 01 play and draw."""

@@ -1,0 +1,1 @@
+"""How the tasks of lesson 06 are checked."""

@@ -1,0 +1,1 @@
+"""What the scenes of lesson 07 play and draw."""

@@ -1,0 +1,1 @@
+"""What the scenes of lesson 04 play and draw."""

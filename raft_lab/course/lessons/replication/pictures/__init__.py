@@ -1,0 +1,1 @@
+"""What the scenes of lesson 02 play and draw."""

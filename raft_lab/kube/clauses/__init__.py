@@ -1,1 +1,0 @@
-"""The clauses of lesson 07, one file for each rule. `raft_lab/sim/clauses` has the catalogue."""
