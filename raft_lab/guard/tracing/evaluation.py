@@ -230,7 +230,9 @@ class Evaluation:
         """Evaluate only what Python does. If a condition is unknown, so is all that follows it."""
         if isinstance(node, ast.IfExp):
             truth = _computed(bool, self._evaluate(node.test)).value
-            return Seen(UNKNOWN) if truth is UNKNOWN else self._evaluate(node.body if truth else node.orelse)
+            if truth is UNKNOWN:
+                return Seen(UNKNOWN)
+            return self._evaluate(node.body if truth else node.orelse)
         for part in node.values:
             seen = self._evaluate(part)
             truth = _computed(bool, seen).value

@@ -39,7 +39,9 @@ def shown(value: Any) -> str:
 def _in_words(value: Any, depth: int = 0) -> str:
     kind = type(value)
     if kind is int:
-        return "" if abs(value) >= 10**MAX_CHARS else f"{value:_}" if abs(value) >= _LONG_NUMBER else str(value)
+        if abs(value) >= 10**MAX_CHARS:
+            return ""
+        return f"{value:_}" if abs(value) >= _LONG_NUMBER else str(value)
     if kind in _ATOMS:
         return repr(value)
     if issubclass(kind, _ROLES):
@@ -65,12 +67,16 @@ def _collection_in_words(value: Any) -> str:
     if (items := _members_of(value)) is None or hasattr(type(value), "_fields"):
         return ""
     if type(items) is frozenset:
+        if not items:
+            return "set()"
         texts = sorted(_in_words(item, 1) for item in items)
-        return ("{" + ", ".join(texts) + "}" if all(texts) else "") if items else "set()"
+        return "{" + ", ".join(texts) + "}" if all(texts) else ""
     if items and all(map(_is_entry, items[-_MAX_TERMS - 1 :])):
         return _terms_of(items[-_MAX_TERMS - 1 :])
     texts = [_in_words(item, 1) for item in items[:MAX_CHARS]]
-    brackets = "({},)" if type(value) is tuple and len(items) == 1 else "({})" if type(value) is tuple else "[{}]"
+    brackets = "[{}]"
+    if type(value) is tuple:
+        brackets = "({},)" if len(items) == 1 else "({})"
     return brackets.format(", ".join(texts)) if all(texts) else ""
 
 

@@ -55,7 +55,7 @@ def traced(
     is_handler = is_handler or (lambda frame: frame.f_code.co_name not in _NO_HANDLERS)
     tracer = _Tracer(is_handler, with_ours, only_the_last, message)
     earlier = sys.gettrace()
-    with printing_to(tracer), suppress(Exception, SystemExit):  # whoever ran the step first has had the error
+    with printing_to(tracer), suppress(Exception, SystemExit):  # the step's first run has already raised the error
         sys.settrace(tracer.on_call)
         try:
             step()
@@ -198,8 +198,11 @@ class _Tracer(io.TextIOBase):
             return replace(given)
         if self._message and type(value).__name__ == self._message and not (given and given.parts):
             return Seen(value, origin=Origin("message", "src"), path="m")
-        is_sender = caller is None and self._message and type(value) is str  # a page gets it beside the message
-        origin = Origin("variable", name, caller) if caller else Origin("message", "src") if is_sender else None
+        origin = None
+        if caller:
+            origin = Origin("variable", name, caller)
+        elif self._message and type(value) is str:  # a page gets the sender beside the message
+            origin = Origin("message", "src")
         return Seen(value, shown(value), origin, parts=given.parts if given else None)
 
     @_safely

@@ -126,8 +126,11 @@ def _line(visit: Visit, lit: Sequence[Visit], is_in_marked_method: bool) -> Json
         "changes": _changes_in([visit]),
         "result": "" if verdict is not None else ", ".join(filter(None, visit.results.values())),
         "error": visit.error,
-        "mark": "marked" if is_marked else "guard" if visit in lit else "",
     }
+    if is_marked:
+        line["mark"] = "marked"
+    elif visit in lit:
+        line["mark"] = "guard"
     known = {"visit": visit.index} if verdict is None else {"visit": visit.index, "truth": verdict}
     return known | {name: content for name, content in line.items() if content}
 
@@ -146,7 +149,8 @@ def _span(function: Function, node: ast.expr | ast.arg) -> Json:
 def _length_in_browser(utf_8: bytes) -> int:
     """Count UTF-16 units. On the site, that codec would cost a large download."""
     text = utf_8.decode(errors="ignore")
-    return len(text) if text.isascii() else sum(2 if letter > "\uffff" else 1 for letter in text)
+    surrogate_pairs = sum(letter > "\uffff" for letter in text)
+    return len(text) + surrogate_pairs
 
 
 def _unread_parameters(call: Call) -> Iterator[Json]:

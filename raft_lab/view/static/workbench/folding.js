@@ -10,7 +10,7 @@
  * @typedef {{listing: Listing, how: "close" | "omit" | number[]}} Fold
  */
 
-/** So many lines in a row that did not run are folded even if there is room. */
+/** A stretch of skipped lines is folded at this length, even if there is room for it. */
 const LONG_STRETCH = { ours: 4, own: 9 };
 const IMPORTANCE = { skipped: 0, ran: 1, decides: 2, guard: 3, marked: 4 };
 const BLOCK_PADDING = 5;
