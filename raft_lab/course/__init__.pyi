@@ -24,8 +24,11 @@ from .lessons.compaction.tasks import (
 )
 from .lessons.design.pictures.claims import review as review
 from .lessons.election.tasks import (
+    HEARTBEATS as HEARTBEATS,
+    HIGHER_TERM as HIGHER_TERM,
     LOG_IS_UP_TO_DATE as LOG_IS_UP_TO_DATE,
     REQUEST_VOTE as REQUEST_VOTE,
+    START_ELECTION as START_ELECTION,
     TALLY as TALLY,
     TWO_LEADERS as TWO_LEADERS,
 )
@@ -43,10 +46,12 @@ from .lessons.relatives.tasks import CHOOSE as CHOOSE
 from .lessons.replication.tasks import (
     ADVANCE_COMMIT_INDEX as ADVANCE_COMMIT_INDEX,
     APPEND_ENTRIES as APPEND_ENTRIES,
+    APPEND_REPLY as APPEND_REPLY,
     BACK_UP as BACK_UP,
     BEN_LOSES_HIS_SEAT as BEN_LOSES_HIS_SEAT,
     FIGURE_8 as FIGURE_8,
     FIGURE_8_RUN as FIGURE_8_RUN,
+    SEND_ENTRIES as SEND_ENTRIES,
 )
 from .missing_cells import needs as needs
 from .practising import practice as practice

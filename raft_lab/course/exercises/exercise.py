@@ -14,6 +14,7 @@ from typing import ClassVar, NamedTuple
 from raft_lab import Bounds, Cluster, Counterexample, HandlerError, Server
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.values import Value
+from raft_lab.base.words import inflected, names
 from raft_lab.check.compare.departures import differing_steps
 from raft_lab.check.compare.differences import Difference, compare_in, departure, differences, needs_own_runs
 from raft_lab.check.compare.purity import refuse_impure, share_verdict
@@ -38,11 +39,10 @@ from raft_lab.course.exercises.feedback.searching import explore_from
 from raft_lab.course.exercises.feedback.with_orders import begun_by_raft, retold, retold_random_run, server_like
 from raft_lab.course.exercises.feedback.wrong_step import on_an_error, with_the_wrong_step
 from raft_lab.course.exercises.missing_methods import borrowed_methods, server_without
-from raft_lab.course.exercises.own_methods import of_proxy
+from raft_lab.course.exercises.own_methods import is_empty, names_used_by, of_proxy
 from raft_lab.course.exercises.topics import EVERYTHING, restricted, subject_of, topics_attempted
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS, Verdict, evidence, with_remark
 from raft_lab.guard.python_mistakes.remarks import remark_on_the_length
-from raft_lab.guard.student_code import student_code
 from raft_lab.sim import World
 from raft_lab.sim.actions import Deliver, OnServer
 from raft_lab.sim.invariants.of_raft.order import SAFETY as SAFETY
@@ -56,14 +56,13 @@ _STEPS_BETWEEN_LOOKS = 20  # how often a `Goal` looks whether it is reached
 _STEPS_OF_A_STALL = 60  # how many steps of a missed goal are searched for the mistake
 _AFTER_THE_MISTAKE = 8  # how many more are shown
 _OTHER_CASES = 40  # in how many situations to look for an error that a lab can show
+_WHERE_TO_WRITE = "Write your code in place of “pass”, and check it again."
 
 Opening = Callable[[type[Server]], Cluster]
 """A function that makes a cluster of the answer's servers in a certain state."""
 
 StartingPoint = tuple[Opening, Bounds]
 """A state from which to explore, and how far."""
-
-_PRAISE = "Your {method} does what "
 
 
 class Looked(NamedTuple):
@@ -160,7 +159,7 @@ class Exercise:
     """An exercise in which students write the methods that are missing from `base`.
 
     Attributes:
-        missing: the names of these methods. Students are asked for the first one.
+        missing: the names of these methods. Students are asked for the first `asks` of them, and may not call the rest.
         kinds: the events for which an answer is compared with Raft, such as "RequestVote".
         stages: where to explore from, and how far.
         points: how many points a right answer earns.
@@ -170,6 +169,7 @@ class Exercise:
         invariants: the names of the invariants to check; all of them if None.
         taught: the topics that students know besides elections and replication. The situations and the random runs
             contain no others.
+        asks: how many of the `missing` methods an answer must have.
         walks: the number of random runs. Like the next three, it is not an argument; a subclass can change it.
         actions: how many actions each random run has before its faults are healed.
         mix: what happens in the random runs; None for the default of `fuzz`.
@@ -197,14 +197,20 @@ class Exercise:
     base: type[Server] = None  # type: ignore[assignment]  # `__post_init__` replaces None
     invariants: tuple[str, ...] | None = None
     taught: frozenset[Topic] = EVERYTHING
+    asks: int = 1
 
     def __post_init__(self) -> None:
         self.base = self.base or server_without(self.missing)
 
     @property
+    def asked(self) -> tuple[str, ...]:
+        """The names of the methods that students write."""
+        return self.missing[: self.asks]
+
+    @property
     def praise(self) -> str:
         """A regular expression for the beginning of the sentence that a right answer gets."""
-        return _PRAISE.format(method=self.missing[0])
+        return f"Your {names(self.asked)} {inflected(self.asks, 'does', 'do')} what "
 
     @property
     def compares(self) -> int:
@@ -223,6 +229,9 @@ class Exercise:
         """
         if refusal := self.refusal(answer):
             return Verdict(False, refusal)
+        if empty := [name for name in self.asked if is_empty(getattr(answer, name))]:
+            verb = inflected(len(empty), "is", "are")
+            return Verdict(False, f"Your {names(empty)} {verb} still empty. {_WHERE_TO_WRITE}", is_reminder=True)
         try:
             verdict = self._judge(answer, seed)
         except HandlerError as error:
@@ -233,14 +242,14 @@ class Exercise:
 
     def refusal(self, answer: object) -> str:
         """Return why `answer` cannot be checked, or ''."""
-        wanted = self.missing[0]
         if not (isinstance(answer, type) and issubclass(answer, self.base)):
             return self._ask_for_a_class(answer)
         metaclass = type(answer)
         if metaclass is not type and not is_ours(metaclass):
             return f"{answer.__name__} has a metaclass, {metaclass.__name__}: write it as a class without one."
-        if getattr(answer, wanted) is getattr(self.base, wanted):
-            return f"{answer.__name__} has no {wanted} yet. Please write one."
+        for wanted in self.asked:
+            if getattr(answer, wanted) is getattr(self.base, wanted):
+                return f"{answer.__name__} has no {wanted} yet. Please write one."
         if borrowed := next(borrowed_methods(answer, self.missing), ""):
             return f"{answer.__name__} takes {borrowed} from raft_lab itself: write your own."
         return changes_the_checks(answer, self.base) or not_allowed(answer)
@@ -287,8 +296,14 @@ class Exercise:
             return []
         if needs_own_runs(answer):  # keep their order, because a wrong step spoils the states after it
             runs = [] if is_brief() else planned_runs(answer, taught, subject, seed=0)  # more would take too long
-            return [drawn for run in runs for drawn in possible_in(run, kinds)]
-        return [drawn for number in sorted({0, seed}) for drawn in drawn_situations(kinds, taught, subject, number)]
+            drawn = [one for run in runs for one in possible_in(run, kinds)]
+        else:
+            drawn = [one for number in sorted({0, seed}) for one in drawn_situations(kinds, taught, subject, number)]
+        return [one for one in drawn if self._is_fair(one.situation)]
+
+    def _is_fair(self, situation: Situation) -> bool:  # noqa: ARG002  a subclass looks at it
+        """Return whether the task has told students enough for a situation, if they know its topics."""
+        return True
 
     def _explained(self, answer: type[Server], seed: int, difference: Difference) -> Verdict:
         """Return the verdict on an answer that breaks a rule. Look for a run that shows why the rule exists."""
@@ -345,13 +360,11 @@ class Exercise:
     def compared(self, answer: type[Server]) -> Difference | None:
         """Return the smallest situation in which `answer` does not do what the rule says, or None."""
         topics = self._topics_for(answer)
-        return differences(answer, self.kinds, only=lambda situation: topics_of(situation) <= topics)
+        return differences(answer, self.kinds, only=lambda one: topics_of(one) <= topics and self._is_fair(one))
 
     def _topics_for(self, answer: type[Server]) -> frozenset[Topic]:
         """Return the topics that have been taught, and those that the answer handles of its own accord."""
-        # In the grader, the answer is a proxy without the student's code. It lists the names that this code uses.
-        names = of_proxy(answer, "names_used") or student_code(answer).names
-        return self.taught | topics_attempted(names)
+        return self.taught | topics_attempted(names_used_by(answer))
 
     def shortest_run(self, answer: type[Server]) -> tuple[Counterexample | None, int]:
         """Explore from all `stages` with the servers `answer`.
@@ -428,7 +441,7 @@ class Exercise:
         tried = ", plus ".join(part for part in (extent_in_words(situations), runs) if part)
         return Verdict(
             True,
-            _PRAISE.format(method=self.missing[0]) + ("safety needs." if habit else f"{self.source} says."),
+            self.praise + ("safety needs." if habit else f"{self.source} says."),
             looked=evidence(tried),
             points=self.points,
             remark=f"{habit.situation} {habit.what_the_code_does()}\n{habit.rule}" if habit else "",

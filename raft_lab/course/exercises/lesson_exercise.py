@@ -19,6 +19,7 @@ from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.own_methods import replaces_only
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.raft import Server
+from raft_lab.raft.state import Follower
 
 _SAMPLE = 25  # about how many situations from runs are used to check that an answer is pure
 _AS_EASY = 3  # the smallest few drawn situations are as easy to read as any, and a draft often fails one
@@ -41,7 +42,7 @@ class LessonExercise(Exercise):
         if not self._keeps_to_the_task(answer):
             return super()._judge(answer, seed)
         refuse_impure(answer, self._sample_for_purity(answer))
-        handmade = _handmade(self.kinds, self.taught)
+        handmade = filter(self._is_fair, _handmade(self.kinds, self.taught))
         situations = sorted([*(drawn.situation for drawn in self._drawn(answer, seed)), *handmade], key=size)
         if is_brief():
             situations[_SMALLEST:] = situations[_SMALLEST::_STRIDE]
@@ -73,6 +74,18 @@ class LessonExercise(Exercise):
         """Return the sample for an answer that changes only the missing methods."""
         kinds = tuple(kind for kind in self.kinds if kind != "Crash")
         return _sample_from(sample_runs(), kinds, self.taught)
+
+
+class BasicExercise(LessonExercise):
+    """An exercise on a handler in which our own server also provides for a cluster of one, or for leader stickiness.
+
+    Figure 2 has neither, so the check leaves them out. When the answer runs in a lab, `seams.py` provides for them.
+    """
+
+    def _is_fair(self, situation: Situation) -> bool:
+        role = situation.state.role
+        is_sticky = isinstance(role, Follower) and role.in_touch
+        return len(situation.state.configuration.voters) > 1 and not is_sticky
 
 
 @functools.lru_cache(maxsize=32)

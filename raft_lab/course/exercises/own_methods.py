@@ -7,12 +7,26 @@ from typing import Any
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.guard.checks import FIELDS
+from raft_lab.guard.student_code import student_code
 from raft_lab.raft import Server
 
 
 def of_proxy(answer: type, name: str) -> Any:
     """Return an attribute of the grader's proxy for a class in another process, or None for a student's real class."""
     return getattr(answer, name, None) if is_ours(answer) else None
+
+
+def names_used_by(answer: type) -> Collection[str]:
+    """Return the names that an answer's code uses. The grader's proxy has no code, but lists them."""
+    return of_proxy(answer, "names_used") or student_code(answer).names
+
+
+def is_empty(method: object) -> bool:
+    """Return whether a student's method has nothing but `pass`, as in an untouched draft."""
+    if not isinstance(method, FunctionType) or is_ours(method):
+        return False
+    code, empty = method.__code__, (lambda: None).__code__
+    return code.co_code == empty.co_code and code.co_consts == empty.co_consts
 
 
 def replaces_only(methods: Collection[str], answer: type[Server], base: type) -> bool:

@@ -12,15 +12,13 @@ _UNSET = ("", "0", "false", "no")
 
 PAGE = "page"
 """Stands for all methods of Raft on one page."""
-OF_THE_CAPSTONE = frozenset(
-    {
-        *(PAGE, "observe_term", "on_election_timeout", "become_leader"),
-        *("on_client_request", "on_heartbeat_timeout", "on_append_entries_reply"),
-    }
-)
+OF_THE_CAPSTONE = frozenset({PAGE, "become_leader", "on_heartbeat_timeout"})
 """The page, and the engine's methods that play those of its stages for which no other lesson asks."""
 ANSWERS = OF_THE_CAPSTONE | frozenset(
     {
+        *("on_election_timeout", "campaign", "observe_term", "steps_down", "replicate", "follow"),
+        *("on_client_request", "send_append_entries", "replicate_new_entry", "_entries_message"),
+        *("on_append_entries_reply", "note_match", "hear"),
         *("log_is_up_to_date", "on_request_vote", "may_vote_for", "on_request_vote_reply", "tally"),
         *("on_append_entries", "store_entries", "log_matches", "conflicts", "known_match"),
         *("refuse_entries", "retry_from", "advance_commit_index", "may_commit"),

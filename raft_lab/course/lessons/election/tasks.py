@@ -1,10 +1,10 @@
 """Lesson 01: leader election."""
 
-from raft_lab import Bounds, Cluster, RequestVote
+from raft_lab import Bounds, Cluster, RequestVote, Server
 from raft_lab.check.compare.situations.topics import Topic
-from raft_lab.course.exercises.exercise import new_cluster, opened_by_raft
-from raft_lab.course.exercises.lesson_exercise import LessonExercise
-from raft_lab.course.exercises.puzzle import Puzzle, ever, leaders
+from raft_lab.course.exercises.exercise import Goal, new_cluster, opened_by_raft
+from raft_lab.course.exercises.lesson_exercise import BasicExercise, LessonExercise
+from raft_lab.course.exercises.puzzle import Puzzle, ever, has_equal_logs, leaders
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.sim import scenarios
 
@@ -81,3 +81,61 @@ TALLY = LessonExercise(
     taught=_TAUGHT,
 )
 LESSON.exercise("tally", "Count the votes", TALLY, cell="l1-tally-answer", defines="Counts")
+
+START_ELECTION = BasicExercise(
+    missing=("on_election_timeout", "campaign"),
+    kinds=("ElectionTimeout",),
+    stages=(
+        (new_cluster(3), Bounds(term=1, states=3_000)),
+        (scenarios.committed_without_s3, Bounds(term=2, states=3_000)),
+        (scenarios.longer_but_older, Bounds(term=4, states=3_000)),
+    ),
+    points=3.0,
+    taught=_TAUGHT,
+)
+LESSON.exercise("start-election", "Start an election", START_ELECTION, cell="l1-start-answer", defines="Starts")
+
+HIGHER_TERM = BasicExercise(
+    missing=("observe_term", "steps_down"),
+    kinds=("RequestVote", "RequestVoteReply", "AppendEntries", "AppendEntriesReply"),
+    stages=(
+        (new_cluster(3), Bounds(term=1, states=3_000)),
+        (opened_by_raft(lambda server=Server: scenarios.led(3, server)), Bounds(term=2, states=3_000)),
+    ),
+    points=2.0,
+    source="§5.1",
+    taught=_TAUGHT,
+)
+LESSON.exercise("higher-term", "Move to a higher term", HIGHER_TERM, cell="l1-term-answer", defines="Listens")
+
+
+@opened_by_raft
+def _lost_order(server: type[Server] = Server) -> Cluster:
+    """S1 leads, and has appended an order. Its messages with that order are lost."""
+    return scenarios.Director(scenarios.led(3, server)).order("Ben", 14, "S1", otherwise="set x 1").lose_all().cluster
+
+
+HEARTBEATS = BasicExercise(
+    missing=("replicate", "follow"),
+    asks=2,
+    kinds=("HeartbeatTimeout", "RequestVoteReply", "AppendEntries"),
+    stages=((new_cluster(3), Bounds(term=1, states=2_000)),),
+    points=2.0,
+    source="§5.2",
+    goals=(
+        Goal(
+            "the other servers never learn who leads",
+            new_cluster(3),
+            lambda world: all(state.leader_id for state in world.servers.values()),
+            rule="A follower notes its leader in its role: `Follower(leader)`.",
+        ),
+        Goal(
+            "a follower that has missed a message never catches up",
+            _lost_order,
+            has_equal_logs,
+            rule="Call `self.send_append_entries(peer)`. Its heartbeat also carries the entries that a follower lacks.",
+        ),
+    ),
+    taught=_TAUGHT,
+)
+LESSON.exercise("heartbeats", "Keep the leader", HEARTBEATS, cell="l1-heartbeats-answer", defines="Beats")

@@ -8,9 +8,9 @@ from raft_lab import Bounds, Cluster, Log, Server, with_rules
 from raft_lab.base.authorship import is_ours
 from raft_lab.check.compare.situations.topics import Topic
 from raft_lab.course.exercises.check_modes import is_brief
-from raft_lab.course.exercises.exercise import new_cluster, opened_by_raft
-from raft_lab.course.exercises.lesson_exercise import LessonExercise
-from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
+from raft_lab.course.exercises.exercise import Goal, new_cluster, opened_by_raft
+from raft_lab.course.exercises.lesson_exercise import BasicExercise, LessonExercise
+from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, has_equal_logs, leaders
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.course.lessons.replication.checks.figure_8 import ORDERS_INDEX, with_five_servers
@@ -29,9 +29,6 @@ from raft_lab.view.questions import Progress
 
 LESSON = Lesson("02-log-replication")
 _TAUGHT = frozenset[Topic]()  # nothing yet besides elections and replication
-
-
-# --- Commit with two servers down ---
 
 
 # --- Go back by whole terms ---
@@ -229,3 +226,47 @@ APPEND_ENTRIES = _ExerciseOnLogs(
     taught=_TAUGHT,
 )
 LESSON.exercise("append-entries", "Handle an AppendEntries", APPEND_ENTRIES, cell="l2-build-answer", defines="Mine")
+
+
+# --- The leader sends entries, and learns from the replies ---
+def _has_committed_all(world: World) -> bool:
+    return all(state.commit_index == state.log.last_index > 0 for state in world.servers.values())
+
+
+_REPAIR = Goal(
+    "a follower whose log differs never catches up",
+    _conflict,
+    has_equal_logs,
+    rule="The leader sends each follower the entries from its `next_index` on, and lowers that index after a refusal.",
+)
+_TELL = Goal(
+    "the followers never learn that an entry is committed",
+    new_cluster(3),
+    _has_committed_all,
+    rule="Each AppendEntries has the leader's `commit_index` as its `leader_commit`, even if it has no entries.",
+)
+
+SEND_ENTRIES = BasicExercise(
+    missing=("on_client_request", "send_append_entries", "replicate_new_entry", "_entries_message"),
+    asks=2,
+    kinds=("ClientRequest", "HeartbeatTimeout", "AppendEntriesReply"),
+    stages=(
+        (_conflict, Bounds(term=4, states=2_000)),
+        (new_cluster(3), Bounds(term=1, commands=1, messages=4, states=2_000)),
+    ),
+    goals=(_REPAIR, _TELL),
+    taught=_TAUGHT,
+)
+LESSON.exercise("send-entries", "Take an order, and send it", SEND_ENTRIES, cell="l2-send-answer", defines="Sends")
+
+APPEND_REPLY = BasicExercise(
+    missing=("on_append_entries_reply", "note_match", "hear"),
+    kinds=("AppendEntriesReply",),
+    stages=(
+        (_conflict, Bounds(term=4, states=2_000)),
+        (opened_by_raft(scenarios.two_commands_on_their_way), Bounds(term=1, states=2_000)),
+    ),
+    goals=(_REPAIR,),
+    taught=_TAUGHT,
+)
+LESSON.exercise("append-reply", "Handle a follower's reply", APPEND_REPLY, cell="l2-reply-answer", defines="Learns")
