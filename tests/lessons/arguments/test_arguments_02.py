@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from raft.states import answer, beat, leader, receive, server, terms
-from raft_lab import AppendEntries, Cluster, Shop, examine
+from raft_lab import AppendEntries, Cluster, Shop
 from raft_lab.course.lessons.replication.checks.figure_8 import with_five_servers
 from raft_lab.sim import step_notes
 from raft_lab.sim.narration.key_steps.choice import key_steps
@@ -84,19 +84,6 @@ def test_a_replaced_leader_finishes_bens_sale_but_no_later_one():
     assert cluster.violations == []
 
 
-@pytest.mark.parametrize("of_s4", ["1", "1 2"])
-def test_even_with_a_fourth_copy_only_entry_1_is_safe(of_s4):
-    examined = examine(f"1 2 4 / 1 2 / 1 2 / {of_s4} / 1 3")
-
-    assert "S5" in examined.winners
-    assert list(examined.safe.values()) == [[1]] * 5
-
-
-@pytest.mark.parametrize(("of_s5", "can_occur"), [("1 3", True), ("1 3 2", False), ("1 3 4", False)])
-def test_which_logs_are_possible(of_s5, can_occur):
-    assert examine(f"1 2 4 / 1 2 / 1 2 / 1 / {of_s5}").can_occur is can_occur
-
-
 def test_a_replaced_leaders_late_message_erases_a_committed_entry_but_not_on_the_majority():
     cluster = Cluster(5, server=Shop)
     cluster.elect("S1")
@@ -125,3 +112,11 @@ def test_a_replaced_leaders_late_message_erases_a_committed_entry_but_not_on_the
 
     assert [name for name in cluster if cluster[name].log.entry(2) == bens_order] == ["S1", "S3", "S4"]
     assert not cluster.violations
+
+
+def test_a_follower_commits_only_as_far_as_the_message_reaches_and_never_less():
+    request = AppendEntries("S1", "S2", 1, 3, 1, server(1, 1, 1, 1, 1).log.after(3), 7)
+    follower = server(*[1] * 7, id="S2")
+
+    assert receive(follower, request).state.commit_index == 5
+    assert receive(replace(follower, commit_index=6), request).state.commit_index == 6

@@ -24,7 +24,8 @@ MEASURED = {
 }
 NO_CRASH = "crashed = []"
 RANGES = "[(150, 160), (150, 200), (150, 300), (150, 1000)]"
-SALES = "range(200, 264, 7)"
+LIMITS = "[4, 8, 16, 32, 64]"
+SALES = "range(200, 264)"
 NEWCOMERS = "[1, 2, 3, 4]"
 SPLIT = '{"S1", "S2"}'
 BUYERS = "[2, 4, 8, 16]"
@@ -66,7 +67,7 @@ FIRST_FOUND = {
     "a crashed majority": (("02", NO_CRASH, 'crashed = ["S3", "S4", "S5"]', "range(15)", "range(2)"), never(ALL)),
     "snapshots of three servers": (
         ("03", "Cluster(1", "Cluster(3", SALES, "[20]"),
-        each("limit == '4'", "written == 3 + 7 + 11 + 15 + 19 and replayed == 1"),
+        each("limit == 4", "written == 3 + 7 + 11 + 15 + 19 and replayed == 1"),
     ),
 }
 
@@ -93,11 +94,11 @@ CHARTS = {
     "02 an impatient Ben": (("02", "limit_ms = 1000", "limit_ms = 50"), never("slow >= 3")),
     "02 another seat": (("02", "seat=14", "seat=15"), never(NONE)),
     "02 a scatter plot": (("02", "px.strip", "px.scatter", "ms=100,", "ms=300,"), never("slow >= 3")),
-    "03 three servers": (("03", "Cluster(1", "Cluster(3"), each("limit == '4'", "written > 5000 and replayed < 4")),
-    "03 a limit of zero": (("03", "[4, 16, 64]", "[0]", SALES, "[10]"), each("sales == 10", "written == 55")),
-    "03 no snapshot": (("03", "[4, 16, 64]", "[1000]"), each("sales > 0", "written == 0 and replayed == sales + 1")),
+    "03 three servers": (("03", "Cluster(1", "Cluster(3"), each("limit == 4", "written > 5000 and replayed < 4")),
+    "03 a limit of zero": (("03", LIMITS, "[0]", SALES, "[10]"), each("sales == 10", "written == 55")),
+    "03 no snapshot": (("03", LIMITS, "[1000]"), each("sales > 0", "written == 0 and replayed == sales + 1")),
     "03 no sales": (("03", SALES, "[0]"), each("sales == 0", "written == 0 and replayed == 1")),
-    "03 one seat": (("03", "seat=sales", "seat=14", SALES, "[20]"), each("limit == '4'", "written == 5")),
+    "03 one seat": (("03", "seat=sales", "seat=14", SALES, "[20]"), each("limit == 4", "written == 5")),
     "04 an old majority crashes": (("04", NO_CRASH, 'crashed = ["S2", "S3"]', "range(2)", "range(1)"), never(ALL)),
     "04 the leader crashes": (("04", NO_CRASH, 'crashed = ["S1"]', "range(2)", "range(1)"), never(ALL)),
     "04 a newcomer crashes": (("04", NO_CRASH, 'crashed = ["S3", "S4"]'), never("newcomers == 1")),

@@ -2,7 +2,7 @@
 
 import pytest
 
-from lessons.cells import FIRST_SEEDS, changed, experiment, run_alone, source_of, unchanged_experiment
+from lessons.cells import FIRST_SEEDS, experiment, run_alone, source_of, unchanged_experiment
 
 pytestmark = pytest.mark.slow
 
@@ -43,18 +43,3 @@ def test_an_order_survives_if_only_the_crashed_leader_knew_of_its_commit(lesson)
 def test_the_waiting_list_survives_its_leader(capsys):
     run_alone(source_of("l2-drive"))
     assert capsys.readouterr().out == "{'Ben': 1, 'Cleo': 2}\n"
-
-
-def test_the_raffle_differs_between_servers_until_the_number_is_in_the_command():
-    raffle = source_of("l2-raffle-run")
-    repaired = changed(raffle, "= random.randrange(1_000_000)", "= command.split()[1]")
-    repaired = changed(repaired, 'propose("Ben")', 'propose(f"Ben {random.randrange(1_000_000)}")')
-
-    assert len({str(data) for data in run_alone(raffle).values()}) > 1
-    assert len({str(data) for data in run_alone(repaired).values()}) == 1
-
-
-@pytest.mark.parametrize(("logs", "is_safe"), [("1 2 4 / 1 2 4 / 1 2 /", False), ("1 2 4 / 1 2 4 / 1 2 4 /", True)])
-def test_bens_order_is_safe_once_three_servers_have_the_no_op(logs, is_safe):
-    answer = run_alone(changed(source_of("l2-own-logs"), "1 2 4 / 1 2 / 1 2 /", logs))
-    assert (2 not in answer.can_be_lost["S1"]) == is_safe

@@ -1,17 +1,23 @@
 """The scenes of lesson 03: what may a server forget?"""
 
 from dataclasses import replace
-from typing import ClassVar
+from numbers import Real
+from typing import TYPE_CHECKING, ClassVar
 
 from raft_lab import Cluster, Shop
 from raft_lab.base.values import FrozenMap
+from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.compaction.pictures import disk_stories
 from raft_lab.course.lessons.compaction.pictures.disk import disk_picture
+from raft_lab.course.progress import answers
 from raft_lab.course.questions import question
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios.director import from_now_on
 from raft_lab.view.lab import Lab
 from raft_lab.view.widget import Picture
+
+if TYPE_CHECKING:
+    import pandas as pd
 
 
 class MosShop(Shop):
@@ -84,3 +90,53 @@ def _only_s3_is_back(server: type[Shop] = ShopWithoutADisk) -> Cluster:
     cluster.crash("S2")
     cluster.restart("S3")
     return from_now_on(cluster)
+
+
+def check_analysis(
+    results: "pd.DataFrame", max_replay: float, summary: object, figure: object, best_limit: object
+) -> Verdict:
+    """Show your table and your chart, and check your advice against your own rows. The right limit earns a tick.
+
+    Args:
+        results: one row for each crash, with the columns `limit`, `written` and `replayed`.
+        max_replay: how many entries a restart may replay at most.
+        summary: your table, or None if you have none yet.
+        figure: your chart from plotly, or None.
+        best_limit: the limit that meets the bound and writes the least on average, or None.
+    """
+    from IPython.display import display
+    from plotly.graph_objects import Figure
+
+    from raft_lab import styled
+
+    if not {"limit", "written", "replayed"} <= set(getattr(results, "columns", ())):
+        return Verdict(False, "`results` no longer has Ada's rows. Run the cell above again, and leave them unchanged.")
+    if summary is None:
+        return Verdict(False, "Begin with `summary`, a table with one row for each limit.", is_reminder=True)
+    display(summary)  # type: ignore[no-untyped-call]
+    if not isinstance(figure, Figure) or not figure.data:
+        return Verdict(False, "Now draw your table with plotly, and call the chart `figure`.", is_reminder=True)
+    display(styled(figure))  # type: ignore[no-untyped-call]
+    if mistake := _mistake_in_advice(results, max_replay, best_limit):
+        return Verdict(False, mistake, is_reminder=best_limit is None)
+    answers.tick(3, "analysis")
+    return Verdict(True, f"Ada takes your advice: of the limits that meet her bound, {best_limit} writes the least.")
+
+
+def _mistake_in_advice(results: "pd.DataFrame", max_replay: float, limit: object) -> str:
+    """Return what to do next, or '' if this limit is the best. No sentence names a better one."""
+    by_limit = results.groupby("limit")
+    worst, usual = by_limit.replayed.max().to_dict(), by_limit.replayed.mean().to_dict()
+    written = by_limit.written.mean().to_dict()
+    allowed = [one for one in worst if worst[one] <= max_replay]
+    if not allowed:
+        return f"With each of your limits, some restart replays more than {max_replay} entries. Try smaller limits."
+    if not isinstance(limit, Real) or limit not in worst:
+        return f"Set `best_limit` to one number. Choose from the limits in your rows: {', '.join(map(str, worst))}."
+    if limit not in allowed and usual[limit] <= max_replay:
+        return f"A limit of {limit} meets the bound on average, but every restart must meet it. Look at the worst one."
+    if limit not in allowed:
+        return f"With a limit of {limit}, a restart replays up to {worst[limit]} entries. Ada allows {max_replay}."
+    if written[limit] > min(written[one] for one in allowed):
+        return f"A limit of {limit} meets the bound, but so does one that writes less. Compare their average writes."
+    return ""

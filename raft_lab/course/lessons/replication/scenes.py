@@ -1,4 +1,4 @@
-"""One function for each lab of lesson 02."""
+"""One function for each lab of lesson 02, and for the two proofs about its rules, which lesson 13 shows."""
 
 from raft_lab import Cluster, Shop
 from raft_lab.course import APPEND_ENTRIES, my_answer, question

@@ -1,4 +1,4 @@
-"""What the proofs of lesson 02 mark is true of their runs, and lesson 13 has the same proof."""
+"""What the illustrated proofs mark is true of their runs, and the reader builds the same proof in lesson 13."""
 
 import pytest
 

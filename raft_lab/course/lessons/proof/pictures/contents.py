@@ -103,7 +103,7 @@ class ProofExample(NamedTuple):
 
 
 class IllustratedProof(NamedTuple):
-    """A proof of lesson 02.
+    """A proof that is shown beside the logs of a run.
 
     Attributes:
         name: the property that it proves.

@@ -1,4 +1,4 @@
-"""The two proofs of lesson 02, each beside the logs of a run. Their widgets need no kernel."""
+"""The two illustrated proofs, each beside the logs of a run. Their widgets need no kernel."""
 
 from raft_lab import Cluster, Shop
 from raft_lab.course.lessons.proof.pictures.contents import IllustratedProof, leader_completeness, log_matching
