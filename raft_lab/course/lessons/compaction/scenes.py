@@ -1,7 +1,7 @@
 """The scenes of lesson 03: what may a server forget?"""
 
+from collections.abc import Hashable
 from dataclasses import replace
-from numbers import Real
 from typing import TYPE_CHECKING, ClassVar
 
 from raft_lab import Cluster, Shop
@@ -131,7 +131,7 @@ def _mistake_in_advice(results: "pd.DataFrame", max_replay: float, limit: object
     allowed = [one for one in worst if worst[one] <= max_replay]
     if not allowed:
         return f"With each of your limits, some restart replays more than {max_replay} entries. Try smaller limits."
-    if not isinstance(limit, Real) or limit not in worst:
+    if not isinstance(limit, Hashable) or limit not in worst:
         return f"Set `best_limit` to one number. Choose from the limits in your rows: {', '.join(map(str, worst))}."
     if limit not in allowed and usual[limit] <= max_replay:
         return f"A limit of {limit} meets the bound on average, but every restart must meet it. Look at the worst one."
