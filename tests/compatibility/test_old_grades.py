@@ -1,4 +1,4 @@
-"""Notebooks of 72fde016 get the grades that they got then, and today's assignments still fit nbgrader's database."""
+"""Notebooks of 72fde016 get the grades that they got then, and their tasks keep their cells in nbgrader's database."""
 
 import json
 import os
@@ -8,6 +8,7 @@ import pytest
 from compatibility.old_class import FOLDER, STUDENTS, grade_of
 from course import answer_cells
 from raft_lab.course.declarations.graded import GRADED
+from raft_lab.tools.grading.register import ADDED_IN_2_1
 
 pytestmark = pytest.mark.slow
 
@@ -43,7 +44,10 @@ def test_an_assignment_has_the_cells_that_nbgrader_knew(name):
     task = GRADED[name]
     then = json.loads((FOLDER / f"{task.lesson}.ipynb").read_text(encoding="utf-8"))["cells"]
 
-    assert known_to_nbgrader(answer_cells.cells(task)) == known_to_nbgrader(then)
+    added = {f"{name}{part}" for name in ADDED_IN_2_1 for part in ("-setup", "", "-points")}
+    today = known_to_nbgrader(answer_cells.cells(task))
+
+    assert {cell: known for cell, known in today.items() if known["grade_id"] not in added} == known_to_nbgrader(then)
 
 
 def known_to_nbgrader(cells):

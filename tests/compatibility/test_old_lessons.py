@@ -19,6 +19,7 @@ from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading import grade
 from raft_lab.tools.grading.marks.drafts import begun, handed_out
+from raft_lab.tools.grading.register import ADDED_IN_2_1
 from raft_lab.tools.grading.submissions.forms import Cell, code_cells
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from repetitions import repetitions
@@ -69,8 +70,8 @@ def test_no_cell_of_an_old_lesson_counts_as_the_students_own(version: str) -> No
 @pytest.mark.parametrize("version", releases_since("1a327280"))
 def test_no_draft_of_an_old_lesson_counts_as_an_attempt(version: str) -> None:
     """Students keep the lessons that they have used, so they hand in these drafts even after an update."""
-    for name, task in GRADED.items():
-        for file in release(version).glob(f"originals/{task.lesson}.ipynb"):
+    for name in GRADED.keys() - ADDED_IN_2_1:
+        for file in release(version).glob(f"originals/{GRADED[name].lesson}.ipynb"):
             assert not begun(name, Notebook(file.name, tuple(code_cells(file.name, file.read_bytes())))), name
 
 

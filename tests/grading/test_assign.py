@@ -34,7 +34,7 @@ def test_assign_writes_the_lessons_that_were_named_and_says_how_to_grade_them(tm
     ]
     assert (tmp_path / "course" / "students" / "glossary.md").is_file()
     said = capsys.readouterr().out
-    assert "Course has lessons 01 and 06: 5 tasks, 21 points." in said
+    assert "Course has lessons 01 and 06: 8 tasks, 28 points." in said
     assert said.endswith(own_command("grade", tmp_path / "course", "DOWNLOAD.zip") + "\n")
 
 

@@ -5,7 +5,7 @@ import pytest
 from grading.term_files import read_settings, succeed, write_assignment
 from raft_lab.tools.grading import known_names
 from raft_lab.tools.grading.assignment.commands.old_folders import convert_old_files
-from raft_lab.tools.grading.register import OURS
+from raft_lab.tools.grading.register import ADDED_IN_2_1, OURS
 
 USUAL = {"commit-rule", "figure-8", "append-entries"}
 
@@ -19,7 +19,7 @@ USUAL = {"commit-rule", "figure-8", "append-entries"}
         ({"exercises": ["back-up"]}, {"back-up"}),
         ({"lessons": ["02"], "version": "1.9"}, {*USUAL, "back-up"}),
         ({"lessons": ["02"], "exercises": ["back-up"], "version": "1.9"}, {"back-up"}),
-        ({"version": "1.1"}, {*OURS.default_tasks, "back-up"}),
+        ({"version": "1.1"}, {*OURS.default_tasks, "back-up"} - ADDED_IN_2_1),
     ],
 )
 def test_which_tasks_count(tmp_path, settings, tasks):
@@ -33,7 +33,7 @@ def test_no_extra_task_counts_by_default():
 @pytest.mark.slow
 def test_a_new_assignment_has_no_extra_task(tmp_path):
     succeed("assign", tmp_path / "hw", "--lessons", "02", "--seed", 0)
-    assert set(read_settings(tmp_path / "hw").max_points(OURS)) == USUAL
+    assert set(read_settings(tmp_path / "hw").max_points(OURS)) == {*USUAL, "send-entries", "append-reply"}
 
 
 def test_a_folder_keeps_its_tasks_when_it_is_converted(tmp_path):

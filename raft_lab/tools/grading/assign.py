@@ -44,7 +44,7 @@ from raft_lab.tools.grading.own.trial import try_out
 from raft_lab.tools.grading.own.used_files import UsedFiles
 from raft_lab.tools.grading.parts import file_for
 from raft_lab.tools.grading.privacy import kept_private
-from raft_lab.tools.grading.register import OURS, Course
+from raft_lab.tools.grading.register import ADDED_IN_2_1, OURS, Course
 from raft_lab.tools.grading.seeds import warnings_about
 from raft_lab.tools.grading.stamps import stamped, stamps_in
 from raft_lab.tools.grading.students_pages import OUR_PAGES, pages_for_students
@@ -279,14 +279,15 @@ def _texts_by_path(
         say(f"These files are left out, because no lesson links to them: {', '.join(sorted(unlinked))}.")
     texts = {out / "students" / name: text for name, text in for_students.items()}
     for name in names:
-        source, present = _source_of(name, out), _with_tasks_of(notebooks[name], name, course)
+        notebook = _without_newer_tasks(notebooks[name], out / "students" / file_for(name, 0))
+        source, present = _source_of(name, out), _with_tasks_of(notebook, name, course)
         _refuse_another_seed(source, seed_in_sources(out, [name], course), seed)
         if name in course.handouts:
             texts[out / "students" / source.name] = text_of(with_nbgrader_cells(notebooks[name], name, present.tasks))
         for home in {name, *(course.tasks[task].lesson for task in present.tasks)} & course.handouts.keys():
             for folder in (out / "students", source.parent):
                 texts[folder / f"{course.handouts[home].module}.py"] = course.handouts[home].checks
-        texts[source] = text_of(for_instructors(notebooks[name], name, seed, present))
+        texts[source] = text_of(for_instructors(notebook, name, seed, present))
 
     used = {name: files_for(name, notebook, lessons, own) for name, notebook in ours.items()}
     used |= {name: files_for_own(name, own) for name in names if own and name in course.handouts}
@@ -297,6 +298,15 @@ def _texts_by_path(
         if name in names:
             _add_files(used_files, _source_of(name, out).parent, texts)
     return texts
+
+
+def _without_newer_tasks(notebook: Json, copy: Path) -> Json:
+    """Leave out the tasks that the students' `copy` is too old to have, or nbgrader would count them as unsolved."""
+    if not copy.is_file():
+        return notebook
+    text = _present_text(copy)
+    lacking = {task.cell for task in OURS.tasks.values() if task.name in ADDED_IN_2_1 and task.called not in text}
+    return {**notebook, "cells": [cell for cell in notebook["cells"] if cell["id"] not in lacking]}
 
 
 def _add_files(used: UsedFiles, target: Path, texts: dict[Path, str | bytes]) -> None:

@@ -27,7 +27,7 @@ from raft_lab.tools.grading.marks.uncounted import remarks_on_uncounted
 from raft_lab.tools.grading.marks.unknown_tasks import remarks_on_unknown_tasks
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.own.trial import try_before_grading
-from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.register import ADDED_IN_2_1, Course
 from raft_lab.tools.grading.result_keys import hand_in_key, result_key
 from raft_lab.tools.grading.results import OWN_RESULT, Mark, Result, Results
 from raft_lab.tools.grading.sandbox.sandbox import SILENCE_S
@@ -59,7 +59,8 @@ def grade(
     Args:
         handed_in: a folder or zip file with the work of each student; or what `submissions` has read there.
         exercises: names of tasks, or levels such as "level-1". None means all tasks in notebooks except the
-            capstone, "your-raft", the challenges, and the extra task, "back-up".
+            capstone, "your-raft", the challenges, and the extra task, "back-up". The tasks that version 2.1 has added
+            are also left out if no notebook has any of them.
         tasks: a Python file with your own tasks, and with other points for ours; see `raft_lab.course.Homework`. A
             task in a submission that is neither ours nor in this file is named in the student's remarks.
         seed: chooses the random cases. Students who do not know it cannot try them at home.
@@ -84,6 +85,9 @@ def grade(
     names = known_names(exercises, course)
     try_before_grading(tasks, names, seed)
     everyone = _submissions(handed_in, student, course)
+    added = [course.tasks[name] for name in ADDED_IN_2_1.intersection(names)]
+    if exercises is None and not any(submission.checked_tasks(added) for submission in everyone):
+        names = tuple(name for name in names if name not in ADDED_IN_2_1)
     if progress and exercises is None:
         sys.stderr.writelines(f"{remark}\n" for remark in remarks_on_uncounted(everyone, names, course))
     collector = _Collector(everyone, Grading(course, names, seed, silence_s, without_sandbox), SavedMarks(None))

@@ -21,7 +21,7 @@ from raft_lab.base.values import Value
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS
 from raft_lab.tools.grading.classroom.tables import as_csv
-from raft_lab.tools.grading.register import LEVEL_OF, OURS, Course
+from raft_lab.tools.grading.register import ADDED_IN_2_1, LEVEL_OF, OURS, Course
 
 FORMAT = "raft_lab grades"
 VERSION = 1
@@ -35,6 +35,7 @@ TOO_LATE = "Handed in too late to count."
 TOO_MANY = "There are too many answers to grade them all, so an instructor should look at this submission."
 UNTESTED = "An answer got no points although no case showed a mistake in it, so an instructor should look at it."
 SKIPPED = "A file that was not graded seems to contain an answer, so an instructor should look at it."
+OLD_LESSON = "The notebook seems to be from before version 2.1, which added this task, so an instructor must decide."
 NOT_READ_YET = "Your instructor has not yet given points for this answer."
 BEFORE_A_REMARK = "\nRemark: "  # in the summary of an answer that has passed
 BY_HAND = "the instructor"  # the layer of a written answer, which no check judges
@@ -59,6 +60,7 @@ class Doubt(StrEnum):
     UNTESTED = auto()
     SKIPPED = auto()
     UNSAVED = auto()
+    OLD_LESSON = auto()
 
 
 _REASONS_TO_CHECK = {
@@ -66,6 +68,7 @@ _REASONS_TO_CHECK = {
     Doubt.UNTESTED: "they got no points although no case showed a mistake",
     Doubt.SKIPPED: "they seem to be in a file that was not graded",
     Doubt.UNSAVED: "the notebook does not show how the shift went",
+    Doubt.OLD_LESSON: "the notebook seems to be older than the task",
 }
 _DOUBTS_IN_OLD_FILES = {  # by the words with which `shown` begins there. Never reword them.
     "There are too many answers to grade": Doubt.TOO_MANY,
@@ -141,7 +144,7 @@ class Mark(Value):
         scenarios: for a program, how it did in each named scenario of the level.
         credit: sentences that explain partial credit for these scenarios, and a late penalty.
         story: for a program, the `steps` with the lines that it read and wrote, or with the steps that repeat.
-        doubt: the kind of remark in `shown`: "too_many", "untested", "skipped", "unsaved", or else None.
+        doubt: the kind of remark in `shown`: "too_many", "untested", "skipped", "unsaved", "old_lesson", or else None.
         traps: for a shift, the traps that the student has met.
         guesses: for a lesson's first shift, the predictions whose outcome the student has seen. The site saves none.
     """
@@ -416,7 +419,10 @@ class Results(Value):
         """If all lessons were graded, leave out those that nobody handed in, and say so. Otherwise return `self`."""
         extra = {name: task for name, task in self.course.extra_tasks.items() if name in self.exercises}
         tasks = self.course.default_tasks | extra
-        if set(self.exercises) != set(tasks):  # the instructor has chosen the exercises
+        if set(self.exercises) not in (
+            set(tasks),
+            set(tasks) - ADDED_IN_2_1,
+        ):  # the instructor has chosen the exercises
             return self
         lessons = {tasks[mark.exercise].lesson for mark in self._all_marks() if _is_for_work_handed_in(mark)}
         if not lessons:  # leaving out all lessons would leave nothing to show

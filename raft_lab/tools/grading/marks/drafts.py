@@ -1,6 +1,6 @@
 """Find out whether a student has begun an exercise, or handed in the draft unchanged.
 
-A student may have an earlier edition of a lesson. `earlier/cells.toml` has those of its cells that matter here.
+A student may have an earlier edition of a lesson. `earlier_cells.toml` has those of its cells that matter here.
 """
 
 import ast
@@ -68,8 +68,8 @@ def is_the_draft(task: str, source: str, course: Course = OURS) -> bool:
     if task not in course.tasks or not source:
         return False
     original = handed_out(task, course)
-    emptied = between(original.answer_cell, "pass")
-    drafts = [original.answer_cell, *earlier(task, "drafts"), *original.drafts, emptied]
+    editions = [original.answer_cell, *earlier(task, "drafts")]
+    drafts = [*editions, *original.drafts, *(between(cell, "pass") for cell in editions)]
     statements = _statements_in(source)
     if not statements:  # a draft need not be valid Python
         return any(_contains_code(draft, source) for draft in drafts)

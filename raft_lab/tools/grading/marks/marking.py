@@ -34,8 +34,8 @@ from raft_lab.tools.grading.marks.jobs import (
 from raft_lab.tools.grading.marks.shifts import mark_of_shift
 from raft_lab.tools.grading.marks.shown import compared_with_output, records_of, shows_a_result
 from raft_lab.tools.grading.marks.skipped_answers import with_skipped_answer
-from raft_lab.tools.grading.register import OURS, SHIFTS, Course
-from raft_lab.tools.grading.results import NOTHING_HANDED_IN, TOO_MANY, Doubt, Mark
+from raft_lab.tools.grading.register import ADDED_IN_2_1, OURS, SHIFTS, Course
+from raft_lab.tools.grading.results import NOTHING_HANDED_IN, OLD_LESSON, TOO_MANY, Doubt, Mark
 from raft_lab.tools.grading.sandbox.sandbox import SILENCE_S
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
@@ -96,6 +96,10 @@ def work_for_mark(submission: Submission, exercise: str, grading: Grading) -> Wo
     if exercise in SHIFTS:
         return mark_of_shift(_nothing_handed_in(submission, exercise, grading.course), submission)
     mark = yield from _best_mark(submission, exercise, grading)
+    if exercise in ADDED_IN_2_1 and not mark.started:
+        checked = submission.checked_tasks(grading.course.tasks_of(grading.course.lesson_of(exercise)))
+        if checked and checked.isdisjoint(ADDED_IN_2_1):  # the student may never have seen this task
+            mark = replace(mark, summary="The notebook lacks this task.", shown=OLD_LESSON, doubt=Doubt.OLD_LESSON)
     return with_skipped_answer(mark, submission, grading.course)
 
 

@@ -159,19 +159,16 @@ def equal_to_published(results: Results) -> list[Equal]:
 
 def _code_of(mark: Mark, course: Course) -> str:
     """Return the fingerprint of an answer. A solution that was published earlier counts as today's."""
-    for solution in earlier(mark.exercise, "solutions"):
-        if mark.code == _fingerprint_with(mark.exercise, solution, course):
-            return published(mark.exercise, course)
-    return mark.code
+    is_published = mark.code in map(_fingerprint_of, earlier(mark.exercise, "solutions"))
+    return published(mark.exercise, course) if is_published else mark.code
 
 
 def published(task: str, course: Course = OURS) -> str:
     """Return the fingerprint of the published solution, or of an instructor's model solution."""
-    return _fingerprint_with(task, course.tasks[task].solution, course)
+    return _fingerprint_of(between(handed_out(task, course).answer_cell, course.tasks[task].solution))
 
 
 @lru_cache(maxsize=256)
-def _fingerprint_with(task: str, solution: str, course: Course) -> str:
-    cell = between(handed_out(task, course).answer_cell, solution)
+def _fingerprint_of(cell: str) -> str:
     definitions = [node for node in ast.parse(cell).body if not isinstance(node, ast.Expr)]  # no check and no print
     return fingerprint(definitions)

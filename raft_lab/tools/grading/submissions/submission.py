@@ -2,7 +2,7 @@
 
 import hashlib
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from os import PathLike
 from pathlib import Path
@@ -47,6 +47,11 @@ class Submission(Value):
         return with_tasks + [
             file for name in names if name in SHIFTS for file in self.notebooks if file.has_shift(name)
         ]
+
+    def checked_tasks(self, tasks: Iterable[Task]) -> set[str]:
+        """Return the names of those tasks whose check is called in any cell, as it is below each draft."""
+        code = "\n".join(cell.source for notebook in self.notebooks for cell in notebook.cells)
+        return {task.name for task in tasks if re.search(rf"\b{task.called}\.check\(", code)}
 
     def notebooks_with(self, task: Task, course: Course = OURS) -> list[Notebook]:
         """Return the notebooks that have the answer's cell or mention the exercise, else the first of that lesson."""

@@ -173,7 +173,8 @@ def _place_for_class_list(roster: Path, encoding: str, folder: Path, earlier: Se
 
 def _add_new_settings(plan: Plan, has_seed: bool) -> None:
     if not (plan.settings.quiz or plan.settings.program):
-        plan.settings = replace(plan.settings, extra_tasks=False, stamps=stamps_for(plan.folder / STUDENTS))
+        stamps = stamps_for(plan.folder / STUDENTS)
+        plan.settings = replace(plan.settings, extra_tasks=False, tasks_added_in_2_1=True, stamps=stamps)
         _record_handout(plan)
     if not (has_seed or plan.settings.quiz):
         # If nbgrader's notebooks are there already, both graders must use their seed.

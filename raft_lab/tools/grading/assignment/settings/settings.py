@@ -10,7 +10,7 @@ from raft_lab.base.values import FrozenMap, Value
 from raft_lab.tools.grading.grader import known_names
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.quiz.marking import QUIZ
-from raft_lab.tools.grading.register import FIRST_PARTS, LEVEL_OF, SHIFTS, Course
+from raft_lab.tools.grading.register import ADDED_IN_2_1, FIRST_PARTS, LEVEL_OF, SHIFTS, Course
 from raft_lab.tools.grading.written.questions import POINTS as WRITTEN_POINTS
 
 SETTINGS_FILE = "assignment.toml"
@@ -18,7 +18,7 @@ CLASS_LIST = "class.csv"
 THIS_VERSION = ".".join(__version__.split(".")[:2])
 """The part of raft_lab's version that an assignment depends on, such as 1.2."""
 VERSIONS_WITH_THESE_TASKS = ("1.1", "1.2", "1.3", "1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "2.0", THIS_VERSION)
-"""An assignment from any of these opens unchanged, because they have the same tasks and points."""
+"""An assignment from any of these opens unchanged, because its tasks still exist, and have the same points."""
 
 _DEFAULT_LEVELS = (1, 2, 3, 4)
 
@@ -69,6 +69,8 @@ class Settings(Value):
             A challenge or an extra task counts only if it is named here, and adds to its lesson's other tasks.
         extra_tasks: whether extra tasks count like their lessons' other tasks. Settings from version 1 lack this
             key, and keep these tasks. `assign` turns it off.
+        tasks_added_in_2_1: whether those tasks count like their lessons' other tasks. Older settings lack this key,
+            and keep their maximum. `assign` turns it on in a new assignment.
         handed_out: the shifts and tasks that `assign` has found in the students' notebooks. No other can count.
             Settings from before version 2.1 lack this key.
         places: for each own task that stands in one of our lessons, the name of that lesson.
@@ -101,6 +103,7 @@ class Settings(Value):
     part: int = 0
     exercises: tuple[str, ...] = ()
     extra_tasks: bool = True
+    tasks_added_in_2_1: bool = False
     handed_out: tuple[str, ...] = ()
     places: FrozenMap[str, str] = FrozenMap()
     version: str = THIS_VERSION
@@ -166,6 +169,8 @@ class Settings(Value):
         usual = set(course.default_tasks)
         if self.extra_tasks:
             usual |= set(course.extra_tasks)
+        if not self.tasks_added_in_2_1:
+            usual -= ADDED_IN_2_1
         if self.part:
             self._refuse_other_parts(course)
             usual = {name for name in (*usual, *SHIFTS) if course.is_in_part(name, self.part)}

@@ -19,6 +19,7 @@ _COMMENTS = {
     "title": "also names the column in Canvas",
     "exercises": "if it names some tasks of a lesson, only those count; a challenge or an extra task only adds",
     "extra_tasks": "an extra task counts only if exercises names it",
+    "tasks_added_in_2_1": "without this line, a lesson has only the tasks of version 2.0",
     "handed_out": "no other task can count; `assign` keeps this up to date",
     "program": "the file to run; of several, the first that is there",
     "partial_credit": "up to half of the points at a level that fails",

@@ -121,6 +121,7 @@ TOP_LEVEL: dict[str, Reader] = {
     "part": _part,
     "exercises": _names,
     "extra_tasks": _switch,
+    "tasks_added_in_2_1": _switch,
     "handed_out": _names,
     "own_tasks": _path,
     "places": _places,
