@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from raft_lab.kube.pods.electors import Electors
 
 
-def rule(name: str) -> RuleWithStrip:
+def rule(name: str, *more: str) -> RuleWithStrip:
     """Show a rule of the course. Click one of its clauses to strike it out, and a real run shows who is harmed.
 
     Lessons 01 to 07 teach these rules. `print` tells the whole argument, and `save_svg` writes a figure.
@@ -22,6 +22,7 @@ def rule(name: str) -> RuleWithStrip:
     Args:
         name: the rule's name, as its lesson prints it. Add a clause, as in "Joint consensus: each list", to open with
             that clause struck out. For Raft's own rules, `without` takes the same names.
+        *more: further names. The reader then chooses among the rules in a menu.
 
     Raises:
         RaftLabError: if there is no such rule or clause.
@@ -32,7 +33,7 @@ def rule(name: str) -> RuleWithStrip:
         >>> print(str(card).splitlines()[3])
           1. S1 gives three empty servers a vote. S4, S5 and S6 have just started. A majority of six is four.
     """
-    return RuleWithStrip(*_named(name))
+    return RuleWithStrip(*map(_named, (name, *more)))
 
 
 def run_of(name: str, *, struck: bool = True) -> "Cluster | Electors":

@@ -36,6 +36,7 @@ class Finding(NamedTuple):
         failing: the action after the last step, if its handler fails.
         unreached: for a right answer, the student's lines that no test has run, each as its file and its number.
         edit: if the run is an earlier failing one on the edited code, where the two first differ.
+        subject: the names of the methods that the student has just written. They stay open if room is short.
     """
 
     wrong_step: int | None = None
@@ -43,6 +44,7 @@ class Finding(NamedTuple):
     failing: Action | None = None
     unreached: frozenset[tuple[str, int]] = frozenset()
     edit: Edit | None = None
+    subject: tuple[str, ...] = ()
 
 
 class Edit(NamedTuple):

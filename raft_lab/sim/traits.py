@@ -62,6 +62,16 @@ class ServerTraits:
         return OWN_FIELDS in getattr(self.server, "volatile", ())
 
     @property
+    def is_unfinished(self) -> bool:
+        """Whether it is a student's Raft in which the methods of later tasks do nothing yet."""
+        return getattr(self.server, "is_unfinished", False) is True
+
+    @property
+    def lent_tasks(self) -> int:
+        """For how many of a student's tasks our code stands in."""
+        return getattr(self.server, "lent_tasks", 0)
+
+    @property
     def known_as(self) -> str:
         """The name that a relative of Raft gives itself, or ''."""
         return getattr(self.server, "known_as", "")

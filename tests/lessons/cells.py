@@ -16,7 +16,7 @@ from repetitions import repetitions
 LESSONS = sorted(originals.LESSONS.glob("*.ipynb"))
 TOUR = LESSONS[0]
 COURSE = LESSONS[1:8]
-CARD = re.compile(r'course\.rule\("(.+)"\)')
+CARD = re.compile(r"course\.rule\(([^()]*)\)")
 PART_2 = re.compile(r"(?m)^#+ Part 2\b")
 TOPICS = dir(scenes)
 
@@ -36,6 +36,11 @@ def parts_of(lesson):
             parts.append([])
         parts[-1].append(cell)
     return parts
+
+
+def rules_in(source):
+    """Return the names of the rules that some code shows, alone or in a chooser."""
+    return [name for arguments in CARD.findall(source) for name in re.findall(r'"([^"]+)"', arguments)]
 
 
 def ungraded_code(cells):

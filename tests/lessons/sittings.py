@@ -1,8 +1,9 @@
 """How long the lessons take, counted from what is in them. `python -m lessons.sittings` in `tests` prints it."""
 
 import re
+from itertools import takewhile
 
-from lessons.cells import CARD, LESSONS, parts_of, with_its_scenes
+from lessons.cells import LESSONS, parts_of, rules_in, with_its_scenes
 from raft_lab.course.declarations.graded import GRADED, called
 from raft_lab.course.questions import question
 from raft_lab.game import LEVELS
@@ -11,6 +12,8 @@ LAB = re.compile(
     r"\.lab\(|\b(?:Lab|story_with_tick|(?:box_office|disk|handover|lanes|log_reading|mailer|stack)_picture|"
     r"ElectorsLab|Demo|side_by_side)\("
 )
+WORD = re.compile(r"[\w'’]+")
+INNERMOST_FOLD = re.compile(r"<details>(?:(?!<details>).)*?</details>", re.DOTALL)
 WORDS_A_MINUTE = 180
 LAB_MINUTES = 1.5  # to step through a run
 STRIP_MINUTES = 1.5  # to read a rule and one strip, and to put its clause back
@@ -28,8 +31,7 @@ MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage incl
     "tour-rule-lab": 2,
     "tour-one-list-lab": 3,
     "l1-majority-picture": 2,
-    "l1-higher-rule": STRIP_MINUTES - RULE_MINUTES,  # the text asks for a click
-    "l1-pre-vote-rule": STRIP_MINUTES - RULE_MINUTES,
+    "l1-dead-lab": LAB_MINUTES,
     "l1-drive-step": 1,
     "l1-candidates-lab": LAB_MINUTES,
     "l1-uptodate-ask": LAB_MINUTES,
@@ -73,7 +75,7 @@ def _counted_minutes(cell):
     if "-challenge-" in cell.id:  # it comes after the lesson's end, and the teaching guide gives its time
         return 0
     if cell.cell_type == "markdown":
-        return _reading(re.sub(r"\]\([^)]*\)|<[^>]*>", " ", cell.source))
+        return open_words(cell) / WORDS_A_MINUTE
     source = with_its_scenes(cell.source)
     total = POINT_MINUTES * sum(task.exercise.points for task in GRADED.values() if _is_solved_in(cell, task))
     if "# YOUR CODE" in source:
@@ -81,7 +83,7 @@ def _counted_minutes(cell):
     total += LINE_MINUTES * sum(bool(line.strip()) and "import " not in line for line in cell.source.splitlines())
     total += SHIFT_MINUTES * ("-shift-" in cell.id)
     total += LAB_MINUTES * len(LAB.findall(source))
-    total += sum(STRIP_MINUTES if ":" in name else RULE_MINUTES for name in CARD.findall(cell.source))
+    total += sum(STRIP_MINUTES if ":" in name else RULE_MINUTES for name in rules_in(cell.source))
     total += PUZZLE_MINUTES * len(re.findall(r"(?<!raft_lab)\.play\(|review\(|quorum_grid\(", source))
     total += LEVEL_MINUTES * _levels_played(source)
     for asked in map(question, re.findall(r'(?:ask|question|review)\("(\d\d-[\w-]+)"', source)):
@@ -105,7 +107,24 @@ def _is_solved_in(cell, task):
 
 
 def _reading(text):
-    return len(re.findall(r"[\w'’]+", text)) / WORDS_A_MINUTE
+    return len(WORD.findall(text)) / WORDS_A_MINUTE
+
+
+def open_words(cell):
+    """Count the words of a text cell that a reader sees without a click. A stage of the capstone needs its folds."""
+    text, folds = cell.source, cell.id not in SITTINGS_OF_A_STAGE
+    while folds:
+        text, folds = INNERMOST_FOLD.subn(" ", text)
+    return len(WORD.findall(re.sub(r"\]\([^)]*\)|<[^>]*>", " ", text)))
+
+
+def before_the_ending(part):
+    """Return the cells of a part that come before its cell `lN-built`, or all of them if it has none."""
+    return list(takewhile(lambda cell: not cell.id.endswith("-built"), part))
+
+
+def words_of_part_2(path):
+    return sum(open_words(cell) for cell in before_the_ending(parts_of(path)[-1]) if cell.cell_type == "markdown")
 
 
 def sittings(path):
@@ -127,9 +146,11 @@ def _sittings_in(part):
             continue
         found[-1] += minutes(cell)
         found += [0.0] * cell.id.endswith("-break")
+        if cell.id.endswith("-built"):  # what follows the ending is optional
+            break
     return [round(one) for one in found]
 
 
 if __name__ == "__main__":
     for path in LESSONS:
-        print(path.stem, "parts:", minutes_of_parts(path), "sittings:", sittings(path))
+        print(path.stem, "parts:", minutes_of_parts(path), "sittings:", sittings(path), "words:", words_of_part_2(path))

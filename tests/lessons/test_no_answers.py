@@ -12,7 +12,7 @@ import nbformat
 import pytest
 
 from course.answer_cells import source
-from lessons.cells import CARD, code_cells, run_alone, source_of
+from lessons.cells import code_cells, rules_in, run_alone, source_of
 from lessons.originals import LESSONS
 from raft_lab import Cluster, RaftLabError, course
 from raft_lab.course.declarations.graded import GRADED
@@ -110,7 +110,7 @@ def secret_part(name: str) -> str:
 @pytest.mark.parametrize("name", GRADED)
 def test_no_cell_contains_a_line_of_a_solution(name: str) -> None:
     written = "\n".join(cells(GRADED[name].lesson, "code") + cells(GRADED[name].lesson, "markdown"))
-    written += "\n".join(str(course.rule(card)) for card in CARD.findall(written))
+    written += "\n".join(str(course.rule(card)) for card in rules_in(written))
     lines = [line.strip().removesuffix(":") for line in secret_part(name).splitlines()]
 
     assert [line for line in lines if len(line) > 10 and line in written] == []

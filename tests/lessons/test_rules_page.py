@@ -5,7 +5,7 @@ import re
 import nbformat
 import pytest
 
-from lessons.cells import CARD, COURSE, parts_of
+from lessons.cells import COURSE, parts_of, rules_in
 from lessons.rules_page import PAGE, rules_page
 from raft_lab.course.clauses.catalogue import course_rules, find
 
@@ -24,7 +24,7 @@ def rules_of(lesson):
 
 
 def cards_in(cells):
-    return [find(name) for cell in cells if cell.cell_type == "code" for name in CARD.findall(cell.source)]
+    return [find(name) for cell in cells if cell.cell_type == "code" for name in rules_in(cell.source)]
 
 
 @each_lesson

@@ -9,7 +9,7 @@ import nbformat
 import pytest
 
 from lessons.cells import COURSE, LESSONS, TOUR, code_cells, imports_of, parts_of, ungraded_code
-from lessons.sittings import minutes_of_parts, sittings
+from lessons.sittings import before_the_ending, minutes_of_parts, sittings, words_of_part_2
 
 pytestmark = pytest.mark.slow
 
@@ -42,6 +42,12 @@ def names_needed_by(source):
 @each_of(LESSONS[1:])
 def test_a_sitting_takes_at_most_45_minutes(lesson):
     assert max(sittings(lesson)) <= 45
+
+
+@each_of(LESSONS[1:6])
+def test_a_second_part_has_at_most_1100_open_words_before_its_ending(lesson):
+    assert parts_of(lesson)[1] != before_the_ending(parts_of(lesson)[1])
+    assert words_of_part_2(lesson) <= 1100
 
 
 def test_imports_are_at_most_a_tenth_of_the_courses_ungraded_code():

@@ -1,4 +1,7 @@
-"""Keep VS Code from scrolling past a question to its answer. By default, Shift+Enter does that."""
+"""Keep VS Code from scrolling past a question to its answer. By default, Shift+Enter does that.
+
+Also let it number the lines of a cell, because verdicts cite them.
+"""
 
 import contextlib
 import json
@@ -7,7 +10,7 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import write_whole
 
-SETTINGS = {"notebook.scrolling.revealNextCellOnExecute": "none"}
+SETTINGS = {"notebook.scrolling.revealNextCellOnExecute": "none", "notebook.lineNumbers": "on"}
 
 
 def add_editor_settings(folder: Path) -> None:

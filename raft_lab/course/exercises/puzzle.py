@@ -51,11 +51,6 @@ def ever(condition: Callable[[World], bool]) -> Callable[[Run], bool]:
     return lambda run: any(is_true_in(step.world) for step in run)
 
 
-def has_equal_logs(world: World) -> bool:
-    """Return whether all servers have the same log."""
-    return len({state.log for state in world.servers.values()}) == 1
-
-
 def leaders(world: World) -> list[str]:
     """Return the running servers that believe they are the leader."""
     return [name for name, state in world.servers.items() if state.is_leader and name not in world.crashed]

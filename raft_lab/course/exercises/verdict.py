@@ -85,6 +85,7 @@ class Verdict(Value):
     _way_out: str = field(default="", compare=False, kw_only=True)  # HTML with our answer, folded; see `way_out.py`
     _make_run: Callable[[Any], Cluster | None] | None = field(default=None, compare=False, kw_only=True)  # for a class
     _cluster: Cluster | None = field(default=None, compare=False, kw_only=True)  # see `feedback/workbench.py`
+    _milestone: str = field(default="", compare=False, kw_only=True)  # what works now; see `progress/milestones.py`
     _news: str = field(default="", compare=False, kw_only=True)  # about an edit, or about lines that never ran
 
     def __post_init__(self) -> None:

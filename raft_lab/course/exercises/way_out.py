@@ -9,7 +9,15 @@ from types import CodeType
 from typing import Any
 
 from raft_lab.course.declarations.answer_cells import BEGIN
-from raft_lab.course.exercises.feedback.card import CODE_FONT, element, folded, marked_up, paragraph, with_inline_styles
+from raft_lab.course.exercises.feedback.card import (
+    CODE_FONT,
+    element,
+    folded,
+    marked_up,
+    paragraph,
+    stops_with_an_error,
+    with_inline_styles,
+)
 from raft_lab.course.exercises.feedback.coloured_code import code_as_html
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.exercises.withholding import may_offer_an_answer
@@ -21,6 +29,8 @@ from raft_lab.guard.tracing.disclosure import OF_THE_CAPSTONE
 
 ATTEMPTS = 3
 """How many different wrong answers a student checks before the verdict offers a right one."""
+ATTEMPTS_WITH_AN_ERROR = 6
+"""The same if the latest one stops with an error, such as a typo. Its verdict usually has all the help it needs."""
 
 _WHERE_IT_GOES = "Read it, and then write your own. To copy it, replace whole lines, and keep the indentation."
 _WHERE_A_STAGE_GOES = "This belongs inside your class, with its indentation. Delete what you have under the same names."
@@ -38,9 +48,12 @@ def with_a_way_out(verdict: Verdict, exercise: object, answer: Any) -> Verdict:
     stage: int = failed_stage or getattr(verdict, "stages_passed", 0)
     part = f"{task.name} {stage}" if task.is_capstone else task.name
     has_passed = not failed_stage if task.is_capstone else verdict.passed
+    if verdict.is_reminder and not task.is_capstone:  # an empty draft is no attempt
+        return verdict
     if not has_passed:
         memory.wrong_answers.setdefault(part, set()).add(fingerprint(answer))
-    is_time = has_passed or len(memory.wrong_answers[part]) >= ATTEMPTS
+    needed = ATTEMPTS_WITH_AN_ERROR if stops_with_an_error(verdict) else ATTEMPTS
+    is_time = has_passed or len(memory.wrong_answers[part]) >= needed
     reasons = folder_of(task.lesson).read("solutions.toml")["why"]
     if not (is_time and part in reasons and may_offer_an_answer(task)):
         return verdict

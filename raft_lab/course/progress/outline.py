@@ -3,6 +3,7 @@
 import functools
 import re
 import tomllib
+from collections.abc import Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -143,10 +144,10 @@ def stop_of(number: str) -> Stop:
     )
 
 
-def handlers() -> "dict[Exercise, Item]":
-    """Return the exercises in which students write a handler that Raft's server lacks, in the order of the lessons."""
+def handlers(lessons: Iterable[str] = ("01", "02", "03", "04", "05")) -> "dict[Exercise, Item]":
+    """Return the exercises of some lessons in which students write a handler that Raft's server lacks, in order."""
     found: dict[Any, Item] = {}
-    for stop in stops():
+    for stop in map(stop_of, lessons):
         for item in stop.items:
             exercise: object = item.task.exercise if item.task else None
             if getattr(exercise, "missing", None):

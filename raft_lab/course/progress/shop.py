@@ -5,64 +5,31 @@ checked alone, and two of them may use one name for different things: a helper `
 `shared_names.py` for how each of them keeps its own.
 """
 
+from __future__ import annotations
+
 import inspect
 from collections import defaultdict
 from collections.abc import Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import RaftLabError
-from raft_lab.course.exercises.exercise import Exercise
-from raft_lab.course.progress.answers import my_answer
 from raft_lab.course.progress.shared_names import Callers, RenamedField, SharedName
 from raft_lab.guard.student_code import functions_in
 from raft_lab.raft import Server
 from raft_lab.sim.shop.server import Shop
 
-Answers = Mapping[Exercise, type[Server]]
+if TYPE_CHECKING:  # a check imports this module
+    from raft_lab.course.exercises.exercise import Exercise
+
+type Answers = Mapping[Exercise, type[Server]]
 _KINDS_OF_FIELDS = ("durable", "volatile")
 
 
-def my_shop(*exercises: Exercise) -> type[Shop]:
-    """Return a `Shop` class that runs your handlers for these exercises. All other handlers are Raft's own.
-
-    For each exercise, it takes `my_answer(exercise)`: the class that you checked last, even if it is wrong.
-
-    Args:
-        *exercises: exercises in which you write methods of a server, such as `REQUEST_VOTE`.
-
-    Raises:
-        RaftLabError: if you have no answer to one of them yet. The message says which cell to run.
-
-    Example:
-        >>> from raft_lab import Cluster
-        >>> from raft_lab.course import LOG_IS_UP_TO_DATE, my_shop
-        >>> class UpToDate(LOG_IS_UP_TO_DATE.base):
-        ...     def log_is_up_to_date(self, last_log_index, last_log_term):
-        ...         return False
-        >>> _ = LOG_IS_UP_TO_DATE.check(UpToDate)
-        >>> cluster = Cluster(3, server=my_shop(LOG_IS_UP_TO_DATE))
-        >>> _ = cluster.run(1000)
-        >>> print(cluster.leader)
-        None
-    """
-    if not exercises:
-        raise RaftLabError("name the exercises whose answers the shop should run, as in my_shop(REQUEST_VOTE)")
-    answers = {}
-    for exercise in exercises:
-        if not isinstance(exercise, Exercise):
-            raise RaftLabError("my_shop takes exercises in which you write methods of a server, such as REQUEST_VOTE")
-        answer = my_answer(exercise)
-        if not (isinstance(answer, type) and issubclass(answer, exercise.base)):
-            raise RaftLabError(exercise.refusal(answer))
-        answers[exercise] = answer
-    return combined(answers)
-
-
-def combined(answers: Answers) -> type[Shop]:
-    """Return a subclass of `Shop` with the handlers of all these answers, or `Shop` itself if there are none."""
+def combined(answers: Answers, machine: type[Server] = Shop) -> type[Server]:
+    """Return a subclass of `machine` with the handlers of all these answers, or `machine` if there are none."""
     if not answers:
-        return Shop
+        return machine
     classes = list(dict.fromkeys(answers.values()))
     # An answer may extend another one. Then it brings that one along.
     bases = [cls for cls in classes if not any(other is not cls and issubclass(other, cls) for other in classes)]
@@ -71,7 +38,7 @@ def combined(answers: Answers) -> type[Shop]:
     members = _private_names(answers, callers) | _methods_of_the_exercises(answers, callers)
     name = classes[0].__name__ if len(classes) == 1 else "MyShop"
     try:
-        return type(name, (*bases, Shop), {"__doc__": "A shop with a student's handlers.", **members})
+        return type(name, (*bases, machine), {"__doc__": "A shop with a student's handlers.", **members})
     except TypeError as error:
         raise RaftLabError(f"your classes cannot be combined, because of their base classes: {error}") from None
 
@@ -92,7 +59,7 @@ def _calls_super(method: Any) -> bool:
 def _extends_another_handler(answer: type[Server], answers: Answers) -> bool:
     """Return whether an answer adds something to another exercise's handler. It must then come before that one."""
     written = _written_in(answer)
-    others = (exercise.missing[0] for exercise, other in answers.items() if other is not answer)
+    others = (name for exercise, other in answers.items() if other is not answer for name in exercise.asked)
     return any(_calls_super(written.get(handler)) for handler in others)
 
 
@@ -122,14 +89,16 @@ def _methods_of_the_exercises(answers: Answers, callers: Callers) -> dict[str, A
     written = {answer: _written_in(answer) for answer in answers.values()}
     members: dict[str, Any] = {}
     for exercise, answer in answers.items():
-        handler, *helpers = exercise.missing
-        rivals = {cls: own[handler] for cls, own in written.items() if handler in own and cls is not answer}
-        if handler in written[answer] and not all(map(_calls_super, rivals.values())):
-            members[handler] = SharedName(callers, rivals, otherwise=inspect.getattr_static(answer, handler))
+        for handler in exercise.asked:
+            rivals = {cls: own[handler] for cls, own in written.items() if handler in own and cls is not answer}
+            if handler in written[answer] and not all(map(_calls_super, rivals.values())):
+                members[handler] = SharedName(callers, rivals, otherwise=inspect.getattr_static(answer, handler))
         # The student was free to give these names a new meaning. The other answers expect Raft's own methods.
-        for helper in helpers:
+        for helper in exercise.missing[exercise.asks :]:
             ours = getattr(Shop, helper)
             by_answer = {cls: own.get(helper, ours) for cls, own in written.items()}
             is_unused = all(method is ours for method in by_answer.values())
-            members[helper] = ours if is_unused else SharedName(callers, by_answer, otherwise=by_answer[answer])
+            # The engine also calls a `BasicExercise`'s helpers in later lessons, which no check has tried.
+            for_the_engine = ours if exercise.is_basic else by_answer[answer]
+            members[helper] = ours if is_unused else SharedName(callers, by_answer, otherwise=for_the_engine)
     return members

@@ -55,7 +55,8 @@ def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[
     record = replace(_rehearsed(task, record, verdict, seed, is_costly), share=verdict.points / task.exercise.points)
     show_after_the_cell(record)
     how_to_hand_in = _DOWNLOAD_IT if on_a_page() else KEEP_THE_OUTPUT
-    return replace(verdict, advice=_NOT_RECORDED if record.warning else how_to_hand_in, record=record)
+    earned = "This earns the task's full points. " if record.share == 1 else ""
+    return replace(verdict, advice=_NOT_RECORDED if record.warning else earned + how_to_hand_in, record=record)
 
 
 def _record_of(task: Task, answer: Any) -> Record:

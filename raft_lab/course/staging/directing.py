@@ -7,7 +7,7 @@ heartbeats until the result is there, and raise `Stuck` if it never comes.
 from collections.abc import Callable
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.sim import Cluster
+from raft_lab.sim import Cluster, World
 from raft_lab.sim.scenarios import Director
 
 _MAX_HEARTBEATS = 24  # for one result; Raft's own handlers need at most two
@@ -51,6 +51,11 @@ def elect(cluster: Cluster, candidate: str) -> None:
     settle(cluster)
     if not cluster[candidate].is_leader:
         raise Stuck(f"{candidate} does not win its election.")
+
+
+def has_equal_logs(world: World) -> bool:
+    """Return whether all servers have the same log."""
+    return len({state.log for state in world.servers.values()}) == 1
 
 
 def answer_to(customer: str, cluster: Cluster) -> object:

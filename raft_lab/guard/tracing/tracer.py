@@ -27,7 +27,7 @@ from raft_lab.raft.core import Core
 MAX_VISITS = 1500  # statements in one step
 _MAX_LOOKS = 20  # for a mistake in one line of a loop
 _ACTIONS = ("send", "apply", "redirect", "answer", "reset_election_timer")
-_PLUMBING = ("Core", "Server", "Hosted", "FixedMembers")  # our classes that only run the handlers
+_PLUMBING = ("Core", "Server", "Hosted", "FixedMembers", "Unwritten")  # our classes that only run the handlers
 _NO_HANDLERS = ("__init__", "timers")
 _COPIES = (ast.Name, ast.Attribute, ast.Subscript)
 
@@ -146,7 +146,7 @@ class _Tracer(io.TextIOBase):
         if is_students_file(code.co_filename):
             return True
         owner = code.co_qualname.partition(".")[0]
-        if not self._with_ours or code.co_varnames[:1] != ("self",) or owner in _PLUMBING:
+        if not self._with_ours or code.co_varnames[:1] != ("self",) or owner in _PLUMBING or owner.endswith("Seam"):
             return False
         return owner == "Raft" or issubclass(type(frame.f_locals.get("self")), Core)
 

@@ -17,12 +17,14 @@ class FunctionTable:
 
     Args:
         unreached: the lines that no test has run, each as its file and its number.
+        subject: the names of the student's methods that matter most.
 
     Attributes:
         encoded: the functions as JSON, by their numbers.
     """
 
-    def __init__(self, unreached: frozenset[tuple[str, int]] = frozenset()) -> None:
+    def __init__(self, unreached: frozenset[tuple[str, int]] = frozenset(), subject: tuple[str, ...] = ()) -> None:
+        self._subject = subject
         self.encoded: dict[int, Json] = {}
         self._unreached = unreached
         self._numbers: dict[tuple[object, str, bool], int] = {}
@@ -33,7 +35,10 @@ class FunctionTable:
         key = function.code, function.code.co_filename, is_withheld
         if key not in self._numbers:
             file = "" if function.is_students else Path(function.code.co_filename).name
-            encoded = {"name": function.name, "file": file, "rows": [] if is_withheld else self._rows_of(function)}
+            encoded: Json = {"name": function.name, "file": file}
+            encoded["rows"] = [] if is_withheld else self._rows_of(function)
+            if function.is_students and function.name in self._subject:
+                encoded["is_subject"] = True
             number = self._numbers[key] = zlib.crc32(repr(encoded).encode())
             self.encoded[number] = encoded
             if encoded["rows"]:

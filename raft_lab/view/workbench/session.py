@@ -11,6 +11,7 @@ from raft_lab.base.errors import HandlerError
 from raft_lab.check.compare.departures import differing_steps
 from raft_lab.guard.tracing.trace import Trace
 from raft_lab.sim import Step, Transition, actions, step_notes
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.why.hop import Hop
 from raft_lab.sim.why.steps import trace_of, trace_of_action
 from raft_lab.view.lab.encoding.frames import compress
@@ -40,7 +41,7 @@ class WorkbenchSession(LabSession):
         """Read what a check has noted about the run."""
         cluster = self.cluster
         finding = self._finding
-        self._table = FunctionTable(finding.unreached)
+        self._table = FunctionTable(finding.unreached, finding.subject)
         self._sent_functions: set[int] = set()
         self._sent: dict[int, object] = {}  # by a step's number, all that its code depends on
         self._wanted: list[Step] = []
@@ -136,7 +137,8 @@ class WorkbenchSession(LabSession):
         tape = self.cluster.tape
         first = max(self._compared, tape.first)
         self._compared = min(len(tape), first + _COMPARED_AT_ONCE)
-        if len(self._differences) < _COMPARED_AT_ONCE:
+        is_unfinished = ServerTraits(self.cluster.world.behaviour).is_unfinished  # right lines would get the blame
+        if len(self._differences) < _COMPARED_AT_ONCE and not is_unfinished:
             found = differing_steps([tape[number] for number in range(first, self._compared)])
             self._differences = [*self._differences, *({"step": step.id, "words": words} for step, words in found)]
 

@@ -4,7 +4,7 @@ from math import inf
 
 import pytest
 
-from lessons.cells import FIRST_SEEDS, changed, experiment, run_alone, source_of, unchanged_experiment
+from lessons.cells import FIRST_SEEDS, experiment, unchanged_experiment
 
 pytestmark = pytest.mark.slow
 
@@ -27,12 +27,6 @@ def test_your_turn_with_slower_messages() -> None:
 
     assert median_seconds(results) == {NARROW: inf, "150 to 200 ms": 0.8, PAPERS: 0.3, WIDE: 0.5}
     assert (results[results.timeout == NARROW].takeover_ms == inf).all()
-
-
-def test_the_readers_own_logs_can_make_the_longest_log_win() -> None:
-    source = source_of("l1-own-logs")
-    assert "S1" not in run_alone(source).winners
-    assert "S1" in run_alone(changed(source, "1 1 1 1 /", "1 1 1 3 /")).winners
 
 
 @pytest.mark.parametrize("first_seed", FIRST_SEEDS)

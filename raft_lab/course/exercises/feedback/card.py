@@ -46,6 +46,9 @@ _INLINE_STYLES = {
     "harmful": f"{_TAG};background:{ALARM};color:#fff",
     "failed": f"{_TAG};background:{_GREY};color:#fff",
     "headline": f"{_TEXT};font-size:17px;font-weight:700;line-height:1.3",
+    "praise": f"{_TEXT};margin:0;font-weight:700",
+    "milestone": f"{_TEXT};margin:0;font-size:17px;font-weight:700;line-height:1.3;color:{LINK}",
+    "small": f"{_TEXT};margin:3px 0 0;font-size:12px;line-height:1.3;color:{SOFT}",
     "text": _TEXT,
     "harm": _TEXT,
     "quiet": f"{_TEXT};font-size:13px;color:{SOFT}",
@@ -94,6 +97,8 @@ def situation_prefix(step_number: int | None) -> str:
 
 def content_of(verdict: "Verdict") -> str:
     """Return the HTML inside the card of an ordinary exercise."""
+    if verdict._milestone:
+        return "".join(_achievement(verdict))
     return "".join(_reminder(verdict) if verdict.is_reminder else _judgement(verdict))
 
 
@@ -111,13 +116,30 @@ def _reminder(verdict: "Verdict") -> list[str]:
     parts = [paragraph(as_written, "reminder")]
     if verdict.line:
         parts.append(paragraph(escape(verdict.line), "line"))
-    return parts
+    return parts + invitation(verdict)
+
+
+def _achievement(verdict: "Verdict") -> list[str]:
+    """Return a short card for a right answer with a milestone, so that its workbench fits below it."""
+    small_print = [escape(verdict.advice), marked_up(verdict.looked), _links_for(verdict.summary)]
+    return [
+        paragraph(escape(verdict.headline), "praise"),
+        paragraph(escape(verdict._milestone), "milestone"),
+        *remark_of(verdict),
+        paragraph(" ".join([marked_up(verdict._news), *small_print]), "small"),
+    ]
+
+
+def stops_with_an_error(verdict: "Verdict") -> bool:
+    """Return whether an answer has failed because one of its lines raises an error."""
+    is_error = verdict.difference is not None and verdict.difference.about == "error"
+    return not verdict.passed and (is_error or parts_of(verdict.summary) is not None)
 
 
 def _judgement(verdict: "Verdict") -> list[str]:
     # The grader looks for the ✓ and its sentence in saved output, so no element may come between their words.
-    is_error = verdict.difference is not None and verdict.difference.about == "error" and not verdict.passed
-    parts = [_tag(verdict), *opening(verdict, verdict.summary, is_error=is_error), *remark_of(verdict)]
+    parts = [_tag(verdict), *opening(verdict, verdict.summary, is_error=stops_with_an_error(verdict))]
+    parts += remark_of(verdict)
     if verdict.harm and not verdict._line_with_a_slip():  # beside a lab, there is no room for both
         parts.append(paragraph(escape(verdict.harm), "harm"))
     if verdict.difference:

@@ -10,6 +10,8 @@ from raft_lab.course.exercises.feedback.reached_lines import Unreached, unreache
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.exercises.way_out import fingerprint
 from raft_lab.course.progress.answers import memory
+from raft_lab.course.progress.growing import name_of
+from raft_lab.course.progress.milestones import with_the_milestone
 from raft_lab.guard.printing import silence
 
 
@@ -29,6 +31,8 @@ def with_a_workbench(verdict: Verdict, exercise: RunsInACluster, answer: Any, un
         return verdict
     try:
         with silence():
+            if (grown := _on_the_grown_raft(verdict, exercise, answer, unreached)) is not None:
+                return grown
             cluster = exercise._run_for(verdict, answer)
             if cluster is None:
                 return verdict
@@ -40,6 +44,18 @@ def with_a_workbench(verdict: Verdict, exercise: RunsInACluster, answer: Any, un
             return replace(verdict, _cluster=cluster, _news=unreached_in_words(unreached))
     except Exception:  # no answer, however odd, may lose its verdict over a picture
         return verdict
+
+
+def _on_the_grown_raft(verdict: Verdict, exercise: Any, answer: Any, unreached: Unreached) -> Verdict | None:
+    """Show a right answer or an empty draft among the student's earlier answers, if its task has a milestone."""
+    if not (name_of(exercise) and (verdict.passed or verdict.is_reminder)):
+        return None
+    shown = with_the_milestone(verdict, exercise, answer)
+    if shown is None or shown._cluster is None or not verdict.passed:
+        return shown
+    memory.failing_runs.pop(exercise, None)
+    note(shown._cluster, unreached=frozenset(unreached), subject=exercise.asked)
+    return replace(shown, _news=f"{shown._news} {unreached_in_words(unreached)}")
 
 
 def _after_a_failure(verdict: Verdict, exercise: RunsInACluster, answer: Any, cluster: Cluster) -> Verdict:

@@ -1,5 +1,7 @@
 """Lesson 01: Noor attacks the shop's elections, and tries to sell seat 14 twice."""
 
+from typing import Any
+
 from raft_lab import Cluster, Server, Shop
 from raft_lab.course.lessons.election.pictures import restriction, timeouts
 from raft_lab.course.lessons.election.pictures.majorities import two_majorities_picture
@@ -43,30 +45,31 @@ def an_old_leader_asks_for_votes() -> Picture:
 
 
 def noors_last_try() -> Lab:
-    """Show Noor's attack on five servers that vote with the reader's latest answer to `REQUEST_VOTE`."""
-    from raft_lab.course import REQUEST_VOTE, my_shop  # with these, the first lab would wait for the whole checker
+    """Show Noor's attack on five servers that vote with the reader's latest answers. All other code is ours."""
+    from raft_lab.course import LOG_IS_UP_TO_DATE, REQUEST_VOTE  # with these, the first lab would wait for the checker
+    from raft_lab.course.progress.growing import grown, written_answer
 
-    cluster = _attack_on_bens_seat(my_shop(REQUEST_VOTE))
-    return cluster.lab(show="ring", title=_outcome_of_the_attack(cluster))
+    written = {exercise: written_answer(exercise) for exercise in (REQUEST_VOTE, LOG_IS_UP_TO_DATE)}
+    answers: dict[Any, type[Server]] = {exercise: answer for exercise, answer in written.items() if answer}
+    unwritten = [] if LOG_IS_UP_TO_DATE in answers else ["up-to-date"]
+    cluster = _attack_on_bens_seat(grown(answers, Shop, unwritten))
+    return cluster.lab(show="ring", title=_outcome_of_the_attack(cluster, "Your" if answers else "The"))
 
 
-def _outcome_of_the_attack(cluster: Cluster) -> str:
+def _outcome_of_the_attack(cluster: Cluster, whose: str) -> str:
     if cluster["S5"].is_leader:
-        return "Your rule elected S5, without Ben’s order"
+        return f"{whose} voters elected S5, without Ben’s order"
     if cluster["S2"].is_leader:
-        return "Your rule refused S5, so Ben keeps his seat"
-    return "Your rule refused S5, but also S2"
+        return f"{whose} voters refused S5, so Ben keeps his seat"
+    return f"{whose} voters refused S5, but also S2"
 
 
 def _attack_on_bens_seat(server: type[Server]) -> Cluster:
     """Let S5, which has missed Ben's order, ask for votes first. Then Cleo orders his seat from the new leader."""
-    cluster = scenarios.led(5, Shop)
+    from raft_lab.course.lessons.election.milestones import before_noors_attack
+
+    cluster = before_noors_attack()
     director = scenarios.Director(cluster)
-    cluster.partition({"S5"})
-    director.order("Ben", 14, "S1")
-    cluster.deliver_all()
-    director.heartbeat("S1").lose_all()
-    cluster.heal()
     cluster.swap(server)
     for candidate in ("S5", "S2"):
         cluster.timeout(candidate)

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from raft_lab.base.file_kinds import OWN_PICTURE
 from raft_lab.base.files import write_own
-from raft_lab.course.clauses.catalogue import CourseRule
+from raft_lab.course.clauses.catalogue import CourseRule, Named
 from raft_lab.course.clauses.clause import Clause
 from raft_lab.course.clauses.twins import at_first_moment, play
 from raft_lab.course.pictures.strips.figure import figure
@@ -26,20 +26,13 @@ from raft_lab.view.widget import Picture
 class RuleWithStrip(Picture):
     """A rule whose clauses the reader can strike out. `course.rule` makes one. Printing it tells the whole argument."""
 
-    def __init__(self, rule: CourseRule, clause: Clause | None) -> None:
-        self._rule = rule
-        self._clause = clause
+    def __init__(self, first: Named, *more: Named) -> None:
+        self._rule, self._clause = first
+        self._rules = [rule for rule, _ in (first, *more)]
         self._numbers = RequestNumbers()
         self._lab: LabSession | None = None
-        data = {
-            "name": rule.name,
-            "source": rule.source,
-            "pieces": _pieces_of(rule),
-            "clauses": [_encode_clause(rule, each) for each in rule.clauses],
-            "drawings": compress([_drawings_of(strips_of(rule, each)) for each in rule.clauses]),
-            "opens_with": None if clause is None else rule.clauses.index(clause),
-        }
-        super().__init__("course/pictures/static/strip/strip.js", data, rule_in_words(rule))
+        data = _encode_rule(*first) | {"more_rules": [_encode_rule(*named) for named in more]}
+        super().__init__("course/pictures/static/strip/strip.js", data, "\n\n".join(map(rule_in_words, self._rules)))
         self.on_msg(self._receive)
 
     def save_svg(self, path: str | PathLike[str], *, struck: bool = True) -> Path:
@@ -72,20 +65,33 @@ class RuleWithStrip(Picture):
                     self._lab.receive(for_the_lab)
             case {"do": "open", "clause": int(number), "is_struck": bool(is_struck), **more}:
                 self._numbers.read(request)
-                if 0 <= number < len(self._rule.clauses):
-                    opened = self._open_lab(self._rule.clauses[number], is_struck)
+                place = more.get("rule", 0)
+                rule = self._rules[place] if place in range(len(self._rules)) else None
+                if rule and 0 <= number < len(rule.clauses):
+                    opened = self._open_lab(rule, rule.clauses[number], is_struck)
                     script = str(Script("lab/lab.js")) if more.get("needs_script") else ""
                     self.send(self._numbers.stamped({"opened": opened, "script": script}))
 
-    def _open_lab(self, clause: Clause, is_struck: bool) -> Json:
+    def _open_lab(self, rule: CourseRule, clause: Clause, is_struck: bool) -> Json:
         """Play a run again for a lab of its own, which opens at the first moment. Return that lab's state."""
         self._lab = LabSession(
-            at_first_moment(play(self._rule, clause, is_struck=is_struck)),
+            at_first_moment(play(rule, clause, is_struck=is_struck)),
             send=lambda message: self.send({"lab": message}),
             publish=lambda _name, _value: None,  # it has neither a question nor a goal
             show=["logs", "commands", "network", "members"],
         )
         return {"tape": self._lab.tape(), "options": self._lab.options}
+
+
+def _encode_rule(rule: CourseRule, clause: Clause | None) -> Json:
+    return {
+        "name": rule.name,
+        "source": rule.source,
+        "pieces": _pieces_of(rule),
+        "clauses": [_encode_clause(rule, each) for each in rule.clauses],
+        "drawings": compress([_drawings_of(strips_of(rule, each)) for each in rule.clauses]),
+        "opens_with": None if clause is None else rule.clauses.index(clause),
+    }
 
 
 def _pieces_of(rule: CourseRule) -> list[Json]:

@@ -27,6 +27,8 @@ RUN_AN_ANSWER = {"noors_last_try": "REQUEST_VOTE", "your_follower": "APPEND_ENTR
 READ_PROGRESS: dict[str, Literal["answers", "ticks"]] = {
     "course_map": "ticks",
     "rule_card": "ticks",
+    "my_lab": "answers",
+    "noors_last_try": "answers",
     "opening_night": "answers",
     "the_longest_night": "answers",
     "both_pages": "answers",

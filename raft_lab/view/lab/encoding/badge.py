@@ -28,7 +28,7 @@ def badge_of(step: Step) -> str:
     modified = _without_name_of_relative(step) if is_relative else step.modified
     parts = modified.split(", ")
     if parts[0].startswith(HANDLERS_OF) and is_the_readers(step.world.behaviour):
-        parts[0] = YOUR_CODE
+        parts[0] = f"{YOUR_CODE} and some of ours" if traits.lent_tasks else YOUR_CODE
     elif parts[0].startswith(HANDLERS_OF) and traits.is_page:
         parts[0] = "Raft on one page"
     return ", ".join(_PLAIN_WORDS.get(part) or _with_name_of_clause(part) for part in parts)

@@ -1,7 +1,7 @@
 /** The types of the workbench. Fields in snake_case are named in view/workbench/. */
 
 /** A function. It has no rows if its text is withheld or missing. `file` is "" for a student's function. */
-type CodeFunction = { name: string; file: string; rows: CodeRow[] };
+type CodeFunction = { name: string; file: string; rows: CodeRow[]; is_subject?: boolean };
 
 /** A line of a function. `statement` is the first line of its statement, or 0 for a line such as `else:`. */
 type CodeRow = { number: number; text: string; statement: number; is_unreached?: boolean };

@@ -9,9 +9,9 @@ from raft_lab.base.values import Value
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.lessons.clients.pictures.opening_night import ACTS
 from raft_lab.course.progress import outline
-from raft_lab.course.progress.answers import achieved, passed_answer, why_missing
+from raft_lab.course.progress.growing import TASKS, grown, work_up_to
 from raft_lab.course.progress.outline import Item
-from raft_lab.course.progress.shop import Answers, combined
+from raft_lab.course.progress.shop import Answers
 from raft_lab.course.staging.directing import Stuck
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster
@@ -55,36 +55,22 @@ class Rehearsal(NamedTuple):
 def rehearse() -> Rehearsal:
     """Play the story with the answers that have passed. Leave out those with which it goes wrong."""
     items = outline.handlers()
-    answers, troubles = _passed_answers(items)
+    answers, lent = work_up_to(None)
+    troubles = {exercise: lent.get(item, "") for exercise, item in items.items()}
     try:
         cluster, acts = _play(answers)
     except RaftLabError:
         answers = _answers_that_work(answers, troubles)
         cluster, acts = _play(answers)
     handlers = tuple(
-        Handler(exercise.missing[0], item, exercise in answers, acts.get(exercise, ()), troubles.get(exercise, ""))
+        Handler(exercise.missing[0], item, exercise in answers, acts.get(exercise, ()), troubles[exercise])
         for exercise, item in items.items()
+        if item.name in TASKS or exercise in answers or troubles[exercise]  # an extra task is never missing
     )
-    return Rehearsal(combined(answers), handlers, len(cluster.world.customers.tickets()))
+    return Rehearsal(grown(answers, Shop), handlers, len(cluster.world.customers.tickets()))
 
 
-def _passed_answers(items: dict[Exercise, Item]) -> tuple[Answers, dict[Exercise, str]]:
-    """Return the answers that have passed, and why others cannot be used although they once did."""
-    answers, troubles = {}, {}
-    for exercise, item in items.items():
-        try:
-            answer = passed_answer(exercise)
-        except RaftLabError as error:
-            troubles[exercise] = str(error)
-            continue
-        if answer is not None:
-            answers[exercise] = answer
-        elif achieved(item):
-            troubles[exercise] = why_missing(item)
-    return answers, troubles
-
-
-def _answers_that_work(answers: Answers, troubles: dict[Exercise, str]) -> Answers:
+def _answers_that_work(answers: Answers, troubles: dict[Exercise, str]) -> dict[Exercise, type[Server]]:
     """Add one answer after another. If the story then goes wrong, leave that one out, and add why to `troubles`."""
     working: dict[Exercise, type[Server]] = {}
     for exercise, answer in answers.items():
@@ -108,7 +94,7 @@ def _play(answers: Answers) -> tuple[Cluster, dict[Exercise, tuple[int, ...]]]:
         exercise: _watched(answer, exercise.missing[0], functools.partial(called.add, exercise))
         for exercise, answer in answers.items()
     }
-    cluster = Cluster(SERVERS, server=combined(watched))
+    cluster = Cluster(SERVERS, server=grown(watched, Shop))
     acts: dict[Exercise, tuple[int, ...]] = dict.fromkeys(answers, ())
     for number, act in enumerate(ACTS):
         for detour in act.detours:

@@ -79,6 +79,8 @@ def _crash_the_leader(cluster: Cluster) -> None:
     cluster.propose("open", "S2", client="Mia", seq=0)
     settle(cluster)
     cluster.order("Mia", "any", "S2", client="Mia", seq=1)
+    if not cluster.messages:  # a student's leader may wait for its next heartbeat
+        cluster.heartbeat("S2")
     Director(cluster).deliver("S2", "S3").lose_all()
     cluster.crash("S2")
 
@@ -156,7 +158,7 @@ ACTS = (
         "S1 wins the first election. Then Noor cuts its cables.",
         _open_the_doors,
         "Two servers wear a crown.",
-        ("log_is_up_to_date", "on_request_vote", "on_request_vote_reply"),
+        ("on_election_timeout", "on_request_vote", "on_request_vote_reply"),
     ),
     Act(
         "Ben has ordered at S1. *Where do you send Cleo?*",
@@ -164,7 +166,7 @@ ACTS = (
         "Can Cleo’s order reach a majority?",
         _send_cleo_to_s2,
         "Cleo has seat 14.",
-        ("advance_commit_index",),
+        ("on_client_request", "on_append_entries_reply", "advance_commit_index"),
         (Detour("To S1", _send_cleo_to_s1, "S1 takes her order, but it cannot reach a majority. *Now both wait.*"),),
     ),
     Act(
@@ -173,7 +175,7 @@ ACTS = (
         "Watch Ben’s order on S1.",
         _mend_and_crash,
         "It was safe: Ben got no ticket.",
-        ("on_append_entries", "persist"),
+        ("observe_term", "on_append_entries", "persist"),
         (
             Detour(
                 "No, reboot S1",
@@ -188,7 +190,7 @@ ACTS = (
         "The candidate needs the other server’s vote.",
         _let_s3_run,
         "S3 leads.",
-        ("has_quorum", "refuse_entries"),
+        ("log_is_up_to_date", "has_quorum", "refuse_entries"),
         (Detour("Let S1 try", _let_s1_run, "*S3 refuses its vote.* It has Mia’s order, so its log is newer."),),
     ),
     Act(
@@ -197,7 +199,7 @@ ACTS = (
         "Which seat does Mia get?",
         partial(_let_mia_order, number=1),
         "Mia paid once.",
-        ("apply_in_session",),
+        ("replicate", "apply_in_session"),
         (
             Detour(
                 "As number 2",

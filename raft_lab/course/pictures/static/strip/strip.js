@@ -21,6 +21,7 @@ import { panelsPart } from "../../../../view/static/game/strip_panels.js";
  *   is_switch: boolean, has_lab: boolean, whole: Strip, struck: Strip}} Clause
  * @typedef {{words: string, clause?: number}} Piece a piece of the rule's text
  * @typedef {{name: string, source: string, pieces: Piece[], clauses: Clause[], opens_with: number | null}} RuleData
+ * @typedef {RuleData & {svgs: Drawings[]}} Rule
  */
 
 /** @typedef {import("./inner_lab.js").ImportEntry} ImportEntry */
@@ -53,18 +54,17 @@ class RuleWithStrip {
   /**
    * @param {HTMLElement} container
    * @param {Model} model
-   * @param {Drawings[]} drawings
+   * @param {Rule[]} rules if there are several, the reader chooses one
    * @param {ImportEntry} [importEntry]
    */
-  constructor(container, model, drawings, importEntry) {
+  constructor(container, model, rules, importEntry) {
     this.importEntry = importEntry;
-    this.svgs = drawings;
     this.model = model;
-    /** @type {RuleData} */
-    this.rule = model.get("data");
+    this.rules = rules;
+    this.rule = rules[0];
     this.#chosen = this.rule.opens_with;
     this.frame = new WidgetFrame(container, {
-      label: `The rule “${this.rule.name}”`,
+      label: rules.length > 1 ? "The lesson’s rules" : `The rule “${this.rule.name}”`,
       kind: "strip-card",
       remote: { back: () => this.#turn(-1), forward: () => this.#turn(1) },
     });
@@ -88,6 +88,21 @@ class RuleWithStrip {
     this.#isStruck = isStruck;
     this.#wantsLab = false;
     this.#paint();
+  }
+
+  /** @param {Rule} rule */
+  #choose(rule) {
+    this.rule = rule;
+    this.#earlier = [];
+    this.#show(rule.opens_with, true);
+  }
+
+  #namePart() {
+    if (this.rules.length === 1) return markup`<b>${this.rule.name}</b>`;
+    const options = this.rules.map(({ name }, place) => markup`<option value=${place}>${`${place + 1}. ${name}`}</option>`);
+    return markup`
+      <select class="strip-chooser" aria-label="Choose a rule" value=${this.rules.indexOf(this.rule)}
+        change=${(event) => this.#choose(this.rules[event.target.value])}>${options}</select>`;
   }
 
   /** @param {number} clause */
@@ -128,7 +143,7 @@ class RuleWithStrip {
     const clause = this.#chosen === null ? undefined : rule.clauses[this.#chosen];
     const isStruck = Boolean(clause) && this.#isStruck;
     showStrip(frame, {
-      tag: markup`<span class="strip-name"><b>${rule.name}</b><cite>${rule.source}</cite></span>`,
+      tag: markup`<span class="strip-name">${this.#namePart()}<cite>${rule.source}</cite></span>`,
       words:
         markup`<span class="strip-invitation"><em>Click a marked part</em> to strike it out, or to put it back.</span>`,
       main: { label: isStruck ? "Put it back" : "Strike it out", press: () => this.#toggle(this.#chosen ?? 0) },
@@ -145,7 +160,7 @@ class RuleWithStrip {
     if (!clause) return fill(frame.picture)``;
 
     const strip = this.#isStruck ? clause.struck : clause.whole;
-    const svgs = this.svgs[this.#chosen ?? 0][this.#isStruck ? "struck" : "whole"];
+    const svgs = rule.svgs[this.#chosen ?? 0][this.#isStruck ? "struck" : "whole"];
     fill(frame.picture)`
       ${panelsPart(strip.panels, svgs, clause)}
       <p class="strip-key">${clause.key}${this.#recipePart(clause)}</p>`;
@@ -181,6 +196,7 @@ class RuleWithStrip {
     this.#wantsLab = true;
     this.#link.request({
       do: "open",
+      rule: this.rules.indexOf(this.rule),
       clause: this.#chosen,
       is_struck: this.#isStruck,
       needs_script: !this.importEntry,
@@ -231,7 +247,9 @@ export default {
   initialize,
   /** @param {{model: Model, el: HTMLElement, importEntry?: ImportEntry}} context */
   async render({ model, el, importEntry }) {
-    const card = new RuleWithStrip(el, model, await unpackChunk(model.get("data").drawings), importEntry);
+    const first = model.get("data");
+    const rules = [first, ...first.more_rules].map(async (rule) => ({ ...rule, svgs: await unpackChunk(rule.drawings) }));
+    const card = new RuleWithStrip(el, model, await Promise.all(rules), importEntry);
     return () => card.close();
   },
 };
