@@ -6,8 +6,9 @@ A *free* class may do anything that a single step cannot judge; see `Case.is_fre
 from dataclasses import replace
 
 from raft_lab.check.compare.case import Case
+from raft_lab.check.compare.message_claims import sending
 from raft_lab.raft import Entry, Noop, messages as rpc
-from raft_lab.raft.state import Follower, Leader, Outcome, ReadDone, Restart
+from raft_lab.raft.state import Follower, HeartbeatTimeout, Leader, Outcome, ReadDone, Restart
 
 
 def is_allowed(case: Case) -> bool:
@@ -15,6 +16,7 @@ def is_allowed(case: Case) -> bool:
     choices = (
         _commits_more,
         _commits_no_noop,
+        _commits_at_the_heartbeat,
         _appends_more_noops,
         _repeats_its_vote,
         _saves_its_leader_as_its_vote,
@@ -76,6 +78,17 @@ def _applies_all(case: Case) -> bool:
 def _commits_no_noop(case: Case) -> bool:
     """Return whether the only server of a cluster commits less than Raft, because it has no no-op to commit."""
     return case.actual.state.commit_index < case.expected.state.commit_index and leads_without_noop(case)
+
+
+def _commits_at_the_heartbeat(case: Case) -> bool:
+    """Return whether a leader that ends a change waits for its next heartbeat to commit what the new list allows."""
+    expected, actual = case.expected, case.actual
+    has_ended_a_change = case.before.configuration.is_joint and not actual.state.configuration.is_joint
+    lags = case.before.log.configuration_index <= actual.state.commit_index < expected.state.commit_index
+    if not (has_ended_a_change and lags and actual.state.is_leader) or sending(case):
+        return False
+    later = case.raft.step(actual.state, HeartbeatTimeout(), case.situation.now)
+    return (later.state, actual.answers + later.answers) == (expected.state, expected.answers)
 
 
 def _appends_more_noops(case: Case) -> bool:

@@ -19,6 +19,7 @@ from raft_lab.check.compare.allowances import is_allowed, refuses_after_the_elec
 from raft_lab.check.compare.baseline import Baseline, are_equal_but_for_own_fields
 from raft_lab.check.compare.case import Case, Contrast
 from raft_lab.check.compare.claims import CLAIMS, LATE
+from raft_lab.check.compare.deeds import deed
 from raft_lab.check.compare.designs import alike, plain_raft, uses_committed_configuration
 from raft_lab.check.compare.purity import impurity, names_servers
 from raft_lab.check.compare.reasons import hint, rule
@@ -86,21 +87,24 @@ class Difference(Value):
     step_number: int | None = field(default=None, compare=False, repr=False)
     is_habit: bool = field(default=False, compare=False, repr=False)
     _error: str = field(default="", compare=False, repr=False)  # the message, if the handler raised an error
+    _deed: str = field(default="", compare=False, repr=False)  # the mistake behind `found`; see `deeds.py`
     _again: Callable[[], object] | None = field(default=None, compare=False, repr=False)  # repeats what has no `step`
 
     def __str__(self) -> str:
         return f"{self.situation} {self.expected} {self.found} {self.rule}".strip()
 
     def what_the_code_does(self) -> str:
-        """Return `found` as a sentence of its own, which does not say what Raft does.
+        """Return the mistake, or else `found`, as a sentence of its own, which does not say what Raft does.
 
         Example:
             >>> from raft_lab.check.compare.differences import Difference
             >>> Difference("", "S1 should refuse the vote;", "your code grants the vote.", "").what_the_code_does()
             'Your code grants the vote.'
         """
-        deed = self.found.replace("with your code, ", "after your code has run, ", 1)
-        return deed[:1].upper() + deed[1:] if self.expected else deed
+        if self._deed:
+            return f"Your code {self._deed}"
+        found = self.found.replace("with your code, ", "after your code has run, ", 1)
+        return found[:1].upper() + found[1:] if self.expected else found
 
     def in_a_report(self) -> str:
         """Return the paragraph that `explore` and `fuzz` begin with."""
@@ -297,6 +301,7 @@ def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -
     for about, claim in CLAIMS.items():
         if failed := claim(case):
             described = _describe(server, situation, failed, rule(case, about), about)
+            described = described if failed.is_habit else replace(described, _deed=deed(case, about))
             if about in _ABOUT_APPLYING and actual.state.last_applied == expected.state.last_applied:
                 words = applying_in_words(situation.state, expected.state)  # how it came to commit is no part of this
                 described = replace(described, situation=words or described.situation)

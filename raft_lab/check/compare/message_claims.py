@@ -285,7 +285,7 @@ def _check_entries(sent: rpc.AppendEntries, sender: State) -> Contrast | None:
     if sent.leader_commit > sender.commit_index:
         return Contrast(
             f"leader_commit should be at most {sender.commit_index};",
-            f"your message has leader_commit {sent.leader_commit}.",
+            f"your message has leader_commit {sent.leader_commit}, although that entry is not committed.",
         )
     return None
 

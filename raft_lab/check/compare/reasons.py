@@ -10,6 +10,7 @@ from pathlib import Path
 
 from raft_lab.check.compare.case import Case
 from raft_lab.check.compare.situations.situation import Situation, kind_of
+from raft_lab.check.compare.state_claims import progress
 from raft_lab.raft import Configuration, messages as rpc, state as raft
 from raft_lab.raft.state import Applied, Compact, Follower, Leader, ReadDone, State
 from raft_lab.sim.switches.names import quote
@@ -103,7 +104,7 @@ def _rule_for_request(case: Case, about: str) -> str | None:
         case rpc.RequestVote(), "timer" if case.actual.timer_reset:
             return "timer: refused vote"
         case rpc.AppendEntries() | rpc.InstallSnapshot(), "term and vote" if changes_its_vote:
-            return "keep the vote"
+            return "keep the vote" if case.expected.state.voted_for else "needless vote"
         case rpc.AppendEntries() | rpc.InstallSnapshot(), "role":
             return "follow the leader"
         case rpc.AppendEntries(), "log" | "commit" | "answer":
@@ -170,10 +171,16 @@ def _rule_for_leader(case: Case, about: str) -> str | None:
     if about in ("role", "log", "progress") and latest_list > before.log.configuration_index:
         return "second half of a change"
     if about == "progress":
-        return "progress" if getattr(case.message, "success", True) else "go back"
+        return _progress_rule(case, case.message)
     if about in ("sending", "notes") and _changes_transfer(case):
         return "transfer"
     return "check-quorum" if about == "notes" else None
+
+
+def _progress_rule(case: Case, reply: rpc.AppendEntriesReply | rpc.InstallSnapshotReply) -> str:
+    if (contrast := progress(case)) and contrast.is_habit:
+        return "late reply"
+    return "progress" if getattr(reply, "success", True) else "go back"
 
 
 def _commits_other_entries(case: Case) -> bool:

@@ -1,5 +1,7 @@
 """Compare the states that Raft and another class reach in one step; see the table in `claims.py`."""
 
+import re
+from collections.abc import Iterator
 from dataclasses import replace
 
 from raft_lab.base.values import FrozenMap
@@ -15,12 +17,15 @@ from raft_lab.sim.invariants.of_raft import reply_in_words
 
 
 def term_and_vote(case: Case) -> Contrast | None:
-    """Compare the term, and the vote in it."""
+    """Compare the term, and the vote in it. To give an unused vote to a leader that has already won is a habit."""
     expected = case.expected.state
     actual = case.actual.state
     if expected.current_term != actual.current_term:
         return compare_values(f"{expected.id}'s current_term", expected.current_term, actual.current_term)
-    return compare_values(f"{expected.id}'s voted_for", expected.voted_for, actual.voted_for)
+    contrast = compare_values(f"{expected.id}'s voted_for", expected.voted_for, actual.voted_for)
+    is_for_the_winner = expected.voted_for is None and actual.voted_for == expected.leader_id
+    hears_its_leader = isinstance(case.message, rpc.AppendEntries | rpc.InstallSnapshot)
+    return contrast and contrast._replace(is_habit=is_for_the_winner and hears_its_leader)
 
 
 def role(case: Case) -> Contrast | None:
@@ -187,7 +192,11 @@ def _compare_keys(expected: Machine, actual: Machine) -> Contrast | None:
     """Name the first key whose values differ. Return None if there is none, or if the data is not a map."""
     if isinstance(expected.data, FrozenMap) and isinstance(actual.data, FrozenMap):
         for key in sorted(expected.data.keys() | actual.data.keys(), key=str):
-            name = f"In the state machine, {key}"
+            right, found = expected.data.get(key), actual.data.get(key)
+            if seat := re.fullmatch(r"seat(\d+)", str(key)) if right != found else None:
+                should = f"Seat {seat[1]} should now {f'belong to {right}' if right else 'be free'};"
+                return Contrast(should, f"your code gives seat {seat[1]} to {found or 'nobody'}.")
+            name = f"The state machine's value for {key}"
             if contrast := compare_values(name, expected.data.get(key, "unset"), actual.data.get(key, "unset")):
                 return contrast
     return None
@@ -223,6 +232,8 @@ def progress(case: Case) -> Contrast | None:
 
     match_index must be equal. next_index must be above it and within the log, and must decrease after a refusal. A
     leader may go back as far as it likes, may go back for an old refusal, and may count on entries in flight.
+
+    Figure 2 lets a late reply take either index back. The leader then only sends entries again, so that is a habit.
     """
     expected = case.expected.state.role
     actual = case.actual.state.role
@@ -232,25 +243,29 @@ def progress(case: Case) -> Contrast | None:
         wanted = ", ".join(sorted(expected.progress))
         tracked = ", ".join(sorted(actual.progress)) or "no server"
         return Contrast(f"The leader should track the progress of {wanted};", f"your code tracks {tracked}.")
-    for peer in sorted(expected.progress):
-        if contrast := _compare_indexes(case, peer, expected, actual):
-            return contrast
-    return None
+    found = [one for peer in sorted(expected.progress) for one in _compare_indexes(case, peer, expected, actual)]
+    return min(found, key=lambda contrast: contrast.is_habit, default=None)
 
 
-def _compare_indexes(case: Case, peer: str, expected: Leader, actual: Leader) -> Contrast | None:
+def _compare_indexes(case: Case, peer: str, expected: Leader, actual: Leader) -> Iterator[Contrast]:
     """Compare match_index and next_index for one `peer`."""
-    match_index = expected.progress[peer].match_index
-    if contrast := compare_values(f"match_index for {peer}", match_index, actual.progress[peer].match_index):
-        return contrast
-    first_unconfirmed = match_index + 1
+    match_index, noted, reply = expected.progress[peer].match_index, actual.progress[peer], case.message
+    confirmed = match_index  # what the leader would know from this reply alone
+    if isinstance(reply, rpc.AppendEntriesReply) and reply.src == peer and not case.is_stale:
+        confirmed = reply.match_index if reply.success else 0
+    fact = f"although {peer} has confirmed {f'the entries up to {match_index}' if match_index else 'no entry'}"
+    if noted.match_index != match_index:
+        found = f"your code ends with match_index {noted.match_index} for {peer}, {fact}."
+        is_habit = confirmed <= noted.match_index < match_index
+        yield Contrast(f"match_index for {peer} should now be {match_index};", found, is_habit)
     highest = _highest_next_index(case, peer, expected)
-    allowed = range(first_unconfirmed, highest + 1)
-    next_index = actual.progress[peer].next_index
-    if next_index in allowed:
-        return None
-    choices = " or ".join(map(str, allowed)) if len(allowed) <= 3 else f"between {first_unconfirmed} and {highest}"
-    return compare_values(f"next_index for {peer}", choices, next_index)
+    allowed = range(match_index + 1, highest + 1)
+    if noted.next_index not in allowed:
+        choices = " or ".join(map(str, allowed)) if len(allowed) <= 3 else f"between {allowed[0]} and {highest}"
+        why = f", {fact}" if 0 < noted.next_index <= match_index else ""
+        found = f"your code ends with next_index {noted.next_index} for {peer}{why}."
+        is_habit = confirmed < noted.next_index <= match_index
+        yield Contrast(f"next_index for {peer} should now be {choices};", found, is_habit)
 
 
 def _highest_next_index(case: Case, peer: str, expected: Leader) -> int:
@@ -284,14 +299,17 @@ def _sends_entries_again(case: Case, peer: str, before_index: int) -> bool:
 
 
 def timer(case: Case) -> Contrast | None:
-    """Compare whether the election timer restarts."""
-    if case.is_crash or case.expected.timer_reset == case.actual.timer_reset:
+    """Compare whether the election timer restarts. A leader has no such timer, so it may do either."""
+    if case.is_crash or case.expected.timer_reset == case.actual.timer_reset or case.actual.state.is_leader:
         return None
     name = case.before.id
     if not case.expected.timer_reset:
         # Without a reply, an old leader would never learn of the newer term, and would hold up the election for good.
         warns_old_leader = isinstance(case.message, rpc.AppendEntries) and bool(case.actual.messages)
-        is_habit = warns_old_leader or isinstance(case.message, rpc.RequestVote)
+        has_a_new_term = case.actual.state.current_term > case.before.current_term
+        is_habit = (
+            warns_old_leader or has_a_new_term or isinstance(case.message, rpc.RequestVote | rpc.RequestVoteReply)
+        )
         return Contrast(
             f"{name}'s election timer should keep running;", "your code resets the election timer.", is_habit
         )
@@ -316,7 +334,9 @@ def notes(case: Case) -> Contrast | None:
         if actual.leader_id not in (expected.leader_id, None):
             contrast = compare_values("The follower's leader_id", expected.leader_id, actual.leader_id)
             is_from_old_leader = case.is_stale and isinstance(case.message, rpc.AppendEntries)
-            return contrast and contrast._replace(is_habit=is_from_old_leader and actual.in_touch == expected.in_touch)
+            keeps_old_leader = expected.leader_id is None and actual == case.before.role
+            is_habit = (is_from_old_leader or keeps_old_leader) and actual.in_touch == expected.in_touch
+            return contrast and contrast._replace(is_habit=is_habit)
         return compare_values("The follower's in_touch", expected.in_touch, actual.in_touch)
     if isinstance(expected, Leader) and isinstance(actual, Leader):
         return (

@@ -177,9 +177,9 @@ def _leader_in_words(leader: raft.Leader, about: str) -> list[str]:
     """Describe what a leader knows. Followers with the same indexes share a sentence."""
     followers = defaultdict(list)
     for name, peer in sorted(leader.progress.items()):
-        next_index = f"next_index is {peer.next_index} and " if _matters("next_index", about) else ""
-        followers[f"{next_index}match_index is {peer.match_index}"].append(name)
-    sentences = [f"For {', '.join(names)}, {indexes}." for indexes, names in followers.items()]
+        next_index = f"its next_index is {peer.next_index} and " if _matters("next_index", about) else ""
+        followers[f"{next_index}its match_index is {peer.match_index}"].append(name)
+    sentences = [f"For {names(peers)}, {indexes}." for indexes, peers in followers.items()]
     if leader.transferee:
         sentences.append(f"It is handing leadership over to {leader.transferee}.")
     if leader.asked_over:

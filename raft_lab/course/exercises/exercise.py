@@ -34,7 +34,13 @@ from raft_lab.course.exercises.feedback.card import situation_prefix
 from raft_lab.course.exercises.feedback.cases import run_at_work, run_of_case
 from raft_lab.course.exercises.feedback.edits import finding_of, note
 from raft_lab.course.exercises.feedback.harmful_runs import harm_after_a_mistake, preferring_safety
-from raft_lab.course.exercises.feedback.harms import harm_of, harm_of_step, mistake_in_run, needs_logs
+from raft_lab.course.exercises.feedback.harms import (
+    harm_of,
+    harm_of_step,
+    mistake_in_run,
+    needs_logs,
+    without_the_class,
+)
 from raft_lab.course.exercises.feedback.searching import explore_from
 from raft_lab.course.exercises.feedback.with_orders import begun_by_raft, retold, retold_random_run, server_like
 from raft_lab.course.exercises.feedback.wrong_step import on_an_error, with_the_wrong_step
@@ -183,6 +189,7 @@ class Exercise:
         ✗ Mine has no log_is_up_to_date yet. Please write one.
     """
 
+    is_basic = False  # see `BasicExercise`
     walks = 20
     actions = 150
     mix: ClassVar[Mix | None] = WALKING
@@ -238,7 +245,8 @@ class Exercise:
             verdict = Verdict(False, str(error), layer=SITUATIONS, failure_kind=error.kind)
         if verdict.passed and Topic.SNAPSHOTS not in self.taught:  # otherwise, the check has tried compacted logs
             return with_remark(verdict, remark_on_the_length(answer))
-        return with_the_wrong_step(verdict, answer)
+        verdict = with_the_wrong_step(verdict, answer)
+        return replace(verdict, summary=without_the_class(verdict.summary, answer.__name__))
 
     def refusal(self, answer: object) -> str:
         """Return why `answer` cannot be checked, or ''."""
@@ -301,7 +309,7 @@ class Exercise:
             drawn = [one for number in sorted({0, seed}) for one in drawn_situations(kinds, taught, subject, number)]
         return [one for one in drawn if self._is_fair(one.situation)]
 
-    def _is_fair(self, situation: Situation) -> bool:  # noqa: ARG002  a subclass looks at it
+    def _is_fair(self, situation: Situation) -> bool:
         """Return whether the task has told students enough for a situation, if they know its topics."""
         return True
 

@@ -6,8 +6,10 @@ instructor's `Exercise` has no such tests, so it always searches.
 """
 
 import functools
+from dataclasses import dataclass
 
-from raft_lab.check.compare.differences import Difference, compare_in
+from raft_lab.base.errors import HandlerError
+from raft_lab.check.compare.differences import Difference, compare_in, stepped
 from raft_lab.check.compare.purity import refuse_impure
 from raft_lab.check.compare.situations.drawn import possible_in, sample_runs
 from raft_lab.check.compare.situations.runs import PlannedRun
@@ -15,19 +17,23 @@ from raft_lab.check.compare.situations.situation import Situation, kind_of, size
 from raft_lab.check.compare.situations.small import handmade_situations
 from raft_lab.check.compare.situations.topics import Topic, topics_of
 from raft_lab.course.exercises.check_modes import is_brief
-from raft_lab.course.exercises.exercise import Exercise
+from raft_lab.course.exercises.exercise import Exercise, Mistake
 from raft_lab.course.exercises.own_methods import replaces_only
-from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.raft import Server
-from raft_lab.raft.state import Follower
+from raft_lab.raft.state import Candidate, Follower
 
 _SAMPLE = 25  # about how many situations from runs are used to check that an answer is pure
 _AS_EASY = 3  # the smallest few drawn situations are as easy to read as any, and a draft often fails one
 _SMALLEST, _STRIDE = 60, 10  # a brief check tries the 60 smallest situations, and then every 10th
 
 
+@dataclass(eq=False)
 class LessonExercise(Exercise):
     """An exercise in which students write the methods that are missing from `base`. See `Exercise` for its fields.
+
+    Attributes:
+        cases: further situations, which this task needs and the drawn ones can lack.
 
     Example:
         >>> from raft_lab.course import TALLY
@@ -37,12 +43,19 @@ class LessonExercise(Exercise):
         ✗ Counts has no on_request_vote_reply yet. Please write one.
     """
 
+    cases: tuple[Situation, ...] = ()
+
     def _judge(self, answer: type[Server], seed: int) -> Verdict:
         """Compare the answer with Raft. Search only if it makes other choices, or does more than it was asked to."""
         if not self._keeps_to_the_task(answer):
             return super()._judge(answer, seed)
-        refuse_impure(answer, self._sample_for_purity(answer))
-        handmade = filter(self._is_fair, _handmade(self.kinds, self.taught))
+        try:
+            refuse_impure(answer, self._sample_for_purity(answer))
+        except HandlerError:  # `set(self.id)` depends on the server's name, but to say so would hide the mistake
+            if found := self._vote_of_a_stranger(answer):
+                return self._failed(Mistake(SITUATIONS, found.tried, found))
+            raise
+        handmade = filter(self._is_fair, (*_handmade(self.kinds, self.taught), *self.cases))
         situations = sorted([*(drawn.situation for drawn in self._drawn(answer, seed)), *handmade], key=size)
         if is_brief():
             situations[_SMALLEST:] = situations[_SMALLEST::_STRIDE]
@@ -54,6 +67,15 @@ class LessonExercise(Exercise):
         if (failure := self._failure_in_short_runs(answer)) is not None:
             return failure
         return self._passed(situations, "many short runs", difference)
+
+    def _vote_of_a_stranger(self, answer: type[Server]) -> Difference | None:
+        """Return the first difference, if a candidate there counts something that is not the name of a server."""
+        found = compare_in(filter(self._is_fair, self._usual_sample()), answer).difference
+        if not (found and found.step and found.about == "role"):
+            return None
+        state = stepped(answer, found.step).state
+        votes = state.role.votes if isinstance(state.role, Candidate) else frozenset()
+        return found if votes.difference(state.configuration.members) else None
 
     def _easiest_to_read(self, answer: type[Server], found: Difference) -> Difference:
         """Return a difference in the small situations, unless it is larger. Finding these takes a second."""
@@ -81,6 +103,8 @@ class BasicExercise(LessonExercise):
 
     Figure 2 has neither, so the check leaves them out. When the answer runs in a lab, `seams.py` provides for them.
     """
+
+    is_basic = True
 
     def _is_fair(self, situation: Situation) -> bool:
         role = situation.state.role

@@ -35,6 +35,13 @@ def mistake_in_run(run: Counterexample) -> str:
     return what_went_wrong(run.violation)
 
 
+def without_the_class(error: str, name: str) -> str:
+    """Return an error with "Your code" in place of a draft's class. A name like `Mine` does not read as a name."""
+    error = re.sub(rf"^{re.escape(name)}\.", "Your ", error)
+    error = re.sub(rf"^{re.escape(name)} (?=[a-z])", "Your code ", error)
+    return re.sub(r"^Your code failed on (\S+) while handling", r"Your code failed while \1 was handling", error)
+
+
 def needs_logs(violation: Violation) -> bool:
     """Return whether a picture must show the logs, because the crowns and the customers alone do not show the harm."""
     return risk_of(violation.invariant).needs_logs

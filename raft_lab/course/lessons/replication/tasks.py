@@ -4,13 +4,14 @@ from dataclasses import replace
 from functools import partial
 from itertools import dropwhile
 
-from raft_lab import Bounds, Cluster, Log, Server, with_rules
+from raft_lab import AppendEntriesReply, Bounds, Candidate, Cluster, Follower, Log, Server, with_rules
 from raft_lab.base.authorship import is_ours
+from raft_lab.check.compare.situations.situation import Situation, make_leader, make_state
 from raft_lab.check.compare.situations.topics import Topic
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.exercise import Goal, new_cluster, opened_by_raft
 from raft_lab.course.exercises.lesson_exercise import BasicExercise, LessonExercise
-from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, has_equal_logs, leaders
+from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.course.lessons.replication.checks.figure_8 import ORDERS_INDEX, with_five_servers
@@ -22,8 +23,11 @@ from raft_lab.course.lessons.replication.checks.log_repair import (
     shortened,
     waste_in,
 )
+from raft_lab.course.staging.directing import has_equal_logs
 from raft_lab.guard.tracing.listing import lines_run
+from raft_lab.raft.state import ClientRequest, Receive
 from raft_lab.sim import World, scenarios
+from raft_lab.sim.invariants.of_raft import RAFT_INVARIANTS
 from raft_lab.sim.scenarios import Director
 from raft_lab.view.questions import Progress
 
@@ -246,6 +250,33 @@ _TELL = Goal(
     rule="Each AppendEntries has the leader's `commit_index` as its `leader_commit`, even if it has no entries.",
 )
 
+
+@opened_by_raft
+def _heartbeat_sent() -> Cluster:
+    """All logs are equal, and the leader's heartbeats are on their way."""
+    cluster = scenarios.led(3)
+    cluster.heartbeat("S1")
+    return cluster
+
+
+def _heartbeat_answered(server: type[Server]) -> Cluster:
+    """Deliver those heartbeats, and the first messages that they lead to. The clock stands still."""
+    cluster = _heartbeat_sent(server)
+    while cluster.messages and len(cluster.history) < 40:
+        cluster.deliver(cluster.messages[0])
+    return cluster
+
+
+_QUIET = Goal(
+    "the leader answers each reply with another message, so its messages never stop",
+    _heartbeat_answered,
+    lambda world: not world.network,
+    steps=0,
+    rule="A follower replies to every message. So after a success, send again only if it still lacks entries.",
+)
+_ORDER = ClientRequest("set seat14 Ben")
+_KNOWS_A_MATCH = make_leader(1, (1, 1, 1), {"S2": 2, "S3": 0}, commit=2)
+
 SEND_ENTRIES = BasicExercise(
     missing=("on_client_request", "send_append_entries", "replicate_new_entry", "_entries_message"),
     asks=2,
@@ -256,6 +287,11 @@ SEND_ENTRIES = BasicExercise(
     ),
     goals=(_REPAIR, _TELL),
     taught=_TAUGHT,
+    cases=(
+        *(Situation(make_state(1, role=role), _ORDER) for role in (Follower(), Follower("S2"))),
+        Situation(make_state(1, voted_for="S1", role=Candidate(frozenset({"S1"}))), _ORDER),
+        Situation(_KNOWS_A_MATCH, replace(_ORDER, client="Ben", seq=2), now=1_000),  # lesson 05 needs these fields
+    ),
 )
 LESSON.exercise("send-entries", "Take an order, and send it", SEND_ENTRIES, cell="l2-send-answer", defines="Sends")
 
@@ -266,7 +302,15 @@ APPEND_REPLY = BasicExercise(
         (_conflict, Bounds(term=4, states=2_000)),
         (opened_by_raft(scenarios.two_commands_on_their_way), Bounds(term=1, states=2_000)),
     ),
-    goals=(_REPAIR,),
+    goals=(_REPAIR, _QUIET),
+    # Figure 2 lets a late reply take the indexes back. The comparison with Raft notices any that is too high.
+    invariants=tuple(one.name for one in RAFT_INVARIANTS if one.name not in ("Match Only Grows", "Progress Is True")),
     taught=_TAUGHT,
+    cases=(  # both replies are late
+        Situation(_KNOWS_A_MATCH, Receive(AppendEntriesReply("S2", "S1", 1, success=True, match_index=1))),
+        Situation(
+            _KNOWS_A_MATCH, Receive(AppendEntriesReply("S2", "S1", 1, False, prev_log_index=1, conflict_index=1))
+        ),
+    ),
 )
 LESSON.exercise("append-reply", "Handle a follower's reply", APPEND_REPLY, cell="l2-reply-answer", defines="Learns")

@@ -148,7 +148,8 @@ def one_change_at_a_time(change: Change) -> Reasons:
         )
     if previous.is_joint and (new.is_joint or new.voters != previous.voters):
         yield Reason(
-            f"{leader.id} appended {new} as entry {index}, but {previous} must end with its new half.",
+            f"{leader.id} appended {new} as entry {index}. "
+            f"But only the new list, {Configuration(previous.voters)}, may follow this joint configuration.",
             [leader.id, *previous.members, *new.members],
         )
 
