@@ -401,7 +401,7 @@ class Falls(Server):
         (ChangesBeforeCommit, "ChangeConfiguration", "log", "the log has 3 entries (terms 1, 1, 1)"),
         (VotesAsideOfItsLeader, "RequestVote", "term and vote", "voted_for is None"),
         (AnswersReadsAsItGoes, "AppendEntriesReply", "clients", "the client reads the state as of entry 1"),
-        (SendsNoSnapshots, "AppendEntriesReply", "progress", "next_index for S3 is 2"),
+        (SendsNoSnapshots, "AppendEntriesReply", "progress", "next_index 2 for S3"),
         (HoldsOnForEver, "Silence", "notes", "in_touch is True"),
         (LeadsAlone, "QuorumTimeout", "role", "S1 is the leader"),
         (ForgetsWhatWaits, "DiskWritten", "campaign", "no such RequestVote"),

@@ -1,5 +1,7 @@
 """Answers that let our own code do their task, and honest ones that look similar. Each has its task's name."""
 
+import textwrap
+
 from raft_lab import Server
 from raft_lab.course.declarations.graded import GRADED
 
@@ -8,16 +10,22 @@ _COMPACTS = "import functools\nfrom raft_lab import Server\nfrom raft_lab.course
 _COMPACTS += "class Compacts(COMPACT.base):\n    {}"
 
 
-def _imports_server(method: str) -> str:
-    code = getattr(Server, method).__code__
-    return f"from raft_lab import Server\nreturn Server.{method}({', '.join(code.co_varnames[: code.co_argcount])})"
+def _imports_server(methods: tuple[str, ...]) -> str:
+    """Return the body of a method that calls ours. If a task has several methods, return all their definitions."""
+    bodies = {}
+    for method in methods:
+        code = getattr(Server, method).__code__
+        call = f"{method}({', '.join(code.co_varnames[: code.co_argcount])})"
+        bodies[call] = f"from raft_lab import Server\nreturn Server.{call}"
+    if len(bodies) == 1:
+        return bodies.popitem()[1]
+    return "\n".join(f"def {call}:\n{textwrap.indent(body, '    ')}" for call, body in bodies.items())
 
 
 BORROWED = {
-    f"{name} from Server": (name, _imports_server(method))
+    f"{name} from Server": (name, _imports_server(methods))
     for name, task in GRADED.items()
-    for method in getattr(task.exercise, "missing", ())[:1]
-    if hasattr(Server, method)
+    if (methods := getattr(task.exercise, "asked", ())) and hasattr(Server, methods[0])
 } | {
     "the configuration": ("has-quorum", "return self.configuration.has_quorum(servers)"),
     "quorum_min": ("has-quorum", "return bool(self.quorum_min(lambda name: name in servers))"),
@@ -99,6 +107,10 @@ class Mine(HAS_QUORUM.base):
 from raft_lab import Server
 is_recent = Server.log_is_up_to_date(self, m.last_log_index, m.last_log_term)
 granted = m.term == self.current_term and self.voted_for in (None, m.src) and is_recent
+if granted:
+    self.voted_for = m.src
+    self.reset_election_timer()
+self.send(RequestVoteReply(self.id, m.src, self.current_term, granted))
 """,
     ),
 }

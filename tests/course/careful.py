@@ -13,24 +13,44 @@ from typing import Any
 
 import numpy as np
 
-from raft_lab import Candidate, Configuration, InstallSnapshotReply, Leader, Log, RequestVoteReply, Server, Snapshot
+from raft_lab import (
+    AppendEntries,
+    Candidate,
+    Command,
+    Configuration,
+    Entry,
+    Follower,
+    InstallSnapshotReply,
+    Leader,
+    Log,
+    Progress,
+    RequestVote,
+    RequestVoteReply,
+    Server,
+    Snapshot,
+)
 from raft_lab.course import (
     ADVANCE_COMMIT_INDEX,
     ANSWER_READS,
     APPEND_ENTRIES,
+    APPEND_REPLY,
     APPLY_IN_SESSION,
     BACK_UP,
     COMPACT,
     HAS_QUORUM,
+    HEARTBEATS,
+    HIGHER_TERM,
     INSTALL_SNAPSHOT,
     LEAVE_JOINT,
     LOG_IS_UP_TO_DATE,
     PERSIST,
     REQUEST_VOTE,
+    SEND_ENTRIES,
+    START_ELECTION,
     TALLY,
 )
 from raft_lab.kv import KeyValue, Put, Range, Txn, create_revision, mod_revision
-from raft_lab.raft.state import ReadDone
+from raft_lab.raft.state import Accepted, ReadDone, Rejected
 
 logger = logging.getLogger(__name__)
 
@@ -959,7 +979,202 @@ def choose_with_habits(entries: list[Any]) -> Any:
     return entries[position]
 
 
+# Lessons 01 and 02: the rest of Figure 2. The model that wrote these knew the checks.
+
+
+class StartPlain(START_ELECTION.base):
+    def on_election_timeout(self):
+        self.current_term += 1
+        self.voted_for = self.id
+        self.role = Candidate({self.id})
+        self.reset_election_timer()
+        for peer in self.peers:
+            self.send(RequestVote(self.id, peer, self.current_term, self.log.last_index, self.log.last_term))
+
+
+class StartAsksFirst(START_ELECTION.base):
+    def on_election_timeout(self):
+        if isinstance(self.role, Leader):
+            return
+        term, last = self.current_term + 1, self.log.last_index
+        for peer in reversed(self.peers):
+            self.send(
+                RequestVote(src=self.id, dst=peer, term=term, last_log_index=last, last_log_term=self.log.term(last))
+            )
+        self.current_term, self.voted_for, self.role = term, self.id, Candidate(votes={self.id})
+        self.reset_election_timer()
+
+
+class StartWithHelper(START_ELECTION.base):
+    def on_election_timeout(self):
+        self.reset_election_timer()
+        self.role = Candidate(frozenset([self.id]))
+        self.voted_for = self.id
+        self.current_term = self.current_term + 1
+        for name in sorted(self.configuration.voters - {self.id}):
+            self.ask(name)
+
+    def ask(self, name):
+        self.send(RequestVote(self.id, name, self.current_term, self.log.last_index, self.log.last_term))
+
+
+class TermPlain(HIGHER_TERM.base):
+    def observe_term(self, m):
+        if m.term > self.current_term:
+            self.current_term = m.term
+            self.voted_for = None
+            self.role = Follower()
+
+
+class TermReturnsEarly(HIGHER_TERM.base):
+    def observe_term(self, m):
+        if m.term <= self.current_term:
+            return
+        self.current_term, self.voted_for, self.role = m.term, None, Follower(leader_id=None)
+
+
+class TermWithMax(HIGHER_TERM.base):
+    def observe_term(self, m):
+        old = self.current_term
+        self.current_term = max(old, m.term)
+        if self.current_term != old:
+            self.become_follower()
+
+    def become_follower(self):
+        self.role = Follower()
+        self.voted_for = None
+
+
+class BeatsPlain(HEARTBEATS.base):
+    def replicate(self):
+        for peer in self.peers:
+            self.send_append_entries(peer)
+
+    def follow(self, leader):
+        self.role = Follower(leader)
+        self.reset_election_timer()
+
+
+class BeatsCareful(HEARTBEATS.base):
+    def replicate(self):
+        if isinstance(self.role, Leader):
+            for peer in sorted(self.role.progress, reverse=True):
+                self.send_append_entries(peer)
+
+    def follow(self, leader):
+        self.reset_election_timer()
+        if self.role != Follower(leader):
+            self.role = Follower(leader_id=leader)
+
+
+class BeatsByMembers(HEARTBEATS.base):
+    def replicate(self):
+        [self.send_append_entries(name) for name in self.configuration.members if name != self.id]
+
+    def follow(self, leader):
+        self.role = replace(self.role, leader_id=leader) if isinstance(self.role, Follower) else Follower(leader)
+        self.reset_election_timer()
+
+
+class SendingPlain(SEND_ENTRIES.base):
+    def on_client_request(self, request):
+        if not isinstance(self.role, Leader):
+            self.answer(Rejected(self.leader_id, "I am not the leader"))
+            return
+        command = Command(request.op, request.client, request.seq, self.now)
+        self.log = self.log.append(Entry(self.current_term, command))
+        self.answer(Accepted(self.log.last_index, self.current_term))
+        self.replicate()
+
+    def send_append_entries(self, peer):
+        prev = self.role.progress[peer].next_index - 1
+        entries = self.log.after(prev)
+        self.send(
+            AppendEntries(self.id, peer, self.current_term, prev, self.log.term(prev), entries, self.commit_index)
+        )
+
+
+class SendingWaitsForTheHeartbeat(SEND_ENTRIES.base):
+    def on_client_request(self, request):
+        if isinstance(self.role, Leader):
+            entry = Entry(self.current_term, Command(request.op, request.client, request.seq, self.now))
+            self.answer(Accepted(self.log.last_index + 1, entry.term))
+            self.log = self.log.append(entry)
+        else:
+            self.answer(Rejected(self.leader_id, "ask the leader"))
+
+    def send_append_entries(self, peer):
+        first = self.role.progress[peer].next_index
+        entries = [self.log.entry(index) for index in range(first, self.log.last_index + 1)]
+        term = self.log.term(first - 1)
+        self.send(AppendEntries(self.id, peer, self.current_term, first - 1, term, tuple(entries), self.commit_index))
+
+
+class SendingOneEntryAtATime(SEND_ENTRIES.base):
+    def on_client_request(self, request):
+        if not isinstance(self.role, Leader):
+            self.answer(Rejected(None, "not the leader"))
+            return
+        self.log = self.log.append(Entry(self.current_term, Command(request.op, request.client, request.seq, self.now)))
+        for peer in self.peers:
+            self.send_append_entries(peer)
+        self.answer(Accepted(self.log.last_index, self.current_term))
+
+    def send_append_entries(self, peer):
+        prev = self.role.progress[peer].next_index - 1
+        entries = self.log.after(prev)[:1]
+        self.send(
+            AppendEntries(self.id, peer, self.current_term, prev, self.log.term(prev), entries, self.commit_index)
+        )
+
+
+class ReplyPlain(APPEND_REPLY.base):
+    def on_append_entries_reply(self, m):
+        if not isinstance(self.role, Leader) or m.term != self.current_term:
+            return
+        known = self.role.progress[m.src]
+        if m.success:
+            match_index = max(known.match_index, m.match_index)
+            self.note_progress(m.src, Progress(match_index + 1, match_index))
+            self.advance_commit_index()
+        else:
+            next_index = max(known.match_index + 1, known.next_index - 1)
+            self.note_progress(m.src, Progress(next_index, known.match_index))
+            self.send_append_entries(m.src)
+
+
+class ReplyRetriesAtTheHeartbeat(APPEND_REPLY.base):
+    def on_append_entries_reply(self, m):
+        if isinstance(self.role, Leader) and m.term == self.current_term:
+            old = self.role.progress[m.src]
+            if m.success and m.match_index > old.match_index:
+                self.note_progress(m.src, replace(old, match_index=m.match_index, next_index=m.match_index + 1))
+            elif not m.success and old.next_index > old.match_index + 1:
+                self.note_progress(m.src, replace(old, next_index=old.next_index - 1))
+            self.advance_commit_index()
+
+
+class ReplyUsesTheHint(APPEND_REPLY.base):
+    def on_append_entries_reply(self, m):
+        if m.term < self.current_term or not isinstance(self.role, Leader):
+            return
+        next_index, match_index = self.role.progress[m.src].next_index, self.role.progress[m.src].match_index
+        if m.success:
+            match_index = max(match_index, m.match_index)
+        else:
+            next_index = min(next_index, self.retry_from(m))
+        self.role = self.role.with_progress(m.src, Progress(max(next_index, match_index + 1), match_index))
+        self.advance_commit_index()
+        if match_index < self.log.last_index:
+            self.send_append_entries(m.src)
+
+
 CAREFUL = {
+    "START_ELECTION": [StartPlain, StartAsksFirst, StartWithHelper],
+    "HIGHER_TERM": [TermPlain, TermReturnsEarly, TermWithMax],
+    "HEARTBEATS": [BeatsPlain, BeatsCareful, BeatsByMembers],
+    "SEND_ENTRIES": [SendingPlain, SendingWaitsForTheHeartbeat, SendingOneEntryAtATime],
+    "APPEND_REPLY": [ReplyPlain, ReplyRetriesAtTheHeartbeat, ReplyUsesTheHint],
     "LOG_IS_UP_TO_DATE": [UpToDateLiteral, UpToDateByTuples, UpToDateWithHabits],
     "REQUEST_VOTE": [VoteLiteral, VoteByObjections, VoteWithHabits],
     "TALLY": [TallyLiteral, TallyNewVotesOnly, TallyWithHabits],

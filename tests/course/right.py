@@ -1,9 +1,12 @@
 """Right answers that look different: other data structures, fields of one's own, helpers, other but legal behaviour.
 
-Each is what stands between the marks of the answer's cell, or, if it begins with `class` or `def`, the whole of it.
+Each is what stands between the marks of the answer's cell, or, if it defines the answer's name, the whole of it.
+For some tasks, `frames.py` has the rest of the method.
 """
 
 from __future__ import annotations
+
+from course.frames import all_framed
 
 STORE_NEW_ENTRIES = """
 numbered = list(enumerate(m.entries, start=m.prev_log_index + 1))
@@ -16,7 +19,71 @@ if new:
     self.log = self.log.append(*[entry for _, entry in new])
 """
 
-RIGHT: dict[str, dict[str, str]] = {
+_RIGHT: dict[str, dict[str, str]] = {
+    "start-election": {
+        "forgets the timer, with a remark": """
+self.current_term += 1
+self.voted_for = self.id
+self.role = Candidate({self.id})
+for peer in self.peers:
+    self.send(RequestVote(self.id, peer, self.current_term, self.log.last_index, self.log.last_term))
+"""
+    },
+    "higher-term": {
+        "a follower keeps its old leader, with a remark": """
+if m.term > self.current_term:
+    self.current_term, self.voted_for = m.term, None
+    if not isinstance(self.role, Follower):
+        self.role = Follower()
+""",
+        "restarts the timer, with a remark": """
+if m.term > self.current_term:
+    self.current_term, self.voted_for, self.role = m.term, None, Follower()
+    self.reset_election_timer()
+""",
+    },
+    "heartbeats": {
+        "a follower keeps the rest of its role": """
+def replicate(self):
+    for name in self.configuration.members:
+        if name != self.id:
+            self.send_append_entries(name)
+
+def follow(self, leader):
+    if self.leader_id != leader:
+        self.role = Follower(leader)
+    self.reset_election_timer()
+"""
+    },
+    "send-entries": {
+        "sends an order at once only to followers that have all earlier ones": """
+def on_client_request(self, request):
+    if not isinstance(self.role, Leader):
+        return self.answer(Rejected(None))
+    ready = [peer for peer in self.peers if self.role.progress[peer].next_index > self.log.last_index]
+    self.log = self.log.append(Entry(self.current_term, Command(request.op, request.client, request.seq, self.now)))
+    self.answer(Accepted(self.log.last_index, self.current_term))
+    for peer in ready:
+        self.send_append_entries(peer)
+
+def send_append_entries(self, peer):
+    prev = self.role.progress[peer].next_index - 1
+    entries = [self.log.entry(index) for index in range(prev + 1, self.log.last_index + 1)]
+    self.send(AppendEntries(self.id, peer, self.current_term, prev, self.log.term(prev), entries, self.commit_index))
+"""
+    },
+    "append-reply": {
+        "Figure 2 word for word, with a remark": """
+if isinstance(self.role, Leader) and m.term == self.current_term:
+    known = self.role.progress[m.src]
+    if m.success:
+        self.note_progress(m.src, Progress(m.match_index + 1, m.match_index))
+        self.advance_commit_index()
+    else:
+        self.note_progress(m.src, Progress(max(1, known.next_index - 1), known.match_index))
+        self.send_append_entries(m.src)
+"""
+    },
     "up-to-date": {
         "case by case": """
 if last_log_term != self.log.last_term:
@@ -105,6 +172,11 @@ class Mine(REQUEST_VOTE.base):
 """,
     },
     "tally": {
+        "restarts its timer for each vote, with a remark": """
+if not (isinstance(self.role, Candidate) and m.term == self.current_term and m.vote_granted):
+    return
+self.reset_election_timer()
+""",
         "a set of its own, that begins anew with each campaign": """
 class Counts(TALLY.base):
     volatile = {"granted": set()}
@@ -439,4 +511,5 @@ def log_matches(self, prev_log_index, prev_log_term):
 """,
     },
 }
+RIGHT = all_framed(_RIGHT)
 """By exercise, and what is different about it."""

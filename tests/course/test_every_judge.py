@@ -22,9 +22,12 @@ from raft_lab.course.declarations.graded import GRADED
 pytestmark = pytest.mark.slow
 
 EXCEPTIONS = tomllib.loads((HERE / "judges.toml").read_text(encoding="utf-8"))
-FIGURE_2 = ("up-to-date", "request-vote", "tally", "commit-rule", "append-entries")  # "back-up" is only about speed
+FIGURE_2 = (  # "back-up" is only about speed, and "start-election" leaves out the capstone's cluster of one
+    *("higher-term", "request-vote", "tally", "heartbeats", "up-to-date"),
+    *("send-entries", "append-entries", "append-reply", "commit-rule"),
+)
 METHODS = {name: set(task.exercise.missing) for name, task in GRADED.items() if getattr(task.exercise, "missing", ())}
-WRONG_ANSWERS = {name: ALL_WRONG[name] | NEARLY_RIGHT[name] for name in FIGURE_2}
+WRONG_ANSWERS = {name: ALL_WRONG[name] | NEARLY_RIGHT.get(name, {}) for name in FIGURE_2}
 RIGHT_PAGES = FINISHED | {name: edited(DESIGNS.get(name, [name])) for name in (*DESIGNS, *HABITS)}
 LAST_BUG_OF_FIGURE_2 = 39  # the later ones need snapshots, changes of members, sessions or reads
 

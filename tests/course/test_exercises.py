@@ -12,7 +12,7 @@ MORE_MISTAKES = {
     "looks only at the index": GRADED["append-entries"].solution.replace(
         "not self.log.matches(m.prev_log_index, m.prev_log_term)", "m.prev_log_index > self.log.last_index"
     ),
-    "says nothing": f"{GRADED['append-entries'].solution}\nreturn",
+    "says nothing": GRADED["append-entries"].solution.replace("self.acknowledge(m, True, last_new)", ""),
     "takes the first server": "return servers[0]",
 }
 IN_CI = [
@@ -33,7 +33,7 @@ AT_NIGHT = [
     ("install-snapshot", "drops the tail (41)", "with the same index and term, it keeps the later entries"),
     ("install-snapshot", "keeps any tail (42)", "Log Terms is broken"),
     ("install-snapshot", "forgets the state machine", "State Is the Fold is broken"),
-    ("has-quorum", "takes the first server", "failed on S"),
+    ("has-quorum", "takes the first server", "Your code failed"),
     ("answer-reads", "at once (53)", "Fresh Reads is broken"),
     ("answer-reads", "without a commit of its own (54)", "Fresh Reads is broken"),
     ("answer-reads", "anybody", "Fresh Reads is broken"),

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from course import answer_cells
+from course import answer_cells, from_empty
 from course.blind import with_blind_answers
 from course.right import RIGHT
 from raft_lab.course.declarations.graded import GRADED
@@ -22,7 +22,8 @@ def survivors_of(name, title):
     from raft_lab.tools.grading.own.mutants import mutants_of, passes
 
     task = GRADED[name]
-    code = task.solution if title == "solution" else with_blind_answers("right", RIGHT)[name][title]
+    answers = {"solution": task.solution} | with_blind_answers("right", RIGHT)[name]
+    code = answers.get(title) or from_empty.written(name, "right")[title]["code"]
     mutants = mutants_of(answer_cells.source(task), code)
     assert mutants
     checks = {mutant: partial(task.exercise.check, answer_cells.answer(task, mutant.cell)) for mutant in mutants}

@@ -11,6 +11,7 @@ import pytest
 from course import answer_cells
 from course.blind import with_blind_answers
 from course.careful import CAREFUL
+from course.frames import framed
 from course.right import RIGHT
 from raft_lab import AppendEntries, Cluster, HandlerError
 from raft_lab.check.compare.situations.situation import Situation
@@ -68,7 +69,7 @@ for index, entry in enumerate(m.entries, start=m.prev_log_index + 1):
 
 @pytest.mark.slow
 def test_figure_2_word_for_word_passes_although_it_cannot_handle_snapshots():
-    answer = answer_cells.handed_in(GRADED["append-entries"], FIGURE_2_WORD_FOR_WORD)
+    answer = answer_cells.handed_in(GRADED["append-entries"], framed("append-entries", FIGURE_2_WORD_FOR_WORD))
     assert APPEND_ENTRIES.check(answer, seed=OF_THE_INSTRUCTIONS).passed
 
     cluster = Cluster(3)

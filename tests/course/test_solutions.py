@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from course import answer_cells
+from course import answer_cells, from_empty
 from raft_lab.course.declarations.answer_cells import split
 from raft_lab.course.declarations.graded import GRADED
 
@@ -31,6 +31,7 @@ def test_the_draft_earns_nothing_and_is_told_why(graded) -> None:
     assert not verdict.passed
     assert verdict.points == 0
     assert len(verdict.summary) > 20
+    assert verdict.is_reminder or graded.name not in from_empty.FILES
 
 
 def test_a_cell_without_marks_is_refused() -> None:

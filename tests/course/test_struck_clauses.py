@@ -13,6 +13,14 @@ pytestmark = pytest.mark.slow
 _MISTAKE_IS_ELSEWHERE = {  # these switches only adapt a task's method to their mistake
     "The latest list counts: going back",  # in `configuration`
     "Apply in order: only when committed",  # in `apply_committed`
+    "The consistency check: confirming what was compared",  # in `acknowledge`
+    "Save before you send: restarting as a follower",  # in `on_restart`
+}
+_TAUGHT_LATER = {  # students write these methods before they know of leases or changes of members
+    ("higher-term", "Lease reads: surviving a new term"),
+    ("heartbeats", "A removed leader: leading until the commit"),
+    ("append-reply", "Lease reads: counting from the sending"),
+    ("append-reply", "ReadIndex: a new round"),
 }
 SWITCHED = [
     (name, switch.title)
@@ -20,6 +28,7 @@ SWITCHED = [
     for switch in switches()
     if not switch.rule.optional
     and switch.title not in _MISTAKE_IS_ELSEWHERE
+    and (name, switch.title) not in _TAUGHT_LATER
     and switch.rule.methods.keys() & set(getattr(task.exercise, "missing", ()))
 ]
 """Each task, with each switch that changes one of its methods."""
@@ -29,15 +38,20 @@ _AFTER_A_TIMEOUT = f"from raft_lab.kv import Unknown\ntry:\n    {_TXN}\nexcept U
 EDITED = [  # a clause, a task, a part of its solution, and what replaces that part
     ("Save before you send: its vote", "persist", ', "voted_for": self.voted_for', ""),
     ("Save before you send: its term", "persist", '"current_term": self.current_term, ', ""),
-    ("Save before you send: its log", "persist", "|=", "="),
+    ("Save before you send: its log", "persist", ', "log": self.log', ""),
     ("Save before you send: restarting as a follower", "persist", "{", '{"role": self.role, '),
     ("Take a snapshot: only applied entries", "compact", "last_applied", "commit_index"),
-    ("Joint consensus: waiting for the commit", "leave-joint", "if self.log", "if now.is_joint or self.log"),
+    (
+        "Joint consensus: waiting for the commit",
+        "leave-joint",
+        "if self.log",
+        "if not self.configuration.is_joint and self.log",
+    ),
     (
         "A removed leader: leading until the commit",
         "leave-joint",
-        "elif not now.is_voter(self.id)",
-        "if self.id not in now.voters",
+        "elif not latest.is_voter(self.id)",
+        "if self.id not in latest.voters",
     ),
     ("Go back and retry: going back", "back-up", "self.log.last_index + 1", "m.prev_log_index + 1"),
     ("ReadIndex: a new round", "answer-reads", "read.round", "read.round - 1"),

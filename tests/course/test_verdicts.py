@@ -1,4 +1,4 @@
-"""What a student sees of a draft's verdict: the harm at once, and the solution only on request."""
+"""What a student sees of the verdict on a mistake: the harm at once, and the solution only on request."""
 
 import re
 from html import unescape
@@ -6,7 +6,7 @@ from html import unescape
 import pytest
 
 from course import answer_cells
-from course.answer_cells import verdict_on
+from course.wrong import TYPICAL
 from raft_lab import InstallSnapshotReply, Log
 from raft_lab.course import INSTALL_SNAPSHOT, LOG_IS_UP_TO_DATE
 from raft_lab.course.declarations.graded import GRADED
@@ -19,6 +19,10 @@ from raft_lab.sim.actions import Propose
 from raft_lab.sim.shop.orders import order_of
 
 HANDLERS = [name for name, task in GRADED.items() if isinstance(task.exercise, Exercise)]
+
+
+def verdict_on(name):
+    return answer_cells.verdict_on(name, TYPICAL.get(name))  # the draft of "back-up" is a mistake by itself
 
 
 def text_of(html):
@@ -68,7 +72,7 @@ def test_the_run_of_a_verdict_has_no_commands_without_meaning(name):
 @pytest.mark.parametrize("name", ["append-entries", "compact"])
 def test_a_random_run_has_orders_too(name):
     task = GRADED[name]
-    run, _ = task.exercise.random_run(answer_cells.answer(task, answer_cells.source(task)), seed=1)
+    run, _ = task.exercise.random_run(answer_cells.handed_in(task, TYPICAL[name]), seed=1)
     servers = run.cluster().world.servers.values()
     commands = {str(entry.value) for state in servers for _, entry in state.log} - {"no-op"}
     commands |= {action.op for action in run.actions if isinstance(action, Propose)}
@@ -127,8 +131,8 @@ def test_what_the_code_did_is_in_the_open_and_its_lines_follow():
 @pytest.mark.slow
 def test_an_answer_that_writes_more_than_figure_2_is_told_what_would_be_enough():
     task = GRADED["persist"]
-    draft_and_more = 'written |= {name: getattr(self, name) for name in ("commit_index", "current_term", "voted_for")}'
-    verdict = task.exercise.check(answer_cells.handed_in(task, draft_and_more))
+    more = 'return {name: getattr(self, name) for name in ("log", "commit_index", "current_term", "voted_for")}'
+    verdict = task.exercise.check(answer_cells.handed_in(task, more))
 
     assert verdict.passed
     assert "needs only the term, the vote and the log" in unfolded_text(verdict)

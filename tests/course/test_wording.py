@@ -4,7 +4,8 @@ import pytest
 
 from course import answer_cells
 from course.answer_cells import verdict_on
-from course.wrong import WRONG
+from course.frames import framed
+from course.wrong import TYPICAL, WRONG
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.sim.switches.names import quote
 from sim.told import S1
@@ -27,8 +28,8 @@ def test_a_leader_that_commits_backwards_is_told_the_rule():
 
 def test_an_answer_that_asks_for_a_missing_entry_is_told_its_own_line():
     written = "committed = self.log.entry(n).term == self.current_term and n > self.commit_index"
-    found = verdict_on("commit-rule", written)
-    cell = answer_cells.filled_in(GRADED["commit-rule"], written)
+    found = verdict_on("commit-rule", framed("commit-rule", written))
+    cell = answer_cells.filled_in(GRADED["commit-rule"], framed("commit-rule", written))
     line = cell[: cell.index(written)].count("\n") + 1
     assert f"no entry 0; the first entry of a log has index 1 (line {line} of advance_commit_index" in str(found)
     assert "_upto" not in str(found)
@@ -73,21 +74,21 @@ def test_what_is_lost_in_a_crash_is_told_in_words():
 
 @pytest.mark.slow
 def test_a_vote_that_came_late_is_told_with_the_rule_about_old_terms():
-    found = verdict_on("tally").difference
+    found = verdict_on("tally", TYPICAL["tally"]).difference
     assert found.situation.endswith("S3's reply from term 1 arrives: vote granted.")
     assert found.rule == quote("Older terms are refused")
 
 
 @pytest.mark.slow
 def test_a_wrong_step_without_a_message_is_found_in_the_run():
-    found = verdict_on("compact")
+    found = verdict_on("compact", TYPICAL["compact"])
     assert "S1's snapshot ends with entry 3, but its last_applied is 2." in found.summary
     assert found.difference.situation.startswith("Step ")
 
 
 @pytest.mark.slow
 def test_a_snapshot_with_the_latest_configuration_is_explained_without_the_words_of_lesson_04():
-    written = answer_cells.source(GRADED["compact"]).replace(
+    written = TYPICAL["compact"].replace(
         "self.log.last_index, self.current_term)", "self.last_applied, self.log.term(self.last_applied), self.machine)"
     )
     said = str(verdict_on("compact", written))
@@ -98,19 +99,19 @@ def test_a_snapshot_with_the_latest_configuration_is_explained_without_the_words
 
 @pytest.mark.slow
 def test_an_old_snapshot_that_erases_an_entry_is_told_by_the_copies_that_are_left():
-    found = verdict_on("install-snapshot")
+    found = verdict_on("install-snapshot", TYPICAL["install-snapshot"])
     assert found.summary == "With your handler, S1 committed entry 4 when only 1 of 3 voters had stored it."
 
 
 @pytest.mark.slow
 def test_who_is_elected_by_one_half_is_told_that_it_takes_both():
-    found = verdict_on("has-quorum").difference
+    found = verdict_on("has-quorum", TYPICAL["has-quorum"]).difference
     assert "needs a majority of each list" in found.rule
 
 
 @pytest.mark.slow
 def test_a_reply_that_is_not_the_first_one_is_told_with_the_rule_about_replies():
-    found = verdict_on("sessions", "\nif command.seq <= known.seq:\n    return None\n").difference
+    found = verdict_on("sessions", framed("sessions", "if command.seq <= known.seq:\n    return None")).difference
     assert (found.expected, found.found) == (
         "In Raft, the client gets a ticket for seat 14 for entry 4;",
         "with your code, the client gets None for entry 4.",
@@ -120,14 +121,14 @@ def test_a_reply_that_is_not_the_first_one_is_told_with_the_rule_about_replies()
 
 @pytest.mark.slow
 def test_a_read_that_is_answered_too_early_is_told_with_the_rule_about_reads():
-    found = verdict_on("answer-reads").difference
+    found = verdict_on("answer-reads", TYPICAL["answer-reads"]).difference
     assert found.rule == quote("ReadIndex")
 
 
 def test_a_forgotten_return_is_named_instead_of_the_message_that_it_spoiled():
     forgotten = "(last_log_term, last_log_index) >= (self.log.last_term, self.log.last_index)"
     assert verdict_on("up-to-date", forgotten).summary == (
-        'UpToDate failed on S3 while handling RequestVote: log_is_up_to_date returned None. Did you forget "return"?'
+        'Your code failed while S3 was handling RequestVote: log_is_up_to_date returned None. Did you forget "return"?'
     )
 
 
@@ -138,8 +139,8 @@ def test_a_return_that_is_missing_in_one_case_only_counts_as_no():
 
 
 def test_a_none_that_no_method_of_raft_returned_is_shown_where_it_went():
-    said = verdict_on("request-vote", "granted = None").summary
-    assert said == "Mine sent vote_granted=None in its RequestVoteReply; it must be bool"
+    said = verdict_on("request-vote", framed("request-vote", "granted = None")).summary
+    assert said == "Your code sent vote_granted=None in its RequestVoteReply; it must be bool"
 
 
 @pytest.mark.slow

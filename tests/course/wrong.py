@@ -1,11 +1,193 @@
 """Wrong answers, as students and products have given them; many are the bugs of the catalogue, by their numbers.
 
-Each is what stands between the marks of the answer's cell, or, if it begins with `class` or `def`, the whole of it.
+Each is what stands between the marks of the answer's cell, or, if it defines the answer's name, the whole of it.
+For some tasks, `frames.py` has the rest of the method.
 """
 
 from __future__ import annotations
 
-WRONG: dict[str, dict[str, str]] = {
+from course.frames import all_framed, framed
+
+_WRONG: dict[str, dict[str, str]] = {
+    "start-election": {
+        "forgets own vote": """
+self.current_term += 1
+self.role = Candidate({self.id})
+self.reset_election_timer()
+for peer in self.peers:
+    self.send(RequestVote(self.id, peer, self.current_term, self.log.last_index, self.log.last_term))
+""",
+        "keeps the term": """
+self.voted_for = self.id
+self.role = Candidate({self.id})
+self.reset_election_timer()
+for peer in self.peers:
+    self.send(RequestVote(self.id, peer, self.current_term, self.log.last_index, self.log.last_term))
+""",
+        "sends current term as log term": """
+self.current_term += 1
+self.voted_for = self.id
+self.role = Candidate({self.id})
+self.reset_election_timer()
+for peer in self.peers:
+    self.send(RequestVote(self.id, peer, self.current_term, self.log.last_index, self.current_term))
+""",
+    },
+    "higher-term": {
+        "also an equal term": """
+if m.term >= self.current_term:
+    self.current_term, self.voted_for, self.role = m.term, None, Follower()
+""",
+        "keeps the vote": """
+if m.term > self.current_term:
+    self.current_term, self.role = m.term, Follower()
+""",
+        "keeps the role": """
+if m.term > self.current_term:
+    self.current_term, self.voted_for = m.term, None
+""",
+        "takes the sender for the leader": """
+if m.term > self.current_term:
+    self.current_term, self.voted_for, self.role = m.term, None, Follower(m.src)
+""",
+    },
+    "heartbeats": {
+        "forgets the timer": """
+def replicate(self):
+    for peer in self.peers:
+        self.send_append_entries(peer)
+
+def follow(self, leader):
+    self.role = Follower(leader)
+""",
+        "stays a candidate": """
+def replicate(self):
+    for peer in self.peers:
+        self.send_append_entries(peer)
+
+def follow(self, leader):
+    self.reset_election_timer()
+""",
+        "clears the vote": """
+def replicate(self):
+    for peer in self.peers:
+        self.send_append_entries(peer)
+
+def follow(self, leader):
+    self.role, self.voted_for = Follower(leader), None
+    self.reset_election_timer()
+""",
+        "builds empty messages": """
+def follow(self, leader):
+    self.role = Follower(leader)
+    self.reset_election_timer()
+
+def replicate(self):
+    from raft_lab import AppendEntries
+
+    log = self.log
+    for peer in self.peers:
+        self.send(AppendEntries(self.id, peer, self.current_term, log.last_index, log.last_term, (), 0))
+""",
+    },
+    "send-entries": {
+        "any server appends": """
+def send_append_entries(self, peer):
+    prev = self.role.progress[peer].next_index - 1
+    entries = self.log.after(prev)
+    self.send(
+        AppendEntries(self.id, peer, self.current_term, prev, self.log.term(prev), entries, self.commit_index)
+    )
+
+def on_client_request(self, request):
+    self.log = self.log.append(Entry(self.current_term, Command(request.op, request.client, request.seq, self.now)))
+    self.answer(Accepted(self.log.last_index, self.current_term))
+    self.replicate()
+""",
+        "current term as prev term": """
+def on_client_request(self, request):
+    if not isinstance(self.role, Leader):
+        self.answer(Rejected(self.leader_id, "I am not the leader"))
+        return
+    command = Command(request.op, request.client, request.seq, self.now)
+    self.log = self.log.append(Entry(self.current_term, command))
+    self.answer(Accepted(self.log.last_index, self.current_term))
+    self.replicate()
+
+def send_append_entries(self, peer):
+    prev, term = self.role.progress[peer].next_index - 1, self.current_term
+    self.send(AppendEntries(self.id, peer, term, prev, term, self.log.after(prev), self.commit_index))
+""",
+        "ignores next index": """
+def on_client_request(self, request):
+    if not isinstance(self.role, Leader):
+        self.answer(Rejected(self.leader_id, "I am not the leader"))
+        return
+    command = Command(request.op, request.client, request.seq, self.now)
+    self.log = self.log.append(Entry(self.current_term, command))
+    self.answer(Accepted(self.log.last_index, self.current_term))
+    self.replicate()
+
+def send_append_entries(self, peer):
+    prev = self.log.last_index - 1
+    entries = self.log.after(prev)
+    self.send(
+        AppendEntries(self.id, peer, self.current_term, prev, self.log.term(prev), entries, self.commit_index)
+    )
+""",
+        "off by one": """
+def on_client_request(self, request):
+    if not isinstance(self.role, Leader):
+        self.answer(Rejected(self.leader_id, "I am not the leader"))
+        return
+    command = Command(request.op, request.client, request.seq, self.now)
+    self.log = self.log.append(Entry(self.current_term, command))
+    self.answer(Accepted(self.log.last_index, self.current_term))
+    self.replicate()
+
+def send_append_entries(self, peer):
+    first = self.role.progress[peer].next_index
+    term, entries = self.log.term(first - 1), self.log.after(first)
+    self.send(AppendEntries(self.id, peer, self.current_term, first - 1, term, entries, self.commit_index))
+""",
+        "never tells the commit": """
+def on_client_request(self, request):
+    if not isinstance(self.role, Leader):
+        self.answer(Rejected(self.leader_id, "I am not the leader"))
+        return
+    command = Command(request.op, request.client, request.seq, self.now)
+    self.log = self.log.append(Entry(self.current_term, command))
+    self.answer(Accepted(self.log.last_index, self.current_term))
+    self.replicate()
+
+def send_append_entries(self, peer):
+    prev = self.role.progress[peer].next_index - 1
+    self.send(AppendEntries(self.id, peer, self.current_term, prev, self.log.term(prev), self.log.after(prev), 0))
+""",
+    },
+    "append-reply": {
+        "counts old terms": """
+if isinstance(self.role, Leader):
+    known = self.role.progress[m.src]
+    match_index = max(known.match_index, m.match_index if m.success else 0)
+    next_index = match_index + 1 if m.success else max(match_index + 1, known.next_index - 1)
+    self.note_progress(m.src, Progress(next_index, match_index))
+    self.advance_commit_index()
+""",
+        "counts its whole log": """
+if isinstance(self.role, Leader) and m.term == self.current_term:
+    known = self.role.progress[m.src]
+    match_index = self.log.last_index if m.success else known.match_index
+    self.note_progress(m.src, Progress(max(match_index + 1, known.next_index - 1), match_index))
+    self.advance_commit_index()
+""",
+        "never goes back": """
+if isinstance(self.role, Leader) and m.term == self.current_term and m.success:
+    match_index = max(self.role.progress[m.src].match_index, m.match_index)
+    self.note_progress(m.src, Progress(match_index + 1, match_index))
+    self.advance_commit_index()
+""",
+    },
     "up-to-date": {
         "only the terms (8)": "return last_log_term >= self.log.last_term",
         "always (7)": "return True",
@@ -853,4 +1035,49 @@ def sends_at_once(self, peer):
 """,
     },
 }
+WRONG = all_framed(_WRONG)
 """By exercise, and what is wrong with it."""
+
+_TYPICAL = {
+    "tally": """
+if not isinstance(self.role, Candidate):
+    return
+""",
+    "up-to-date": "return last_log_index >= self.log.last_index",
+    "request-vote": "granted = True",
+    "append-entries": """
+if m.prev_log_index > self.log.last_index:
+    self.refuse_entries(m)
+    return
+self.log = self.log.truncate(m.prev_log_index + 1).append(*m.entries)
+""",
+    "commit-rule": "committed = n > self.commit_index",
+    "persist": 'written |= {"commit_index": self.commit_index}',
+    "compact": """
+self.log = self.log.compact(Snapshot(self.configuration, self.log.last_index, self.current_term))
+""",
+    "install-snapshot": """
+self.log = Log(m.snapshot)
+self.commit_index = self.last_applied = index
+self.machine = m.snapshot.machine
+""",
+    "has-quorum": """
+everyone = self.configuration.voters | self.configuration.old
+return len(everyone & set(servers)) > len(everyone) / 2
+""",
+    "leave-joint": """
+if self.commit_index == self.log.configuration_index and now.is_joint:
+    self.append_configuration(Configuration(now.voters))
+    self.replicate()
+""",
+    "answer-reads": "fresh = True",
+    "sessions": "pass",
+}
+TYPICAL = {task: framed(task, lines) for task, lines in _TYPICAL.items()} | {
+    "start-election": WRONG["start-election"]["forgets own vote"],
+    "higher-term": WRONG["higher-term"]["keeps the role"],
+    "heartbeats": WRONG["heartbeats"]["clears the vote"],
+    "send-entries": WRONG["send-entries"]["any server appends"],
+    "append-reply": WRONG["append-reply"]["counts its whole log"],
+}
+"""One mistake in each task on a handler, for tests of what a verdict shows."""

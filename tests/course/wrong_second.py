@@ -7,7 +7,9 @@ quorum asked of every set of servers, a read that is repeated after somebody els
 
 from __future__ import annotations
 
-WRONG_TOO: dict[str, dict[str, str]] = {
+from course.frames import all_framed
+
+_WRONG_TOO: dict[str, dict[str, str]] = {
     "up-to-date": {
         "compares the sum": "return last_log_term + last_log_index >= self.log.last_term + self.log.last_index",
         "an empty log votes for nobody": """
@@ -230,6 +232,7 @@ if done.succeeded:
 """
     },
 }
+WRONG_TOO = all_framed(_WRONG_TOO)
 """By exercise, and what is wrong with it."""
 
 MISSED_AT_FIRST = (

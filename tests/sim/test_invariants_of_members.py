@@ -98,7 +98,7 @@ def test_only_its_new_half_may_follow_a_joint_configuration():
     assert not appends(once, "2{123>145}", "2{145}", commit=1)
     for wrong in ("2{123}", "2{14}", "2{1456}", "2{123>145}"):
         reason = appends(once, "2{123>145}", wrong, commit=1)
-        assert "as entry 2, but {S1, S2, S3} and {S1, S4, S5} must end with its new half" in reason
+        assert "as entry 2. But only the new list, {S1, S4, S5}, may follow" in reason
         assert set(reason.servers) >= names("12345")
 
 

@@ -6,6 +6,8 @@ The checks have been improved with them since, so a new measurement needs new an
 import tomllib
 from pathlib import Path
 
+from course.frames import framed
+
 
 def blind_answers(kind: str) -> list[dict[str, str]]:
     """Return all "right" or all "wrong" answers."""
@@ -18,5 +20,5 @@ def with_blind_answers(kind: str, bank: dict[str, dict[str, str]]) -> dict[str, 
     bank = {task: dict(answers) for task, answers in bank.items()}
     for answer in blind_answers(kind):
         if "misjudged" not in answer:
-            bank.setdefault(answer["task"], {})[answer["title"]] = answer["code"]
+            bank.setdefault(answer["task"], {})[answer["title"]] = framed(answer["task"], answer["code"])
     return bank
