@@ -6,6 +6,9 @@ import pytest
 import needs
 from browser.driver import expect
 from browser.notebook import Notebook
+from course.answer_cells import solved
+from raft_lab.course.declarations.graded import GRADED
+from raft_lab.course.progress.growing import TASKS
 from serve.clusters import wait_until
 from view.fit import await_fit
 
@@ -26,6 +29,18 @@ def test_a_student_plays_the_panel_and_then_kills_the_kernel(open_notebook) -> N
     notebook = open_notebook(START)
     play_real_kubernetes(notebook)
     assert notebook.errors() == []
+    kill_the_kernel(notebook)
+
+
+@pytest.mark.nightly
+def test_kubernetes_also_runs_on_the_raft_of_lessons_01_to_05(open_notebook) -> None:
+    needs.program("kube-apiserver")
+    answers = [solved(GRADED[task]) for task in TASKS]
+    start = "from raft_lab import course\nfrom raft_lab.tools import serve\n"
+    start += "k8s = serve.real_kubernetes(course.my_etcd())\nk8s"
+    notebook = open_notebook("\n".join([*answers, start]))
+    assert notebook.value("k8s.cluster.world.behaviour.lent_tasks") == 0
+    play_real_kubernetes(notebook)
     kill_the_kernel(notebook)
 
 

@@ -85,6 +85,7 @@ class Verdict(Value):
     _way_out: str = field(default="", compare=False, kw_only=True)  # HTML with our answer, folded; see `way_out.py`
     _make_run: Callable[[Any], Cluster | None] | None = field(default=None, compare=False, kw_only=True)  # for a class
     _cluster: Cluster | None = field(default=None, compare=False, kw_only=True)  # see `feedback/workbench.py`
+    _repaired: Cluster | None = field(default=None, compare=False, kw_only=True)  # shown below a milestone's run
     _milestone: str = field(default="", compare=False, kw_only=True)  # what works now; see `progress/milestones.py`
     _news: str = field(default="", compare=False, kw_only=True)  # about an edit, or about lines that never ran
 
@@ -113,7 +114,17 @@ class Verdict(Value):
     def _paragraphs(self) -> list[object]:
         listing = listing_as_text(self._title_of_code(), self.code)
         mistake = [self.harm, self.difference, listing, self.counterexample]
-        return [self.headline, self._slip_in_words(), self.remark, self.line, *mistake, self.looked, self.rule]
+        progress = f"{self._milestone} {self._news}".strip() if self._milestone or self.is_reminder else ""
+        return [
+            self.headline,
+            progress,
+            self._slip_in_words(),
+            self.remark,
+            self.line,
+            *mistake,
+            self.looked,
+            self.rule,
+        ]
 
     def _line_with_a_slip(self) -> CodeLine | None:
         """Return the first line in `code` with a slip, unless the summary already explains one."""
@@ -146,8 +157,8 @@ class Verdict(Value):
         display({"text/html": card_of(self), "text/plain": str(self)}, raw=True)  # type: ignore[no-untyped-call]
         if self._cluster is not None:
             with silence():
-                lab = self._cluster.lab(show="code")
-            display(lab)  # type: ignore[no-untyped-call]
+                labs = [run.lab(show="code") for run in (self._cluster, self._repaired) if run is not None]
+            display(*labs)  # type: ignore[no-untyped-call]
         elif self.counterexample is not None:
             with silence():
                 # Verdicts name steps by the numbers that the clock shows.

@@ -35,6 +35,9 @@ _BY_HAND = (
 )
 _ALSO_ASKS = {  # switches on which our answer depends, although its own lines do not ask them
     "observe_term": {"is_sticky"},
+    "on_request_vote_reply": {"writes_at_once"},
+    "advance_commit_index": {"writes_at_once"},
+    "on_append_entries_reply": {"_entries_to_send"},
     "on_append_entries": {"passes_reads_on"},
     "answer_reads": {"passes_reads_on"},
 }
@@ -185,7 +188,7 @@ def grown[Machine: Server](answers: Answers, machine: type[Machine], unwritten: 
 
 def _ignored_by(answers: Answers) -> dict[str, Collection[str]]:
     """Return for each of the student's methods the switches that only our version follows."""
-    ignored = {}
+    ignored: dict[str, Collection[str]] = {}
     for exercise, answer in answers.items():
         unused = _names_in_ours(exercise.missing) - FOLLOWED - set(names_used_by(answer))
         ignored |= {method: unused | _ALSO_ASKS.get(method, set()) for method in exercise.asked}

@@ -49,7 +49,7 @@ def first_step(cluster: Cluster, condition: Callable[[World], object], within_ms
 def sell(cluster: Cluster, customer: str, seat: int) -> Step | None:
     """Let a customer order a seat. Return the step with the ticket, or None if there is none."""
     cluster.order(customer, seat)
-    return first_step(cluster, lambda world: world.customers.tickets(customer), within_ms=300)
+    return first_step(cluster, lambda world: world.customers.tickets(customer), within_ms=600)
 
 
 class Milestone(NamedTuple):

@@ -1,15 +1,16 @@
-"""Do the work that later lessons need around the handlers of lessons 01 and 02, which know only Figure 2.
+"""Do the work that later lessons need around a student's handlers, which know only what their lesson has taught.
 
 Our own handlers also send snapshots, number heartbeats for reads, and follow optional rules. No student can know of
 that in lesson 02. So each class here comes before a student's answer, and calls it with `super()`. The workbench shows
 no line of a class whose name ends in "Seam".
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import replace
 from typing import Any
 
-from raft_lab.raft import AppendEntries, Candidate, Leader, Message, Server
+from raft_lab.raft import AppendEntries, Candidate, Command, Leader, Message, Server, State
+from raft_lab.raft.machine import Session
 from raft_lab.raft.messages import AppendEntriesReply, RequestVote
 from raft_lab.raft.state import ClientRequest, Follower, PreCandidate
 
@@ -18,7 +19,7 @@ FOLLOWED = frozenset({"asks_before_campaigning", "checks_quorum", "announces_com
 
 
 class ElectionSeam(Server):
-    """Provide for pre-vote, for the old voters of a joint configuration, and for a cluster of one."""
+    """Provide for pre-vote, a slow disk, the old voters of a joint configuration, and a cluster of one."""
 
     def on_election_timeout(self) -> None:
         """With pre-vote, put off the student's election until it can be won."""
@@ -36,6 +37,9 @@ class ElectionSeam(Server):
             self._start_an_election()
 
     def _start_an_election(self) -> None:
+        if not self.writes_at_once():  # its own vote must not count until it is on disk
+            Server.campaign(self)
+            return
         super().on_election_timeout()
         if not isinstance(self.role, Candidate):
             return
@@ -105,7 +109,9 @@ class ReceivingSeam(Server):
             last = m.entries[covered - 1]
             m = replace(m, prev_log_index=m.prev_log_index + covered, prev_log_term=last.term)
             m = replace(m, entries=m.entries[covered:])
+        committed = self.commit_index
         super().on_append_entries(m)
+        self.commit_index = max(committed, self.commit_index)  # going back is safe, but the lab would raise an alarm
 
 
 class ReplySeam(Server):
@@ -120,7 +126,8 @@ class ReplySeam(Server):
         if known is None or not isinstance(self.role, Leader):
             return
         chosen = self.role.progress[m.src]
-        known = replace(known, next_index=chosen.next_index, match_index=chosen.match_index)
+        match_index = max(known.match_index, chosen.match_index)  # going back is safe, but the lab would raise an alarm
+        known = replace(known, next_index=max(chosen.next_index, match_index + 1), match_index=match_index)
         if m.success and m.src in self.configuration.learners and known.match_index >= known.round_end:
             known = replace(known, rounds=known.rounds + 1, round_end=self.log.last_index + 1)
         self.note_progress(m.src, known)
@@ -159,14 +166,40 @@ class CommitSeam(Server):
         del self._has_handled
 
 
+class DiskSeam(Server):
+    """Provide for a slow disk."""
+
+    @classmethod
+    def crashed(cls, state: State) -> State:
+        """During a write, keep only what has reached the disk."""
+        restarted = super().crashed(state)
+        return Server.crashed(replace(state, extra=restarted.extra)) if state.disk else restarted
+
+
 class QuorumSeam(Server):
     """Let the student's `has_quorum` decide for code that asks `quorum_min`, too."""
+
+    def has_quorum(self, servers: Iterable[str]) -> bool:
+        """Give the student's method a set, as its check did. Their other answers may pass a list or a generator."""
+        return super().has_quorum(frozenset(servers))
 
     def quorum_min(self, value: Callable[[str], int]) -> int:
         """Return the largest n for which `value(server) >= n` on a quorum."""
         values = {name: value(name) for name in self.configuration.members}
         reached = (n for n in values.values() if self.has_quorum({name for name in values if values[name] >= n}))
         return max(reached, default=0)
+
+
+class SessionSeam(Server):
+    """Provide for the lab's invariants, which compare each state machine with ours."""
+
+    def apply_in_session(self, known: Session, command: Command) -> Any:
+        """Do not let a repeated command keep its session alive. A student's may, but ours does not."""
+        reply = super().apply_in_session(known, command)
+        sessions = self.machine.sessions
+        if sessions.get(command.client) == replace(known, active_us=self.machine.clock_us):
+            self.machine = replace(self.machine, sessions=sessions.with_item(command.client, known))
+        return reply
 
 
 SEAMS: dict[str, tuple[type[Server], ...]] = {
@@ -177,6 +210,8 @@ SEAMS: dict[str, tuple[type[Server], ...]] = {
     "append-entries": (ReceivingSeam,),
     "append-reply": (ReplySeam, CommitSeam),
     "commit-rule": (CommitSeam,),
+    "persist": (DiskSeam,),
     "has-quorum": (QuorumSeam,),
+    "sessions": (SessionSeam,),
 }
 """The classes that the answer to each task needs."""

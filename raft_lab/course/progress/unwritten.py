@@ -5,7 +5,7 @@ from typing import Any
 
 from raft_lab.raft import AppendEntries, Command, Log, Server, Snapshot, State
 
-METHODS = {
+METHODS: dict[str, dict[str, tuple[str, ...]]] = {
     "01": {
         "start-election": ("on_election_timeout",),
         "higher-term": ("observe_term",),

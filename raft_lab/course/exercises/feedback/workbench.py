@@ -53,9 +53,9 @@ def _on_the_grown_raft(verdict: Verdict, exercise: Any, answer: Any, unreached: 
     shown = with_the_milestone(verdict, exercise, answer)
     if shown is None or shown._cluster is None or not verdict.passed:
         return shown
-    memory.failing_runs.pop(exercise, None)
     note(shown._cluster, unreached=frozenset(unreached), subject=exercise.asked)
-    return replace(shown, _news=f"{shown._news} {unreached_in_words(unreached)}")
+    news = f"{shown._news} {unreached_in_words(unreached)}"
+    return replace(shown, _news=news, _repaired=_repaired_run(exercise, answer))
 
 
 def _after_a_failure(verdict: Verdict, exercise: RunsInACluster, answer: Any, cluster: Cluster) -> Verdict:

@@ -4,8 +4,9 @@ from raft_lab import Bounds, Cluster, RequestVote, Server
 from raft_lab.check.compare.situations.topics import Topic
 from raft_lab.course.exercises.exercise import Goal, new_cluster, opened_by_raft
 from raft_lab.course.exercises.lesson_exercise import BasicExercise, LessonExercise
-from raft_lab.course.exercises.puzzle import Puzzle, ever, has_equal_logs, leaders
+from raft_lab.course.exercises.puzzle import Puzzle, ever, leaders
 from raft_lab.course.lessons.declaration import Lesson
+from raft_lab.course.staging.directing import has_equal_logs
 from raft_lab.sim import scenarios
 
 LESSON = Lesson("01-leader-election")

@@ -23,7 +23,7 @@ def _is_stored_by(copies: int, cluster: Cluster) -> Step | None:
 def _repairs_all_logs(cluster: Cluster) -> Step | None:
     """Show the first reply, because the repair is worth watching."""
     first_reply = cluster.run_until("AppendEntriesReply", at_most_ms=100)
-    return first_reply if first_step(cluster, has_equal_logs, within_ms=1200) else None
+    return first_reply if first_step(cluster, has_equal_logs, within_ms=2000) else None
 
 
 MILESTONES = {

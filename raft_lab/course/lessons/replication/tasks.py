@@ -251,17 +251,10 @@ _TELL = Goal(
 )
 
 
-@opened_by_raft
-def _heartbeat_sent() -> Cluster:
-    """All logs are equal, and the leader's heartbeats are on their way."""
-    cluster = scenarios.led(3)
-    cluster.heartbeat("S1")
-    return cluster
-
-
 def _heartbeat_answered(server: type[Server]) -> Cluster:
-    """Deliver those heartbeats, and the first messages that they lead to. The clock stands still."""
-    cluster = _heartbeat_sent(server)
+    """Among equal logs, deliver one round of heartbeats, and the first messages that they lead to."""
+    cluster = opened_by_raft(lambda: scenarios.led(3))(server)
+    cluster.heartbeat("S1")
     while cluster.messages and len(cluster.history) < 40:
         cluster.deliver(cluster.messages[0])
     return cluster

@@ -65,8 +65,7 @@ class RuleWithStrip(Picture):
                     self._lab.receive(for_the_lab)
             case {"do": "open", "clause": int(number), "is_struck": bool(is_struck), **more}:
                 self._numbers.read(request)
-                place = more.get("rule", 0)
-                rule = self._rules[place] if place in range(len(self._rules)) else None
+                rule = next((each for place, each in enumerate(self._rules) if place == more.get("rule", 0)), None)
                 if rule and 0 <= number < len(rule.clauses):
                     opened = self._open_lab(rule, rule.clauses[number], is_struck)
                     script = str(Script("lab/lab.js")) if more.get("needs_script") else ""

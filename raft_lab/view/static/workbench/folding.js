@@ -71,7 +71,9 @@ function foldsInOrder(listings) {
   const isHandler = (/** @type {Listing} */ { source }) => source.name.startsWith("on_");
   const marked = open.filter((listing) => listing.version || highestRank(listing) === IMPORTANCE.marked);
   const subject = own.find(({ source }) => source.is_subject);
-  const kept = marked.length ? marked : [subject ?? own.find(isHandler) ?? own.at(-1) ?? open.find(isHandler) ?? open.at(-1)];
+  const kept = marked.length
+    ? marked
+    : [subject ?? own.find(isHandler) ?? own.at(-1) ?? open.find(isHandler) ?? open.at(-1)];
   const others = open.filter((listing) => !kept.includes(listing));
   const unlit = others.filter((listing) => highestRank(listing) < IMPORTANCE.guard);
   const quiet = listings.filter((listing) => {

@@ -99,7 +99,9 @@ class RuleWithStrip {
 
   #namePart() {
     if (this.rules.length === 1) return markup`<b>${this.rule.name}</b>`;
-    const options = this.rules.map(({ name }, place) => markup`<option value=${place}>${`${place + 1}. ${name}`}</option>`);
+    const options = this.rules.map(({ name }, place) =>
+      markup`<option value=${place}>${`${place + 1}. ${name}`}</option>`
+    );
     return markup`
       <select class="strip-chooser" aria-label="Choose a rule" value=${this.rules.indexOf(this.rule)}
         change=${(event) => this.#choose(this.rules[event.target.value])}>${options}</select>`;
@@ -248,7 +250,10 @@ export default {
   /** @param {{model: Model, el: HTMLElement, importEntry?: ImportEntry}} context */
   async render({ model, el, importEntry }) {
     const first = model.get("data");
-    const rules = [first, ...first.more_rules].map(async (rule) => ({ ...rule, svgs: await unpackChunk(rule.drawings) }));
+    const rules = [first, ...first.more_rules].map(async (rule) => ({
+      ...rule,
+      svgs: await unpackChunk(rule.drawings),
+    }));
     const card = new RuleWithStrip(el, model, await Promise.all(rules), importEntry);
     return () => card.close();
   },
