@@ -20,7 +20,6 @@ from raft_lab.guard.reading import Line
 from raft_lab.guard.suggestions import suggestion_for
 from raft_lab.guard.work_limit import is_students_file
 from raft_lab.raft.core import Core
-from raft_lab.raft.log import Log
 from raft_lab.raft.own_messages import own_kinds
 
 _MAX_ERROR_CHARS = 300
@@ -119,11 +118,6 @@ def _message_being_created(error: BaseException) -> type | None:
     return None
 
 
-def _has_committed_too_much(server: Core) -> bool:
-    index, log = vars(server).get("commit_index"), vars(server).get("log")  # a handler may have put anything there
-    return isinstance(index, int) and isinstance(log, Log) and index > log.last_index
-
-
 def _suggestion_for(error: BaseException) -> str:
     if kind := _message_being_created(error):
         return f"{mistake('fields of a message', kind)}."
@@ -135,12 +129,10 @@ def _suggestion_for(error: BaseException) -> str:
     place = _last_place(error)
     if place is None or not isinstance(error, NameError | AttributeError | TypeError | LookupError | ValueError):
         return ""
-    server = place.tb_frame.f_locals.get("self")
-    if isinstance(error, IndexError) and isinstance(server, Core) and _has_committed_too_much(server):
-        return (
-            f"`self.commit_index` is {server.commit_index}, but a server can commit only entries that are in its log."
-        )
     try:
+        server = place.tb_frame.f_locals.get("self")
+        if isinstance(error, IndexError) and isinstance(server, Core) and server.commit_index > server.log.last_index:
+            return f"`self.commit_index` is {server.commit_index}, but a server can commit only entries in its log."
         line = Line(place.tb_frame, place.tb_lineno)
         return suggestion_for(error, line, line.part_that_failed(place)).strip()
     except Exception:  # no object of a student, however odd, may hide the error itself

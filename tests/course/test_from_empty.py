@@ -39,7 +39,7 @@ def test_a_right_answer_passes(name, title):
     assert bool(verdict.remark) == ("remark" in answer), verdict
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", from_empty.FILES)
 def test_the_right_answers_pass_under_another_seed(name):
     for title, answer in from_empty.right(name).items():
@@ -82,7 +82,7 @@ def test_a_safe_choice_that_our_server_does_not_make_passes(name, title):
         ("higher-term", "takes the sender for the leader", "takes S2 for the leader"),
         ("tally", "forgets the earlier votes", "forgets the vote"),
         ("send-entries", "any server takes an order", "is not the leader"),
-        ("append-entries", "takes the leader's commit index", "only entries that are in its log"),
+        ("append-entries", "takes the leader's commit index", "only entries in its log"),
         ("append-reply", "accepts an old term's reply", "a message from term 1"),
         ("append-reply", "sends again after every reply", "never stop"),
         ("append-reply", "does not look at its role", "Your code failed while S1 was handling"),
