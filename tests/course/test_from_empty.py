@@ -47,7 +47,7 @@ def test_the_right_answers_pass_under_another_seed(name):
         assert verdict.passed, f"{title}: {verdict}"
 
 
-@pytest.mark.sample(1, per="name")
+@pytest.mark.sample(6)
 @each("wrong")
 def test_a_mistake_fails_unless_it_is_a_safe_habit(name, title):
     verdict, is_habit = verdict_on(name, title), "remark" in from_empty.written(name, "wrong")[title]
