@@ -31,7 +31,7 @@ def test_each_handler_task_has_ten_answers_of_each_kind():
             assert mistake["label"] == "stuck" or "remark" not in mistake
 
 
-@pytest.mark.sample(1, per="name")
+@pytest.mark.sample(6)
 @each("right")
 def test_a_right_answer_passes(name, title):
     answer, verdict = from_empty.written(name, "right")[title], verdict_on(name, title)
@@ -39,7 +39,7 @@ def test_a_right_answer_passes(name, title):
     assert bool(verdict.remark) == ("remark" in answer), verdict
 
 
-@pytest.mark.sample(1)
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", from_empty.FILES)
 def test_the_right_answers_pass_under_another_seed(name):
     for title, answer in from_empty.right(name).items():
@@ -55,7 +55,7 @@ def test_a_mistake_fails_unless_it_is_a_safe_habit(name, title):
     assert "NameError" not in verdict.summary  # a change to the cell's imports would hide the mistake
 
 
-@pytest.mark.sample(1)
+@pytest.mark.nightly
 @each("right", [name for name, task in GRADED.items() if isinstance(task.exercise, BasicExercise)])
 def test_what_passes_without_all_searches_would_pass_them(name, title):
     verdict = Exercise._judge(GRADED[name].exercise, from_empty.right(name)[title], seed=0)
