@@ -1,4 +1,4 @@
-"""The examples with which lesson 04 argues in words, and the bug of 2015 in lesson 09. Other tests have its strips."""
+"""The examples with which lesson 04 argues in words, and those of lesson 09 about single-server changes."""
 
 from itertools import combinations
 
@@ -97,6 +97,28 @@ def test_the_removed_leader_can_be_the_only_server_that_can_win():
     without_s3 = ("S1", "S2", *NEW_THREE)
 
     assert [name for name in without_s3 if can_win(cluster, name, *without_s3)] == ["S1"]
+
+
+def test_a_successor_with_the_joint_entry_commits_past_it_and_finishes_the_move():
+    cluster = moving_to_three_new_servers(Shop)
+    joint_index = cluster["S1"].log.configuration_index
+    Director(cluster).deliver("S1", "S2").lose_all().attempt("crash", "S1")
+    cluster.elect("S2")
+    cluster.deliver_all()
+
+    assert joint_index not in {step.world.servers["S2"].commit_index for step in cluster.history}
+    assert cluster["S4"].configuration == Configuration(NEW_THREE)
+
+
+def test_a_successor_without_the_joint_entry_overwrites_it():
+    cluster = moving_to_three_new_servers(Shop)
+    Director(cluster).deliver("S1", "S4").lose_all().attempt("crash", "S1")
+    assert cluster["S4"].configuration.is_joint
+
+    cluster.elect("S2")
+    cluster.run(200)
+
+    assert cluster["S4"].configuration == Configuration(THREE, learners=NEW_THREE)
 
 
 def test_the_joint_entry_needs_the_old_majority_even_if_four_of_six_run():

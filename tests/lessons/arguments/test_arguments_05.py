@@ -1,5 +1,7 @@
 """The examples of lesson 05. `raft/test_leases.py` has a lease's restart and transfer of leadership."""
 
+import re
+
 import pytest
 
 from lessons.cells import changed, run_alone, source_of
@@ -104,6 +106,16 @@ def test_an_old_order_runs_again_in_a_new_session_with_the_same_name():
         cluster.run(seconds=61)
 
     assert owners(cluster["S1"].machine.data) == {"14": "Dan", "15": "Dan"}
+
+
+def test_the_line_for_a_friend_opens_a_shop_that_sells_a_seat_once():
+    [line] = re.findall(r"`(Cluster\(.*?)`", source_of("l5-built"))
+    cluster = run_alone(f"from raft_lab import Cluster, course\n{line}").cluster
+    cluster.run_until(leader=True)
+    for customer in ("Ben", "Cleo"):
+        cluster.run_until(cluster.order(customer, seat=14))
+
+    assert owners(cluster[cluster.leader].machine.data) == {"14": "Ben"}
 
 
 def heard_by(customer, cluster):
