@@ -4,6 +4,7 @@ import json
 import shutil
 from pathlib import Path
 
+import nbformat
 import pytest
 
 from compatibility.releases import release
@@ -137,6 +138,15 @@ def test_gradescope_keeps_the_maximum_of_an_old_assignment():
     succeed("grade", old_assignment(), "in/ada", "--student", "me", "--gradescope", "out")
     results = json.loads(Path("out/results.json").read_bytes())
     assert (results["score"], sum(test["max_score"] for test in results["tests"])) == (2, 12)
+
+
+@pytest.mark.tools
+def test_the_site_of_an_old_assignment_offers_its_tasks_and_its_points():
+    from raft_lab.tools.website.content.cells import cell_on_page
+
+    cells = nbformat.read(OLD / "lessons" / ELECTION, as_version=4).cells
+    tasks = [cell_on_page(cell, cells).task for cell in cells if cell.cell_type == "code"]
+    assert {task.name: task.points for task in tasks if task} == {"up-to-date": 2, "request-vote": 5, "tally": 5}
 
 
 @pytest.mark.parametrize("name", [ELECTION, "homework.ipynb"])

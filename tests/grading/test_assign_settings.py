@@ -48,7 +48,7 @@ def without_manual(monkeypatch):
 def test_a_new_assignment_has_a_secret_seed_that_students_do_not_get(assigning):
     said = assigning(FIRST)
     assert said.splitlines()[:4] == [
-        "Homework 1 has lesson 01: 3 tasks, 12 points, 2 students.",
+        "Homework 1 has lesson 01: 6 tasks, 19 points, 2 students.",
         "It is due on Monday, 5 October 2026, at 23:59 (UTC-5).",
         "Give students the folder hw1/students/. Keep the rest private: it has your secret seed.",
         "To set a late penalty or other points, edit hw1/assignment.toml.",
@@ -84,7 +84,8 @@ def test_a_quiz_takes_a_newer_class_list(assigning):
 
 
 def test_single_tasks_bring_only_their_lesson(assigning, without_manual):
-    assert "do not count: up-to-date, request-vote." in assigning("--exercises tally")
+    others = "up-to-date, request-vote, start-election, higher-term, heartbeats"
+    assert f"do not count: {others}." in assigning("--exercises tally")
     assert [file.name for file in HW1.glob("students/*.ipynb")] == ["01-leader-election.ipynb"]
 
 

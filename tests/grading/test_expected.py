@@ -116,7 +116,7 @@ def test_an_answer_may_use_any_name_that_raft_does_not(harmless: str):
 
 def test_timers_that_are_none_are_told_in_a_sentence():
     found = mark(also("@classmethod\ndef timers(cls, state): return 5"))
-    assert (found.points, found.summary) == (0.0, "Mine.timers returns 5; it must be a tuple of timer names")
+    assert (found.points, found.summary) == (0.0, "Your timers returns 5; it must be a tuple of timer names")
 
 
 def test_a_metaclass_is_refused_in_a_sentence():

@@ -22,6 +22,7 @@ from grading.term_files import (
     waiting,
     write_assignment,
 )
+from raft_lab.course.declarations.answer_cells import between
 from raft_lab.course.declarations.graded import GRADED
 
 LISTS = Path(__file__).with_name("exports") / "doubts"
@@ -287,10 +288,10 @@ def test_twelve_hand_ins_with_four_kinds_of_doubt_take_five_commands():
 
     def solved(folder: str) -> str:
         cells = json.loads(Path(folder, "students", lesson).read_text(encoding="utf-8"))["cells"]
-        code = ["".join(one["source"]) for one in cells if one["cell_type"] == "code"]
-        right = "return (last_log_term, last_log_index) >= (self.log.last_term, self.log.last_index)"
-        text = notebook([cell(str(number), source) for number, source in enumerate(code)])
-        return text.replace("return last_log_index >= self.log.last_index", right)
+        task = GRADED["up-to-date"]
+        code = {one["id"]: "".join(one["source"]) for one in cells if one["cell_type"] == "code"}
+        code[task.cell] = between(code[task.cell], task.solution)
+        return notebook([cell(str(number), source) for number, source in enumerate(code.values())])
 
     renamed = solved("hw1").replace("LOG_IS_UP_TO_DATE.check(UpToDate)", "").replace("class UpToDate", "class Mine2")
     texts = [solved("hw1")] * 2 + [renamed, solved("resit")] + [solved("hw1")] * 7

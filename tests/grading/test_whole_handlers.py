@@ -2,6 +2,7 @@
 
 import ast
 import json
+import re
 import shutil
 import tomllib
 from itertools import pairwise
@@ -56,8 +57,18 @@ def test_the_solution_of_an_added_task_earns_its_points(name):
 @pytest.mark.parametrize(("task", "written"), list(answers_to_added_tasks()))
 def test_an_added_task_gets_the_verdict_of_the_notebook(task, written):
     verdict, mark = answer_cells.verdict_on(task.name, written), mark_of(task, written)
-    assert (mark.points, mark.layer) == (verdict.points, verdict.layer)
-    assert mark.summary.startswith(verdict.summary)
+    assert (mark.points, mark.passed) == (verdict.points, verdict.passed)
+    if verdict.is_reminder:  # a notebook only reminds of an empty method, whereas the grader says what goes wrong
+        assert mark.layer
+    elif "set(self.id)" not in written:  # which mistake shows first then depends on the order of a set
+        assert mark.layer == verdict.layer
+        assert mark.summary.startswith(re.sub(" at 0x[0-9a-f]+", "", verdict.summary))
+
+
+def test_an_error_that_names_an_address_in_memory_is_a_final_zero():
+    mark = mark_of(GRADED["start-election"], "self.voted_for = self")
+    assert (mark.points, mark.shown) == (0, "")
+    assert "voted_for" in mark.summary
 
 
 @pytest.mark.parametrize("name", ["heartbeats", "send-entries"])

@@ -13,6 +13,7 @@ from raft_lab.check.compare.purity import as_bag
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.course.capstone.verdict import CapstoneVerdict
 from raft_lab.course.exercises.check_modes import is_brief
+from raft_lab.course.exercises.feedback.harms import without_the_class
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
@@ -158,6 +159,8 @@ class _Checker:
         """Check an answer that has been loaded. The result must depend only on `beginning` and on the replies."""
         sandbox.start_transcript()
         verdict = verdict_on(self.task, description, sandbox, self.grading.seed)
+        if verdict.summary == description.get("impure"):  # the check has not run, so it could not reword this
+            verdict = replace(verdict, summary=without_the_class(verdict.summary, str(description.get("name"))))
         mark = _without_addresses(mark_of(self.task, verdict))
         if sandbox.trouble:
             raise Ended(*sandbox.trouble)
@@ -235,8 +238,8 @@ def _had_no_time(outcome: Outcome | AnswerFailure) -> bool:
 
 def _are_alike(first: Outcome | AnswerFailure | None, second: Outcome | AnswerFailure | None) -> bool:
     """Compare two outcomes as a notebook's check does. Messages may leave in any order, such as that of a set."""
-    if isinstance(first, AnswerFailure) or isinstance(second, AnswerFailure):
-        return first == second
+    if isinstance(first, AnswerFailure) or isinstance(second, AnswerFailure):  # an error may name an address
+        return _ADDRESS.sub("", repr(first)) == _ADDRESS.sub("", repr(second))
     return first == second or as_bag(first) == as_bag(second)
 
 
