@@ -147,7 +147,9 @@ class Leader(ShownValue):
 
     _details = ("round", "reads", "in_touch", "transferee", "asked_over")
 
-    def __post_init__(self) -> None:  # handlers may pass a plain dict
+    def __post_init__(self) -> None:  # handlers may pass a plain dict, and a list
+        if type(self.reads) is not tuple:
+            object.__setattr__(self, "reads", tuple(self.reads))
         if type(self.progress) is not FrozenMap:
             object.__setattr__(self, "progress", FrozenMap(self.progress))
 

@@ -2,6 +2,7 @@
 
 import re
 
+import nbformat
 import pytest
 
 from course.answer_cells import LESSONS
@@ -9,7 +10,7 @@ from course.student import copy_lessons, new_kernel
 from raft_lab.course import Verdict, course_map
 from raft_lab.course.declarations import catalog
 from raft_lab.course.declarations.graded import GRADED
-from raft_lab.course.progress import outline, places, remember, tick
+from raft_lab.course.progress import folder, outline, places, remember, tick
 
 PASSED = Verdict(True, "Solved.", points=3)
 
@@ -72,7 +73,7 @@ class TestWhereToContinue:
     def test_after_a_finished_lesson_comes_the_next(self):
         finish("00", "01")
         assert links()[-1] == "02-log-replication.ipynb"
-        assert "12 of 116 points" in course_map().summary.totals
+        assert "19 of 133 points" in course_map().summary.totals
 
     @pytest.mark.slow
     def test_an_open_exercise_is_linked_and_so_is_the_next_lesson(self):
@@ -109,8 +110,8 @@ class TestWhereToContinue:
     @pytest.mark.slow
     def test_optional_work_keeps_its_ticks_and_points(self):
         finish("02", "08")
-        assert "26 of 116 points" in course_map().summary.totals
-        assert course_map()._repr_html_().count("✓") == 8
+        assert "36 of 133 points" in course_map().summary.totals
+        assert course_map()._repr_html_().count("✓") == 10
         assert course_map().summary.current.stop.number == "03"
 
     @pytest.mark.slow
@@ -140,7 +141,7 @@ def test_lessons_that_were_not_assigned_have_no_link_and_do_not_count(tmp_path):
         finish("01")
         assert set(links()) == {"01-leader-election.ipynb", "04-membership-changes.ipynb"}
         assert course_map().summary.current.stop.number == "04"
-        assert "12 of 25 points" in course_map().summary.totals
+        assert "19 of 32 points" in course_map().summary.totals
 
 
 @pytest.mark.slow
@@ -158,7 +159,7 @@ def test_it_has_the_times_of_both_parts():
 
 def test_it_is_light_and_says_when_it_was_made():
     html = course_map()._repr_html_()
-    assert len(html) < 40_000
+    assert len(html) < 720 * sum(len(card.stop.items) for card in course_map().cards)
     assert re.search(r"As of \d+ \w+ \d{4}", html)
     assert not re.search(r"<(script|style|svg)", html)  # JupyterLab removes them from untrusted notebooks
 
@@ -169,13 +170,25 @@ class TestTheEndOfALesson:
     def test_it_has_the_lessons_ticks_in_the_order_of_its_cells(self):
         finish("01", but=["up-to-date"])
         assert repr(course_map("01")).splitlines() == [
-            "Lesson 01: 10 of 12 points",
+            "Lesson 01: 17 of 19 points",
             "✓ Your shift as a voter",
-            "✓ Count the votes",
-            "· Whose log is up-to-date",
+            "✓ Start an election",
+            "✓ Move to a higher term",
             "✓ Answer a RequestVote",
+            "✓ Count the votes",
+            "✓ Keep the leader",
+            "· Whose log is up-to-date",
             "Next: 02 Log replication",
         ]
+
+    @pytest.mark.slow
+    def test_a_task_that_an_older_copy_lacks_is_not_missing(self):
+        file = folder.beside_the_notebooks() / "01-leader-election.ipynb"
+        older = nbformat.read(file, as_version=4)
+        older.cells = [cell for cell in older.cells if cell.id != "l1-heartbeats-answer"]
+        nbformat.write(older, file)
+        finish("01", but=["heartbeats"])
+        assert repr(course_map("01")).startswith("Lesson 01: 17 of 17 points")
 
     @pytest.mark.slow
     def test_it_links_an_open_task_and_names_the_levels_of_the_game(self):
@@ -190,8 +203,8 @@ class TestTheEndOfALesson:
         assert repr(course_map(lesson)).splitlines()[-1].startswith(following)
 
     @pytest.mark.slow
-    def test_the_link_to_practice_leads_to_the_lessons_own(self):
-        assert re.search(r'href="01-[\w.-]+#Optional-practice[^>]+>practise', course_map(1)._repr_html_())
+    def test_the_link_to_practice_leads_to_its_heading_in_lesson_13(self):
+        assert re.search(r'href="13-[\w.-]+#[^>]+>practise', course_map(1)._repr_html_())
         assert "practise" not in course_map(6)._repr_html_()
 
     @pytest.mark.slow

@@ -91,10 +91,10 @@ def test_after_a_repair_the_old_step_still_shows_the_helper_as_it_was(check):
     helper = "def helper(self, last_log_index, last_log_term):\n    {}\n"
     wrong = check("up-to-date", helper.format("return True") + cell)
     right = check("up-to-date", helper.format(RIGHT) + cell)
-    edit = finding_of(right._cluster).edit
+    edit = finding_of(right._repaired).edit
     assert (edit.now, edit.ending_now) == (finding_of(wrong._cluster).wrong_step, "NO HARM")
     assert "return True" in str(edit.before.lines)
-    assert RIGHT in lines_in(right, edit.now)
+    assert RIGHT in str(right._repaired.tape[edit.now].lines)
 
 
 def test_a_repaired_run_is_no_pass(check):

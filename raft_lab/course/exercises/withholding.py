@@ -55,6 +55,11 @@ def _is_of_the_course(notebook: Path) -> bool:
     return is_named or is_assigned(notebook) or bool(_facts_of(notebook).grade_ids)
 
 
+def tasks_in(notebook: Path) -> frozenset[str]:
+    """Return the names of the tasks for which a notebook has a cell."""
+    return _facts_of(notebook).grade_ids
+
+
 def is_assigned(notebook: Path) -> bool:
     """Return whether a file is a notebook with work to hand in, from any version of `raft-lab assign`."""
     return _facts_of(notebook).is_assigned

@@ -135,7 +135,7 @@ def achieved(item: Item) -> Achievement | Unusable | None:
         return None
     saved = saving.load(my_raft, item.key)
     # A file with code may have been edited on purpose, so only a damaged tick is restored.
-    is_damaged_tick = saved is Unusable.CHANGED and _is_puzzle(item)
+    is_damaged_tick = saved is Unusable.CHANGED and is_puzzle(item)
     if saved and not is_damaged_tick:
         return saved
     # A notebook has its own record of what was achieved in it, perhaps on another computer.
@@ -151,12 +151,13 @@ def _achieved_in(notebook: Path, item: Item) -> Achievement | None:
     record = notebooks.recorded_in(notebook).get(item.name)
     if record is None:
         return Achievement(item.key) if item.task is None and item.key in notebooks.ticks_in(notebook) else None
-    if _is_puzzle(item):
+    if is_puzzle(item):
         return Achievement(item.key, line=record.line, solved_in=notebook.name)
     return Achievement(item.key, module=_module_of(item, record))
 
 
-def _is_puzzle(item: Item) -> bool:
+def is_puzzle(item: Item) -> bool:
+    """Return whether an item is solved in a lab, and not with code."""
     return item.task is None or hasattr(item.task.exercise, "puzzle")
 
 
@@ -194,7 +195,7 @@ def passed_answer(exercise: object) -> Any:
     achievement = achieved(item) if item else None
     if item is None or not isinstance(achievement, Achievement):
         return None
-    if _is_puzzle(item):
+    if is_puzzle(item):
         return achievement.line or None
     if not achievement.module:
         return memory.passed.get(item.key)
@@ -274,7 +275,7 @@ def _how_to_check(item: Item) -> str:
     place = f"In lesson {item.notebook[:2]}"
     if heading := places.heading_of(item):
         place += f", under “{heading}”"
-    if item.task is None or _is_puzzle(item):
+    if item.task is None or is_puzzle(item):
         return f"{place}, solve the puzzle in the lab."
     if on_a_page():
         return f"{place}, press Check below the code that defines {item.task.defines}."

@@ -4,10 +4,13 @@ from dataclasses import replace
 from html import escape
 
 from raft_lab.course.folders import lesson_folders
+from raft_lab.course.folders import folder_of
 from raft_lab.course.progress import folder, look, map_html, places
 from raft_lab.course.progress.map_html import Card, Summary
 
 _GAME = next(folder.notebook[:2] for folder in lesson_folders() if folder.outline.get("has_the_game"))
+_PROOF = "13"
+_ABOUT_LOGS = ("01", "02")  # the lessons whose practice is in that one
 _PAGES = {"figure-2.md": "all rules", "glossary.md": "the glossary"}
 
 
@@ -111,7 +114,10 @@ def _more_to_do(lesson: Card, cards: tuple[Card, ...]) -> str:
     levels = [str(level.number) for level in LEVELS if level.lesson == int(lesson.stop.number)]
     if len(levels) > 1 and addresses[_GAME]:
         links.append(look.link(addresses[_GAME], f"break these rules in levels {', '.join(levels)} of the game"))
-    if practice := places.address_of_practice(lesson.stop.notebook):
+    practice = places.address_of_practice(lesson.stop.notebook)
+    if not practice and lesson.stop.number in _ABOUT_LOGS:
+        practice = places.address_of_practice(folder_of(_PROOF).notebook)
+    if practice:
         links.append(look.link(practice, "practise with new logs"))
     home = folder.beside_the_notebooks()
     links += [look.link(page, words) for page, words in _PAGES.items() if home and (home / page).is_file()]

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from raft_lab.base.browser import on_a_page
+from raft_lab.course.exercises.withholding import tasks_in
 from raft_lab.course.progress import answers, closing, folder, map_html, outline, places
 from raft_lab.course.progress.map_html import Card, Summary
 from raft_lab.course.progress.outline import Item, Stop
@@ -111,7 +112,12 @@ def _card(stop: Stop, address: str, has_other_lessons: bool) -> Card:
     """Return a lesson with the student's ticks.
 
     A notebook may lack a challenge, or a goal of an earlier edition. So these are on the card only if they have a tick.
+    The same goes for a task with code that the student's copy lacks, because that is older, or an assignment.
     """
+    cells = {task for copy in folder.copies_of_lesson(stop.notebook) for task in tasks_in(copy)}
+    if any(item.name in cells for item in stop.items):
+        lacking = [item for item in stop.items if not answers.is_puzzle(item) and item.name not in cells]
+        stop = replace(stop, items=tuple(item for item in stop.items if item not in lacking or _with_a_tick([item])))
     challenges = tuple(item for item in stop.items if item.task and item.task.is_challenge)
     usual = (item for item in stop.items if item not in challenges)
     stop = replace(stop, items=(*usual, *_with_a_tick(challenges + stop.earlier_goals)))

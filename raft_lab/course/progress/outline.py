@@ -5,15 +5,12 @@ import re
 import tomllib
 from collections.abc import Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from raft_lab.base.values import Value
 from raft_lab.course.declarations import catalog
 from raft_lab.course.folders import folder_of, lesson_folders
 from raft_lab.course.lessons.declaration import Task, task_of
-
-if TYPE_CHECKING:
-    from raft_lab.course.exercises.exercise import Exercise
 
 MINUTES = Path(__file__).with_name("minutes.toml")
 _AFTERNOON_MINUTES = 150  # from here on, minutes would suggest a precision that the estimate lacks
@@ -144,7 +141,7 @@ def stop_of(number: str) -> Stop:
     )
 
 
-def handlers(lessons: Iterable[str] = ("01", "02", "03", "04", "05")) -> "dict[Exercise, Item]":
+def handlers(lessons: Iterable[str] = ("01", "02", "03", "04", "05")) -> dict[Any, Item]:
     """Return the exercises of some lessons in which students write a handler that Raft's server lacks, in order."""
     found: dict[Any, Item] = {}
     for stop in map(stop_of, lessons):

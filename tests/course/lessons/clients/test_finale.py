@@ -105,7 +105,7 @@ def test_every_handler_runs_in_the_act_that_gives_it_credit():
     night = finale.opening_night()
     credited = {name: number for number, act in enumerate(ACTS) for name in act.handlers}
     assert [handler.name for handler in night.handlers if credited[handler.name] not in handler.acts] == []
-    assert "All 13 of your handlers ran." in played(night)
+    assert "All 18 of your handlers ran." in played(night)
 
 
 def test_the_handlers_run_in_the_lab_itself_and_call_each_other():
@@ -165,7 +165,7 @@ def test_an_answer_that_fails_in_this_run_is_left_out_with_the_reason():
     solve_all()
     remember(COMPACT, Fails, PASSED)
     night = finale.opening_night()
-    assert "12 of the 13 handlers are yours" in repr(night)
+    assert "17 of the 18 handlers are yours" in repr(night)
     assert "Your on_compact is left out." in repr(night)
     assert "ZeroDivisionError" in repr(night)
     played(night)
@@ -191,7 +191,7 @@ def test_my_shop_runs_the_draft():
     assert cluster.leader is None
 
 
-@pytest.mark.parametrize("exercises", [(), (MAY_WRITE,), ("TALLY",)])
+@pytest.mark.parametrize("exercises", [(MAY_WRITE,), ("TALLY",)])
 def test_my_shop_takes_only_exercises_about_servers(exercises):
     with pytest.raises(RaftLabError, match="REQUEST_VOTE"):
         my_shop(*exercises)

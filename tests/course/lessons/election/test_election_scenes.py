@@ -42,7 +42,7 @@ def test_only_a_shop_gets_real_orders(scenario) -> None:
 def test_noors_last_try_says_what_the_voting_rule_did(is_up_to_date, outcome) -> None:
     voter = type("Voter", (Shop,), {"log_is_up_to_date": is_up_to_date})
 
-    assert outcome in election._outcome_of_the_attack(election._attack_on_bens_seat(voter))
+    assert outcome in election._outcome_of_the_attack(election._attack_on_bens_seat(voter), "Your")
 
 
 def test_when_noors_last_try_fails_no_server_shows_cleos_order_as_pending() -> None:
