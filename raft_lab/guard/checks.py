@@ -119,6 +119,8 @@ def _check_fields(server: Core) -> None:
     for field, types in FIELD_TYPES.items():
         value = getattr(server, field)
         if not isinstance(value, types) or isinstance(value, bool):
+            if isinstance(value, type) and issubclass(value, types):
+                raise HandlerError(f"{class_name} set self.{field} to a class. To make one, write {value.__name__}(…)")
             expected = " or ".join("None" if kind is type(None) else kind.__name__ for kind in types)
             raise HandlerError(f"{class_name} set self.{field} to {value!r}; it must be {expected}")
         if isinstance(value, int) and abs(value) >= _BEYOND_64_BITS:

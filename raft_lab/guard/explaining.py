@@ -118,11 +118,20 @@ def _message_being_created(error: BaseException) -> type | None:
     return None
 
 
+_FROZEN = "Messages, entries, roles and keys cannot be changed: create a new one with `dataclasses.replace(…)`."
+_NEW_PROGRESS = "Such a value cannot be changed. A leader calls `self.note_progress(peer, Progress(…))` with a new one."
+_FOR_FROZEN_FIELDS = {
+    "votes": "A role cannot be changed, so assign a new one: `self.role = Candidate(…)`.",
+    "next_index": _NEW_PROGRESS,
+    "match_index": _NEW_PROGRESS,
+}
+
+
 def _suggestion_for(error: BaseException) -> str:
     if kind := _message_being_created(error):
         return f"{mistake('fields of a message', kind)}."
     if isinstance(error, FrozenInstanceError):
-        return "Messages, entries, roles and keys cannot be changed: create a new one with `dataclasses.replace(…)`."
+        return next((advice for field, advice in _FOR_FROZEN_FIELDS.items() if repr(field) in str(error)), _FROZEN)
     missing = error.name if isinstance(error, AttributeError) and isinstance(error.obj, Core) else None
     if missing and (advice := advice_on_unsupported(missing)):
         return f"{advice}."

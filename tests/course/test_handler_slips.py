@@ -79,3 +79,16 @@ def test_an_answer_that_does_exactly_what_raft_does_needs_no_search(monkeypatch)
     for search in ("compared", "shortest_run", "random_run"):
         monkeypatch.delattr(Exercise, search)
     assert verdict_on("request-vote").passed
+
+
+@pytest.mark.parametrize(
+    ("task", "old", "new", "advice"),
+    [
+        ("higher-term", "Follower()", "Follower", "write Follower(…)"),
+        ("tally", "self.role = Candidate(self.role.votes | {m.src})", "self.role.votes |= {m.src}", "Candidate(…)"),
+        ("append-reply", "self.advance_commit_index()", "known.match_index = 3", "self.note_progress("),
+        ("append-reply", "(match_index + 1, match_index)", "(match_index, match_index + 1)", "The order is Progress("),
+    ],
+)
+def test_a_slip_in_a_whole_handler_gets_the_advice_of_its_lesson(task, old, new, advice):
+    assert advice in answer_cells.verdict_on(task, GRADED[task].solution.replace(old, new)).summary

@@ -62,7 +62,7 @@ _STEPS_BETWEEN_LOOKS = 20  # how often a `Goal` looks whether it is reached
 _STEPS_OF_A_STALL = 60  # how many steps of a missed goal are searched for the mistake
 _AFTER_THE_MISTAKE = 8  # how many more are shown
 _OTHER_CASES = 40  # in how many situations to look for an error that a lab can show
-_WHERE_TO_WRITE = "Write your code in place of “pass”, and check it again."
+_WHERE_TO_WRITE = "Write your code in place of “pass”. If the cell has a method twice, only the last one counts."
 
 Opening = Callable[[type[Server]], Cluster]
 """A function that makes a cluster of the answer's servers in a certain state."""

@@ -120,7 +120,7 @@ def name_of(exercise: object) -> str:
 def work_up_to(last: Exercise | None) -> Work:
     """Collect the answers that have passed. For the `last` task, take the latest one, unless that is empty."""
     if last is not None and not name_of(last):
-        raise RaftLabError(f"up_to is a task of lessons 01 to 05, such as TALLY, and not {last!r:.60}")
+        raise RaftLabError(f"up_to is a task of lessons 01 to 05, such as TALLY without quotes, and not {last!r:.60}")
     last_lesson = next((number for number, tasks in METHODS.items() if name_of(last) in tasks), max(METHODS))
     work = Work({}, {})
     for exercise, item in outline.handlers(number for number in METHODS if number <= last_lesson).items():

@@ -117,7 +117,8 @@ class WorkbenchSession(LabSession):
             step, trace = self._failing
             error = next((visit for visit in reversed(trace.visits) if visit.error), None)
             last = error or next(reversed(trace.visits), None)
-            marked = last.own() if last else None
+            own = last.own() if last else None
+            marked = own.call if own and not error else own  # without an error, the last line may be right
             assert step.parent is not None
             news["failing"] = {"after": step.parent.id, "code": encode_code(step, trace, self._table, marked)}
         functions = self._table.encoded

@@ -266,7 +266,7 @@ def _what_the_lab_shows(run: "Counterexample") -> str:
 def _links_for(summary: str) -> str:
     """Return links to the sources that a headline cites, or ''."""
     links = [_link(source) for source in _SOURCES.finditer(summary)]
-    return f"Read it in the source: {', '.join(links)}." if links else ""
+    return f"Read the rule in {', '.join(links)}." if links else ""
 
 
 def folded(title: str, content: str) -> str:

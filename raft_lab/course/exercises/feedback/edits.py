@@ -120,7 +120,7 @@ def fate_of(run: FailingRun, replay: Replay) -> str:
     if replay.has_failed:
         return f"Your previous failing run {'still' if run.finding.failing else 'now'} stops with an error."
     if run.finding.failing:
-        return "Your previous failing run no longer stops with an error."
+        return "Your edit has removed the previous error."
     if replay.changed is None:
         return "Your edit changes no step of your previous failing run."
     change = f"Your edit changes step {replay.changed.id} of your previous failing run"

@@ -9,10 +9,12 @@ from raft_lab.course.exercises.feedback.edits import fate_of, kept, note, replay
 from raft_lab.course.exercises.feedback.reached_lines import Unreached, unreached_in_words
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.exercises.way_out import fingerprint
-from raft_lab.course.progress.answers import memory
+from raft_lab.course.progress.answers import memory, passed_answer
 from raft_lab.course.progress.growing import name_of
 from raft_lab.course.progress.milestones import with_the_milestone
 from raft_lab.guard.printing import silence
+
+_STILL_SAVED = "Later tasks still use your earlier answer, which has passed."
 
 
 class RunsInACluster(Protocol):
@@ -37,7 +39,9 @@ def with_a_workbench(verdict: Verdict, exercise: RunsInACluster, answer: Any, un
             if cluster is None:
                 return verdict
             if not (verdict.passed or verdict.is_reminder):
-                return _after_a_failure(verdict, exercise, answer, cluster)
+                verdict = _after_a_failure(verdict, exercise, answer, cluster)
+                has_passed_before = name_of(exercise) and passed_answer(exercise)
+                return replace(verdict, _news=f"{verdict._news} {_STILL_SAVED}") if has_passed_before else verdict
             if verdict.counterexample:  # the task was to hide a bug
                 return replace(verdict, _cluster=cluster)
             cluster = note(_repaired_run(exercise, answer) or cluster, unreached=frozenset(unreached))

@@ -2,20 +2,20 @@
 
 from raft_lab import Cluster
 from raft_lab.course.progress.milestones import Milestone, first_step, sell, with_a_leader
+from raft_lab.course.staging.directing import answer_to
 from raft_lab.sim import Step
 from raft_lab.sim.shop.orders import SOLD_OUT
 
 
 def _survives_a_power_cut(cluster: Cluster) -> Step | None:
     sell(cluster, "Ben", 14)
-    for name in cluster.servers:
-        cluster.crash(name)
+    crashes = [cluster.crash(name) for name in cluster.servers]
     for name in cluster.servers:
         cluster.restart(name)
     if cluster.violations or not cluster.run_until(leader=True, at_most_ms=2000):
         return None
     cluster.order("Cleo", seat=14)
-    return first_step(cluster, lambda world: any(visit.answer == SOLD_OUT for visit in world.customers.all_visits()))
+    return crashes[-1] if first_step(cluster, lambda _: answer_to("Cleo", cluster) == SOLD_OUT) else None
 
 
 def _shortens_the_log(cluster: Cluster) -> Step | None:
@@ -42,7 +42,7 @@ def _catches_up(cluster: Cluster) -> Step | None:
 MILESTONES = {
     "persist": Milestone(
         "your servers save nothing, so a power cut erases Ben's order.",
-        "Your Raft has survived a power cut! Cleo hears that Ben's seat is sold.",
+        "Your Raft survives this power cut! Step on, and Cleo hears “sold out”.",
         _survives_a_power_cut,
         with_a_leader,
     ),

@@ -115,7 +115,11 @@ def check_analysis(
         return Verdict(False, "Begin with `summary`, a table with one row for each limit.", is_reminder=True)
     display(summary)  # type: ignore[no-untyped-call]
     if not isinstance(figure, Figure) or not figure.data:
-        return Verdict(False, "Now draw your table with plotly, and call the chart `figure`.", is_reminder=True)
+        return Verdict(
+            False,
+            "Now draw your table with plotly, and call the chart `figure`. Leave out `.show()`.",
+            is_reminder=True,
+        )
     display(styled(figure))  # type: ignore[no-untyped-call]
     if mistake := _mistake_in_advice(results, max_replay, best_limit):
         return Verdict(False, mistake, is_reminder=best_limit is None)

@@ -63,7 +63,7 @@ MILESTONES = {
     ),
     "tally": Milestone(
         "the votes arrive, but nobody counts them.",
-        "Your Raft has elected its first leader! Press Play. How long does it last?",
+        "Your Raft has elected its first leader! Keep stepping. How long does it last?",
         partial(_some_server, lambda state: state.is_leader),
     ),
     "heartbeats": Milestone(

@@ -20,12 +20,6 @@ def _is_stored_by(copies: int, cluster: Cluster) -> Step | None:
     return first_step(cluster, lambda world: sum(map(_has_the_order, world.servers.values())) >= copies, within_ms=140)
 
 
-def _repairs_all_logs(cluster: Cluster) -> Step | None:
-    """Show the first reply, because the repair is worth watching."""
-    first_reply = cluster.run_until("AppendEntriesReply", at_most_ms=100)
-    return first_reply if first_step(cluster, has_equal_logs, within_ms=2000) else None
-
-
 MILESTONES = {
     "send-entries": Milestone(
         "your leader ignores Ben's order.",
@@ -41,8 +35,8 @@ MILESTONES = {
     ),
     "append-reply": Milestone(
         "the leader ignores every reply, so these seven logs from Figure 7 of the paper stay different.",
-        "Your Raft repairs all seven logs of the paper's Figure 7. Press Play to watch.",
-        _repairs_all_logs,
+        "Your leader has repaired all six followers of the paper's Figure 7.",
+        lambda cluster: first_step(cluster, has_equal_logs, within_ms=2000),
         taking_over(partial(scenarios.figure_7_start, Shop)),
     ),
     "commit-rule": Milestone(

@@ -11,6 +11,7 @@ from raft_lab.check.compare.situations.topics import Topic
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.exercise import Goal, new_cluster, opened_by_raft
 from raft_lab.course.exercises.lesson_exercise import BasicExercise, LessonExercise
+from raft_lab.course.exercises.missing_methods import server_without
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.declaration import Lesson
@@ -26,6 +27,7 @@ from raft_lab.course.lessons.replication.checks.log_repair import (
 from raft_lab.course.staging.directing import has_equal_logs
 from raft_lab.guard.tracing.listing import lines_run
 from raft_lab.raft.state import ClientRequest, Receive
+from raft_lab.raft.state import Progress as FollowersProgress
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.invariants.of_raft import RAFT_INVARIANTS
 from raft_lab.sim.scenarios import Director
@@ -100,7 +102,6 @@ ADVANCE_COMMIT_INDEX = _ExerciseOnLogs(
         (opened_by_raft(scenarios.two_commands_on_their_way), Bounds(term=1, states=2_000)),
         (new_cluster(3), Bounds(term=1, commands=1, states=3_000)),
     ),
-    source="Figure 2, rules for leaders,",
     taught=_TAUGHT,
 )
 LESSON.exercise(
@@ -288,8 +289,22 @@ SEND_ENTRIES = BasicExercise(
 )
 LESSON.exercise("send-entries", "Take an order, and send it", SEND_ENTRIES, cell="l2-send-answer", defines="Sends")
 
+_ON_A_REPLY = ("on_append_entries_reply", "note_match", "hear")
+
+
+class _NotesProgress(server_without(_ON_A_REPLY)):  # type: ignore[misc]
+    def note_progress(self, peer: str, progress: FollowersProgress) -> None:
+        """Refuse swapped arguments. Otherwise, the next line would fail, and get the blame."""
+        if progress.next_index <= self.log.last_index < progress.match_index:
+            raise ValueError(
+                "this match_index is beyond the leader's log. The order is Progress(next_index, match_index)"
+            )
+        Server.note_progress(self, peer, progress)
+
+
 APPEND_REPLY = BasicExercise(
-    missing=("on_append_entries_reply", "note_match", "hear"),
+    missing=_ON_A_REPLY,
+    base=_NotesProgress,
     kinds=("AppendEntriesReply",),
     stages=(
         (_conflict, Bounds(term=4, states=2_000)),

@@ -29,6 +29,8 @@ def badge_of(step: Step) -> str:
     parts = modified.split(", ")
     if parts[0].startswith(HANDLERS_OF) and is_the_readers(step.world.behaviour):
         parts[0] = f"{YOUR_CODE} and some of ours" if traits.lent_tasks else YOUR_CODE
+    elif traits.is_unfinished:
+        parts[0] = "an unfinished Raft"
     elif parts[0].startswith(HANDLERS_OF) and traits.is_page:
         parts[0] = "Raft on one page"
     return ", ".join(_PLAIN_WORDS.get(part) or _with_name_of_clause(part) for part in parts)
