@@ -33,7 +33,12 @@ from .lessons.election.tasks import (
     TWO_LEADERS as TWO_LEADERS,
 )
 from .lessons.etcd.tasks import CHANGE as CHANGE, INCREMENT as INCREMENT, WEB_PAGE as WEB_PAGE
-from .lessons.kubernetes.tasks import HANDOVER as HANDOVER, MAY_TAKE_OVER as MAY_TAKE_OVER, MAY_WRITE as MAY_WRITE
+from .lessons.kubernetes.tasks import (
+    ELECTOR as ELECTOR,
+    HANDOVER as HANDOVER,
+    MAY_TAKE_OVER as MAY_TAKE_OVER,
+    MAY_WRITE as MAY_WRITE,
+)
 from .lessons.membership.tasks import (
     HAS_QUORUM as HAS_QUORUM,
     LEAVE_JOINT as LEAVE_JOINT,

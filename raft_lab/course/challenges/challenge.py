@@ -92,7 +92,7 @@ class ChallengeRun(ABC):
 
 @dataclass(eq=False, repr=False)
 class Challenge:
-    """An extra task in which students write a small program. It passes if it does its job in every run.
+    """A task in which students write a small program. It passes if it does its job in every run.
 
     Attributes:
         points: how many points a right answer earns.

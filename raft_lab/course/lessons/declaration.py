@@ -75,6 +75,11 @@ class Task(Value):
         return self.is_ours and self.cell.endswith("-challenge-answer")
 
     @property
+    def is_played(self) -> bool:
+        """Whether its check plays runs with the answer, as that of a challenge does."""
+        return self.is_ours and hasattr(self.exercise, "_contestant")
+
+    @property
     def is_extra(self) -> bool:
         """Whether its lesson calls it an "Extra task". Students get it, but it counts only if it is named."""
         return self.is_ours and self.name == "back-up"

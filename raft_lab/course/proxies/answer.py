@@ -70,8 +70,8 @@ class Answerer:
         if task.is_capstone:  # its check asks for all else, stage by stage
             return Description(kind="page", name=getattr(self.answer, "__name__", ""))
         exercise: Any = task.exercise
-        self.yields_instructions = issubclass(exercise._run.agent, ProgramAgent) if task.is_challenge else task.is_ours
-        if task.is_challenge:
+        self.yields_instructions = issubclass(exercise._run.agent, ProgramAgent) if task.is_played else task.is_ours
+        if task.is_played:
             refusal = exercise._refusal(self.answer)
             self.answer = exercise._contestant(self.answer).converse  # the grader calls this to start each copy
             return Description(kind="challenge", refused=refusal)

@@ -165,7 +165,7 @@ def verdict_on(task: Task, description: Description, sandbox: Asker, seed: int) 
         return Verdict(False, str(reason)[:1000], failure_kind=kind)
     if task.is_capstone:
         answer = _for_page(description, sandbox)
-    elif task.is_challenge:
+    elif task.is_played:
         answer = _for_challenge(description, sandbox)
     else:
         answer = _proxy(task.exercise, description, sandbox)

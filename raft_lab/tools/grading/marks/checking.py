@@ -290,7 +290,7 @@ def mark_of(exercise: Task | str, verdict: Verdict, course: Course = OURS) -> Ma
             steps=tuple(sentence.strip() for sentence in run.sentences()),
             run=playable(run),
         )
-    if isinstance(exercise, Task) and exercise.is_challenge and not verdict.passed:
+    if isinstance(exercise, Task) and exercise.is_played and not verdict.passed:
         mark = replace(mark, found=verdict.looked, looked="")  # the steps of its run
     if isinstance(verdict, CapstoneVerdict):
         mark = replace(mark, found=f"{verdict.where}\n\n{verdict.harm}".strip())

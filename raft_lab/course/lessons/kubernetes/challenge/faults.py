@@ -24,9 +24,18 @@ class Kind(Enum):
     FREEZE_AFTER = auto()
     LOST_ANSWER = auto()
     LATE_REQUEST = auto()
+    LOST_WRITES = auto()
+    REFUSED_WRITES = auto()
+    SLOW_WRITES = auto()
 
 
 OF_A_REQUEST = (Kind.FREEZE_BEFORE, Kind.FREEZE_AFTER, Kind.LOST_ANSWER, Kind.LATE_REQUEST)
+OF_WRITES = {
+    Kind.LOST_WRITES: "never reach etcd, and raise Unknown",
+    Kind.REFUSED_WRITES: "fail with an EtcdError",
+    Kind.SLOW_WRITES: "take effect at once, but their answers are slow",
+}
+"""These hit all writes of a pod for a while, but no read. Only the task `elector` has them."""
 PLANNED = (Kind.STOP, Kind.SLOW_TICKETS)
 """If a run has only these, no customer may lose a ticket."""
 
@@ -50,11 +59,11 @@ def scripts(choices: Choices) -> Iterator[FaultScript]:
     yield from _for_the_leader()
     yield from _for_the_standby()
     yield from _with_a_lost_race()
+    kinds = [kind for kind in Kind if kind not in OF_WRITES]
     for _ in range(_DRAWN_RUNS):
         times = sorted(choices.between(0, 250) / 10 for _ in range(3))
         drawn = tuple(
-            Fault(at_s, choices.one_of(list(Kind)), choices.between(0, 2), on_standby=choices.happens(0.3))
-            for at_s in times
+            Fault(at_s, choices.one_of(kinds), choices.between(0, 2), on_standby=choices.happens(0.3)) for at_s in times
         )
         yield FaultScript(drawn, start=choices.between(0, 19) / 10)
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.course.lessons.kubernetes.challenge import pod as pods
 from raft_lab.guard.explaining import explain, explained
 from raft_lab.guard.work_limit import limited
 from raft_lab.kube.election.elector import SECOND
@@ -38,10 +39,11 @@ class Period:
     end_s: float
 
 
-class Pod:
-    """What an elector can use of its pod: the `name`, the `clock`, and `work_until`."""
+class Pod(pods.Pod):
+    """What an elector can use of its pod: the `name`, the `clock`, `may_take_over` and `work_until`."""
 
     def __init__(self, name: str, run_time_s: Callable[[], float], work: list[Period]) -> None:
+        super().__init__()
         self.name = name
         self._run_time_s = run_time_s
         self._work = work

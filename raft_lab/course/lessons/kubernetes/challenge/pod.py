@@ -1,11 +1,22 @@
 """The pod as the student's elector sees it. It only notes what the elector asks for, and the run does the rest."""
 
 import math
+from collections.abc import Callable
 from typing import Any
 
 from raft_lab.course.challenges.agents import ProgramAgent
+from raft_lab.kube.election.elector import SECOND
+from raft_lab.kube.records import LeaderElectionRecord
 
 NEXT_SEAT = "next seat"
+LEASE_DURATION_S = 15
+
+MayTakeOver = Callable[[LeaderElectionRecord, int, int], bool]
+
+
+def usual_may_take_over(record: LeaderElectionRecord, observed_at: int, now: int) -> bool:
+    """Decide for the pods of a check, so that an elector's verdict does not depend on another answer."""
+    return not record.holder_identity or now - observed_at > record.lease_duration_seconds * SECOND
 
 
 class Pod:
@@ -17,16 +28,24 @@ class Pod:
         is_printing: whether one of its tickets is on its way to the printer.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, rule: MayTakeOver = usual_may_take_over) -> None:
         self.name = ""
         self.is_stopping = False
         self.is_printing = False
+        self._rule = rule
         self._clock = 0.0
         self._orders: list[tuple[Any, ...]] = []
 
     def clock(self) -> float:
         """Return the time by this pod's own clock, in seconds."""
         return self._clock
+
+    def may_take_over(self, holder: str | bytes, seen_at: float) -> bool:
+        """Return whether this pod may take a Lease that names `holder`, and that it saw change at `seen_at`."""
+        if not isinstance(holder, str | bytes):
+            raise TypeError(f"The holder is the name in the Lease, such as lease.value.decode(), not {holder!r:.40}")
+        record = LeaderElectionRecord(holder.decode() if isinstance(holder, bytes) else holder, LEASE_DURATION_S)
+        return self._rule(record, round(_number(seen_at, "seen_at") * SECOND), round(self.clock() * SECOND))
 
     def next_seat(self, token: float) -> tuple[str, float]:
         """Return a request to yield. It shows the printer a token, and asks for the next free seat."""

@@ -16,9 +16,9 @@ from raft_lab.course.challenges.challenge import ChallengeRun
 from raft_lab.course.challenges.transcript import HarmDone
 from raft_lab.course.lessons.kubernetes.challenge import faults
 from raft_lab.course.lessons.kubernetes.challenge.elector_chart import chart_of
-from raft_lab.course.lessons.kubernetes.challenge.faults import OF_A_REQUEST, PLANNED, Fault, Kind
+from raft_lab.course.lessons.kubernetes.challenge.faults import OF_A_REQUEST, OF_WRITES, PLANNED, Fault, Kind
 from raft_lab.course.lessons.kubernetes.challenge.own_elector import KEY, Holder, Period
-from raft_lab.course.lessons.kubernetes.challenge.pod import ElectorAgent, is_next_seat
+from raft_lab.course.lessons.kubernetes.challenge.pod import LEASE_DURATION_S, ElectorAgent, is_next_seat
 from raft_lab.course.lessons.kubernetes.clauses.fencing import FencedPrinter
 from raft_lab.course.lessons.kubernetes.clauses.printer import PrintJob
 from raft_lab.kube.election.elector import SECOND
@@ -36,7 +36,6 @@ Activity = Generator[float, None, Any]
 """Yields the seconds for which it waits."""
 
 HANDOVER_S = 10
-_LEASE_DURATION_S = 15
 _LONGEST_WORK_S = 12  # without a renewal: RetryPeriod + RenewDeadline
 _LEEWAY_S = 0.1  # for these two durations, since an elector may count from a request or from its answer
 _CLOCKS_AT_START_S = (3600, 100, 7200)
@@ -45,6 +44,7 @@ _SHORTEST_PAUSE_S = 0.1  # so that an elector that looks at its pod in a tight l
 _TICKET_S = 0.9
 _TIMEOUT_S = 5
 _SLOW_S = 7
+_SLOW_ANSWER_S = 3.3  # a little more than the gap between the longest work and LeaseDuration
 _RESTART_S = 8
 _LONG_S = 24  # of a freeze, a cut or a delay: long enough for a successor to start
 _RECOVERY_S = 25  # enough to see the last renewal, wait for LeaseDuration, and print a ticket
@@ -54,7 +54,7 @@ _RECONNECT_S = 0.5  # if a freeze delays a pod's watches, they need this much lo
 
 
 @dataclass
-class _PodState:
+class PodState:
     """What the run knows about a pod. All times are seconds since the run began."""
 
     name: str
@@ -74,6 +74,8 @@ class _PodState:
     slow_until: float = 0
     cut_until: float = 0
     frozen_until: float = 0
+    write_fault: Kind | None = None
+    write_fault_until: float = 0
     watches_delayed_until: float = 0
 
     def works_at(self, now: float) -> bool:
@@ -85,6 +87,7 @@ class HandoverRun(ChallengeRun):
 
     agent = ElectorAgent
     heading = "time"
+    standstill = "The printer has stood still"
     brief_step = 5  # its runs are long, and the grader's encoding makes each of them several times as slow
     scripts = staticmethod(faults.scripts)
 
@@ -96,7 +99,7 @@ class HandoverRun(ChallengeRun):
         self._store, _ = apply(Store(), Put(KEY, b""))
         self._holders = [Holder("", Period(0, math.inf))]
         self._printer = FencedPrinter()
-        self._pods: list[_PodState] = []
+        self._pods: list[PodState] = []
         self._last_sale = 0.0
         self._last_renewal = 0.0
         self._faults_end = 0.0  # of the faults that have begun
@@ -109,9 +112,7 @@ class HandoverRun(ChallengeRun):
         while (end := self._calm_since() + _RECOVERY_S) > self._now:
             self._run_until(end)
         if self._now - self._last_sale > _TIMEOUT_S:
-            raise HarmDone(
-                f"The printer has stood still for {self._now - self._last_sale:.0f} s, although nothing is broken."
-            )
+            raise HarmDone(f"{self.standstill} for {self._now - self._last_sale:.0f} s, although nothing is broken.")
 
     def picture(self) -> str:
         """Return a chart of who worked and who held the Lease, above the steps."""
@@ -158,6 +159,9 @@ class HandoverRun(ChallengeRun):
         match fault.kind:
             case kind if kind in OF_A_REQUEST:
                 pod.request_faults[pod.requests + 1 + fault.spared] = fault
+            case kind if kind in OF_WRITES:
+                pod.write_fault, pod.write_fault_until = kind, self._now + _LONG_S
+                self._disturb(pod, _LONG_S + _TIMEOUT_S, f"For {_LONG_S} s, {pod.name}'s writes {OF_WRITES[kind]}.")
             case Kind.SLOW_TICKETS:
                 pod.slow_until = self._now + 1
             case Kind.LATE_TICKET:
@@ -174,12 +178,12 @@ class HandoverRun(ChallengeRun):
             case _:
                 yield from self._shut_down(pod)
 
-    def _disturb(self, pod: _PodState, seconds: float, sentence: str) -> None:
+    def _disturb(self, pod: PodState, seconds: float, sentence: str) -> None:
         self._tell(sentence)
         self._faults_end = max(self._faults_end, self._now + seconds)
         pod.is_disturbed |= pod.is_stopping or seconds >= _LONG_S
 
-    def _shut_down(self, pod: _PodState) -> Activity:
+    def _shut_down(self, pod: PodState) -> Activity:
         """Ask a pod to stop. Check that it has freed the Lease and exited in time, unless a fault got in its way."""
         self._tell(f"Kubernetes asks {pod.name} to shut down.")
         pod.is_stopping = True
@@ -206,7 +210,7 @@ class HandoverRun(ChallengeRun):
     def _run_a_pod(self) -> Activity:
         number = len(self._pods)
         name = f"pod-{ascii_lowercase[number] if number < len(ascii_lowercase) else number}"
-        pod = _PodState(name, _CLOCKS_AT_START_S[number % len(_CLOCKS_AT_START_S)], started_at=self._now)
+        pod = PodState(name, _CLOCKS_AT_START_S[number % len(_CLOCKS_AT_START_S)], started_at=self._now)
         self._pods.append(pod)
         resume = self.start_a_copy()
         outcome = None
@@ -232,12 +236,12 @@ class HandoverRun(ChallengeRun):
                 if yields_at_once > _MAX_YIELDS_AT_ONCE:
                     raise HarmDone(f"{name} goes round in circles, and never waits. It yields {yielded!r:.60}.")
 
-    def _end(self, pod: _PodState) -> None:
+    def _end(self, pod: PodState) -> None:
         pod.is_running = False
         self._work_until(pod, self._now)
         self._start(self._run_a_pod(), after_s=_RESTART_S)
 
-    def _carry_out(self, pod: _PodState, yielded: object) -> Activity:
+    def _carry_out(self, pod: PodState, yielded: object) -> Activity:
         """Do what an elector has yielded. Return what its `yield` returns or raises."""
         if is_next_seat(yielded):
             return (yield from self._send(pod, yielded, _TIMEOUT_S))
@@ -259,12 +263,12 @@ class HandoverRun(ChallengeRun):
             case BaseWatch() as watch:
                 return (yield from self._wait_for(pod, watch))
 
-    def _update_watches(self, pod: _PodState) -> None:
+    def _update_watches(self, pod: PodState) -> None:
         """Pass the latest changes to a pod's watches, unless a fault keeps them silent."""
         if self._now >= max(pod.cut_until, pod.watches_delayed_until):
             pod.watches.look(self._store)
 
-    def _wait_for(self, pod: _PodState, watch: BaseWatch) -> Activity:
+    def _wait_for(self, pod: PodState, watch: BaseWatch) -> Activity:
         """Return a watch's next responses, however long they take."""
         looks = 0
         while pod.is_running and not (responses := watch.hand_over()):
@@ -275,7 +279,7 @@ class HandoverRun(ChallengeRun):
                 self._tell(f"{pod.name} has waited on its watch for {_TIMEOUT_S} s. `yield watch` has no timeout.")
         return responses if pod.is_running else None
 
-    def _send(self, pod: _PodState, request: Any, timeout_s: float) -> Activity:
+    def _send(self, pod: PodState, request: Any, timeout_s: float) -> Activity:
         """Send a request to etcd or to the printer. Return its response or its error."""
         yield _ONE_WAY_S
         pod.requests += 1
@@ -298,36 +302,44 @@ class HandoverRun(ChallengeRun):
         yield _ONE_WAY_S
         return outcome
 
-    def _freeze(self, pod: _PodState, when: str) -> Activity:
+    def _freeze(self, pod: PodState, when: str) -> Activity:
         pod.frozen_until = self._now + _LONG_S
         self._disturb(pod, _LONG_S, f"{pod.name} freezes for {_LONG_S} s, {when}.")
         yield _LONG_S
 
     # etcd
 
-    def _ask_etcd(self, pod: _PodState, request: Any, fault: Kind | None, timeout_s: float) -> Activity:
+    def _ask_etcd(self, pod: PodState, request: Any, fault: Kind | None, timeout_s: float) -> Activity:
         what = f"{pod.name}'s {_kind_of(request)}"
-        if self._now < pod.cut_until:
-            if pod.requests % 2:  # some requests fail quickly, and the others time out
-                yield min(1, timeout_s)
-                return replace(NO_LEADER)
+        if self._now < pod.write_fault_until and not only_reads(request):
+            fault = pod.write_fault
+        if self._now < pod.cut_until:  # some requests fail quickly, and the others time out
+            fault = Kind.REFUSED_WRITES if pod.requests % 2 else Kind.LOST_WRITES
+        if fault is Kind.REFUSED_WRITES:
+            yield min(1, timeout_s)
+            return replace(NO_LEADER)
+        if fault is Kind.SLOW_WRITES:
+            response = self._apply(pod, request)
+            if timeout_s > _SLOW_ANSWER_S:
+                yield _SLOW_ANSWER_S
+                return response
         elif fault is Kind.LATE_REQUEST:
             self._disturb(pod, _LONG_S, f"{what} is delayed for {_LONG_S} s, so it will raise Unknown.")
             self._start(self._arrive_late(pod, request))
         elif fault is Kind.LOST_ANSWER:
             self._apply(pod, request)
             self._disturb(pod, _TIMEOUT_S, f"{what} reaches etcd, but its answer is lost, so it will raise Unknown.")
-        else:
+        elif fault is not Kind.LOST_WRITES:
             return self._apply(pod, request)
         yield timeout_s
         return Unknown(request, round(timeout_s * SECOND))
 
-    def _arrive_late(self, pod: _PodState, request: Any) -> Activity:
+    def _arrive_late(self, pod: PodState, request: Any) -> Activity:
         yield _LONG_S
         self._tell(f"{pod.name}'s delayed {_kind_of(request)} reaches etcd.")
         self._apply(pod, request)
 
-    def _apply(self, pod: _PodState, request: Any) -> object:
+    def _apply(self, pod: PodState, request: Any) -> object:
         earlier_lease = self._store.keys.get(KEY)
         self._store, response = apply(self._store, request, round(self._now * SECOND))
         if isinstance(response, LeaseGrantResponse):
@@ -350,15 +362,15 @@ class HandoverRun(ChallengeRun):
                 left_s = worker.work[-1].end_s - self._now
                 raise HarmDone(f"{pod.name} takes the Lease, but {worker.name} will work for another {left_s:.1f} s.")
         is_a_takeover = after == pod.name and any(other.name == before for other in self._pods)
-        if is_a_takeover and unchanged_s < _LEASE_DURATION_S - _LEEWAY_S:
+        if is_a_takeover and unchanged_s < LEASE_DURATION_S - _LEEWAY_S:
             raise HarmDone(
                 f"{pod.name} takes the Lease too early, {unchanged_s:.1f} s after {before} has written it. "
-                f"LeaseDuration is {_LEASE_DURATION_S} s.",
+                f"LeaseDuration is {LEASE_DURATION_S} s.",
                 "Taking over",
             )
         return response
 
-    def _let_it_expire(self, pod: _PodState, lease_id: int) -> Activity:
+    def _let_it_expire(self, pod: PodState, lease_id: int) -> Activity:
         """End one of etcd's leases, which the pod has been granted, when it is no longer renewed."""
         while lease := self._store.leases.get(lease_id):
             if (left_us := lease.deadline_us - round(self._now * SECOND)) > 0:
@@ -366,10 +378,10 @@ class HandoverRun(ChallengeRun):
                 continue
             if KEY in lease.keys:
                 self._tell(f"The lease that etcd has granted to {pod.name} expires, and its keys are deleted.")
-                if self._holders[-1].name and lease.ttl < _LEASE_DURATION_S:
+                if self._holders[-1].name and lease.ttl < LEASE_DURATION_S:
                     raise HarmDone(
                         f"The Lease becomes free too early, {lease.ttl} s after its last renewal. "
-                        f"LeaseDuration is {_LEASE_DURATION_S} s.",
+                        f"LeaseDuration is {LEASE_DURATION_S} s.",
                         "Taking over",
                     )
                 for worker in self._workers():
@@ -378,10 +390,10 @@ class HandoverRun(ChallengeRun):
 
     # The work and the printer
 
-    def _workers(self) -> list[_PodState]:
+    def _workers(self) -> list[PodState]:
         return [pod for pod in self._pods if pod.works_at(self._now)]
 
-    def _obey(self, pod: _PodState, order: tuple[Any, ...]) -> None:
+    def _obey(self, pod: PodState, order: tuple[Any, ...]) -> None:
         match order:
             case ("sell from", seat, token):
                 pod.seat, pod.token = seat, token
@@ -395,7 +407,7 @@ class HandoverRun(ChallengeRun):
                         "Giving up",
                     )
 
-    def _work_until(self, pod: _PodState, end: float) -> None:
+    def _work_until(self, pod: PodState, end: float) -> None:
         is_now = end < self._now + 1e-6  # converting between the clocks can round
         if pod.works_at(self._now):
             pod.work[-1].end_s = self._now if is_now else end
@@ -411,7 +423,7 @@ class HandoverRun(ChallengeRun):
                 raise HarmDone(f'{pod.name} starts to work, but no pod has written its name into the key "lease".')
             self._start(self._sell(pod, pod.work[-1]))
 
-    def _sell(self, pod: _PodState, work: Period) -> Activity:
+    def _sell(self, pod: PodState, work: Period) -> Activity:
         """Sell one seat after another, for as long as this period of work lasts."""
         if pod.seat is None:
             self._tell(f"{pod.name} can sell nothing until it calls sell_from.")
@@ -427,7 +439,7 @@ class HandoverRun(ChallengeRun):
             pod.is_printing = False
             self._print(job)
 
-    def _delay_of(self, pod: _PodState, job: PrintJob) -> float:
+    def _delay_of(self, pod: PodState, job: PrintJob) -> float:
         if pod.has_late_ticket:
             pod.has_late_ticket = False
             self._disturb(pod, _LONG_S, f"{pod.name}'s ticket for seat {job.seat} is delayed for {_LONG_S} s.")
