@@ -10,9 +10,12 @@ from raft_lab.base.garbage import seldom_collecting
 from raft_lab.course.exercises.check_modes import awaited, is_recording, may_record, without_records
 from raft_lab.course.exercises.feedback.reached_lines import watching_lines
 from raft_lab.course.exercises.our_answers import Borrowed, kept_from
-from raft_lab.course.exercises.verdict import Verdict, with_remark
+from raft_lab.course.exercises.own_methods import is_empty
+from raft_lab.course.exercises.verdict import Verdict, reminder_to_write, with_remark
 from raft_lab.course.exercises.way_out import with_a_way_out
 from raft_lab.course.progress.answers import remember
+from raft_lab.course.progress.milestones import on_the_stack
+from raft_lab.course.progress.stack import function_task
 from raft_lab.guard.printing import FirstLines, printing_to
 from raft_lab.guard.python_mistakes.remarks import remark_on_breakpoints
 
@@ -38,6 +41,8 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
     @seldom_collecting()
     def checked(exercise: Any, *arguments: Any, **options: Any) -> Verdict:
         def judge() -> Verdict:
+            if given and function_task(exercise) and is_empty(given[0]) and given[0].__name__ != "<lambda>":
+                return reminder_to_write([given[0].__name__])
             printed = io.StringIO()
             # A check may call that of its base class, which must record nothing.
             with awaited(is_recording()), without_records(), printing_to(FirstLines(printed)):
@@ -74,6 +79,8 @@ def _for_a_student(exercise: Any, answer: Any, seed: int, judge: Callable[[], Ve
         if "breakpoint()" not in verdict.summary:  # the capstone refuses it
             verdict = with_remark(verdict, remark_on_breakpoints(answer))
         verdict = with_a_way_out(verdict, exercise, answer)
+        if function_task(exercise) and (verdict.passed or verdict.is_reminder):
+            return on_the_stack(verdict, exercise, answer)
         if not hasattr(exercise, "_run_for"):
             return verdict
         from raft_lab.course.exercises.feedback.workbench import with_a_workbench  # other tasks need no comparisons

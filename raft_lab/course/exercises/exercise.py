@@ -47,7 +47,15 @@ from raft_lab.course.exercises.feedback.wrong_step import on_an_error, with_the_
 from raft_lab.course.exercises.missing_methods import borrowed_methods, server_without
 from raft_lab.course.exercises.own_methods import is_empty, names_used_by, of_proxy
 from raft_lab.course.exercises.topics import EVERYTHING, restricted, subject_of, topics_attempted
-from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS, Verdict, evidence, with_remark
+from raft_lab.course.exercises.verdict import (
+    EXPLORATION,
+    SITUATIONS,
+    WALKS,
+    Verdict,
+    evidence,
+    reminder_to_write,
+    with_remark,
+)
 from raft_lab.guard.python_mistakes.remarks import remark_on_the_length
 from raft_lab.sim import World
 from raft_lab.sim.actions import Deliver, OnServer
@@ -62,7 +70,6 @@ _STEPS_BETWEEN_LOOKS = 20  # how often a `Goal` looks whether it is reached
 _STEPS_OF_A_STALL = 60  # how many steps of a missed goal are searched for the mistake
 _AFTER_THE_MISTAKE = 8  # how many more are shown
 _OTHER_CASES = 40  # in how many situations to look for an error that a lab can show
-_WHERE_TO_WRITE = "Write your code in place of “pass”, and check it again."
 
 Opening = Callable[[type[Server]], Cluster]
 """A function that makes a cluster of the answer's servers in a certain state."""
@@ -237,8 +244,7 @@ class Exercise:
         if refusal := self.refusal(answer):
             return Verdict(False, refusal)
         if empty := [name for name in self.asked if is_empty(getattr(answer, name))]:
-            verb = inflected(len(empty), "is", "are")
-            return Verdict(False, f"Your {names(empty)} {verb} still empty. {_WHERE_TO_WRITE}", is_reminder=True)
+            return reminder_to_write(empty)
         try:
             verdict = self._judge(answer, seed)
         except HandlerError as error:

@@ -22,11 +22,15 @@ def names_used_by(answer: type) -> Collection[str]:
 
 
 def is_empty(method: object) -> bool:
-    """Return whether a student's method has nothing but `pass`, as in an untouched draft."""
+    """Return whether a student's method or function has nothing but `pass`, as in an untouched draft."""
     if not isinstance(method, FunctionType) or is_ours(method):
         return False
-    code, empty = method.__code__, (lambda: None).__code__
-    return code.co_code == empty.co_code and code.co_consts == empty.co_consts
+    code, drafts = method.__code__, ((lambda: None).__code__, _only_copies.__code__)
+    return any((code.co_code, code.co_consts) == (draft.co_code, draft.co_consts) for draft in drafts)
+
+
+def _only_copies(keys: dict[bytes, Any]) -> None:
+    keys = dict(keys)  # the line that the draft of `change` has before its `pass`
 
 
 def replaces_only(methods: Collection[str], answer: type[Server], base: type) -> bool:

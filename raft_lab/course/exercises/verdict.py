@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from raft_lab.base.errors import FailureKind
 from raft_lab.base.values import Value
+from raft_lab.base.words import inflected, names
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.course.exercises.feedback.card import card_for_lab, card_of, content_of
 from raft_lab.course.exercises.feedback.listing import listing_as_html
@@ -85,6 +86,7 @@ class Verdict(Value):
     _way_out: str = field(default="", compare=False, kw_only=True)  # HTML with our answer, folded; see `way_out.py`
     _make_run: Callable[[Any], Cluster | None] | None = field(default=None, compare=False, kw_only=True)  # for a class
     _cluster: Cluster | None = field(default=None, compare=False, kw_only=True)  # see `feedback/workbench.py`
+    _widget: object = field(default=None, compare=False, kw_only=True)  # shown if no workbench can show the run
     _repaired: Cluster | None = field(default=None, compare=False, kw_only=True)  # shown below a milestone's run
     _milestone: str = field(default="", compare=False, kw_only=True)  # what works now; see `progress/milestones.py`
     _news: str = field(default="", compare=False, kw_only=True)  # about an edit, or about lines that never ran
@@ -141,9 +143,13 @@ class Verdict(Value):
         number = self.difference.step_number
         return f"The lines that ran in {'this case' if number is None else f'step {number}'}"
 
+    def _has_a_run(self) -> bool:
+        """Return whether a run with the student's lines follows the card."""
+        return self._cluster is not None or self._widget is not None
+
     def _appendix(self) -> str:
         """Return the HTML that needs the whole width, and so comes after the card and its lab."""
-        listing = "" if self._cluster else listing_as_html(self._title_of_code(), self.code)
+        listing = "" if self._has_a_run() else listing_as_html(self._title_of_code(), self.code)
         return listing + self._way_out
 
     def _content(self) -> str:
@@ -159,6 +165,8 @@ class Verdict(Value):
             with silence():
                 labs = [run.lab(show="code") for run in (self._cluster, self._repaired) if run is not None]
             display(*labs)  # type: ignore[no-untyped-call]
+        elif self._widget is not None:
+            display(self._widget)  # type: ignore[no-untyped-call]
         elif self.counterexample is not None:
             with silence():
                 # Verdicts name steps by the numbers that the clock shows.
@@ -167,6 +175,13 @@ class Verdict(Value):
             display(lab)  # type: ignore[no-untyped-call]
         if appendix := self._appendix():
             display({"text/html": appendix, "text/plain": ""}, raw=True)  # type: ignore[no-untyped-call]
+
+
+def reminder_to_write(empty: list[str]) -> Verdict:
+    """Return the verdict on an answer in which these methods or functions have nothing but `pass`."""
+    where = "Write your code in place of “pass”, and check it again."
+    summary = f"Your {names(empty)} {inflected(len(empty), 'is', 'are')} still empty. {where}"
+    return Verdict(False, summary, is_reminder=True)
 
 
 def with_remark(verdict: Verdict, remark: str) -> Verdict:

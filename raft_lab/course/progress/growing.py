@@ -25,7 +25,6 @@ from raft_lab.sim.shop.server import Shop
 
 if TYPE_CHECKING:
     from raft_lab.course.exercises.exercise import Exercise
-    from raft_lab.kv import KVServer
 
 TASKS = {task: methods for lesson in METHODS.values() for task, methods in lesson.items()}
 _COUNTING = ("tally", "commit-rule")
@@ -85,21 +84,6 @@ def my_shop(*exercises: Exercise, up_to: Exercise | None = None) -> type[Shop]:
         return grown({exercise: _latest_answer(exercise) for exercise in exercises}, Shop)
     answers = work_up_to(up_to).answers
     return grown_up_to(up_to, answers) if up_to else grown(answers, Shop)
-
-
-def my_etcd() -> type[KVServer]:
-    """Return a `KVServer` class that runs on your Raft from lessons 01 to 05. See `my_shop`.
-
-    Example:
-        >>> from raft_lab import KV, Cluster, course
-        >>> etcd = KV(Cluster(3, server=course.my_etcd()))
-        >>> _ = etcd.put("seat14", "Ben")
-        >>> etcd.get("seat14").kvs[0].value
-        b'Ben'
-    """
-    from raft_lab.kv import KVServer  # lesson 01 need not load the store
-
-    return cast("type[KVServer]", type("MyEtcd", (KVServer, grown(work_up_to(None).answers, Server)), {}))
 
 
 def _latest_answer(exercise: Exercise) -> type[Server]:

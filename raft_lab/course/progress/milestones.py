@@ -1,16 +1,17 @@
-"""Show what a student's Raft can do before a task, and what it can do for the first time after it."""
+"""Show what a student's code can do before a task, and what it can do for the first time after it."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import names
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.folders import folder_of
 from raft_lab.course.progress.growing import Work, grown_up_to, name_of, why_unfit, work_up_to
+from raft_lab.course.progress.stack import FUNCTIONS, Function, Stack, function_task, stack_up_to
 from raft_lab.course.progress.unwritten import METHODS
 from raft_lab.course.staging.directing import has_equal_logs
 from raft_lab.guard.printing import silence
@@ -75,11 +76,11 @@ def milestone_of(task: str) -> Milestone:
     return milestone
 
 
-def my_lab(up_to: Exercise) -> Verdict:
-    """Show your Raft as it is after a task, in the workbench. Our code stands in for earlier tasks that you skipped.
+def my_lab(up_to: Any) -> Verdict:
+    """Show a run of your code as it is after a task. Our code stands in for earlier tasks that you skipped.
 
     Args:
-        up_to: a task of lessons 01 to 05, such as `TALLY`. Your latest answer to it runs, even if it is wrong.
+        up_to: a task of lessons 01 to 07, such as `TALLY`. Your latest answer to it runs, even if it is wrong.
 
     Raises:
         RaftLabError: if it is no such task, or if your code stops with an error.
@@ -89,10 +90,48 @@ def my_lab(up_to: Exercise) -> Verdict:
         >>> course.my_lab(up_to=course.START_ELECTION)
         So far, the election timers run out, and nothing happens.
     """
-    work = work_up_to(up_to)
-    cluster, sentence, is_reached = _played(up_to, work)
-    summary = sentence if is_reached or up_to not in work.answers else "Your answer does not get there yet."
-    return Verdict(False, summary, is_reminder=True, _cluster=cluster, _news=_whose(work))
+    shown: object
+    if task := function_task(up_to):
+        stack = stack_up_to(up_to)
+        shown, sentence, is_reached = _played_on(stack, task)
+        work, is_written = stack.work, task in stack.own
+    elif name_of(up_to):
+        work = work_up_to(up_to)
+        shown, sentence, is_reached = _played(up_to, work)
+        is_written = up_to in work.answers
+    else:
+        raise RaftLabError(f"up_to is a task of lessons 01 to 07, such as TALLY, and not {up_to!r:.60}")
+    summary = sentence if is_reached or not is_written else "Your answer does not get there yet."
+    return _showing(shown, Verdict(False, summary, is_reminder=True, _news=_whose(work)))
+
+
+def on_the_stack(verdict: Verdict, exercise: object, answer: Function) -> Verdict:
+    """Give the verdict on a right function or an empty draft the run of its milestone, if that can be played."""
+    task = function_task(exercise)
+    try:
+        stack = stack_up_to(exercise)
+        stack.own.pop(task, None)
+        if verdict.passed:
+            stack.own[task] = answer
+        shown, sentence, is_reached = _played_on(stack, task)
+    except Exception:  # no answer, however odd, may lose its verdict over a picture
+        return verdict
+    if not verdict.passed:
+        return _showing(shown, replace(verdict, _news=f"{sentence} {_whose(stack.work)}"))
+    return _showing(shown, replace(verdict, _milestone=sentence, _news=_whose(stack.work))) if is_reached else verdict
+
+
+def _played_on(stack: Stack, task: str) -> tuple[object, str, bool]:
+    """Return what a function's milestone shows, its sentence, and whether it is reached."""
+    [lesson] = [number for number, tasks in FUNCTIONS.items() if task in tasks]
+    milestone = folder_of(lesson).load("milestones").MILESTONES[task]
+    with silence():
+        shown, is_reached = milestone.play(stack, SEED)
+    return shown, milestone.after if is_reached else f"So far, {milestone.before}", is_reached
+
+
+def _showing(run: object, verdict: Verdict) -> Verdict:
+    return replace(verdict, _cluster=run) if isinstance(run, Cluster) else replace(verdict, _widget=run)
 
 
 def with_the_milestone(verdict: Verdict, exercise: Exercise, answer: type[Server]) -> Verdict | None:
@@ -129,7 +168,7 @@ def _played(exercise: Exercise, work: Work) -> tuple[Cluster, str, bool]:
 def _whose(work: Work) -> str:
     """Name the tasks for which our code stands in, and say why if the student has passed them."""
     skipped = []
-    for number, tasks in METHODS.items():
+    for number, tasks in (*METHODS.items(), *FUNCTIONS.items()):
         titles = [f"“{item.title}”" for item, reason in work.lent.items() if item.name in tasks and not reason]
         skipped += [f"{len(titles)} tasks of lesson {number}"] if len(titles) > _NAMED_TASKS else titles
     sentences = [f"Our code stands in for what you have not passed yet: {names(skipped)}."] if skipped else []

@@ -69,13 +69,16 @@ class Writing:
         old = previous or etcd.KeyValue(op.key, create_revision=revision)
         value = old.value if op.ignore_value else op.value
         lease_id = old.lease if op.ignore_lease else op.lease
-        new = etcd.KeyValue(op.key, value, old.create_revision, revision, old.version + 1, lease_id)
-
-        self._detach_from_lease(old)
-        self._attach_to_lease(new)
-        self.keys = self.keys.with_item(new, sub=len(self.events))
-        self.events.append(etcd.Event("PUT", new))
+        self.write(etcd.KeyValue(op.key, value, old.create_revision, revision, old.version + 1, lease_id), previous)
         return etcd.PutResponse(revision, previous if op.prev_kv else None)
+
+    def write(self, kv: etcd.KeyValue, previous: etcd.KeyValue | None) -> None:
+        """Store `kv` with the numbers that it has, in place of the key's `previous` state."""
+        if previous is not None:
+            self._detach_from_lease(previous)
+        self._attach_to_lease(kv)
+        self.keys = self.keys.with_item(kv, sub=len(self.events))
+        self.events.append(etcd.Event("PUT", kv))
 
     def delete_range(self, op: etcd.DeleteRange) -> etcd.DeleteRangeResponse:
         """Delete all keys in the range of `op`."""

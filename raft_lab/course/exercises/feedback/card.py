@@ -146,7 +146,7 @@ def _judgement(verdict: "Verdict") -> list[str]:
         parts.append(_situation(verdict, verdict.difference))
     if verdict.picture:
         parts.append(verdict.picture)
-    if verdict.looked and (verdict.passed or not verdict.picture):
+    if verdict.looked and (verdict.passed or not (verdict.picture or verdict._widget)):
         parts.append(paragraph(marked_up(verdict.looked), "quiet" if verdict.passed else "text"))
     if verdict.rule:
         parts.append(folded("Show the rule", paragraph(marked_up(verdict.rule))))
@@ -198,7 +198,7 @@ def remark_of(verdict: "Verdict") -> list[str]:
 
 
 def _tag(verdict: "Verdict") -> str:
-    if verdict._cluster:  # the workbench needs the height
+    if verdict._has_a_run():  # it needs the height
         return ""
     if verdict.passed:
         return element("span", "passed", "Passed")
@@ -238,7 +238,7 @@ def _situation(verdict: "Verdict", difference: "Difference") -> str:
 def invitation(verdict: "Verdict") -> list[str]:
     """Return the paragraphs about a verdict's run, and about what comes below it. The workbench explains itself."""
     is_offered = verdict._way_out and not (verdict.passed or verdict.is_reminder)
-    if verdict._cluster:
+    if verdict._has_a_run():
         offer = "<b>One right answer is below the lab.</b>" if is_offered else ""
         words = f"{marked_up(verdict._news)} {offer}".strip()
         return [paragraph(words)] if words else []
