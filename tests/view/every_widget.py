@@ -88,6 +88,7 @@ def every_widget() -> list[Widget]:
         kubernetes.three_pods_and_a_printer(),
         kubernetes.a_pause_uses_up_the_gap(),
         kubernetes.the_fence(),
+        kubernetes.the_whole_stack(),
         pictures.ravis_bugs(),
         pictures.ravis_test("one vote per term", "durable vote", "current-term commit"),
         proof.nine_tricks(),

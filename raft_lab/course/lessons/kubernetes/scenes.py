@@ -6,6 +6,7 @@ from raft_lab.course.lessons.kubernetes.pictures.demo import Demo
 from raft_lab.course.lessons.kubernetes.pictures.fence import fence_scene
 from raft_lab.course.lessons.kubernetes.pictures.handover import handover_picture
 from raft_lab.course.lessons.kubernetes.pictures.own_night import MAX_STORY_STEPS, own_night
+from raft_lab.course.lessons.kubernetes.pictures.whole_stack import WholeStack
 from raft_lab.course.pictures.lanes.scene import lanes_picture
 from raft_lab.course.pictures.stack.film import stack_picture
 from raft_lab.kube import Electors, scenarios
@@ -99,6 +100,15 @@ def your_fence(may_write: MayWrite) -> ElectorsLab:
     electors.run(_PAUSE_S + 9)
     title = f"A pause of {_PAUSE_S} s, behind your may_write"
     return ElectorsLab(electors, title=title, sells_tickets=True, may_write=may_write, focus=Focus())
+
+
+def the_whole_stack() -> WholeStack:
+    """Follow Ben's ticket through all that you have built, from the printer down to Raft's logs, and then attack it.
+
+    It runs your answers that have passed, and our code for all others. The servers vote with the `log_is_up_to_date`
+    that you checked last, even if it is wrong.
+    """
+    return WholeStack()
 
 
 def _pause_before_seat_14(electors: Electors) -> float:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from raft_lab.course.pictures.stack.frames import Logs, News, Programs, Write
+from raft_lab.course.pictures.stack.frames import KeyWords, Logs, News, Write
 from raft_lab.kv import KeyValue, Put, Txn
 from raft_lab.kv.protocol.requests import Barrier
 from raft_lab.kv.protocol.responses import TxnResponse
@@ -27,10 +27,12 @@ class EtcdLayer:
 
     Attributes:
         has_lost_an_entry: whether a server has won an election without a committed entry.
+        pinned: the indexes that stay in the picture, however long the logs grow.
     """
 
-    def __init__(self, programs: Programs, start: Step) -> None:
+    def __init__(self, programs: KeyWords, start: Step) -> None:
         self.has_lost_an_entry = False
+        self.pinned: set[int] = set()
         self._programs = programs
         self._world = start.world
         self._last_folded = min(state.log.last_index for state in start.world.servers.values())
@@ -65,6 +67,11 @@ class EtcdLayer:
         """Return what the layer shows now."""
         servers = tuple(self._encode_server(state) for state in self._world.servers.values())
         return Logs(servers, self._programs.record(self._stored))
+
+    def latest_write_of(self, writer: str) -> _EntryId:
+        """Return the index and term of the latest entry with which a program has changed the key, or (0, 0)."""
+        done = [entry_id for entry_id, has_failed in self._has_failed.items() if not has_failed]
+        return next((entry_id for entry_id in reversed(done) if self._writes[entry_id].writer == writer), (0, 0))
 
     def _entries(self, state: State) -> dict[_EntryId, Entry]:
         return {(index, entry.term): entry for index, entry in state.log if index > self._last_folded}
@@ -150,7 +157,8 @@ class EtcdLayer:
 
     def _encode_server(self, state: State) -> Json:
         longest = max(other.log.last_index for other in self._world.servers.values())
-        entries = [(index, entry) for index, entry in state.log if index > max(self._last_folded, longest - _COLUMNS)]
+        last_hidden = max(self._last_folded, longest - _COLUMNS)
+        entries = [(index, entry) for index, entry in state.log if index > last_hidden or index in self.pinned]
         return {
             **encode_server_card(self._world, state),
             "entries": [self._encode_entry(index, entry) for index, entry in entries],

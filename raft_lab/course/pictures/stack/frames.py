@@ -92,19 +92,23 @@ class Write(Value):
     is_renewal: bool = False
 
 
-class Programs(Protocol):
-    """The upper layer of the stack: two programs, and their words for the key that they use."""
+class KeyWords(Protocol):
+    """How a story speaks of the key that its programs use."""
 
     key: bytes
-
-    def look(self) -> tuple[tuple[Card, ...], News | None]:
-        """Return the cards at the cluster's present step, and what is new since the previous call."""
 
     def record(self, stored: KeyValue | None) -> Record:
         """Return how to show the key. `stored` is None if it does not exist."""
 
-    def write(self, request: Put | Txn, value: bytes, stored: KeyValue | None) -> Write:
+    def write(self, request: Put | Txn, value: bytes, stored: KeyValue | None, /) -> Write:
         """Return the words for a request that tries to replace `stored` with this value."""
+
+
+class Programs(KeyWords, Protocol):
+    """The upper layer of the stack: two programs, and their words for the key that they use."""
+
+    def look(self) -> tuple[tuple[Card, ...], News | None]:
+        """Return the cards at the cluster's present step, and what is new since the previous call."""
 
 
 class Logs(Value):

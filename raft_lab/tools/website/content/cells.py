@@ -29,6 +29,7 @@ READ_PROGRESS: dict[str, Literal["answers", "ticks"]] = {
     "rule_card": "ticks",
     "my_lab": "answers",
     "noors_last_try": "answers",
+    "the_whole_stack": "answers",
     "opening_night": "answers",
     "the_longest_night": "answers",
     "both_pages": "answers",

@@ -10,12 +10,14 @@ from raft_lab.course.lessons.kubernetes.challenge.own_elector import (
     ElectorRun,
     Holder,
     Period,
+    Ticket,
 )
 from raft_lab.view import palette
 from raft_lab.view.plain_charts import PlainChart, Span, spans_in_rows
 
 _BAR = 0.65  # of a row's height
 _LINE = 0.02
+_TICKET_S = 4.5  # wide enough for its label
 _MAX_NAME_CHARS = 30
 
 
@@ -59,9 +61,22 @@ def _verdict(run: ElectorRun) -> str:
     return "In this run, the two pods never work at once."
 
 
-def chart_of(work: Mapping[str, Sequence[Period]], holders: Sequence[Holder], end_s: float) -> PlainChart:
-    """Draw when each pod worked and whom the Lease named, up to `end_s`."""
-    return spans_in_rows("", "The row “etcd” shows the name in the Lease.", _rows(work, holders, end_s), "seconds")
+def chart_of(
+    work: Mapping[str, Sequence[Period]],
+    holders: Sequence[Holder],
+    end_s: float,
+    story: str = "",
+    tickets: Sequence[Ticket] = (),
+) -> PlainChart:
+    """Draw when each pod worked and whom the Lease named, up to `end_s`. The `story` says what else happened."""
+    key = f"{story} The row “etcd” shows the name in the Lease.".strip()
+    spans = _rows(work, holders, end_s)
+    for number, ticket in enumerate(tickets):
+        is_twin = any(other.seat == ticket.seat and not other.is_refused for other in tickets[:number])
+        fill, ink = (palette.ALARM, palette.PAPER) if is_twin and not ticket.is_refused else (palette.OFF, palette.INK)
+        label = f"{ticket.customer}: {'refused' if ticket.is_refused else f'seat {ticket.seat}'}"
+        spans.append(_bar("printer", Period(ticket.time_s, ticket.time_s + _TICKET_S), label, fill, ink))
+    return spans_in_rows("", key, spans, "seconds")
 
 
 def _rows(work: Mapping[str, Sequence[Period]], holders: Sequence[Holder], end_s: float) -> list[Span]:

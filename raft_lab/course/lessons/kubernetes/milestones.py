@@ -1,0 +1,67 @@
+"""What works for the first time after each task of lesson 07."""
+
+from raft_lab.course.lessons.kubernetes.challenge.elector_chart import chart_of
+from raft_lab.course.lessons.kubernetes.pictures.own_shop import OwnShop, our_elector
+from raft_lab.course.progress.stack import Stack, StackMilestone
+from raft_lab.view.plain_charts import PlainChart
+
+
+def _with_our_elector(stack: Stack, seed: int) -> tuple[PlainChart, bool]:
+    return _replace_a_crashed_leader(stack._replace(own={**stack.own, "elector": our_elector}), seed)
+
+
+def _replace_a_crashed_leader(stack: Stack, seed: int) -> tuple[PlainChart, bool]:
+    shop = OwnShop(stack, stack.etcd(), seed)
+    shop.wait()
+    if shop.workers():
+        shop.wait()
+    if len(shop.workers()) != 1:
+        return _chart(shop, "Three pods run, and exactly one of them should work."), False
+    leader = shop.workers()[0].name
+    story = f"{leader} crashes after {shop.time_s():.0f} s."
+    shop.disturb("crash", leader)
+    shop.wait()
+    shop.wait()
+    return _chart(shop, story), len(shop.workers()) == 1
+
+
+def _wake_a_former_leader(stack: Stack, seed: int) -> tuple[PlainChart, bool]:
+    shop = OwnShop(stack, stack.etcd(), seed)
+    shop.wait()
+    shop.wait()
+    leader = shop.workers()[0].name
+    shop.disturb("pause", leader)
+    shop.wait()
+    shop.sell()
+    shop.wait()
+    shop.disturb("resume", leader)
+    new, old = shop.tickets
+    story = (
+        f"{leader} is paused just before it sends {old.customer}’s ticket, with the token {old.token}. {new.pod} takes "
+        f"over, and sells seat {new.seat} to {new.customer}, with the token {new.token}. Then {leader} wakes up."
+    )
+    shop.wait()
+    return _chart(shop, story), old.is_refused and not new.is_refused
+
+
+def _chart(shop: OwnShop, story: str) -> PlainChart:
+    return chart_of(shop.work, shop.holders, shop.time_s(), story, shop.tickets)
+
+
+MILESTONES = {
+    "may-take-over": StackMilestone(
+        "no pod takes the Lease, so no pod works.",
+        "By your rule, one pod takes the free Lease, and another takes over after a crash. The loop is still ours.",
+        _with_our_elector,
+    ),
+    "elector": StackMilestone(
+        "no pod works.",
+        "Three pods run your elector. One leads, and another takes over when it crashes.",
+        _replace_a_crashed_leader,
+    ),
+    "may-write": StackMilestone(
+        "a paused leader wakes up, and sells seat 14 a second time.",
+        "Your fence stops the paused leader, so seat 14 is sold only once.",
+        _wake_a_former_leader,
+    ),
+}

@@ -1,0 +1,241 @@
+"""The course's last scene: the reader follows a ticket through their own layers, and attacks them.
+
+The kernel makes each move in an `OwnShop`, and sends a frame for each piece of news. The browser plays those frames.
+"""
+
+import linecache
+from collections.abc import Iterable
+from dataclasses import asdict
+from typing import Any
+
+import traitlets
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.words import counted, inflected, names
+from raft_lab.course.folders import folder_of
+from raft_lab.course.lessons.kubernetes.pictures.own_shop import OwnShop, Slot, Ticket
+from raft_lab.course.pictures.stack.frames import News
+from raft_lab.course.progress.answers import passed_answer
+from raft_lab.course.progress.growing import TASKS, written_answer
+from raft_lab.course.progress.milestones import SEED
+from raft_lab.course.progress.stack import Stack, stack_up_to
+from raft_lab.guard.printing import silence
+from raft_lab.guard.student_code import student_code
+from raft_lab.sim.switches.switching import without
+from raft_lab.view.assets import Script
+from raft_lab.view.payload import Json, error_text
+from raft_lab.view.request_numbers import RequestNumbers
+from raft_lab.view.widget import Widget
+
+_FUNCTIONS = {
+    "printer": {"may-write": "may_write"},
+    "pods": {"elector": "elector", "may-take-over": "may_take_over"},
+    "store": {"revisions": "change"},
+}
+_VERBS = {"running": ("crash", "pause"), "paused": ("crash", "resume"), "crashed": ("restart",), "exited": ("restart",)}
+_MOST_FRAMES = 6  # of one move
+_MOST_CAUSES = 2  # in one caption
+
+
+class WholeStack(Widget):
+    """Four layers of the student's code, from the printer's fence down to Raft's logs.
+
+    Attributes:
+        shop: the present run.
+        seen: what the browser shows, as a `WholeStackState`.
+    """
+
+    _esm = Script("course/lessons/kubernetes/static/whole_stack/whole_stack.js")
+    seen: Any = traitlets.Dict().tag(sync=True)
+
+    def __init__(self) -> None:
+        from raft_lab.course import LOG_IS_UP_TO_DATE  # with this, the lesson's first lab would wait for the checker
+
+        super().__init__()
+        self._stack = stack_up_to(None)
+        if (voter := written_answer(LOG_IS_UP_TO_DATE)) and not passed_answer(LOG_IS_UP_TO_DATE):
+            self._stack.work.lent.pop(next(item for item in self._stack.work.lent if item.name == "up-to-date"))
+        if voter:
+            self._stack.work.answers[LOG_IS_UP_TO_DATE] = voter
+        self._layers = _layers_of(self._stack)
+        self._numbers = RequestNumbers()
+        self.on_msg(self._receive)
+        self.perform("tour")
+
+    def perform(self, request: str) -> None:
+        """Do what a button asks for, and show it.
+
+        Args:
+            request: "tour", "attack" or "unrestricted" to start again, "next" for the next step of that way, or a move:
+                "wait", "sell", or one that a pod or a server offers, such as "crash S1".
+        """
+        self._frames: list[tuple[News, Json]] = []
+        refusal = ""
+        try:
+            with silence():
+                self._perform(request)
+        except RaftLabError as error:
+            refusal = error_text(error)
+            if not hasattr(self, "shop"):
+                raise
+        frames = self._frames
+        summary = _summary([news for news, _ in frames] or [News("Nothing new happens.")])
+        shown = [frame for news, frame in frames[:-1] if news.recap or len(frames) <= _MOST_FRAMES][-_MOST_FRAMES:]
+        self.seen = {
+            "frames": [*shown, self._frame(summary)],
+            "layers": self._layers,
+            "tag": self._way["tag"],
+            "steps": [{"text": text, "label": label} for text, label, _ in self._way["steps"]],
+            "ending": self._way["ending"],
+            "position": self._position,
+            "way": self._way_name,
+            "refusal": refusal,
+        }
+
+    def _perform(self, request: str) -> None:
+        if request in ("tour", "attack", "unrestricted"):
+            self._begin(request)
+        elif request != "next":
+            self._move(request)
+            self._position = None  # the next instruction may no longer be true
+        elif self._position is not None and self._position < len(self._way["steps"]):
+            position, self._position = self._position, None
+            for move in self._way["steps"][position][2]:
+                self._move(move)
+            self._position = position + 1
+
+    def _begin(self, way: str) -> None:
+        server = self._stack.etcd()
+        self.shop = OwnShop(
+            self._stack, without(server, "election restriction") if way == "unrestricted" else server, SEED
+        )
+        self.shop.tell = self._keep
+        self._way_name = way
+        self._way = folder_of("07").read("whole_stack.toml")["tour" if way == "tour" else "attack"]
+        self._position: int | None = 0
+        total = sum(layer["lines"] for layer in self._layers.values())
+        if way == "unrestricted":
+            self._keep(News("Now the voters do not compare logs.", "All other code is the same as before."))
+        elif total:
+            self._keep(
+                News(f"You wrote {counted(total, 'line')} of this shop.", "Each layer relies on the one below it.")
+            )
+        else:
+            self._keep(News("Our code runs this shop so far.", "Each task that you pass replaces a part of it."))
+
+    def _move(self, move: str) -> None:
+        shop = self.shop
+        verb, _, name = move.partition(" ")
+        roles = {"worker": shop.workers(), "paused": [slot for slot in shop.slots if slot.state == "paused"]}
+        name = next((slot.name for slot in roles.get(name, ())), name)
+        if move in ("wait", "sell"):
+            getattr(shop, move)()
+        elif verb not in self._verbs().get(name, ()):
+            raise RaftLabError(f"“{move}” is not possible now.")
+        elif verb == "timeout":
+            shop.timeout(name)
+        else:
+            shop.disturb(verb, name)
+
+    def _verbs(self) -> dict[str, tuple[str, ...]]:
+        """Return what the reader can do to each pod and server."""
+        world = self.shop.cluster.world
+        verbs = {slot.name: _VERBS.get(slot.state, ()) for slot in self.shop.slots}
+        for name, server in world.servers.items():
+            state = "crashed" if name in world.crashed else "paused" if name in world.paused else "running"
+            verbs[name] = _VERBS[state] + (("timeout",) if state == "running" and not server.is_leader else ())
+        return verbs
+
+    def _receive(self, _widget: object, message: object, _buffers: object) -> None:
+        request = self._numbers.read(message)
+        if request.get("do") == "press":
+            self.perform(str(request.get("button")))
+        self.send(self._numbers.stamped({"type": "done"}))
+
+    # Frames
+
+    def _keep(self, news: News) -> None:
+        if not self._frames or self._frames[-1][0] != news:
+            self._frames.append((news, self._frame(news)))
+
+    def _frame(self, news: News) -> Json:
+        shop = self.shop
+        return {
+            "headline": news.headline,
+            "reason": news.reason,
+            "time_s": shop.time_s(),
+            "tickets": [self._encode_ticket(ticket) for ticket in shop.tickets],
+            "sold_twice": shop.sold_twice(),
+            "pods": [self._encode_pod(slot) for slot in shop.slots],
+            "verbs": self._verbs(),
+            **asdict(shop.etcd.logs()),
+        }
+
+    def _encode_pod(self, slot: Slot) -> Json:
+        state, says = "down", {"new": "not started yet"}.get(slot.state, f"✕ {slot.state}")
+        if self.shop.works(slot) and slot.period and slot.next_ticket:
+            state, says = (
+                "works",
+                f"token {slot.next_ticket.token}, deadline in {slot.period.end_s - self.shop.time_s():.0f} s",
+            )
+        elif slot.state == "paused":
+            state, says = "paused", f"token {slot.held.token}, {slot.held.customer}’s ticket" if slot.held else "z z z"
+        elif slot.state == "running":
+            state, says = "waits", "on standby"
+        return {"name": slot.name, "state": state, "says": says}
+
+    def _encode_ticket(self, ticket: Ticket) -> Json:
+        index, term = ticket.entry
+        logs = [state.log for state in self.shop.cluster.world.servers.values()]
+        copies = sum(index <= log.last_index and log.term(index) == term for log in logs)
+        verb = "refused" if ticket.is_refused else "accepted"
+        trail = {
+            "printer": f"The fence {verb} *{ticket.customer}’s ticket*, with the token {ticket.token}.",
+            "pods": f"*{ticket.pod}* sent it. That pod got its token when it won the Lease.",
+            "store": f"That write made *revision {ticket.token}*.",
+            "raft": f"It became *entry {index}* of the log, in term {term}. "
+            f"Now {copies} of the 3 servers {inflected(copies, 'has', 'have')} that entry.",
+        }
+        return {**asdict(ticket), "trail": trail}
+
+    def _draw(self) -> dict[str, str]:
+        frame = self.seen["frames"][-1]
+        layers = [f"{name}: {layer['whose']}" for name, layer in self._layers.items()]
+        return {"text/plain": "\n".join([f"{frame['headline']} {frame['reason']}", *layers])}
+
+
+def _summary(events: list[News]) -> News:
+    """Return the last piece of news, with the latest causes among the others."""
+    *earlier, last = events
+    causes = list(dict.fromkeys(news.recap for news in earlier if news.recap))[-_MOST_CAUSES:]
+    return News(last.headline, " ".join([*causes, last.reason]).strip())
+
+
+def _layers_of(stack: Stack) -> dict[str, Json]:
+    """Return for each layer how many lines the student has written, and for what our code stands in."""
+    layers = {}
+    for layer, functions in _FUNCTIONS.items():
+        lent = [name for task, name in functions.items() if task not in stack.own]
+        layers[layer] = _layer(
+            [stack.own[task] for task in functions if task in stack.own], f"our {names(lent)}" if lent else ""
+        )
+    lent_tasks = sum(item.name in TASKS for item in stack.work.lent)
+    layers["raft"] = _layer(
+        stack.work.answers.values(), f"ours for {counted(lent_tasks, 'task')}" if lent_tasks else ""
+    )
+    return layers
+
+
+def _layer(answers: Iterable[object], lent: str) -> Json:
+    lines = sum(map(_count_lines, answers))
+    whose = ", ".join(filter(None, [f"{counted(lines, 'line')} of yours", lent]))
+    return {"lines": lines, "whose": whose if lines else "our code stands in"}
+
+
+def _count_lines(answer: object) -> int:
+    """Count the lines in the bodies of an answer's functions, without comments and empty lines."""
+    lines = set()
+    for code in student_code(answer).codes.values():
+        last = max(line or 0 for _, line, _, _ in code.co_positions())
+        lines |= {(code.co_filename, number) for number in range(code.co_firstlineno + 1, last + 1)}
+    return sum(bool(linecache.getline(*line).partition("#")[0].strip()) for line in lines)

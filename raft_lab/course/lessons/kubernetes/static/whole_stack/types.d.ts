@@ -1,0 +1,34 @@
+/** What pictures/whole_stack.py sends to its script. */
+
+export type Layer = "printer" | "pods" | "store" | "raft";
+
+export interface WholeStackState {
+  /** Those of the latest move. The last one shows the present. */
+  frames: Frame[];
+  layers: Record<Layer, { lines: number; whose: string }>;
+  way: "tour" | "attack" | "unrestricted";
+  tag: string;
+  steps: { text: string; label: string }[];
+  ending: string;
+  /** How many of the steps are done, or null if the reader has left the way. */
+  position: number | null;
+  refusal: string;
+}
+
+export interface Frame extends Pick<StackFrame, "headline" | "reason" | "servers" | "record"> {
+  time_s: number;
+  tickets: Ticket[];
+  sold_twice: number[];
+  pods: { name: string; state: string; says: string }[];
+  verbs: Record<string, ("crash" | "restart" | "pause" | "resume" | "timeout")[]>;
+}
+
+export interface Ticket {
+  customer: string;
+  seat: number;
+  pod: string;
+  token: number;
+  entry: [index: number, term: number];
+  is_refused: boolean;
+  trail: Record<Layer, string>;
+}
