@@ -4,6 +4,8 @@ import functools
 import io
 import sys
 from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
 from typing import Any, cast
 
 from raft_lab.base.garbage import seldom_collecting
@@ -16,7 +18,7 @@ from raft_lab.course.exercises.way_out import with_a_way_out
 from raft_lab.course.progress.answers import remember
 from raft_lab.course.progress.milestones import on_the_stack
 from raft_lab.course.progress.stack import function_task
-from raft_lab.guard.printing import FirstLines, printing_to
+from raft_lab.guard.printing import FirstLines, printing_to, silence
 from raft_lab.guard.python_mistakes.remarks import remark_on_breakpoints
 
 
@@ -81,6 +83,9 @@ def _for_a_student(exercise: Any, answer: Any, seed: int, judge: Callable[[], Ve
         verdict = with_a_way_out(verdict, exercise, answer)
         if function_task(exercise) and (verdict.passed or verdict.is_reminder):
             return on_the_stack(verdict, exercise, answer)
+        if hasattr(exercise, "_picture_of") and not (verdict.passed or verdict.is_reminder):
+            with silence(), suppress(Exception):  # no answer, however odd, may lose its verdict over a picture
+                return replace(verdict, _widget=exercise._picture_of(verdict, answer, seed))
         if not hasattr(exercise, "_run_for"):
             return verdict
         from raft_lab.course.exercises.feedback.workbench import with_a_workbench  # other tasks need no comparisons

@@ -120,8 +120,13 @@ def lanes_picture(scene: Scene) -> Picture:
     return Picture("course/pictures/static/lanes/lanes.js", data, text, scene=scene)
 
 
+def encoded_parts(parts: Sequence[Part]) -> list[Json]:
+    """Return some parts as the scripts read them."""
+    return [{"kind": type(part).__name__, **_filled_fields(part)} for part in parts]
+
+
 def _encoded(run: Run) -> Json:
-    parts = [{"kind": type(part).__name__, **_filled_fields(part)} for part in run.parts]
+    parts = encoded_parts(run.parts)
     ending = vars(run.ending) | {"people": [_filled_fields(person) for person in run.ending.people]}
     return {"at": run.at, "handle": run.handle, "parts": parts, "ending": ending, "spoken": str(run)}
 

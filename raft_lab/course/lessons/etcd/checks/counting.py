@@ -6,7 +6,7 @@ A call whose write times out cannot always know whether it has counted. It may g
 import itertools
 from collections import Counter
 from collections.abc import Callable, Generator, Iterator, Sequence
-from functools import partial
+from functools import partial, wraps
 from typing import Any, NamedTuple
 
 from raft_lab import ActionRefused, Cluster
@@ -18,8 +18,7 @@ from raft_lab.guard.explaining import explain
 from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.clients import Clients
 from raft_lab.kv.clients.process import Program
-from raft_lab.kv.protocol.requests import Put
-from raft_lab.kv.protocol.responses import KeyValue, PutResponse, RangeResponse, TxnResponse
+from raft_lab.kv.protocol.responses import KeyValue
 from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.keyspace import keyspace
 from raft_lab.kv.store.store import Store
@@ -60,6 +59,21 @@ class CountingExercise(FunctionExercise):
 
     def _cases_text(self, count: int) -> str:
         return f"{count:,} runs of up to {_MAX_CLIENTS} clients, with timeouts and a leader crash"
+
+    def _picture_of(self, verdict: Verdict, increment: Increment, seed: int) -> object:
+        """Repeat the race that has failed, and draw it. An error in the code is clearer with the verdict's listing."""
+        from raft_lab.course.lessons.etcd.pictures.counting import counting_picture  # the grader draws nothing
+        from raft_lab.course.pictures.lanes.programs import Followed
+
+        if not (verdict.looked and (verdict.harm or verdict.summary == _TOO_LONG)):
+            return None
+        case: Any = next(itertools.islice(counting_cases(seed), verdict.states - 1, None))
+        races: list[_Record] = []
+        case(wraps(increment)(lambda key: Followed(increment(key))), races)
+        return counting_picture(*races[0], is_wrong=True)
+
+
+type _Record = tuple[str, Store, list[Exchange]]  # a race's key, the store at its end, and its requests
 
 
 class _Start(NamedTuple):
@@ -157,7 +171,9 @@ def _let_the_rival_count(race: Race) -> None:
 
 
 # --- Runs ---
-def _in_a_race(start: _Start, play: Callable[[Race], None], increment: Increment) -> str:
+def _in_a_race(
+    start: _Start, play: Callable[[Race], None], increment: Increment, races: list[_Record] | None = None
+) -> str:
     """Play the beginning of a race, and let all clients finish. Return what is wrong, and their requests, or ''."""
     if not isinstance(increment(start.key), Generator):
         return "increment must be a generator function: it yields each request."
@@ -167,6 +183,8 @@ def _in_a_race(start: _Start, play: Callable[[Race], None], increment: Increment
         mistake = _mistake_in_count(start, race) if race.finish() else _TOO_LONG
     except HandlerError as error:
         mistake = _failure(error)
+    if races is not None:
+        races.append((start.key, race.store, race.exchanges))
     return _with_details(mistake, _start_text(start) + _requests_text(start.key, race.exchanges)) if mistake else ""
 
 
@@ -181,7 +199,9 @@ def _mistake_in_count(start: _Start, race: Race) -> str:
     return ""
 
 
-def _with_a_timeout(start: _Start, delay: int, rival_counts: int, increment: Increment) -> str:
+def _with_a_timeout(
+    start: _Start, delay: int, rival_counts: int, increment: Increment, races: list[_Record] | None = None
+) -> str:
     """Let c1's write time out, and be applied after `delay` more of its turns. Then c2 counts, and c1 goes on."""
     race = Race(increment, start.key, start.store)
     try:
@@ -202,11 +222,13 @@ def _with_a_timeout(start: _Start, delay: int, rival_counts: int, increment: Inc
         mistake = _failure(error)
     if not mistake:
         return ""
+    if races is not None:
+        races.append((start.key, race.store, race.exchanges))
     details = with_rule(_start_text(start) + _requests_text(start.key, race.exchanges), _AFTER_A_TIMEOUT)
     return _with_details(mistake if isinstance(mistake, CaseFailure) else f"A write timed out. {mistake}", details)
 
 
-def _with_a_crash(seed: int, increment: Increment) -> str:
+def _with_a_crash(seed: int, increment: Increment, races: list[_Record] | None = None) -> str:
     """Let three clients count on three servers, whose leader crashes meanwhile. Return what is wrong, or ''."""
     cluster = Cluster(3, server=KVServer, seed=seed)
     cluster.run_until(leader=True)
@@ -219,10 +241,12 @@ def _with_a_crash(seed: int, increment: Increment) -> str:
         mistake = next((_failure(process.error) for process in processes if process.error is not None), "")
     except ActionRefused:
         mistake = _TOO_LONG
+    store = cluster.world.ghosts.machine(cluster.world.ghosts.committed.last_index).data
     if not mistake:
-        store = cluster.world.ghosts.machine(cluster.world.ghosts.committed.last_index).data
         mistake = _miscount(None, store.keys.get(_KEY.encode()), [process.name for process in processes])
     exchanges = [Exchange(asked.client, asked.call.request, asked.call.outcome) for asked in clients.asked]
+    if races is not None:
+        races.append((_KEY, store, exchanges))
     return _with_details(mistake, _requests_text(_KEY, exchanges)) if mistake else ""
 
 
@@ -276,29 +300,7 @@ def _start_text(start: _Start) -> str:
 def _requests_text(key: str, exchanges: Sequence[Exchange]) -> str:
     """Return the first requests with their results, in one line. `key` is that of the counter."""
     shown = exchanges[:_MAX_REQUESTS_SHOWN]
-    parts = [
-        f"etcd still applies {client}'s unanswered request."
-        if is_late
-        else f"Client {client} {_call_text(key, request, outcome)}."
-        for client, request, outcome, is_late in shown
-    ]
+    parts = [exchange.in_words(key) for exchange in shown]
     if len(exchanges) > len(shown):
         parts.append(f"({len(exchanges) - len(shown)} more)")
     return " ".join(parts)
-
-
-def _call_text(key: str, request: Any, outcome: Any) -> str:
-    """Say what a client did, as the rest of a sentence that begins with its name."""
-    match request, outcome:
-        case _, None:
-            return f"gets no answer to “{request}”"
-        case _, RangeResponse(_, kvs):
-            return f"reads {kvs[0].value.decode(errors='replace')}" if kvs else "finds no key"
-        case _, TxnResponse(succeeded=succeeded):
-            return f"sends “{request}”, which {'succeeds' if succeeded else 'fails'}"
-        case Put(value=value), PutResponse() if request.key == key.encode():
-            return f"writes {value.decode(errors='replace')}"
-        case _, PutResponse():
-            return f"sends “{request}”"
-        case _:
-            return f"sends “{request}”, and gets {outcome}"

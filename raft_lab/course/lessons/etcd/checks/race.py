@@ -18,6 +18,7 @@ from raft_lab.kv.clients.one_store import ProgramsWatches
 from raft_lab.kv.clients.process import Program
 from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.protocol.requests import LeaseExpire, Put, Range, Txn, WatchCreate
+from raft_lab.kv.protocol.responses import PutResponse, RangeResponse, TxnResponse
 from raft_lab.kv.server import apply
 from raft_lab.kv.store.store import Store
 
@@ -29,12 +30,25 @@ _TIMEOUT_US = 5_000_000
 
 
 class Exchange(NamedTuple):
-    """A client's request, and the response; None if it got none. The client never sees one that `is_late`."""
+    """A client's request, and the response; None if it got none. The client never sees one that `is_late`.
+
+    Attributes:
+        turn: if the program is `Followed`, the turn in which it yielded the request.
+        last_turn: if it also ended after this request, the turn in which it did.
+    """
 
     client: str
     request: Any
     outcome: Any
     is_late: bool = False
+    turn: Any = None
+    last_turn: Any = None
+
+    def in_words(self, key: str) -> str:
+        """Say what happens, in a sentence. `key` is that of the counter."""
+        if self.is_late:
+            return f"etcd still applies {self.client}'s unanswered request."
+        return f"Client {self.client} {_call_text(key, self.request, self.outcome)}."
 
 
 @dataclass
@@ -58,6 +72,11 @@ class Visit:
     paused_us: int = 0
     is_done: bool = False
     has_timed_out: bool = False
+
+    @property
+    def turn(self) -> Any:
+        """The program's latest turn if it is `Followed`, and otherwise None."""
+        return getattr(self.program, "turn", None)
 
     def reads_or_pauses(self) -> bool:
         """Return whether its next instruction is a `Range` or a pause."""
@@ -101,7 +120,7 @@ class Race:
                 self._pause(visit, max(us, 0))
                 self._resume(visit, None)
             case SendRequest(request):
-                self._resume(visit, self._send(visit.client, request))
+                self._resume(visit, self._send(visit.client, request, visit.turn))
             case WatchCreate() as request:
                 self._resume(visit, visit.watches.begin(request, self.store))
             case BaseWatch() as watch:
@@ -148,7 +167,7 @@ class Race:
 
     def time_out(self, visit: Visit, request: Any) -> None:
         """Raise `Unknown` in a visit that has sent this request. The store gets it only with `apply_unanswered`."""
-        self.exchanges.append(Exchange(visit.client, request, None))
+        self.exchanges.append(Exchange(visit.client, request, None, turn=visit.turn))
         visit.has_timed_out = True
         self._resume(visit, Unknown(request, _TIMEOUT_US))
 
@@ -161,9 +180,9 @@ class Race:
         kv = store.keys.get(self._key.encode())
         return kv.value if kv else b"0"
 
-    def _send(self, client: str, request: Any) -> Any:
+    def _send(self, client: str, request: Any, turn: Any = None) -> Any:
         self.store, outcome = apply(self.store, request, self._clock_us)
-        self.exchanges.append(Exchange(client, request, outcome))
+        self.exchanges.append(Exchange(client, request, outcome, turn=turn))
         return outcome
 
     def _resume(self, visit: Visit, outcome: Any) -> None:
@@ -173,6 +192,8 @@ class Race:
             yielded = limited(self._increment, "a call", resume, outcome)
         except StopIteration:
             visit.is_done = True
+            if self.exchanges and self.exchanges[-1].client == visit.client:
+                self.exchanges[-1] = self.exchanges[-1]._replace(last_turn=visit.turn)
         except Exception as error:
             # In the grader, the answer's process has already said where it failed.
             text = str(error) if isinstance(error, HandlerError) else explain(error)
@@ -189,3 +210,20 @@ class Race:
 def _is_refused(instruction: Meaning | None) -> bool:
     """Return whether the program has yielded something that is no instruction."""
     return isinstance(instruction, ResumeAtOnce) and isinstance(instruction.outcome, Exception)
+
+
+def _call_text(key: str, request: Any, outcome: Any) -> str:
+    """Say what a client did, as the rest of a sentence that begins with its name."""
+    match request, outcome:
+        case _, None:
+            return f"gets no answer to “{request}”"
+        case _, RangeResponse(_, kvs):
+            return f"reads {kvs[0].value.decode(errors='replace')}" if kvs else "finds no key"
+        case _, TxnResponse(succeeded=succeeded):
+            return f"sends “{request}”, which {'succeeds' if succeeded else 'fails'}"
+        case Put(value=value), PutResponse() if request.key == key.encode():
+            return f"writes {value.decode(errors='replace')}"
+        case _, PutResponse():
+            return f"sends “{request}”"
+        case _:
+            return f"sends “{request}”, and gets {outcome}"

@@ -33,7 +33,7 @@ export class Drawing {
   #writing = [];
 
   /**
-   * @param {Run} run
+   * @param {Pick<Run, "at" | "handle" | "parts">} run
    * @param {import("./layout.js").Layout} layout
    */
   constructor(run, layout) {
@@ -59,7 +59,7 @@ export class Drawing {
       shown.map((arrow) => arrow.draw()),
       this.#all("Mark").map((mark) => mark.look === "dot" ? this.#dotPart(mark) : this.#slipPart(mark)),
     ];
-    this.#writeHandle();
+    if (this.run.handle) this.#writeHandle();
     const tears = this.#all("Tear").map((tear) => this.#tearPart(tear));
     for (const arrow of shown) arrow.writeVerdict();
     for (const arrow of shown) arrow.writeWords(shown.some((other) => arrow.follows(other)));

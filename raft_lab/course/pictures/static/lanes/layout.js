@@ -17,7 +17,7 @@ export class Layout {
   lanes = {};
 
   /**
-   * @param {Scene} scene
+   * @param {Pick<Scene, "axis" | "lanes"> & Partial<Scene>} scene without `sides`, the lanes fill the whole room
    * @param {Room} room
    */
   constructor({ axis, lanes, sides }, room) {
@@ -25,18 +25,20 @@ export class Layout {
     this.isNarrow = room.width < NARROW;
     const [least, most] = this.isNarrow ? HEIGHTS.narrow : HEIGHTS.wide;
     this.width = room.width;
-    this.height = Math.min(most, Math.max(least, room.height));
+    this.height = sides ? Math.min(most, Math.max(least, room.height)) : room.height;
     const [right, bottom] = [this.width - MARGIN, this.height - MARGIN];
     this.ending = this.isNarrow
       ? { left: MARGIN, top: bottom - ENDING.height, right, bottom }
       : { left: right - ENDING.width, top: MARGIN, right, bottom };
     this.left = this.isNarrow ? NAMES_WIDTHS.narrow + 2 : NAMES_WIDTHS.wide + MARGIN;
-    this.right = this.isNarrow ? this.width - 4 : this.ending.left - MARGIN;
-    this.top = this.isNarrow ? 62 : 52;
-    this.bottom = (this.isNarrow ? this.ending.top : this.height) - TICKS_HEIGHT;
+    this.right = this.isNarrow || !sides ? this.width - 4 : this.ending.left - MARGIN;
+    this.top = sides ? (this.isNarrow ? 62 : 52) : MARGIN;
+    this.bottom = (this.isNarrow && sides ? this.ending.top : this.height) - TICKS_HEIGHT;
 
-    const { runs } = sides[0];
-    this.rail = { left: this.x(runs[0].at), right: this.x(runs[runs.length - 1].at), y: this.isNarrow ? 23 : 26 };
+    const runs = sides?.[0].runs;
+    this.rail = runs
+      ? { left: this.x(runs[0].at), right: this.x(runs[runs.length - 1].at), y: this.isNarrow ? 23 : 26 }
+      : { left: 0, right: 0, y: 0 };
     const wanted = lanes.reduce((sum, { height, gap }) => sum + height + gap, -lanes[lanes.length - 1].gap);
     const stretch = (this.bottom - this.top) / wanted;
     let { top } = this;
