@@ -22,9 +22,10 @@ def counting_picture(key: str, store: Store, exchanges: Sequence[Exchange], *, i
     shown = exchanges[:_MAX_REQUESTS]
     end = len(shown) + 0.9
     parts: list[Part] = list(_counter(key, store, shown, end, is_wrong and len(shown) == len(exchanges)))
-    steps = []
+    steps, timed_out_at = [], 0
     for time, exchange in enumerate(shown, start=1):
-        parts += _messages(exchange, time)
+        timed_out_at = time if exchange.outcome is None else timed_out_at
+        parts += _messages(exchange, timed_out_at if exchange.is_late else time, time)
         turn = exchange.turn or Turn(str(exchange.request))
         steps.append(ProgramStep(exchange.client, time - _WAY, exchange.in_words(key), turn))
         if exchange.last_turn:
@@ -49,17 +50,16 @@ def _counter(key: str, store: Store, exchanges: Sequence[Exchange], end: float, 
         yield Bar("etcd", begin, until, look, words, note=note, hue=0)
 
 
-def _messages(exchange: Exchange, time: float) -> Iterator[Part]:
+def _messages(exchange: Exchange, sent: float, time: float) -> Iterator[Part]:
+    """Draw a request and its response. One that has timed out is drawn only if it arrives later."""
     client, outcome = exchange.client, exchange.outcome
-    words = f"{'late: ' if exchange.is_late else ''}{_briefly(exchange.request)}"
     if outcome is None:
-        yield Message(client, "etcd", time - _WAY, time, words, fate="lost")
-        yield Mark(client, time, "timeout", anchor="middle")
+        yield Mark(client, time - _WAY, "timeout")
         return
-    is_refused = isinstance(outcome, TxnResponse) and not outcome.succeeded
-    yield Message(client, "etcd", time - _WAY, time, words, "faint" if exchange.is_late else "plain")
+    yield Message(client, "etcd", sent - _WAY, time, _briefly(exchange.request))
     if exchange.is_late:
         return
+    is_refused = isinstance(outcome, TxnResponse) and not outcome.succeeded
     yield Message("etcd", client, time, time + _WAY, look="bold" if is_refused else "faint")
     if is_refused:
         yield Mark(client, time + _WAY, "refused", anchor="end" if exchange.last_turn else "start")
