@@ -2,27 +2,39 @@
 
 from raft_lab.course.lessons.kubernetes.challenge.elector_chart import chart_of
 from raft_lab.course.lessons.kubernetes.pictures.own_shop import OwnShop, our_elector
+from raft_lab.course.lessons.kubernetes.pictures.turns import Turns
 from raft_lab.course.progress.stack import Stack, StackMilestone
 from raft_lab.view.plain_charts import PlainChart
 
 
 def _with_our_elector(stack: Stack, seed: int) -> tuple[PlainChart, bool]:
-    return _replace_a_crashed_leader(stack._replace(own={**stack.own, "elector": our_elector}), seed)
+    shop = OwnShop(stack._replace(own={**stack.own, "elector": our_elector}), stack.etcd(), seed)
+    story, is_reached = _replace_a_crashed_leader(shop, Turns())
+    return _chart(shop, story), is_reached
 
 
-def _replace_a_crashed_leader(stack: Stack, seed: int) -> tuple[PlainChart, bool]:
-    shop = OwnShop(stack, stack.etcd(), seed)
+def _with_their_elector(stack: Stack, seed: int) -> tuple[object, bool]:
+    turns = Turns()
+    followed = {"elector": turns.following(stack.own["elector"])} if "elector" in stack.own else {}
+    shop = OwnShop(stack._replace(own=stack.own | followed), stack.etcd(), seed)
+    turns.time_s, turns.holder = shop.time_s, shop.holder
+    story, is_reached = _replace_a_crashed_leader(shop, turns)
+    return turns.picture("Your elector", shop.work) if followed else _chart(shop, story), is_reached
+
+
+def _replace_a_crashed_leader(shop: OwnShop, turns: Turns) -> tuple[str, bool]:
+    """Return what has happened, and whether one pod has worked before the crash, and one after it."""
     shop.wait()
     if shop.workers():
         shop.wait()
     if len(shop.workers()) != 1:
-        return _chart(shop, "Three pods run, and exactly one of them should work."), False
-    leader = shop.workers()[0].name
-    story = f"{leader} crashes after {shop.time_s():.0f} s."
+        return "Three pods run, and exactly one of them should work.", False
+    leader, crashed_at_s = shop.workers()[0].name, shop.time_s()
     shop.disturb("crash", leader)
+    turns.disturb(leader, f"{leader} crashes.")
     shop.wait()
     shop.wait()
-    return _chart(shop, story), len(shop.workers()) == 1
+    return f"{leader} crashes after {crashed_at_s:.0f} s.", len(shop.workers()) == 1
 
 
 def _wake_a_former_leader(stack: Stack, seed: int) -> tuple[PlainChart, bool]:
@@ -31,6 +43,7 @@ def _wake_a_former_leader(stack: Stack, seed: int) -> tuple[PlainChart, bool]:
     shop.wait()
     leader = shop.workers()[0].name
     shop.disturb("pause", leader)
+    shop.work[leader][-1].end_s = shop.time_s()  # the chart would show it working until its deadline
     shop.wait()
     shop.sell()
     shop.wait()
@@ -57,7 +70,7 @@ MILESTONES = {
     "elector": StackMilestone(
         "no pod works.",
         "Three pods run your elector. One leads, and another takes over when it crashes.",
-        _replace_a_crashed_leader,
+        _with_their_elector,
     ),
     "may-write": StackMilestone(
         "a paused leader wakes up, and sells seat 14 a second time.",

@@ -3,7 +3,7 @@
 from raft_lab.course.challenges.challenge import Challenge
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.course.lessons.kubernetes.challenge.run import HandoverRun
-from raft_lab.course.lessons.kubernetes.checks.elector import ElectionRun
+from raft_lab.course.lessons.kubernetes.checks.elector import ElectionRun, ElectorExercise
 from raft_lab.course.lessons.kubernetes.checks.fence import FenceExercise, token_cases
 from raft_lab.course.lessons.kubernetes.checks.taking_over import TakeOverExercise, take_over_cases
 
@@ -28,7 +28,7 @@ HANDOVER = Challenge(
 )
 LESSON.exercise("handover", "Challenge: hand over the printer", HANDOVER, cell="l7-challenge-answer", defines="seller")
 
-ELECTOR = Challenge(
+ELECTOR = ElectorExercise(
     ElectionRun, "function elector", "One pod worked at a time, and the work went on after each fault.", points=5.0
 )
 LESSON.exercise("elector", "The elector's loop", ELECTOR, cell="l7-elector-answer", defines="elector")

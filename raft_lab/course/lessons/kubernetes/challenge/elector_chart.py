@@ -74,8 +74,8 @@ def chart_of(
     for number, ticket in enumerate(tickets):
         is_twin = any(other.seat == ticket.seat and not other.is_refused for other in tickets[:number])
         fill, ink = (palette.ALARM, palette.PAPER) if is_twin and not ticket.is_refused else (palette.OFF, palette.INK)
-        label = f"{ticket.customer}: {'refused' if ticket.is_refused else f'seat {ticket.seat}'}"
-        spans.append(_bar("printer", Period(ticket.time_s, ticket.time_s + _TICKET_S), label, fill, ink))
+        label = "refused" if ticket.is_refused else f"seat {ticket.seat}"
+        spans.append(_bar(ticket.customer, Period(ticket.time_s, ticket.time_s + _TICKET_S), label, fill, ink))
     return spans_in_rows("", key, spans, "seconds")
 
 

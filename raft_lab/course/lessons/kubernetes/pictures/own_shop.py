@@ -97,7 +97,8 @@ class OwnShop(PodsOnEtcd):
     def __init__(self, stack: Stack, server: type[Server], seed: int) -> None:
         self.cluster = Cluster(3, server=server, seed=seed, timing=CALM)
         self.cluster.timeout("S1")
-        self.cluster.run_until(leader=True)
+        if self.cluster.run_until(leader=True, at_most_ms=10_000) is None:
+            raise RaftLabError("Your servers elect no leader. Check your log_is_up_to_date from lesson 01 again.")
         rule = stack.function("may-take-over", usual_may_take_over) or (lambda *_: False)
         super().__init__(stack.function("elector", our_elector) or _idle, self.cluster, rule)
         self.cluster.run(600)  # until all servers have the empty Lease
@@ -117,6 +118,10 @@ class OwnShop(PodsOnEtcd):
     def workers(self) -> list[Slot]:
         """Return the pods that work now."""
         return [slot for slot in self.slots if self.works(slot)]
+
+    def holder(self) -> str:
+        """Return the name in the Lease, according to the committed entries."""
+        return self.record(self._store().keys.get(KEY)).value
 
     def sold_twice(self) -> list[int]:
         """Return the seats for which the printer has printed two tickets."""

@@ -11,7 +11,7 @@ from typing import Any
 import traitlets
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.words import counted, inflected, names
+from raft_lab.base.words import counted, names
 from raft_lab.course.folders import folder_of
 from raft_lab.course.lessons.kubernetes.pictures.own_shop import OwnShop, Slot, Ticket
 from raft_lab.course.pictures.stack.frames import News
@@ -33,6 +33,7 @@ _FUNCTIONS = {
     "store": {"revisions": "change"},
 }
 _VERBS = {"running": ("crash", "pause"), "paused": ("crash", "resume"), "crashed": ("restart",), "exited": ("restart",)}
+_COPIES = ("No server has", "Only one server has", "Two servers have", "All three servers have")
 _MOST_FRAMES = 6  # of one move
 _MOST_CAUSES = 2  # in one caption
 
@@ -176,7 +177,7 @@ class WholeStack(Widget):
         if self.shop.works(slot) and slot.period and slot.next_ticket:
             state, says = (
                 "works",
-                f"token {slot.next_ticket.token}, deadline in {slot.period.end_s - self.shop.time_s():.0f} s",
+                f"token {slot.next_ticket.token}, deadline in {slot.period.end_s - self.shop.time_s():.0f}\N{NO-BREAK SPACE}s",
             )
         elif slot.state == "paused":
             state, says = "paused", f"token {slot.held.token}, {slot.held.customer}’s ticket" if slot.held else "z z z"
@@ -191,10 +192,9 @@ class WholeStack(Widget):
         verb = "refused" if ticket.is_refused else "accepted"
         trail = {
             "printer": f"The fence {verb} *{ticket.customer}’s ticket*, with the token {ticket.token}.",
-            "pods": f"*{ticket.pod}* sent it. That pod got its token when it won the Lease.",
+            "pods": f"*{ticket.pod}* sent it. That pod got its token when it wrote its name into the Lease.",
             "store": f"That write made *revision {ticket.token}*.",
-            "raft": f"It became *entry {index}* of the log, in term {term}. "
-            f"Now {copies} of the 3 servers {inflected(copies, 'has', 'have')} that entry.",
+            "raft": f"It became *entry {index}* of the log, in term {term}. {_COPIES[copies]} that entry now.",
         }
         return {**asdict(ticket), "trail": trail}
 

@@ -27,6 +27,7 @@ import { middleOf, stackColumns } from "./layout.js";
 /** @typedef {import("../../../../view/static/art/text.js").TextStyle} TextStyle */
 
 const NARROWEST_FULL_SLIP = 100;
+const NARROWEST_FAILED_SLIP = 140;
 export const VOTE_WIDTH = 126;
 const ALARM_INK = "var(--rl-alarm-ink)";
 
@@ -136,7 +137,7 @@ function slipPart({ entries, erased, missed }, { kind, index, width }, isLarge) 
   const entry = kind === "entry" && entries.find((one) => one.index === index);
   if (!entry) return missed?.includes(index) && gapPart(width, isLarge);
   const state = { isCommitted: entry.is_committed, isOnDisk: true, hasFailed: entry.has_failed };
-  const isCrowded = entry.customer && !isLarge;
+  const isCrowded = (entry.customer && !isLarge) || width < NARROWEST_FAILED_SLIP;
   const shown = entry.has_failed ? { ...entry, outcome: isCrowded ? "failed" : "check failed" } : entry;
   const narrowForm = entry.kind === "no-op" && isLarge ? "slim" : "small";
   const form = width >= NARROWEST_FULL_SLIP ? "full" : narrowForm;

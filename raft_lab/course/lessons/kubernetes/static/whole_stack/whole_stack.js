@@ -32,7 +32,7 @@ const ROLES = {
 const VERBS = { crash: "Crash", restart: "Restart", pause: "Pause", resume: "Resume", timeout: "Time out" };
 /** The widths of the trail's column and of a server's buttons, as in the style sheet. */
 const WIDTHS = { trail: 262, buttons: 212, ticket: 138, narrow: 860 };
-const ROW_PITCH = 40;
+const ROW_PITCH = 44;
 
 class WholeStack {
   autoplay = new Autoplay();
@@ -107,18 +107,24 @@ class WholeStack {
   /** @returns {import("../../../../../view/static/frame/strip.js").Strip} */
   #strip() {
     const { tag, steps, position, ending, way, frames } = this.state;
-    const move = (/** @type {string} */ label, /** @type {string} */ button) => ({ label, press: () => this.press(button) });
+    const move = (/** @type {string} */ label, /** @type {string} */ button) => ({
+      label,
+      press: () => this.press(button),
+    });
     if (this.#isPlaying) return { tag, words: "Watch the layers.", main: { label: "Skip", press: () => this.#goOn() } };
     if (this.#step) {
       const main = { label: this.#step.label, press: () => this.#goOn() };
       return { tag: `${tag} · ${Number(position) + 1} of ${steps.length}`, words: this.#step.text, main };
     }
-    const choices = [move("Let time pass", "wait"), move("Sell a ticket", "sell")];
+    const choices = [move("Let time pass", "wait"), move("Sell a ticket", "sell")].map((one) => ({
+      ...one,
+      isQuiet: true,
+    }));
     const again = { ...move("Start again", "tour"), isQuiet: true };
     const isSafe = frames[this.#place].sold_twice.length === 0;
     if (position !== null && way !== "tour") {
       if (!isSafe || way !== "attack") return { tag, words: ending, main: again };
-      const words = "S2 refused its vote, so the entry survived. *What if the voters did not compare logs?*";
+      const words = "No seat was sold twice. *What if S2 did not compare logs before it votes?*";
       return { tag, words, main: move("Try without the rule", "unrestricted") };
     }
     const words = position === null ? "*Crash and pause whatever you like.* Click a ticket to follow it." : ending;
@@ -197,7 +203,9 @@ class WholeStack {
     const column = stackColumns(servers, layout).find((one) => one.kind === "entry" && one.index === index);
     const height = 18 + 3 * ROW_PITCH;
     const mark = column && markup`
-      <rect class="ws-mark" x=${column.x - column.width / 2 - 3} y="1" width=${column.width + 6} height=${height - 1} rx="8" />`;
+      <rect class="ws-mark" x=${column.x - column.width / 2 - 3} y="1" width=${column.width + 6} height=${
+      height - 1
+    } rx="8" />`;
     return markup`
       <svg class="rl-art" width=${width} height=${height + 2} role="img" aria-label="Raft’s logs">
         <g>${mark}</g>${logsPart(servers, layout)}
@@ -223,39 +231,47 @@ function storePart({ record: { value, revision }, pods }) {
   const hue = hueOfPodAt(pods.findIndex(({ name }) => name === value));
   return markup`
     <p class="ws-key" data-hue=${hue}>
-      <code>lease</code> = <strong>${value || "nobody"}</strong> <span>since revision <b>${revision}</b></span>
+      <code>lease</code> = <strong>${value || "nobody"}</strong> <span>at revision <b>${revision}</b></span>
     </p>`;
 }
 
 /** @param {number} width */
 function logsLayout(width) {
   const narrow = stackLayout({ width: 0, height: 0 }, true);
-  const columns = { ...narrow.sizes.columns, write: 104, renewal: 66, erased: 118 };
+  const columns = { ...narrow.sizes.columns, write: 132, renewal: 66, erased: 132 };
   const sizes = { ...narrow.sizes, columns, rowPitch: ROW_PITCH, server: { width: 70, height: 35 } };
   const rowYs = [0, 1, 2].map((row) => 18 + (row + 0.5) * ROW_PITCH);
   return { ...narrow, sizes, logs: { left: 1, right: width, rowYs } };
 }
 
 /**
- * Leave out the oldest entries until the others fit, but never the one that the trail ends at.
+ * Leave out the oldest entries until the others fit. Keep the one that the trail ends at, and the latest takeover.
  * @param {StackServer[]} servers
  * @param {ReturnType<typeof logsLayout>} layout
- * @param {number | undefined} kept
+ * @param {number | undefined} followed
  * @returns {StackServer[]}
  */
-function fitting(servers, layout, kept) {
-  const indexes = servers.flatMap(({ entries }) => entries.map(({ index }) => index));
-  const oldest = Math.min(...indexes.filter((index) => index !== kept));
-  const fits = stackColumns(servers, layout).some(({ kind, index }) => kind === "entry" && index === kept);
-  if (fits || oldest === Infinity || !indexes.some((index) => index === kept)) return servers;
-  const fewer = servers.map((one) => ({ ...one, entries: one.entries.filter(({ index }) => index !== oldest) }));
-  return fitting(fewer, layout, kept);
+function fitting(servers, layout, followed) {
+  const all = servers.flatMap(({ entries }) => entries);
+  const takeovers = all.filter((entry) => entry.writer && !entry.is_renewal && !entry.has_failed);
+  const takeover = Math.max(...takeovers.map(({ index }) => index));
+  const indexes = new Set(all.map(({ index }) => index));
+  if (stackColumns(servers, layout).filter(({ kind }) => kind === "entry").length === indexes.size) return servers;
+  const others = [...indexes].filter((index) => index !== followed && index !== takeover);
+  const dropped = others.length ? Math.min(...others) : takeover;
+  if (dropped === followed || !indexes.has(dropped)) return servers;
+  const fewer = servers.map((one) => ({ ...one, entries: one.entries.filter(({ index }) => index !== dropped) }));
+  return fitting(fewer, layout, followed);
 }
 
 /** @param {{model: Model, el: HTMLElement}} context */
 function render({ model, el }) {
   const link = new KernelLink({ onChange: showNotice });
-  const view = new WholeStack(el, model.get("seen"), (button) => link.isWaiting || link.request({ do: "press", button }));
+  const view = new WholeStack(
+    el,
+    model.get("seen"),
+    (button) => link.isWaiting || link.request({ do: "press", button }),
+  );
 
   function showNotice() {
     view.frame.showNotice(link.notice.kind ? link.notice : { kind: "refused", text: model.get("seen").refusal });
