@@ -16,7 +16,6 @@ from raft_lab.course.exercises.own_methods import is_empty
 from raft_lab.course.exercises.verdict import Verdict, reminder_to_write, with_remark
 from raft_lab.course.exercises.way_out import with_a_way_out
 from raft_lab.course.progress.answers import remember
-from raft_lab.course.progress.milestones import on_the_stack
 from raft_lab.course.progress.stack import function_task
 from raft_lab.guard.printing import FirstLines, printing_to, silence
 from raft_lab.guard.python_mistakes.remarks import remark_on_breakpoints
@@ -82,6 +81,8 @@ def _for_a_student(exercise: Any, answer: Any, seed: int, judge: Callable[[], Ve
             verdict = with_remark(verdict, remark_on_breakpoints(answer))
         verdict = with_a_way_out(verdict, exercise, answer)
         if function_task(exercise) and (verdict.passed or verdict.is_reminder):
+            from raft_lab.course.progress.milestones import on_the_stack  # other tasks need no cluster
+
             return on_the_stack(verdict, exercise, answer)
         if hasattr(exercise, "_picture_of") and not (verdict.passed or verdict.is_reminder):
             with silence(), suppress(Exception):  # no answer, however odd, may lose its verdict over a picture

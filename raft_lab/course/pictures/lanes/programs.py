@@ -152,7 +152,7 @@ def programs_picture(
         for step in steps
     ]
     run = {"axis": asdict(axis), "parts": encoded_parts(parts), "steps": encoded, "listings": listings}
-    data: dict[str, Any] = {"title": title, "lanes": [asdict(lane) for lane in lanes], "run": compress(run)}
+    data: dict[str, Any] = {"title": title, "lanes": [asdict(lane) for lane in lanes], "run": compress([run])}
     data |= {"start": start % len(steps), "span": span or axis.end - axis.begin}
     text = "\n".join([title, *(step.caption for step in steps)])
     return Picture("course/pictures/static/lanes/programs.js", data, text, parts=parts, steps=steps)

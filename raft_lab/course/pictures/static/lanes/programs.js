@@ -92,7 +92,8 @@ class ProgramsPicture extends StoryPlayer {
 /** @param {{model: Model, el: HTMLElement}} context */
 async function render({ model, el }) {
   const data = model.get("data");
-  const frame = new ProgramsPicture(el, { ...data, ...await unpackChunk(data.run) }).frame;
+  const [run] = await unpackChunk(data.run);
+  const frame = new ProgramsPicture(el, { ...data, ...run }).frame;
   frame.measure();
   return () => frame.close();
 }
