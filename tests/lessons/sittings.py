@@ -45,6 +45,7 @@ MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage incl
     "l5-evening-history": 1,
     "l6-drive-store": 1,
     "l6-compaction-store": 2,
+    "l7-stack-scene": 10,
     "l9-second-picture": 3,
     "l12-safe-or-not": 15,
     "l13-practice-mixed": 2 * PRACTICE_MINUTES,

@@ -44,7 +44,7 @@ def test_a_sitting_takes_at_most_45_minutes(lesson):
     assert max(sittings(lesson)) <= 45
 
 
-@each_of(LESSONS[1:6])
+@each_of(LESSONS[1:8])
 def test_a_second_part_has_at_most_1100_open_words_before_its_ending(lesson):
     assert parts_of(lesson)[1] != before_the_ending(parts_of(lesson)[1])
     assert words_of_part_2(lesson) <= 1100

@@ -1,4 +1,4 @@
-"""The clauses of "One winner". Two pods make the requests of the lesson's own elector, whose Lease is a plain key."""
+"""The clauses of "One winner". Two pods make the requests of an elector, whose Lease is a plain key."""
 
 from collections.abc import Callable
 
@@ -8,8 +8,6 @@ from raft_lab.course.lessons.etcd.clauses.store_script import StoreScript, store
 from raft_lab.kv import Put, mod_revision
 from raft_lab.kv.protocol.requests import Compare
 from raft_lab.sim.switches.clause_text import Line
-
-_IN_THE_LESSON = "In the lesson’s elector:"
 
 
 def _race(s: StoreScript, starts_work: Callable[[Compare, Put], bool], struck_reason: str, note: str) -> None:
@@ -64,7 +62,7 @@ CLAUSES = (
     store_clause(
         name="compare-and-swap",
         words="only with a compare-and-swap",
-        struck=Line("[unchanged]", "[]", _IN_THE_LESSON),
+        struck=Line("[unchanged]", "[]", "The conditions of an elector’s write:"),
         script=_write_without_a_condition,
         harm=SOLD_TWICE,
         condition="Without the condition",
@@ -73,7 +71,7 @@ CLAUSES = (
     store_clause(
         name="knowing the result",
         words="only when it knows",
-        struck=Line("write.succeeded", "True", _IN_THE_LESSON),
+        struck=Line("write.succeeded", "True", "An elector starts to work if:"),
         script=_ignore_the_response,
         harm=SOLD_TWICE,
         condition="If a pod assumes that it has won",
