@@ -13,6 +13,7 @@ from course.answer_cells import CHALLENGES, answer, handed_in, solved, source
 from raft_lab import Cluster, Shop
 from raft_lab.course import CHUNKS, HANDOVER, NEXT_STEP, WEB_PAGE
 from raft_lab.course.challenges.challenge import FaultScript
+from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.lessons.kubernetes.challenge.faults import Fault, Kind
 from raft_lab.course.lessons.kubernetes.challenge.run import HandoverRun
 from raft_lab.course.records.dry_run import rehearse
@@ -106,11 +107,16 @@ def test_a_nearly_right_answer_gets_a_short_run(name, mistake):
         ("chunks", "S3 loads damaged seats"),
         ("next-step", "One crash stops the shop"),
         ("web-page", "The page stays wrong"),
-        ("handover", "Seat 14 is sold twice"),
     ],
 )
 def test_the_draft_does_harm(name, harm):
     assert verdict_on(name, source(CHALLENGES[name])).summary.startswith(harm)
+
+
+def test_the_draft_of_the_handover_is_empty_and_a_pasted_elector_sells_nothing():
+    assert "yield Range" not in source(CHALLENGES["handover"])
+    verdict = verdict_on("handover", GRADED["elector"].solution)
+    assert "can sell nothing until it calls sell_from" in verdict.looked
 
 
 class Deaf:

@@ -3,7 +3,8 @@
 import pytest
 
 from course.answer_cells import CHALLENGES, handed_in, solved
-from lessons.cells import changed, run_alone, source_of
+from course.printed_elector import PRINTED_ELECTOR
+from lessons.cells import changed, run_alone
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.records.dry_run import rehearse
 
@@ -136,7 +137,7 @@ LATEST = "lease = watch.events[-1].kv"
 
 
 def test_an_elector_that_watches_runs_in_two_pods():
-    chart = str(run_alone(IMPORTS + watching(source_of("l7-elector-loop"))))
+    chart = str(run_alone(IMPORTS + watching(PRINTED_ELECTOR)))
 
     assert chart.startswith("In this run, the two pods never work at once.")
     assert "pod-b works from 3" in chart

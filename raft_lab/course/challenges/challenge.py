@@ -16,7 +16,8 @@ from raft_lab.course.exercises.allowed import not_allowed, packages_used
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.feedback.shrinking import shrunk
-from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, evidence
+from raft_lab.course.exercises.own_methods import is_empty
+from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, evidence, reminder_to_write
 from raft_lab.guard.printing import silence
 from raft_lab.guard.student_code import student_code
 from raft_lab.sim.choices import Choices
@@ -128,6 +129,8 @@ class Challenge:
         """
         if isinstance(answer, Contestant):
             return self._judge(answer, seed)
+        if is_empty(answer):
+            return reminder_to_write([answer.__name__])
         if refusal := self._refusal(answer):
             return Verdict(False, refusal)
         verdict = self._judge(self._contestant(answer), seed)

@@ -216,6 +216,8 @@ class Persists(Server):
             extra=state.extra,
         )
         restarted = super().crashed(on_disk)
+        if not state.last_applied:  # `initial` passes a bare state, whose machine lacks the data of etcd's members
+            written.pop("machine", None)
         # Raft resets the volatile fields in a restart. If the student has written them to disk, they survive.
         return replace(restarted, **{name: written[name] for name in _VOLATILE if name in written})
 

@@ -1,8 +1,9 @@
-"""The elector of lesson 07 really runs, and its chart follows the reader's changes."""
+"""`two_pods_run` really runs an elector, and its chart follows the reader's changes."""
 
 import pytest
 
-from lessons.cells import changed, run_alone, source_of
+from course.printed_elector import PRINTED_ELECTOR
+from lessons.cells import changed, run_alone
 from raft_lab import RaftLabError
 
 pytestmark = pytest.mark.tools
@@ -10,12 +11,12 @@ WAIT = "yield Pause(retry_period * 1_000_000)"
 
 
 def chart_after(old, new):
-    return str(run_alone(changed(source_of("l7-elector-loop"), old, new)))
+    return str(run_alone(changed(PRINTED_ELECTOR, old, new)))
 
 
 @pytest.mark.slow
 def test_one_pod_wins_and_stops_before_its_successor_starts():
-    chart = str(run_alone(source_of("l7-elector-loop")))
+    chart = str(run_alone(PRINTED_ELECTOR))
 
     assert chart.startswith("In this run, the two pods never work at once.")
     assert "pod-a works from 0.0 to 26.3 s" in chart

@@ -77,7 +77,7 @@ def _write_by_write(tokens: _Tokens, may_write: Callable[..., Any]) -> str:
     highest = 0
     for count, token in enumerate(tokens, start=1):
         given = may_write(seen, int(str(token)))  # equal tokens are different objects, as in real requests
-        if not (isinstance(given, tuple) and len(given) == 2 and is_truth_value(given[0])):
+        if not (isinstance(given, tuple | list) and len(given) == 2 and is_truth_value(given[0])):
             return f"may_write must return True or False, and what to remember, but yours returned {given!r:.60}."
         allowed, seen = given
         highest = max(highest, token)

@@ -175,10 +175,8 @@ class WholeStack(Widget):
     def _encode_pod(self, slot: Slot) -> Json:
         state, says = "down", {"new": "not started yet"}.get(slot.state, f"✕ {slot.state}")
         if self.shop.works(slot) and slot.period and slot.next_ticket:
-            state, says = (
-                "works",
-                f"token {slot.next_ticket.token}, deadline in {slot.period.end_s - self.shop.time_s():.0f}\N{NO-BREAK SPACE}s",
-            )
+            left_s = slot.period.end_s - self.shop.time_s()
+            state, says = "works", f"token {slot.next_ticket.token}, deadline in {left_s:.0f}\N{NO-BREAK SPACE}s"
         elif slot.state == "paused":
             state, says = "paused", f"token {slot.held.token}, {slot.held.customer}’s ticket" if slot.held else "z z z"
         elif slot.state == "running":
