@@ -62,9 +62,9 @@ def _messages(exchange: Exchange, sent: float, time: float) -> Iterator[Part]:
     is_refused = isinstance(outcome, TxnResponse) and not outcome.succeeded
     yield Message("etcd", client, time, time + _WAY, look="bold" if is_refused else "faint")
     if is_refused:
-        yield Mark(client, time + _WAY, "refused", anchor="end" if exchange.last_turn else "start")
+        yield Mark(client, time + _WAY, "refused", anchor="end" if exchange.last_turn else "middle")
     elif isinstance(outcome, RangeResponse):
-        found = outcome.kvs[0].value.decode(errors="replace") if outcome.kvs else "none"
+        found = outcome.kvs[0].value.decode(errors="replace") if outcome.kvs else "–"
         yield Bar(client, time + _WAY, time + 3.4 * _WAY, "outline", found)
 
 
