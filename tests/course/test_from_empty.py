@@ -1,4 +1,4 @@
-"""Whole methods, written from the empty drafts: right ones pass under any seed, and the verdict names each mistake."""
+"""Whole answers, written from the empty drafts: right ones pass under any seed, and the verdict names each mistake."""
 
 import pytest
 
@@ -20,9 +20,9 @@ def verdict_on(name, title):
     return answer_cells.verdict_on(name, answers[title]["code"])
 
 
-def test_each_handler_task_has_ten_answers_of_each_kind():
-    handlers = {name for name, task in GRADED.items() if isinstance(task.exercise, Exercise) and task.lesson < "06"}
-    assert from_empty.FILES.keys() == handlers - {"back-up"}
+def test_each_task_with_code_has_ten_answers_of_each_kind():
+    tasks = {name for name, task in answer_cells.SHORT_TASKS.items() if task.defines != "my_run" and task.lesson < "08"}
+    assert from_empty.FILES.keys() == tasks - {"back-up"}
     for name in from_empty.FILES:
         assert len(from_empty.written(name, "right")) >= 10
         assert len(from_empty.wrong(name)) >= 10
@@ -68,6 +68,9 @@ def test_what_passes_without_all_searches_would_pass_them(name, title):
         ("append-reply", "Figure 2 word for word"),
         ("heartbeats", "the leader restarts its own timer"),
         ("leave-joint", "waits for the heartbeat"),
+        ("revisions", "returns a list"),
+        ("may-write", "returns a list"),
+        ("elector", "works for 10 s"),
     ],
 )
 def test_a_safe_choice_that_our_server_does_not_make_passes(name, title):
@@ -87,6 +90,9 @@ def test_a_safe_choice_that_our_server_does_not_make_passes(name, title):
         ("append-reply", "sends again after every reply", "never stop"),
         ("append-reply", "does not look at its role", "Your code failed while S1 was handling"),
         ("commit-rule", "does not apply", "does not apply it"),
+        ("elector", "a plain put", "its write has no condition"),
+        ("elector", "never renews", "must renew the Lease"),
+        ("elector", "forgets to yield the pause", "floods etcd"),
     ],
 )
 def test_the_headline_names_the_mistake(name, title, said):

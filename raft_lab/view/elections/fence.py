@@ -41,7 +41,7 @@ class Fence:
         except RaftLabError:
             self._has_failed = True
             return _FAILED
-        if not (isinstance(result, tuple) and len(result) == 2):
+        if not (isinstance(result, tuple | list) and len(result) == 2):
             return "refused: may_write must return two values"
         seen = self._seen
         is_allowed, self._seen = result

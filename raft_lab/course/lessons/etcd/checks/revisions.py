@@ -172,7 +172,7 @@ def _mistake(question: _Question, expected: Store, change: Callable[..., Any]) -
     result = change(keys, question.revision, question.transaction)
     if keys != keys_before:
         return f"{_scene(question)}: change() modified the keys that it was given. Work on a copy: dict(keys)."
-    if not (isinstance(result, tuple) and len(result) == 2 and isinstance(result[0], dict)):
+    if not (isinstance(result, tuple | list) and len(result) == 2 and isinstance(result[0], dict)):
         return f"change() must return the new keys and the new revision, but yours returned {result!r:.80}."
     difference = _difference_from(expected, *result)
     return f"{_scene(question)}: {difference}" if difference else ""
