@@ -1,4 +1,4 @@
-"""Work that began with the lessons of 2.0 keeps its tasks and its maximum, although lessons 01 and 02 have more now."""
+"""Work that began with the lessons of 2.0 keeps its tasks and its maximum, although three lessons have more now."""
 
 import json
 import shutil
@@ -9,6 +9,7 @@ import pytest
 
 from compatibility.releases import release
 from grading.term_files import lines_of, read_settings, succeed, waiting, write_assignment
+from lessons.cells import changed
 from lessons.using import cell_in, editing
 from raft_lab.course.copies.notebook_files import source_of
 from raft_lab.course.declarations.answer_cells import between
@@ -26,12 +27,13 @@ pytestmark = [pytest.mark.slow, needs_a_sandbox]
 
 OLD = release("4ce3ec86")
 ELECTION, REPLICATION = "01-leader-election.ipynb", "02-log-replication.ipynb"
+KUBERNETES = "07-kubernetes.ipynb"
 OLD_ELECTION = {"up-to-date", "request-vote", "tally"}
 NEW_ELECTION = {"start-election", "higher-term", "heartbeats"}
-OLD_HANDLERS = [
+OLD_TASKS = [
     task
     for name, task in OURS.default_tasks.items()
-    if task.lesson < "06" and name not in ADDED_IN_2_1 and not isinstance(task.exercise, RunExercise)
+    if task.lesson < "08" and name not in ADDED_IN_2_1 and not isinstance(task.exercise, RunExercise)
 ]
 
 
@@ -89,10 +91,11 @@ def test_the_added_tasks_are_those_that_the_lessons_of_2_0_lack():
         ({"lessons": ["01", "02"], "version": "2.0"}, set()),
         ({"lessons": ["01", "02"], "version": "2.1"}, set()),
         ({"lessons": ["01", "02"], "part": 2}, set()),
+        ({"lessons": ["01", "07"], "version": "2.0"}, set()),
         ({"version": "1.1"}, set()),
         ({"lessons": ["01"], "exercises": ["heartbeats"]}, {"heartbeats"}),
         ({"lessons": ["01"], "tasks_added_in_2_1": True}, NEW_ELECTION),
-        ({"lessons": ["01", "02"], "part": 2, "tasks_added_in_2_1": True}, ADDED_IN_2_1),
+        ({"lessons": ["01", "02", "07"], "part": 2, "tasks_added_in_2_1": True}, ADDED_IN_2_1),
     ],
 )
 def test_an_added_task_counts_only_with_the_key_or_by_name(settings, added):
@@ -192,10 +195,29 @@ def test_in_a_class_with_both_editions_an_old_notebook_gets_a_remark_that_is_sav
     assert ["version 2.1" in line for line in results.csv().splitlines()[1:]] == [True, False]
 
 
+@pytest.mark.parametrize("durations", ["2, 10, 15", "2, 9, 15", "2, 17, 15"])
+def test_the_elector_that_lesson_07_printed_is_no_answer_even_if_it_was_changed(durations):
+    with editing(copy(OLD / "originals" / KUBERNETES, "in/ada")) as notebook:
+        printed = cell_in(notebook, "l7-elector-loop")
+        printed["source"] = changed(source_of(printed), "2, 10, 15", durations)
+
+    (result,) = grade("in", progress=False).handed_in().results
+    assert (result.points, result.max_points) == (0, 6)
+
+    (mark,) = grade("in", exercises=["elector"], progress=False).results[0].marks
+    assert (mark.points, mark.started, mark.doubt) == (0, False, Doubt.OLD_LESSON)
+
+
 # --- Drafts and solutions ---
 
 
-@pytest.mark.parametrize("task", OLD_HANDLERS, ids=lambda task: task.name)
+def test_the_old_draft_of_the_handover_is_no_attempt():
+    copy(OLD / "originals" / KUBERNETES, "in/ada")
+    (mark,) = grade("in", exercises=["handover"], progress=False).results[0].marks
+    assert (mark.started, mark.shown) == (False, "")
+
+
+@pytest.mark.parametrize("task", OLD_TASKS, ids=lambda task: task.name)
 def test_an_old_draft_is_no_attempt_and_an_old_solution_passes_and_is_recognized(task):
     draft = old_code("originals", task)
     copy(OLD / "originals" / f"{task.lesson}.ipynb", "in/ada")

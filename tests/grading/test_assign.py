@@ -182,11 +182,13 @@ def empty_handed(tmp_path):
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 @pytest.mark.parametrize("named", ["06,07", "06-etcd,07-kubernetes"])
 def test_grade_takes_the_exercises_of_the_lessons_that_were_named(empty_handed, tmp_path, named):
-    succeed("grade", write_assignment(tmp_path / "hw1", lessons=named.split(",")), empty_handed)
+    succeed(
+        "grade", write_assignment(tmp_path / "hw1", lessons=named.split(","), tasks_added_in_2_1=True), empty_handed
+    )
     [row] = lines_of(tmp_path / "hw1/grades.csv")
     of_these = [graded.name for graded in SHORT_TASKS.values() if graded.lesson[:2] in ("06", "07")]
-    assert list(row)[1:5] == of_these == ["revisions", "increment", "may-write", "may-take-over"]
-    assert row["max_points"] == "15"
+    assert list(row)[1:6] == of_these == ["revisions", "increment", "may-write", "may-take-over", "elector"]
+    assert row["max_points"] == "20"
 
 
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")

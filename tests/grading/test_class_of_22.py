@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from course.frames import framed
 from grading.term_files import DEADLINE, enter, lines_of, succeed, waiting
 from raft_lab.course.declarations.answer_cells import between
 from raft_lab.course.declarations.graded import GRADED
@@ -52,7 +53,7 @@ def filled_in(code, in_words):
     lesson = json.loads(Path("hw1/students", LESSON).read_bytes())
     for cell in lesson["cells"]:
         if code and cell["id"] == GRADED["may-write"].cell:
-            cell["source"] = between("".join(cell["source"]), code)
+            cell["source"] = between("".join(cell["source"]), framed("may-write", code))
         elif in_words and cell["id"] == answer_cell_of("why-07"):
             cell["source"] = in_words
     return json.dumps(lesson)

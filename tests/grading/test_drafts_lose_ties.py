@@ -22,9 +22,9 @@ pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="a
 
 TASK = GRADED["may-write"]
 DRAFT = handed_out(TASK.name).answer_cell
-RESPACED = DRAFT.replace("allowed = True", "allowed=True  # later").replace("    ", "  ")
-WITH_DOCSTRING = DRAFT.replace("    allowed = True", '    """Ask the TA."""\n    allowed = True')
-WITH_STRING = DRAFT.replace("allowed = True", 'allowed = True\n    """\n    allowed = token > seen\n    """')
+RESPACED = DRAFT.replace("pass", "pass  # later").replace("    ", "  ")
+WITH_DOCSTRING = DRAFT.replace("    pass", '    """Ask the TA."""\n    pass')
+WITH_STRING = DRAFT.replace("pass", 'pass\n    """\n    allowed = token > seen\n    """')
 OWN = """\
 def may_write(seen, token):
     okay = seen is None or token > seen
@@ -101,4 +101,4 @@ def test_the_report_the_summary_and_the_slides_leave_drafts_out(tmp_path, monkey
     for student in ("ada", "ben"):
         assert "okay" in Path(f"hw1/reports/{student}.html").read_text(encoding="utf-8")
     assert [line["who"] for line in lines_of(Path("hw1/mistakes.csv"))] == ["ada, ben"]
-    assert "allowed = True" not in Path("hw1/lecture.html").read_text(encoding="utf-8")
+    assert "# later" not in Path("hw1/lecture.html").read_text(encoding="utf-8")

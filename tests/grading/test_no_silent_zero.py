@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 
+from course.frames import framed
 from grading.handed_in import VOTE, cell, notebook, submission
 from grading.scored_files import due_at, scored_hand_ins
 from raft_lab.course.declarations.answer_cells import between
@@ -28,7 +29,7 @@ needs_a_sandbox = pytest.mark.skipif(os.name != "posix", reason="answers are gra
 
 
 def filled(line):
-    return DRAFT.replace("allowed = True", line)
+    return between(DRAFT, framed(TASK.name, line))
 
 
 def cells_of(sources):

@@ -16,6 +16,7 @@ from unittest.mock import patch
 
 import pytest
 
+from course.frames import framed
 from course.kernel import Kernel
 from course.right import RIGHT
 from course.wrong import WRONG
@@ -116,36 +117,37 @@ NOT_ALLOWED = [
 
 @pytest.mark.parametrize(("name", "answer", "reason"), NOT_ALLOWED)
 def test_the_notebook_refuses_what_the_grader_refuses(name: str, answer: str, reason: str) -> None:
-    homework = written(GRADED[name], answer)
+    homework = written(GRADED[name], framed(name, answer))
     assert not difference(homework, is_right=False)
     assert reason in in_the_notebook(homework)[0].summary
 
 
 def test_a_forgotten_breakpoint_costs_no_points() -> None:
-    answer = "breakpoint()\nallowed = seen is None or token >= seen"
+    answer = framed("may-write", "breakpoint()\nallowed = seen is None or token >= seen")
     assert not difference(written(GRADED["may-write"], answer), is_right=True)
 
 
 def test_the_grade_waits_if_an_answer_needs_a_value_that_its_cell_awaits() -> None:
     """The sandbox has no event loop."""
-    homework = written(GRADED["may-write"], "allowed = token >= (LOWEST if seen is None else seen)")
+    answer = framed("may-write", "allowed = token >= (LOWEST if seen is None else seen)")
+    homework = written(GRADED["may-write"], answer)
     awaiting = "async def lowest():\n    return -1\n\nLOWEST = await lowest()\n"
     cells = [awaiting + cell if number == homework.own else cell for number, cell in enumerate(homework.cells)]
     assert by_the_grader(replace(homework, cells=tuple(cells))).doubt is Doubt.UNTESTED
 
 
 def test_numpy_may_be_used() -> None:
-    answer = "import numpy as np\n\nallowed = bool(np.greater_equal(token, seen or 0))"
+    answer = framed("may-write", "import numpy as np\n\nallowed = bool(np.greater_equal(token, seen or 0))")
     assert not difference(written(GRADED["may-write"], answer), is_right=True)
 
 
 @pytest.mark.parametrize("mistake", ["yield Txn([mod_revision(key) >= 1], [])", "yield Range(key)\n1 / 0"])
 def test_an_error_in_a_client_is_explained_in_the_same_words(mistake: str) -> None:
-    assert not difference(written(GRADED["increment"], mistake), is_right=False)
+    assert not difference(written(GRADED["increment"], framed("increment", mistake)), is_right=False)
 
 
 WITH_NUMPY = {
-    "may-write": "allowed = np.greater_equal(token, seen or 0)",
+    "may-write": "return np.greater_equal(token, seen or 0), max(token, seen or 0)",
     "may-take-over": "is_over = now - observed_at > record.lease_duration_seconds * 1_000_000\n"
     "return np.logical_or(record.holder_identity == '', is_over)",
     "invariant": "pairs = combinations(world.servers.values(), 2)\n"
@@ -166,7 +168,7 @@ def test_a_helper_may_be_corrected_in_a_lower_cell() -> None:
         f"{answer}\n\nMAY_WRITE.check(may_write)",
         "def is_new(seen, token):\n    return token >= (seen or 0)",
     )
-    homework = replace(written(GRADED["may-write"], "allowed = True"), cells=cells, order=(0, 1, 2, 1), own=1)
+    homework = replace(written(GRADED["may-write"], "return True, token"), cells=cells, order=(0, 1, 2, 1), own=1)
     assert not difference(homework, is_right=True)
 
 

@@ -1,4 +1,4 @@
-"""Students write the handlers of lessons 01 to 05 from empty drafts. The grader judges them as a notebook does."""
+"""Students write the answers of lessons 01 to 07 from empty drafts. The grader judges them as a notebook does."""
 
 import ast
 import json
@@ -26,8 +26,8 @@ from systems import needs_a_sandbox
 
 pytestmark = [pytest.mark.slow, needs_a_sandbox]
 
-FIRST_FIVE = ["01", "02", "03", "04", "05"]
-TASKS = [task for task in OURS.default_tasks.values() if task.lesson[:2] in FIRST_FIVE]
+COURSE = ["01", "02", "03", "04", "05", "06", "07"]
+TASKS = [task for task in OURS.default_tasks.values() if task.lesson[:2] in COURSE]
 BANKS = Path(answer_cells.__file__).with_name("from_empty")
 
 
@@ -92,7 +92,7 @@ def test_one_of_two_methods_earns_nothing(name, other, is_deleted):
 @pytest.fixture(scope="module", params=[0, 2], ids=["whole", "part-2"])
 def students(request, tmp_path_factory):
     folder = tmp_path_factory.mktemp("course")
-    assign(LESSONS, folder, FIRST_FIVE, part=request.param)
+    assign(LESSONS, folder, COURSE, part=request.param)
     return folder / "students"
 
 
@@ -118,7 +118,7 @@ def test_no_file_of_a_handout_has_a_solution(students):
 
 
 def test_a_handout_keeps_the_choosers_the_folded_text_and_the_optional_sections(students):
-    for copy in students.glob("0[1-5]*.ipynb"):
+    for copy in students.glob("0[1-7]*.ipynb"):
         (original,) = LESSONS.glob(f"{copy.name[:2]}-*.ipynb")
         ids = [cell["id"] for cell in json.loads(original.read_bytes())["cells"]]
         second_part = ids[ids.index(f"l{copy.name[1]}-part-2") :]

@@ -27,7 +27,7 @@ SHIFTS = {
 }
 """The goal of each shift. Shifts count only in an assignment of first parts, or if they are named."""
 _SHIFT_POINTS = dict.fromkeys(SHIFTS, 2.0)
-ADDED_IN_2_1 = frozenset({"start-election", "higher-term", "heartbeats", "send-entries", "append-reply"})
+ADDED_IN_2_1 = frozenset({"start-election", "higher-term", "heartbeats", "send-entries", "append-reply", "elector"})
 """The tasks that earlier editions of the lessons lack. They must not raise the maximum of work that is that old."""
 IF_IT_IS_YOURS = "If it is one of your own, add --tasks with your file"
 

@@ -41,6 +41,7 @@ from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.programs.processes.machine import MachineFault
 
+_LACKS_THE_TASK = "The notebook lacks this task."
 MAX_ANSWERS = 10  # the most different answers of one student to one exercise that are graded, latest first
 
 STILL_THE_DRAFT = "Not started: the answer's cell still contains the draft."
@@ -96,11 +97,18 @@ def work_for_mark(submission: Submission, exercise: str, grading: Grading) -> Wo
     if exercise in SHIFTS:
         return mark_of_shift(_nothing_handed_in(submission, exercise, grading.course), submission)
     mark = yield from _best_mark(submission, exercise, grading)
-    if exercise in ADDED_IN_2_1 and not mark.started:
+    if exercise in ADDED_IN_2_1 and (not mark.started or _may_be_the_printed_elector(submission, exercise)):
         checked = submission.checked_tasks(grading.course.tasks_of(grading.course.lesson_of(exercise)))
         if checked and checked.isdisjoint(ADDED_IN_2_1):  # the student may never have seen this task
-            mark = replace(mark, summary="The notebook lacks this task.", shown=OLD_LESSON, doubt=Doubt.OLD_LESSON)
+            mark = _no_points(exercise, grading.course, _LACKS_THE_TASK, notebook=mark.notebook, started=False)
+            mark = replace(mark, shown=OLD_LESSON, doubt=Doubt.OLD_LESSON)
     return with_skipped_answer(mark, submission, grading.course)
+
+
+def _may_be_the_printed_elector(submission: Submission, exercise: str) -> bool:
+    """Lesson 07 of 2.0 printed a right elector, and asked students to change it. That cell is no answer."""
+    cells = [cell for notebook in submission.notebooks for cell in notebook.cells]
+    return exercise == "elector" and any("two_pods_run(elector)" in cell.source for cell in cells)
 
 
 @seldom_collecting()
