@@ -49,7 +49,7 @@ from raft_lab.course import (
     START_ELECTION,
     TALLY,
 )
-from raft_lab.kv import KeyValue, Put, Range, Txn, create_revision, mod_revision
+from raft_lab.kv import EtcdError, KeyValue, Pause, Put, Range, Txn, Unknown, create_revision, mod_revision
 from raft_lab.raft.state import Accepted, ReadDone, Rejected
 
 logger = logging.getLogger(__name__)
@@ -1169,6 +1169,70 @@ class ReplyUsesTheHint(APPEND_REPLY.base):
             self.send_append_entries(m.src)
 
 
+# Lesson 07: the elector
+
+
+def elector_literal(pod):
+    """Do the lesson's four jobs in one loop."""
+    revision = seen_at = None
+    while True:
+        try:
+            lease = (yield Range("lease")).kvs[0]
+            if lease.mod_revision != revision:
+                revision, seen_at = lease.mod_revision, pod.clock()
+            holder = lease.value.decode()
+            if holder == pod.name or pod.may_take_over(holder, seen_at):
+                yield from write_the_lease(pod, revision)
+        except (EtcdError, Unknown):
+            pass
+        yield Pause(2_000_000)
+
+
+def write_the_lease(pod, revision):
+    """Take or renew the Lease, work if that succeeds, and return whether it has."""
+    began = pod.clock()
+    response = yield Txn(compare=[mod_revision("lease") == revision], success=[Put("lease", pod.name)])
+    if response.succeeded:
+        pod.work_until(began + 12)
+    return response.succeeded
+
+
+def elector_in_two_phases(pod):
+    """Wait on standby, then renew, and exit as soon as another pod has the Lease."""
+    first_seen, has_led = {}, False
+    while True:
+        try:
+            (lease,) = (yield Range("lease")).kvs
+            seen_at = first_seen.setdefault(lease.mod_revision, pod.clock())
+            if lease.value == pod.name.encode():
+                has_led |= yield from write_the_lease(pod, lease.mod_revision)
+            elif has_led:
+                return
+            elif pod.may_take_over(lease.value.decode(), seen_at):
+                has_led = yield from write_the_lease(pod, lease.mod_revision)
+        except (EtcdError, Unknown):
+            pass
+        yield Pause(2_000_000)
+
+
+def elector_with_habits(pod: Any) -> Generator[Any, Any]:
+    """Report each change and each error."""
+    revision, seen_at = 0, 0.0
+    while True:
+        try:
+            found = yield Range("lease")
+            assert len(found.kvs) == 1, "the Lease always exists"
+            holder = found.kvs[0].value.decode()
+            if found.kvs[0].mod_revision > revision:
+                revision, seen_at = found.kvs[0].mod_revision, np.float64(pod.clock())
+                print(f"{pod.name} sees {holder!r} at revision {revision}")
+            if holder == pod.name or pod.may_take_over(holder, seen_at):
+                yield from write_the_lease(pod, revision)
+        except (EtcdError, Unknown) as error:
+            logger.debug("%s: %s", pod.name, error)
+        yield Pause(2 * 10**6)
+
+
 CAREFUL = {
     "START_ELECTION": [StartPlain, StartAsksFirst, StartWithHelper],
     "HIGHER_TERM": [TermPlain, TermReturnsEarly, TermWithMax],
@@ -1191,6 +1255,7 @@ CAREFUL = {
     "CHANGE": [change_literal, change_decided_first, change_with_habits],
     "INCREMENT": [increment_literal, increment_by_attempts, increment_with_habits],
     "MAY_WRITE": [may_write_literal, may_write_by_maximum, may_write_with_habits],
+    "ELECTOR": [elector_literal, elector_in_two_phases, elector_with_habits],
     "MAY_TAKE_OVER": [may_take_over_literal, may_take_over_in_seconds, may_take_over_with_habits],
     "AGREE": [agree_literal, agree_by_index, agree_with_habits],
     "HIDE_A_BUG": [BugGivesItsOwnVoteAway, BugCountsOldVotes, BugComparesLengthsWithHabits],

@@ -76,13 +76,28 @@ data, reply = self.apply(self.machine.data, command.op)
 self.machine = self.remember(replace(self.machine, data=data), command, reply)
 return reply
 """,
+    "revisions": """
+...
+return keys, revision
+""",
+    "increment": """
+while True:
+    found = yield Range(key)
+    count = int(found.kvs[0].value) if found.kvs else 0
+    ...
+""",
+    "may-write": """
+...
+return allowed, (token if allowed else seen)
+""",
 }
 """The rest of each task's method. The answer takes the place of the three dots."""
+_WHOLE = ("class ", "def change(", "def increment(", "def may_write(")
 
 
 def framed(task: str, lines: str) -> str:
-    """Return the whole body of a task's method with these lines in it. A whole class stays as it is."""
-    if task not in _FRAMES or any(line.startswith("class ") for line in lines.splitlines()):
+    """Return the whole body of a task's method with these lines in it. A whole definition stays as it is."""
+    if task not in _FRAMES or any(line.startswith(_WHOLE) for line in lines.splitlines()):
         return lines
     before, after = _FRAMES[task].split("...")
     before, _, indent = before.rpartition("\n")

@@ -452,6 +452,22 @@ if done.succeeded:
     return
 """
     },
+    "elector": {
+        "a dict of first sightings, and no exit": """
+sightings = {}
+while True:
+    try:
+        lease = (yield Range("lease")).kvs[0]
+        holder, now = lease.value.decode(), pod.clock()
+        since = sightings.setdefault(lease.mod_revision, now)
+        if holder == pod.name or pod.may_take_over(holder, since):
+            if (yield Txn([mod_revision("lease") == lease.mod_revision], [Put("lease", pod.name)])).succeeded:
+                pod.work_until(now + 12)
+    except (EtcdError, Unknown):
+        pass
+    yield Pause(2_000_000)
+"""
+    },
     "may-write": {
         "remembers all that came": """
 def may_write(seen, token):

@@ -55,7 +55,7 @@ def test_the_file_is_a_module_that_runs_by_itself(yesterday):
 def test_a_draft_is_my_answer_but_earns_nothing_and_replaces_nothing(yesterday):
     before = (yesterday / FILE).read_text(encoding="utf-8")
     with new_kernel(yesterday) as kernel:
-        kernel.run(between(source(GRADED["may-write"]), "allowed = True"))
+        kernel.run(between(source(GRADED["may-write"]), "return True, token"))
         assert my_answer(MAY_WRITE)(2, 1) == (True, 1)
         assert passed_answer(MAY_WRITE)(2, 1) == (False, 2)
     assert (yesterday / FILE).read_text(encoding="utf-8") == before
@@ -73,7 +73,7 @@ def test_without_an_answer_the_error_names_lesson_heading_and_cell(home):
 def test_what_passed_keeps_the_helpers_that_it_had(home):
     with new_kernel(home) as kernel:
         kernel.run("def is_new(seen, token): return seen is None or token >= seen")
-        kernel.run(between(source(GRADED["may-write"]), "allowed = is_new(seen, token)"))
+        kernel.run(between(source(GRADED["may-write"]), "return is_new(seen, token), max(seen or 0, token)"))
         kernel.run("def is_new(*_): return True")
         assert passed_answer(MAY_WRITE)(2, 1) == (False, 2)
 
@@ -139,7 +139,7 @@ def test_an_interrupted_write_leaves_the_earlier_answer(yesterday, monkeypatch):
 
     with new_kernel(yesterday) as kernel, monkeypatch.context() as patch:
         patch.setattr(files.os, "fsync", interrupt)
-        kernel.run(between(source(GRADED["may-write"]), "allowed = seen is None or not token < seen"))
+        kernel.run(between(source(GRADED["may-write"]), "return not token < (seen or 0), max(seen or 0, token)"))
     with new_kernel(yesterday):
         assert ticks() == ["may-write"]
     assert sorted(os.listdir(yesterday / "my_raft")) == ["README.md", "lesson_07_may_write.py"]  # noqa: PTH208

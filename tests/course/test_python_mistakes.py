@@ -22,7 +22,7 @@ def verdict_on(name, old, new):
         ("tally", "self.current_term", "current_term", "Did you mean self.current_term?", "is a candidate"),
         ("persist", "self.voted_for", "self.votedFor", "Did you mean voted_for?", "S1 crashes."),
         ("has-quorum", "len(half) / 2", "half / 2", "write `len(half)`", "S1"),
-        ("may-write", "seen is None or ", "", "`seen` is None here.", "may_write(None, 1)"),
+        ("may-write", "seen is not None and ", "", "`seen` is None here.", "may_write(None, 1)"),
         ("invariant", ".values()", "", "loop over `world.servers.values()`", "S1 (follower, term 0)"),
         ("hide-a-bug", "self.log.last_index", "self.last_index", "Did you mean self.log.last_index?", "asks for"),
     ],

@@ -33,8 +33,8 @@ SWITCHED = [
 ]
 """Each task, with each switch that changes one of its methods."""
 
-_TXN = "response = yield Txn(compare=[unchanged], success=[Put(key, str(count + 1))])"
-_AFTER_A_TIMEOUT = f"from raft_lab.kv import Unknown\ntry:\n    {_TXN}\nexcept Unknown:\n    "
+_TXN = "response = yield Txn(compare=[mod_revision(key) == revision], success=[Put(key, str(count + 1))])"
+_AFTER_A_TIMEOUT = f"from raft_lab.kv import Unknown\n    try:\n        {_TXN}\n    except Unknown:\n        "
 EDITED = [  # a clause, a task, a part of its solution, and what replaces that part
     ("Save before you send: its vote", "persist", ', "voted_for": self.voted_for', ""),
     ("Save before you send: its term", "persist", '"current_term": self.current_term, ', ""),
@@ -59,12 +59,15 @@ EDITED = [  # a clause, a task, a part of its solution, and what replaces that p
     ("Revisions: one for each request", "revisions", "    old = ", "    next_revision += changed\n    old = "),
     ("Timeouts: no blind repeat", "increment", _TXN, _AFTER_A_TIMEOUT + "continue"),
     ("Timeouts: no blind repeat", "increment", _TXN, _AFTER_A_TIMEOUT + "return (yield Put(key, str(count + 1)))"),
-    ("Compare-and-swap: the check", "increment", "[unchanged]", "[]"),
-    ("Compare-and-swap: reading again", "increment", "unchanged = ", "found = yield Range(key)\nunchanged = "),
+    ("Compare-and-swap: the check", "increment", "[mod_revision(key) == revision]", "[]"),
+    ("Compare-and-swap: reading again", "increment", "revision = ", "found = yield Range(key)\n    revision = "),
     ("Taking over: its own clock", "may-take-over", "observed_at", "record.renew_time_us"),
     ("Taking over: after a silence", "may-take-over", "observed_at", "now"),
-    ("Fencing: refusing lower tokens", "may-write", "token >= seen", "True"),
-    ("Fencing: on disk", "may-write", "allowed = seen is None or token >= seen", "return token >= (seen or 0), None"),
+    ("Giving up: leaving a gap", "elector", "now + 12", "now + 16"),
+    ("One winner: compare-and-swap", "elector", '[mod_revision("lease") == seen]', "[]"),
+    ("One winner: knowing the result", "elector", "write.succeeded", "True"),
+    ("Fencing: refusing lower tokens", "may-write", "token < seen", "False"),
+    ("Fencing: on disk", "may-write", "return True, token", "return True, None"),
 ]
 """Clauses that the catalogue strikes out in other code than the task's."""
 

@@ -23,7 +23,7 @@ from raft_lab.guard.tracing.disclosure import NO_ANSWERS_FILE
 pytestmark = pytest.mark.slow
 
 FENCE, CAPSTONE = GRADED["may-write"], GRADED["your-raft"]
-MISTAKES = ["allowed = True", "allowed = False", "allowed = token > 1"]
+MISTAKES = ["return True, token", "return False, seen", "return token > 1, token"]
 
 
 def offer_after(kernel, cell):
@@ -49,11 +49,12 @@ def test_the_third_different_wrong_answer_brings_ours_and_a_right_one_can_be_com
     assert first == second == ""
     assert third.startswith("Stuck? Show one right answerEach new leader has a higher token")
     assert right.startswith("Compare with our answer")
-    assert f"    {FENCE.solution.strip()}" in third  # as it is indented in the cell
+    assert "".join(f"    {line}" for line in FENCE.solution.splitlines()) in third  # as it is indented in the cell
 
 
 def test_comments_and_layout_make_no_new_attempt(home):
-    assert offers_in(home, ["allowed = True", "allowed  =  True  # again", "\n# why?\nallowed = (True)"]) == [""] * 3
+    answers = ["return True, token", "return  True,  token  # again", "\n# why?\nreturn (True, token)"]
+    assert offers_in(home, answers) == [""] * 3
 
 
 @pytest.mark.tools
@@ -136,7 +137,7 @@ def test_every_answer_in_code_has_its_two_sentences():
 
 def test_a_breakpoint_gets_advice_and_costs_nothing(home):
     with new_kernel(home) as kernel:
-        kernel.run(solved(FENCE).replace("allowed = ", "breakpoint()\n    allowed = "))
+        kernel.run(solved(FENCE).replace("return True", "breakpoint()\n    return True"))
         verdict = kernel.shell.user_ns["_"]
 
     assert verdict.passed

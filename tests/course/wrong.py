@@ -8,6 +8,23 @@ from __future__ import annotations
 
 from course.frames import all_framed, framed
 
+_ELECTOR = """
+seen = seen_at = None
+while True:
+    try:
+        lease = (yield Range("lease")).kvs[0]
+        holder, now = lease.value.decode(), pod.clock()
+        if lease.mod_revision != seen:
+            seen, seen_at = lease.mod_revision, now
+        if holder == pod.name or pod.may_take_over(holder, seen_at):
+            write = yield Txn([mod_revision("lease") == seen], [Put("lease", pod.name)])
+            if write.succeeded:
+                pod.work_until(now + 12)
+    except (EtcdError, Unknown):
+        pass
+    yield Pause(2_000_000)
+"""
+
 _WRONG: dict[str, dict[str, str]] = {
     "start-election": {
         "forgets own vote": """
@@ -940,6 +957,12 @@ if done.succeeded:
 def increment(key):
     return Put(key, "1")
 """,
+    },
+    "elector": {
+        "counts from the response": _ELECTOR.replace("now + 12", "pod.clock() + 12"),
+        "writes without a condition": _ELECTOR.replace('[mod_revision("lease") == seen]', "[]"),
+        "does not look at the response": _ELECTOR.replace("if write.succeeded:", "if write is not None:"),
+        "never renews": _ELECTOR.replace("holder == pod.name or ", ""),
     },
     "may-write": {
         "everybody": "allowed = True",

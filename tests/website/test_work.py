@@ -48,13 +48,13 @@ def test_the_download_earns_the_points_that_the_page_shows(open_page, tmp_path):
     expect(fence.outputs).to_contain_text("✓")
     assert "✓" in hand_in("right")
     expect_to_see(page, "l7-fence-lab", "No seat is sold twice.")
-    expect_to_see(page, "l7-map", "3 of 6 points")
+    expect_to_see(page, "l7-map", "3 of 11 points")
     assert (
         page.locator("#l7-map a", has_text="When an elector").get_attribute("href")
         == f"{LESSON}#exercise-may-take-over"
     )
 
-    fence.write("allowed = False")
+    fence.write("return False, seen")
     expect(fence.outputs).to_be_hidden()
     expect(fence.root).to_contain_text("An earlier version earned 3 of 3 points, and still counts.")
     assert "✓ " not in json.dumps([cell.get("outputs") for cell in json.loads(hand_in("edited"))["cells"]])
