@@ -1,12 +1,18 @@
 """Run the examples with which lesson 07 earns its rules.
 
-`tests/course/lessons/kubernetes/test_own_elector.py` runs its loop.
+`tests/course/lessons/kubernetes/test_whole_stack.py` plays its last scene.
 """
+
+import re
 
 import pytest
 
+from course import from_empty
+from course.answer_cells import verdict_on
+from course.student import copy_lessons, new_kernel
 from kube.writes import interleaved
 from lessons.cells import changed, run_alone, source_of
+from lessons.originals import LESSONS
 from raft_lab import Electors
 from raft_lab.course.clauses.catalogue import find
 from raft_lab.course.scenes import kubernetes
@@ -214,11 +220,57 @@ def test_a_renew_deadline_of_14_s_lets_both_pods_work_in_some_runs_but_not_in_mo
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("renew_deadline", "both_work"), [(14, False), (17, True)])
-def test_the_lessons_own_loop_stays_safe_with_14_s_but_not_with_17(renew_deadline, both_work):
-    chart = run_alone(changed(source_of("l7-elector-loop"), "2, 10, 15", f"2, {renew_deadline}, 15"))
+def test_the_check_refuses_a_deadline_of_16_s_although_the_successor_starts_later_in_a_usual_run():
+    late = changed(from_empty.written("elector", "right")["one loop"]["code"], "+ 12", "+ 16")
+    chart = kubernetes.two_pods_run(from_empty.class_of("elector", late))
 
-    assert str(chart).startswith("Two pods lead") == both_work
+    assert str(chart).startswith("In this run, the two pods never work at once.")
+    assert not verdict_on("elector", late).passed
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("mistake", "harm"),
+    [
+        ("watches only the holder", "takes the Lease, but"),
+        ("starts its stopwatch before the read", "takes the Lease, but"),
+        ("ignores succeeded", "Two pods lead"),
+        ("never renews", "The leader stops working"),
+        ("renews without a condition", "overwrites the name"),
+        ("counts from the answer", "Two pods lead"),
+        ("takes a timeout for a success", "two pods work"),
+        ("works whenever it reads its name", "Two pods lead"),
+    ],
+)
+def test_an_elector_that_ignores_a_reason_of_the_text_does_the_harm_that_it_names(mistake, harm):
+    assert harm in verdict_on("elector", from_empty.written("elector", "wrong")[mistake]["code"]).summary
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("style", ["one loop", "acquires, renews and exits"])
+def test_a_former_leader_may_exit_or_go_back_on_standby(style):
+    assert verdict_on("elector", from_empty.written("elector", "right")[style]["code"]).passed
+
+
+@pytest.mark.slow
+def test_the_careless_voter_of_the_ending_sells_seat_14_twice(tmp_path):
+    code = re.findall(r"```python\n(.*?)```", source_of("l7-built"), re.DOTALL)[0]
+    with new_kernel(copy_lessons(tmp_path, "07")) as kernel:
+        kernel.run(code)
+        scene = kubernetes.the_whole_stack()
+        scene.perform("attack")
+        for _ in scene.seen["steps"]:
+            scene.perform("next")
+
+    assert scene.seen["frames"][-1]["sold_twice"] == [14]
+
+
+@pytest.mark.parametrize("page", ["07-kubernetes.ipynb", "manual/pods.md", "manual/leases.md"])
+def test_no_page_prints_an_elector(page):
+    text = (LESSONS / page).read_text(encoding="utf-8")
+    requests = [line for line in text.splitlines() if re.search(r"yield (Range|Txn)", line)]
+
+    assert [line for line in requests if "#" not in line.partition("yield")[0]] == []
 
 
 @pytest.mark.slow
