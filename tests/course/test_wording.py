@@ -10,9 +10,19 @@ from raft_lab.course.declarations.graded import GRADED
 from raft_lab.sim.switches.names import quote
 from sim.told import S1
 
+_A_REVISION_FOR_EACH_OPERATION = """
+for op in ops:
+    revision += 1
+    if isinstance(op, Put):
+        keys[op.key] = KeyValue(op.key, op.value, revision, revision, 1)
+    else:
+        del keys[op.key]
+return keys, revision
+"""
 
-def test_a_draft_that_fails_at_a_key_that_is_not_there_first_fails_at_its_revisions():
-    said = verdict_on("revisions").summary
+
+def test_an_answer_that_fails_at_a_key_that_is_not_there_first_fails_at_its_revisions():
+    said = verdict_on("revisions", _A_REVISION_FOR_EACH_OPERATION).summary
     assert said.startswith(
         "After put seat14 Ben and put seat15 Ben in one transaction: the store is at revision 2, but yours is at 3."
     )
