@@ -11,7 +11,6 @@ from typing import Any
 import nbformat
 import pytest
 
-from course.answer_cells import source
 from lessons.cells import code_cells, rules_in, run_alone, source_of
 from lessons.originals import LESSONS
 from raft_lab import Cluster, RaftLabError, course
@@ -98,9 +97,8 @@ def test_see_it_happen_solves_no_puzzle(monkeypatch: pytest.MonkeyPatch) -> None
 def secret_part(name: str) -> str:
     """Return a solution. Of the capstone's, return the handlers' conditions, since its lesson gives the interface."""
     task = GRADED[name]
-    if name == "handover":  # students extend the lesson's elector, so the solution keeps the draft's lines
-        draft = {line.strip() for line in source(task).splitlines()}
-        return "\n".join(line for line in task.solution.splitlines() if line.strip() not in draft)
+    if name in ("elector", "handover"):  # their drafts must name this call, which is a whole line of the solutions
+        return task.solution.replace("pod.work_until(deadline)", "")
     if not task.is_capstone:
         return task.solution
     conditions = [node for node in ast.walk(ast.parse(task.solution)) if isinstance(node, ast.BoolOp)]

@@ -9,6 +9,9 @@ from raft_lab.course.lessons.kubernetes.pictures.own_night import MAX_STORY_STEP
 from raft_lab.course.lessons.kubernetes.pictures.whole_stack import WholeStack
 from raft_lab.course.pictures.lanes.scene import lanes_picture
 from raft_lab.course.pictures.stack.film import stack_picture
+from raft_lab.course.progress.answers import passed_answer
+from raft_lab.course.progress.growing import written_answer
+from raft_lab.course.progress.stack import stack_up_to
 from raft_lab.kube import Electors, scenarios
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kv import KVServer
@@ -108,7 +111,14 @@ def the_whole_stack() -> WholeStack:
     It runs your answers that have passed, and our code for all others. The servers vote with the `log_is_up_to_date`
     that you checked last, even if it is wrong.
     """
-    return WholeStack()
+    from raft_lab.course import LOG_IS_UP_TO_DATE  # with this, the lesson's first lab would wait for the checker
+
+    stack = stack_up_to(None)
+    if voter := written_answer(LOG_IS_UP_TO_DATE):
+        stack.work.answers[LOG_IS_UP_TO_DATE] = voter
+        if not passed_answer(LOG_IS_UP_TO_DATE):  # ours would have stood in
+            del stack.work.lent[next(item for item in stack.work.lent if item.name == "up-to-date")]
+    return WholeStack(stack)
 
 
 def _pause_before_seat_14(electors: Electors) -> float:

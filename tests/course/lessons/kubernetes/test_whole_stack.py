@@ -66,8 +66,8 @@ def test_a_milestone_happens_after_its_task_and_not_before(number):
 
 def test_without_a_fence_the_milestone_shows_the_seat_twice():
     chart, _ = MILESTONES["may-write"].play(stack_up_to(GRADED["may-write"].exercise), 4)
-    assert "Cleo seat 14" in str(chart)
-    assert "Ben seat 14" in str(chart)
+    assert "Cleo: seat 14" in str(chart)
+    assert "Ben: seat 14" in str(chart)
 
 
 @pytest.mark.sample(2)

@@ -17,7 +17,7 @@ from raft_lab.view.plain_charts import PlainChart, Span, spans_in_rows
 
 _BAR = 0.65  # of a row's height
 _LINE = 0.02
-_TICKET_S = 4.5  # wide enough for its label
+_TICKET_S = 1
 _MAX_NAME_CHARS = 30
 
 
@@ -73,9 +73,9 @@ def chart_of(
     spans = _rows(work, holders, end_s)
     for number, ticket in enumerate(tickets):
         is_twin = any(other.seat == ticket.seat and not other.is_refused for other in tickets[:number])
-        fill, ink = (palette.ALARM, palette.PAPER) if is_twin and not ticket.is_refused else (palette.OFF, palette.INK)
-        label = "refused" if ticket.is_refused else f"seat {ticket.seat}"
-        spans.append(_bar(ticket.customer, Period(ticket.time_s, ticket.time_s + _TICKET_S), label, fill, ink))
+        fill = palette.WIRE if ticket.is_refused else palette.ALARM if is_twin else palette.INK
+        row = f"{ticket.customer}: " + ("refused" if ticket.is_refused else f"seat {ticket.seat}")
+        spans.append(_bar(row, Period(ticket.time_s, ticket.time_s + _TICKET_S), "", fill, palette.PAPER))
     return spans_in_rows("", key, spans, "seconds")
 
 

@@ -190,7 +190,7 @@ class OwnShop(PodsOnEtcd):
                 self._print(ticket)
 
     def _say(self, headline: str, reason: str) -> None:
-        self.tell(News(headline, reason, reason))
+        self.tell(News(headline, reason, reason or headline))
 
     # The pods
 

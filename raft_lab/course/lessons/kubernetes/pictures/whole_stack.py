@@ -13,12 +13,12 @@ import traitlets
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import counted, names
 from raft_lab.course.folders import folder_of
-from raft_lab.course.lessons.kubernetes.pictures.own_shop import OwnShop, Slot, Ticket
+from raft_lab.course.lessons.kubernetes.challenge.own_elector import Ticket
+from raft_lab.course.lessons.kubernetes.pictures.own_shop import OwnShop, Slot
 from raft_lab.course.pictures.stack.frames import News
-from raft_lab.course.progress.answers import passed_answer
-from raft_lab.course.progress.growing import TASKS, written_answer
+from raft_lab.course.progress.growing import TASKS
 from raft_lab.course.progress.milestones import SEED
-from raft_lab.course.progress.stack import Stack, stack_up_to
+from raft_lab.course.progress.stack import Stack
 from raft_lab.guard.printing import silence
 from raft_lab.guard.student_code import student_code
 from raft_lab.sim.switches.switching import without
@@ -41,6 +41,9 @@ _MOST_CAUSES = 2  # in one caption
 class WholeStack(Widget):
     """Four layers of the student's code, from the printer's fence down to Raft's logs.
 
+    Args:
+        stack: the student's answers.
+
     Attributes:
         shop: the present run.
         seen: what the browser shows, as a `WholeStackState`.
@@ -49,16 +52,11 @@ class WholeStack(Widget):
     _esm = Script("course/lessons/kubernetes/static/whole_stack/whole_stack.js")
     seen: Any = traitlets.Dict().tag(sync=True)
 
-    def __init__(self) -> None:
-        from raft_lab.course import LOG_IS_UP_TO_DATE  # with this, the lesson's first lab would wait for the checker
-
+    def __init__(self, stack: Stack) -> None:
         super().__init__()
-        self._stack = stack_up_to(None)
-        if (voter := written_answer(LOG_IS_UP_TO_DATE)) and not passed_answer(LOG_IS_UP_TO_DATE):
-            self._stack.work.lent.pop(next(item for item in self._stack.work.lent if item.name == "up-to-date"))
-        if voter:
-            self._stack.work.answers[LOG_IS_UP_TO_DATE] = voter
+        self._stack = stack
         self._layers = _layers_of(self._stack)
+        self._position: int | None = None
         self._numbers = RequestNumbers()
         self.on_msg(self._receive)
         self.perform("tour")
@@ -77,7 +75,7 @@ class WholeStack(Widget):
                 self._perform(request)
         except RaftLabError as error:
             refusal = error_text(error)
-            if not hasattr(self, "shop"):
+            if not hasattr(self, "shop"):  # there is nothing to show yet
                 raise
         frames = self._frames
         summary = _summary([news for news, _ in frames] or [News("Nothing new happens.")])
@@ -113,7 +111,7 @@ class WholeStack(Widget):
         self.shop.tell = self._keep
         self._way_name = way
         self._way = folder_of("07").read("whole_stack.toml")["tour" if way == "tour" else "attack"]
-        self._position: int | None = 0
+        self._position = 0
         total = sum(layer["lines"] for layer in self._layers.values())
         if way == "unrestricted":
             self._keep(News("Now the voters do not compare logs.", "All other code is the same as before."))
@@ -173,7 +171,7 @@ class WholeStack(Widget):
         }
 
     def _encode_pod(self, slot: Slot) -> Json:
-        state, says = "down", {"new": "not started yet"}.get(slot.state, f"✕ {slot.state}")
+        state, says = ("new", "not started yet") if slot.state == "new" else ("down", f"✕ {slot.state}")
         if self.shop.works(slot) and slot.period and slot.next_ticket:
             left_s = slot.period.end_s - self.shop.time_s()
             state, says = "works", f"token {slot.next_ticket.token}, deadline in {left_s:.0f}\N{NO-BREAK SPACE}s"
@@ -203,9 +201,9 @@ class WholeStack(Widget):
 
 
 def _summary(events: list[News]) -> News:
-    """Return the last piece of news, with the latest causes among the others."""
-    *earlier, last = events
-    causes = list(dict.fromkeys(news.recap for news in earlier if news.recap))[-_MOST_CAUSES:]
+    """Return the last piece of news that matters, with the latest causes among the others."""
+    *earlier, last = [news for news in events if news.recap] or events[-1:]
+    causes = list(dict.fromkeys(news.recap for news in earlier))[-_MOST_CAUSES:]
     return News(last.headline, " ".join([*causes, last.reason]).strip())
 
 
