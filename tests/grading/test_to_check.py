@@ -99,7 +99,7 @@ def whole_course() -> Results:
 
 def test_lessons_that_nobody_handed_in_are_left_out_only_on_request() -> None:
     results = whole_course()
-    assert "0 of 108" in class_page(results, {})
+    assert "0 of 113" in class_page(results, {})
     assert "0 of 19" in class_page(results.handed_in(), {})
     assert LEFT_OUT in student_page(results.handed_in().results[0])
 
