@@ -162,7 +162,7 @@ def test_ticks_come_back_with_an_upload(browser, image, tmp_path):
         upload(visit, lesson)
         visit.open(f"lessons/{lesson.name}")
         visit.run_cell("l1-map")
-        expect(visit.cell("l1-map")).to_contain_text("Lesson 01: 2 of 12 points")
+        expect(visit.cell("l1-map")).to_contain_text("Lesson 01: 2 of 19 points")
         expect(visit.page.get_by_text("Jupyter news")).to_have_count(0)
 
 

@@ -76,7 +76,7 @@ def go_on(visit):
     visit.cell("l1-part-1-map").get_by_role("link", name="Go on to part 2").click()
     expect(visit.page.locator(".jp-mod-active").get_by_role("heading", name="Part 2")).to_be_in_viewport()
     visit.run_cell("l1-map")
-    expect(visit.cell("l1-map")).to_contain_text(f"{GRADED['tally'].points:g} of 12 points")
+    expect(visit.cell("l1-map")).to_contain_text(f"{GRADED['tally'].points:g} of 19 points")
     assert visit.map().splitlines()[0].endswith("✓·")  # the seat that she has sold twice in the tour
 
 

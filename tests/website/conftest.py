@@ -16,7 +16,7 @@ from website import live
 CELLS = re.compile(
     "start-(backup|two)-lab|tour-frozen-story"
     "|l1-(first-lab|drive-.*|heal-ask|split-lab|dead-lab|rules|experiment-.*)"
-    "|l7-(demo-page|first-lab|drive-pods|one-lab|experiment-guess|token-ask|fence-lab|stack-scene)"
+    "|l7-(demo-page|first-lab|drive-pods|one-lab|experiment-guess|takeover|token-ask|fence-lab|stack-scene)"
     "|l12-.*|.*-(answer|map)"
 )
 """The code cells that tests use. All others would only make the build and the pages slow."""

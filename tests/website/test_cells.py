@@ -38,11 +38,11 @@ def on_a_page(monkeypatch):
 
 @pytest.mark.slow
 def test_a_cell_knows_which_cells_it_continues():
-    cells = described(lesson("02").cells) | described(lesson("06").cells) | described(lesson("07").cells)
-    assert cells["l2-build-lab"].continues == ("l2-build-answer", "l2-first-lab")
-    assert set(cells["l7-fence-lab"].continues) == {"l7-demo-page", "l7-fence-answer"}
+    cells = described(lesson("01").cells) | described(lesson("06").cells) | described(lesson("07").cells)
+    assert cells["l1-build-lab"].continues == ("l1-build-answer", "l1-dead-lab")
+    assert set(cells["l7-fence-lab"].continues) == {"l7-takeover", "l7-fence-answer"}
     assert cells["l6-lock-lab"].continues == ("l6-first-page",)  # although two exercises above it import `Put`, too
-    assert cells["l2-build-answer"].continues == ()
+    assert cells["l1-build-answer"].continues == ()
 
 
 @pytest.mark.slow
@@ -62,12 +62,12 @@ def test_every_scene_that_uses_the_readers_work_is_listed():
     ]
     functions = {node.name: ast.unparse(node) for tree in modules for node in tree.body if hasattr(node, "name")}
     uses = {name: re.search(r"\bmy_(?:shop|answer)\((\w+)", source) for name, source in functions.items()}
-    readers = {
-        name for name, source in functions.items() if re.search(r"\b(passed_answer|achieved|rehearse)\(", source)
-    }
+    reading = re.compile(r"\b(passed_answer|written_answer|achieved|rehearse)\(")
+    readers = {name for name, source in functions.items() if reading.search(source)}
 
-    assert {name: use[1] for name, use in uses.items() if use} == RUN_AN_ANSWER
-    assert readers | {"course_map", "rule_card"} == READ_PROGRESS.keys()
+    latest = {name: use[1] for name, use in uses.items() if use}
+    assert latest | {"noors_last_try": "REQUEST_VOTE"} == RUN_AN_ANSWER
+    assert readers | {"course_map", "rule_card", "my_lab"} == READ_PROGRESS.keys()
 
 
 @pytest.mark.slow

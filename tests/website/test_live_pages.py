@@ -57,7 +57,7 @@ def open_a_cards_lab(page):
 def check_an_answer(page):
     bench = solve(page, "up-to-date")
     expect(bench.outputs).to_contain_text("✓")
-    expect_to_see(page, "l1-map", "2 of 12 points")
+    expect_to_see(page, "l1-map", "2 of 19 points")
     return bench
 
 

@@ -40,6 +40,7 @@ def test_the_download_earns_the_points_that_the_page_shows(open_page, tmp_path):
         return download(page, tmp_path, student).read_text(encoding="utf-8")
 
     expect(fence.outputs.locator(".output")).to_have_count(0)
+    fence.write("return True, token")
     fence.run()
     expect(fence.outputs).to_contain_text("✗")
     hand_in("wrong")
