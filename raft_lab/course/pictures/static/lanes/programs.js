@@ -3,6 +3,7 @@
 import { unpackChunk } from "../../../../view/static/common/chunks.js";
 import { fill, markup } from "../../../../view/static/common/dom.js";
 import { initialize } from "../../../../view/static/common/saved_widget.js";
+import { pointerIn } from "../../../../view/static/frame/zoom.js";
 import { StoryPlayer } from "../player.js";
 import { Drawing } from "./drawing.js";
 import { Layout } from "./layout.js";
@@ -41,8 +42,9 @@ class ProgramsPicture extends StoryPlayer {
     const parts = run.parts.filter((part) => {
       return part.begin <= axis.end && begin <= (part.end ?? (part.kind === "Mark" ? part.begin : Infinity));
     });
-    const choose = (/** @type {MouseEvent} */ { offsetX }) => {
-      const distance = (/** @type {ProgramStep} */ step) => Math.abs(layout.x(step.at) - offsetX);
+    const choose = (/** @type {MouseEvent} */ event) => {
+      const { x } = pointerIn(/** @type {Element} */ (event.currentTarget), event);
+      const distance = (/** @type {ProgramStep} */ step) => Math.abs(layout.x(step.at) - x);
       this.goTo(run.steps.toSorted((a, b) => distance(a) - distance(b))[0]);
     };
     fill(frame.picture)`
