@@ -2,6 +2,7 @@
 
 import json
 import random
+import re
 import shutil
 from pathlib import Path
 
@@ -175,7 +176,7 @@ def test_a_new_copy_brings_no_deleted_task_back():
 
     succeed("assign", "hw1")
 
-    assert counting() == ["may-take-over"]
+    assert counting() == ["may-take-over", "elector"]
 
 
 def test_a_grade_waits_for_a_task_that_may_have_been_deleted_unnoticed():
@@ -210,11 +211,14 @@ def test_a_deleted_question_stops_grading_too():
 def test_a_blank_written_answer_is_a_final_zero_even_without_the_students_folder():
     succeed("assign", "hw1", "--lessons", "07", "--written")
     hand_in("ada")
+    with editing(Path("in/ada", KUBERNETES)) as notebook:  # a comment in her code might be her written answer
+        elector = cell_in(notebook, GRADED["elector"].cell)
+        elector["source"] = between(source_of(elector), re.sub(" +#.*", "", GRADED["elector"].solution))
     shutil.copy("hw1/students/manual/course.md", "in/ada")
     shutil.rmtree("hw1/students")
 
     assert "wait" not in succeed("grade", "hw1", "in")
-    assert grades() == {"ada": (6, 9)}
+    assert grades() == {"ada": (11, 14)}
 
 
 def test_a_lesson_that_is_added_to_the_settings_counts_once_it_is_handed_out():
