@@ -6,7 +6,7 @@ from functools import cache
 import pytest
 
 from course import from_empty
-from course.answer_cells import handed_in, source
+from course.answer_cells import filled_in, handed_in, source
 from course.student import copy_lessons, new_kernel, solve
 from lessons.cells import changed, run_alone, source_of
 from raft_lab import KV, Cluster, RaftLabError, Server, Shop, course, fuzz, with_rules, without
@@ -85,7 +85,7 @@ def mixture(number):
     """Return a right answer for each task. The first mixtures use each answer once, and the others are random."""
     choice, answers = random.Random(number).choice, {}
     for task in TASKS:
-        fitting = [answer for answer in from_empty.right(task).values() if not why_unfit(task, answer, "05")]
+        fitting = [answer for answer in from_empty.right(task).values() if not why_unfit(exercise(task), answer, "05")]
         answers[task] = fitting[number] if number < len(fitting) else choice(fitting)
     return answers
 
@@ -112,6 +112,18 @@ def test_an_answer_that_counts_by_hand_runs_until_lesson_03_and_then_ours_does()
     later = work_up_to(course.HAS_QUORUM)
     assert not later.answers
     assert [item.name for item, reason in later.lent.items() if "has_quorum" in reason] == ["commit-rule"]
+
+
+def test_an_answer_that_reads_the_whole_log_passes_with_a_remark_and_gives_way_in_lesson_03(tmp_path):
+    from_the_start = GRADED["commit-rule"].solution.replace("self.commit_index + 1", "1")
+    from_the_start = from_the_start.replace("= index", "= max(self.commit_index, index)")
+    with new_kernel(copy_lessons(tmp_path, "02")) as kernel:
+        shown = str(kernel.run(filled_in(GRADED["commit-rule"], from_the_start), "l2-commit-answer")["outputs"])
+
+        assert "✓" in shown
+        assert "snapshot" in shown
+        assert work_up_to(course.ADVANCE_COMMIT_INDEX).answers
+        assert not work_up_to(course.COMPACT).answers
 
 
 def test_a_wrong_answer_runs_in_its_own_lab_but_in_no_later_one():

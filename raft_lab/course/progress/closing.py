@@ -3,8 +3,7 @@
 from dataclasses import replace
 from html import escape
 
-from raft_lab.course.folders import lesson_folders
-from raft_lab.course.folders import folder_of
+from raft_lab.course.folders import folder_of, lesson_folders
 from raft_lab.course.progress import folder, look, map_html, places
 from raft_lab.course.progress.map_html import Card, Summary
 

@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Collection
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
-from raft_lab.base.errors import RaftLabError
+from raft_lab.base.errors import HandlerError, RaftLabError
 from raft_lab.course.exercises.own_methods import is_empty, names_used_by
 from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.progress import outline
@@ -19,8 +20,10 @@ from raft_lab.course.progress.outline import Item
 from raft_lab.course.progress.seams import FOLLOWED, SEAMS
 from raft_lab.course.progress.shop import Answers, combined
 from raft_lab.course.progress.unwritten import METHODS, Unwritten, WithoutADisk
+from raft_lab.guard.printing import silence
 from raft_lab.guard.python_mistakes.remarks import remark_on_the_length
 from raft_lab.raft import Server
+from raft_lab.sim import Cluster, World, scenarios
 from raft_lab.sim.shop.server import Shop
 
 if TYPE_CHECKING:
@@ -31,6 +34,10 @@ _COUNTING = ("tally", "commit-rule")
 _BY_HAND = (
     "It counts a majority by hand, which is not enough while the servers change, in lesson 04. "
     "Call `self.has_quorum(…)` instead."
+)
+_NEEDS_OLD_ENTRIES = (
+    "It reads old entries, which a snapshot will replace in lesson 03. Begin your loop after `self.commit_index`, "
+    "or at the first entry of the message."
 )
 _ALSO_ASKS = {  # switches on which our answer depends, although its own lines do not ask them
     "observe_term": {"is_sticky"},
@@ -108,7 +115,7 @@ def work_up_to(last: Exercise | None) -> Work:
     last_lesson = next((number for number, tasks in METHODS.items() if name_of(last) in tasks), max(METHODS))
     work = Work({}, {})
     for exercise, item in outline.handlers(number for number in METHODS if number <= last_lesson).items():
-        if exercise is last:
+        if item.name == name_of(last):
             if answer := written_answer(exercise):
                 work.answers[exercise] = answer
             break
@@ -127,7 +134,7 @@ def written_answer(exercise: Exercise) -> type[Server] | None:
 def _add_passed_answer(work: Work, exercise: Exercise, item: Item, lesson: str) -> None:
     try:
         answer = passed_answer(exercise)
-        trouble = why_unfit(item.name, answer, lesson) if answer else why_missing(item) if achieved(item) else ""
+        trouble = why_unfit(exercise, answer, lesson) if answer else why_missing(item) if achieved(item) else ""
     except RaftLabError as error:
         answer, trouble = None, str(error)
     if answer and not trouble:
@@ -136,12 +143,40 @@ def _add_passed_answer(work: Work, exercise: Exercise, item: Item, lesson: str) 
         work.lent[item] = trouble
 
 
-def why_unfit(task: str, answer: type[Server], lesson: str) -> str:
-    """Return why an answer that has passed would be unsafe in a later lesson, or ''."""
+def why_unfit(exercise: Exercise, answer: type[Server], lesson: str) -> str:
+    """Return why an answer that has passed would go wrong in a later lesson, or ''."""
+    task = name_of(exercise)
     if lesson >= "04" and task in _COUNTING and {"has_quorum", "quorum_min"}.isdisjoint(names_used_by(answer)):
         return _BY_HAND
-    is_early = task in METHODS["01"] or task in METHODS["02"]
-    return remark_on_the_length(answer) if is_early and lesson >= "03" else ""
+    if lesson < "03" or not (task in METHODS["01"] or task in METHODS["02"]):
+        return ""
+    return remark_on_the_length(answer) or (_NEEDS_OLD_ENTRIES if _fails_after_a_snapshot(exercise, answer) else "")
+
+
+@functools.lru_cache(maxsize=64)
+def _fails_after_a_snapshot(exercise: Exercise, answer: type[Server]) -> bool:
+    """Return whether an answer stops with an error in an election and a sale, once all logs are compacted."""
+    cluster = Cluster.at(replace(_with_compacted_logs(), behaviour=grown({exercise: answer}, Shop)))
+    try:
+        with silence():
+            cluster.timeout("S2")
+            cluster.run(60)
+            if cluster.leader:
+                cluster.order("Cleo", seat=15)
+                cluster.run(120)
+    except HandlerError:
+        return True
+    return False
+
+
+@functools.cache
+def _with_compacted_logs() -> World:
+    cluster = scenarios.led(3, Shop)
+    cluster.order("Ben", seat=14)
+    cluster.run(120)
+    for name in cluster.servers:
+        cluster.compact(name)
+    return cluster.world
 
 
 def grown_up_to(last: Exercise, answers: Answers) -> type[Shop]:

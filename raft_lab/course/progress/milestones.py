@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import names
-from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.exercises.verdict import Verdict, with_remark
 from raft_lab.course.folders import folder_of
 from raft_lab.course.progress.growing import Work, grown_up_to, name_of, why_unfit, work_up_to
 from raft_lab.course.progress.stack import FUNCTIONS, Function, Stack, function_task, stack_up_to
@@ -148,8 +148,9 @@ def with_the_milestone(verdict: Verdict, exercise: Exercise, answer: type[Server
         return replace(verdict, _cluster=cluster, _news=f"{sentence} {_whose(work)}")
     if not is_reached or cluster.violations:
         return None
-    remark = verdict.remark or why_unfit(name_of(exercise), answer, lesson=max(METHODS))
-    return replace(verdict, remark=remark, _cluster=cluster, _milestone=sentence, _news=_whose(work))
+    if (later := why_unfit(exercise, answer, lesson=max(METHODS))) not in verdict.remark:
+        verdict = with_remark(verdict, later)
+    return replace(verdict, _cluster=cluster, _milestone=sentence, _news=_whose(work))
 
 
 def _played(exercise: Exercise, work: Work) -> tuple[Cluster, str, bool]:

@@ -26,8 +26,7 @@ from raft_lab.course.lessons.replication.checks.log_repair import (
 )
 from raft_lab.course.staging.directing import has_equal_logs
 from raft_lab.guard.tracing.listing import lines_run
-from raft_lab.raft.state import ClientRequest, Receive
-from raft_lab.raft.state import Progress as FollowersProgress
+from raft_lab.raft.state import ClientRequest, Progress as FollowersProgress, Receive
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.invariants.of_raft import RAFT_INVARIANTS
 from raft_lab.sim.scenarios import Director
