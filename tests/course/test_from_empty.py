@@ -91,6 +91,13 @@ def test_a_safe_choice_that_our_server_does_not_make_passes(name, title):
         ("append-reply", "does not look at its role", "Your code failed while S1 was handling"),
         ("commit-rule", "does not apply", "does not apply it"),
         ("elector", "a plain put", "its write has no condition"),
+        ("elector", "takes a timeout of its takeover for a success", "although the Lease names pod-a"),
+        ("elector", "repeats a takeover without a condition", "its write has no condition"),
+        ("elector", "renews without a condition after two failures", "its write has no condition"),
+        ("elector", "erases its name after 100 renewals, and exits", "gives the Lease away"),
+        ("elector", "a duration for a deadline", "was already past"),
+        ("elector", "restarts its stopwatch at every read", "pod-a, which is gone"),
+        ("elector", "catches nothing", "so catch it"),
         ("elector", "never renews", "must renew the Lease"),
         ("elector", "forgets to yield the pause", "floods etcd"),
     ],
@@ -99,6 +106,27 @@ def test_the_headline_names_the_mistake(name, title, said):
     verdict = verdict_on(name, title)
     assert not verdict.passed
     assert said in verdict.summary
+
+
+@pytest.mark.parametrize(
+    ("name", "code", "said"),
+    [
+        ("elector", 'lease = yield Range("lease").kvs[0]', "Parentheses are missing"),
+        ("elector", "yield pod.work_until(0)", "`pod.work_until` needs no `yield`"),
+        ("increment", "Range(key)", "no `yield`"),
+        ("increment", "found = Range(key).kvs", "no `yield`"),
+        ("revisions", "return {op.key: op.value for op in ops}, revision + 1", "must be a KeyValue("),
+        ("revisions", "return keys", "returned only the keys."),
+        ("revisions", "", "below “# YOUR CODE”"),
+        (
+            "may-take-over",
+            "return not record.holder_identity or now - observed_at > record.lease_duration_seconds",
+            "Check your units",
+        ),
+    ],
+)
+def test_a_first_attempt_gets_a_next_step(name, code, said):
+    assert said in answer_cells.verdict_on(name, code).summary
 
 
 def test_an_order_must_keep_the_fields_that_sessions_need():

@@ -38,6 +38,10 @@ class Agent:
     def close(self) -> None:
         """End whatever the answer has left unfinished."""
 
+    def suggestion_for(self, error: BaseException) -> str:
+        """Return how to repair an error of the answer, or '' for the usual suggestion."""
+        return ""
+
     @classmethod
     def converse(cls, answer: Any) -> Conversation:
         """Respond to one message after another. Raise a `HandlerError` if the answer fails or loops."""
@@ -50,7 +54,8 @@ class Agent:
         except HandlerError:
             raise
         except (Exception, SystemExit) as error:
-            raise HandlerError(f"Your code fails: {explain(error)}", kind=failure_kind_of(error)) from None
+            explanation = explain(error, agent.suggestion_for(error))
+            raise HandlerError(f"Your code fails: {explanation}", kind=failure_kind_of(error)) from None
         finally:
             agent.close()
 

@@ -43,7 +43,7 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
     def checked(exercise: Any, *arguments: Any, **options: Any) -> Verdict:
         def judge() -> Verdict:
             if given and function_task(exercise) and is_empty(given[0]) and given[0].__name__ != "<lambda>":
-                return reminder_to_write([given[0].__name__])
+                return reminder_to_write([given[0].__name__], "below “# YOUR CODE”")  # one draft has no `pass`
             printed = io.StringIO()
             # A check may call that of its base class, which must record nothing.
             with awaited(is_recording()), without_records(), printing_to(FirstLines(printed)):

@@ -7,6 +7,7 @@ import pytest
 from course.answer_cells import handed_in, solved, source
 from grading.handed_in import submission
 from raft_lab.course import ELECTOR, HANDOVER
+from raft_lab.course.challenges.python_mistakes import advice_on
 from raft_lab.course.declarations.answer_cells import between
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.lessons.kubernetes.pictures.own_shop import our_elector
@@ -60,6 +61,24 @@ def test_a_mistake_that_seldom_shows_fails(changes):
     verdict = ELECTOR.check(ours_with(*changes))
     assert (verdict.passed, verdict.failure_kind) == (False, None)
     assert "Your code fails" not in verdict.summary
+
+
+@pytest.mark.parametrize(
+    ("code", "is_a_mistake"),
+    [
+        ("holder = lease.value\nmine = holder == pod.name", True),
+        ("holder, now = lease.value, 0\nmine = holder in ('', pod.name)", True),
+        ("mine = pod.name != found.kvs[0].value", True),
+        ('free = lease.value == ""', True),
+        ('free = lease.value == b""', False),
+        ("holder = lease.value\nmine = holder == pod.name.encode()", False),
+        ("holder = lease.value\nholder = holder.decode()\nmine = holder == pod.name", False),
+        ("mine = pod.name == lease.value.decode()", False),
+        ('condition = value("lease") == pod.name', False),
+    ],
+)
+def test_bytes_that_are_compared_with_a_str_get_advice(code, is_a_mistake):
+    assert ("bytes never equal a str" in advice_on(handed_in(TASK, code))) == is_a_mistake
 
 
 def test_the_elector_that_stands_in_is_right_but_no_answer_may_use_it():

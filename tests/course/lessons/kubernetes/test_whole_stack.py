@@ -111,6 +111,18 @@ def test_the_trail_of_a_ticket_ends_at_the_write_that_made_its_token():
         assert put.value == event.kv.value == ticket.pod.encode()
 
 
+def test_the_attack_names_its_servers_and_the_entry_behind_the_token():
+    scene, frames = kubernetes.the_whole_stack(), []
+    scene.perform("unrestricted")
+    for _ in scene.seen["steps"]:
+        scene.perform("next")
+        frames += scene.seen["frames"]
+    index, _ = scene.shop.tickets[-1].entry
+    assert f"S2 erases the committed entry {index}." in [frame["headline"] for frame in frames]
+    assert "crashed. S3 has only what was on its disk." in str(frames)
+    assert "session" not in str(frames)
+
+
 def test_each_layer_says_whose_code_it_runs():
     assert not any(layer["lines"] for layer in kubernetes.the_whole_stack().seen["layers"].values())
 

@@ -36,6 +36,7 @@ _MAX_REQUESTS_SHOWN = 12
 _TOO_LONG = CaseFailure(
     "It takes too long. Return after a success. After a failure, read again and retry.", FailureKind.ENDLESS
 )
+_NO_YIELD = "Your function has no `yield`, so it sends no request. To read, write `response = yield Range(key)`."
 _AFTER_A_TIMEOUT = (
     f"{quote('Timeouts')} A timeout is not a failed check, so do not count again. "
     "Your function may simply let the error reach its caller."
@@ -175,8 +176,11 @@ def _in_a_race(
     start: _Start, play: Callable[[Race], None], increment: Increment, races: list[_Record] | None = None
 ) -> str:
     """Play the beginning of a race, and let all clients finish. Return what is wrong, and their requests, or ''."""
-    if not isinstance(increment(start.key), Generator):
-        return "increment must be a generator function: it yields each request."
+    try:
+        if not isinstance(increment(start.key), Generator):
+            return _NO_YIELD
+    except AttributeError as error:  # with a `yield`, the call would not have run any line
+        return CaseFailure(f"It fails: {explain(error, _NO_YIELD)}", failure_kind_of(error))
     race = Race(increment, start.key, start.store)
     try:
         play(race)

@@ -2,6 +2,7 @@
 
 import functools
 import itertools
+import textwrap
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
@@ -173,7 +174,8 @@ def _mistake(question: _Question, expected: Store, change: Callable[..., Any]) -
     if keys != keys_before:
         return f"{_scene(question)}: change() modified the keys that it was given. Work on a copy: dict(keys)."
     if not (isinstance(result, tuple | list) and len(result) == 2 and isinstance(result[0], dict)):
-        return f"change() must return the new keys and the new revision, but yours returned {result!r:.80}."
+        given = "only the keys" if isinstance(result, dict) else textwrap.shorten(repr(result), 80, placeholder=" …")
+        return f"change() must return the new keys and the new revision, but yours returned {given}."
     difference = _difference_from(expected, *result)
     return f"{_scene(question)}: {difference}" if difference else ""
 
@@ -196,6 +198,8 @@ def _difference_in_key(name: str, expected: KeyValue | None, given: object) -> s
         return f"{name} should not be in the keys that you return."
     if given is None:
         return f"{name} should be in the keys that you return."
+    if not any(hasattr(given, field) for field in _FIELD_RULES):
+        return f"keys[key] must be a KeyValue({', '.join(_FIELD_RULES)}), but for {name}, yours is {given!r:.40}."
     for field, rule in _FIELD_RULES.items():
         expected_value, given_value = getattr(expected, field), getattr(given, field, None)
         if expected_value != given_value:

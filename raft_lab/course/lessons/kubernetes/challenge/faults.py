@@ -31,9 +31,9 @@ class Kind(Enum):
 
 OF_A_REQUEST = (Kind.FREEZE_BEFORE, Kind.FREEZE_AFTER, Kind.LOST_ANSWER, Kind.LATE_REQUEST)
 OF_WRITES = {
-    Kind.LOST_WRITES: "never reach etcd, and raise Unknown",
-    Kind.REFUSED_WRITES: "fail with an EtcdError",
-    Kind.SLOW_WRITES: "take effect at once, but their answers are slow",
+    Kind.LOST_WRITES: "will never reach etcd, and will raise Unknown",
+    Kind.REFUSED_WRITES: "will fail with an EtcdError",
+    Kind.SLOW_WRITES: "will take effect at once, but etcd will be slow to answer",
 }
 """These hit all writes of a pod for a while, but no read. Only the task `elector` has them."""
 PLANNED = (Kind.STOP, Kind.SLOW_TICKETS)
@@ -44,7 +44,8 @@ class Fault(NamedTuple):
     """An event that hits the pod with the Lease, or the one on standby.
 
     A fault that hits a request first lets `spared` requests of that pod pass. If a freeze `delays_watches`,
-    the pod's watches catch up only a moment after it has woken up.
+    the pod's watches catch up only a moment after it has woken up. If `writes` is not 0, the fault hits that many of
+    the pod's next writes, however late they come.
     """
 
     at_s: float
@@ -52,6 +53,7 @@ class Fault(NamedTuple):
     spared: int = 0
     on_standby: bool = False
     delays_watches: bool = False
+    writes: int = 0
 
 
 def scripts(choices: Choices) -> Iterator[FaultScript]:

@@ -1,12 +1,15 @@
 """The pod as the student's elector sees it. It only notes what the elector asks for, and the run does the rest."""
 
 import math
+import re
 from collections.abc import Callable
 from typing import Any
 
 from raft_lab.course.challenges.agents import ProgramAgent
+from raft_lab.guard.explaining import place_of
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.records import LeaderElectionRecord
+from raft_lab.kv import EtcdError, Range, Txn, Unknown
 
 NEXT_SEAT = "next seat"
 LEASE_DURATION_S = 15
@@ -83,6 +86,15 @@ class ElectorAgent(ProgramAgent):
         super().__init__(answer)
         self._pod = Pod()
         self.arguments = (self._pod,)
+
+    def suggestion_for(self, error: BaseException) -> str:
+        """Return advice on an error from etcd, and on a `yield` that lacks its parentheses."""
+        if isinstance(error, EtcdError | Unknown):
+            return "Any request can fail, so catch it with `except (EtcdError, Unknown):`, and go on to the next round."
+        is_of_a_request = isinstance(error, AttributeError) and isinstance(error.obj, Range | Txn)
+        if is_of_a_request and (found := re.search(r"yield (Range|Txn)\(.*?\)\.(\w+)", place_of(error))):
+            return f"Parentheses are missing. To get the response first, write `(yield {found[1]}(…)).{found[2]}`."
+        return ""
 
     def respond(self, *arguments: Any) -> Any:
         """Update the pod, and resume the elector. Also return the orders that it has given to the pod."""

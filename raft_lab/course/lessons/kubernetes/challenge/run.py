@@ -76,6 +76,7 @@ class PodState:
     frozen_until: float = 0
     write_fault: Kind | None = None
     write_fault_until: float = 0
+    faults_of_next_writes: list[Kind] = field(default_factory=list)
     watches_delayed_until: float = 0
 
     def works_at(self, now: float) -> bool:
@@ -87,7 +88,7 @@ class HandoverRun(ChallengeRun):
 
     agent = ElectorAgent
     heading = "time"
-    standstill = "The printer has stood still"
+    what_to_yield = "Of the pod's methods, yield only `pod.next_seat(token)`."
     brief_step = 5  # its runs are long, and the grader's encoding makes each of them several times as slow
     scripts = staticmethod(faults.scripts)
 
@@ -112,7 +113,10 @@ class HandoverRun(ChallengeRun):
         while (end := self._calm_since() + _RECOVERY_S) > self._now:
             self._run_until(end)
         if self._now - self._last_sale > _TIMEOUT_S:
-            raise HarmDone(f"{self.standstill} for {self._now - self._last_sale:.0f} s, although nothing is broken.")
+            raise HarmDone(self._standstill(self._now - self._last_sale))
+
+    def _standstill(self, seconds: float) -> str:
+        return f"The printer has stood still for {seconds:.0f} s, although nothing is broken."
 
     def picture(self) -> str:
         """Return a chart of who worked and who held the Lease, above the steps."""
@@ -157,6 +161,8 @@ class HandoverRun(ChallengeRun):
             return
         pod = running[-1] if fault.on_standby else running[0]
         match fault.kind:
+            case kind if fault.writes:
+                pod.faults_of_next_writes = [kind] * fault.writes
             case kind if kind in OF_A_REQUEST:
                 pod.request_faults[pod.requests + 1 + fault.spared] = fault
             case kind if kind in OF_WRITES:
@@ -246,7 +252,7 @@ class HandoverRun(ChallengeRun):
         if is_next_seat(yielded):
             return (yield from self._send(pod, yielded, _TIMEOUT_S))
         clock_us = round((pod.clock_at_start + self._now) * SECOND)
-        match meaning_of(yielded, clock_us, advice="Of the pod's methods, yield only `pod.next_seat(token)`."):
+        match meaning_of(yielded, clock_us, advice=self.what_to_yield):
             case ResumeAtOnce(outcome):
                 if isinstance(outcome, Exception):  # an elector may catch it, and never notice its mistake
                     self._tell_once(f"{pod.name} yields {yielded!r:.60}, which raises {type(outcome).__name__}.")
@@ -313,6 +319,10 @@ class HandoverRun(ChallengeRun):
         what = f"{pod.name}'s {_kind_of(request)}"
         if self._now < pod.write_fault_until and not only_reads(request):
             fault = pod.write_fault
+        if pod.faults_of_next_writes and not only_reads(request):
+            fault = pod.faults_of_next_writes.pop()
+            if fault in OF_WRITES:
+                self._disturb(pod, _TIMEOUT_S, f"{what} {OF_WRITES[fault]}.")
         if self._now < pod.cut_until:  # some requests fail quickly, and the others time out
             fault = Kind.REFUSED_WRITES if pod.requests % 2 else Kind.LOST_WRITES
         if fault is Kind.REFUSED_WRITES:

@@ -146,6 +146,10 @@ def _in_one_decision(case: _Case, may_take_over: Callable[..., Any]) -> str:
     if is_free:
         return with_rule(f"{scene} You may take over, but your function waits.", _why_free(case))
     mistake = f"{scene} You must wait, but your function takes over, and then there can be two leaders."
+    waits_us = (case.duration_s - 1, case.duration_s * 1_000 + 1, case.waited_us)  # the verdict lists the last call
+    at_once, soon, _ = (may_take_over(case.record, case.observed_us, case.observed_us + us) for us in waits_us)
+    if soon and not at_once:
+        mistake += " Check your units: the duration is in seconds, and a second has 1,000,000 microseconds."
     return with_rule(mistake, _OWN_CLOCK)
 
 

@@ -5,7 +5,7 @@ the next free seat. After that, it trusts its own memory. Only `wait` and `timeo
 """
 
 import itertools
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from string import ascii_lowercase
 
@@ -23,9 +23,10 @@ from raft_lab.kv import EtcdError, KeyValue, Pause, Put, Range, Txn, Unknown, mo
 from raft_lab.kv.clients.one_store import ProgramsWatches
 from raft_lab.kv.clients.process import Process, Program, one_request
 from raft_lab.kv.protocol.responses import PutResponse, RangeResponse, TxnResponse
-from raft_lab.raft import Server
+from raft_lab.raft import Entry, Server, State
 from raft_lab.sim import Cluster
 from raft_lab.view.elections.fence import Fence
+from raft_lab.view.payload import Json
 
 _CUSTOMERS = ("Ben", "Cleo", "Dan", "Mia", "Noor", "Omar")
 _SHORT_WAIT_S = 5
@@ -78,6 +79,25 @@ class Slot:
     held: Ticket | None = None
 
 
+class _ShopsEtcd(EtcdLayer):
+    """Reports the loss of a token's entry first. It mentions no sessions, because real etcd has none."""
+
+    def _encode_entry(self, index: int, entry: Entry) -> Json:
+        slip = super()._encode_entry(index, entry)
+        match slip.get("lines"):
+            case ["new session", client]:
+                pod = client.partition(".")[0]
+                return {**slip, "lines": [pod, "connects"], "text": f"{pod} connects"}
+        return slip
+
+    def _note_erased_entries(self, old: State, new: State) -> Iterator[News]:
+        for index, _ in sorted((self._entries(old).keys() - self._entries(new).keys()) & self._committed):
+            if index in self.pinned and index >= new.log.first_index:
+                recap = f"{new.id} copied its leader’s log, and so lost the committed entry {index}."
+                yield News(f"{new.id} erases the committed entry {index}.", "That entry gave a pod its token.", recap)
+        yield from super()._note_erased_entries(old, new)
+
+
 class OwnShop(PodsOnEtcd):
     """A run in which no pod has started yet, and S1 leads Raft.
 
@@ -108,7 +128,7 @@ class OwnShop(PodsOnEtcd):
         self._followed = self.cluster.now
         self.slots = [Slot(next(self._names)) for _ in range(3)]
         self.tickets: list[Ticket] = []
-        self.etcd = EtcdLayer(self, self.cluster.now)
+        self.etcd = _ShopsEtcd(self, self.cluster.now)
         self.tell: Callable[[News], object] = lambda _: None
 
     def works(self, slot: Slot) -> bool:

@@ -117,7 +117,7 @@ class WholeStack(Widget):
             self._keep(News("Now the voters do not compare logs.", "All other code is the same as before."))
         elif total:
             self._keep(
-                News(f"You wrote {counted(total, 'line')} of this shop.", "Each layer relies on the one below it.")
+                News(f"You wrote {counted(total, 'line')} of this shop.", "It runs your last answers that passed.")
             )
         else:
             self._keep(News("Our code runs this shop so far.", "Each task that you pass replaces a part of it."))
@@ -204,7 +204,10 @@ def _summary(events: list[News]) -> News:
     """Return the last piece of news that matters, with the latest causes among the others."""
     *earlier, last = [news for news in events if news.recap] or events[-1:]
     causes = list(dict.fromkeys(news.recap for news in earlier))[-_MOST_CAUSES:]
-    return News(last.headline, " ".join([*causes, last.reason]).strip())
+    reason = last.reason
+    if causes and reason.startswith("It "):  # the causes come between this word and the name that it stands for
+        reason = last.headline.split()[0] + reason.removeprefix("It")
+    return News(last.headline, " ".join([*causes, reason]).strip())
 
 
 def _layers_of(stack: Stack) -> dict[str, Json]:
@@ -215,10 +218,8 @@ def _layers_of(stack: Stack) -> dict[str, Json]:
         layers[layer] = _layer(
             [stack.own[task] for task in functions if task in stack.own], f"our {names(lent)}" if lent else ""
         )
-    lent_tasks = sum(item.name in TASKS for item in stack.work.lent)
-    layers["raft"] = _layer(
-        stack.work.answers.values(), f"ours for {counted(lent_tasks, 'task')}" if lent_tasks else ""
-    )
+    is_partly_ours = any(item.name in TASKS for item in stack.work.lent)
+    layers["raft"] = _layer(stack.work.answers.values(), "the rest is ours" if is_partly_ours else "")
     return layers
 
 
