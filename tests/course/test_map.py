@@ -73,7 +73,7 @@ class TestWhereToContinue:
     def test_after_a_finished_lesson_comes_the_next(self):
         finish("00", "01")
         assert links()[-1] == "02-log-replication.ipynb"
-        assert "19 of 133 points" in course_map().summary.totals
+        assert "19 of 138 points" in course_map().summary.totals
 
     @pytest.mark.slow
     def test_an_open_exercise_is_linked_and_so_is_the_next_lesson(self):
@@ -110,7 +110,7 @@ class TestWhereToContinue:
     @pytest.mark.slow
     def test_optional_work_keeps_its_ticks_and_points(self):
         finish("02", "08")
-        assert "36 of 133 points" in course_map().summary.totals
+        assert "36 of 138 points" in course_map().summary.totals
         assert course_map()._repr_html_().count("✓") == 10
         assert course_map().summary.current.stop.number == "03"
 

@@ -24,7 +24,15 @@ def test_each_notebook_has_a_folder():
 @pytest.mark.parametrize("folder", lesson_folders(), ids=lambda folder: folder.path.name)
 def test_a_folder_has_the_usual_layout(folder):
     usual = {"__init__", "__pycache__", "lesson", "scenes", "pictures", "static", "questions", "runs", "clauses"}
-    usual |= {"tasks", "checks", "solutions", "challenge", "milestones", *folder.outline.get("scenes", ())}
+    usual |= {
+        "tasks",
+        "checks",
+        "solutions",
+        "challenge",
+        "milestones",
+        "whole_stack",
+        *folder.outline.get("scenes", ()),
+    }
 
     assert {path.stem for path in folder.path.iterdir() if not path.stem.endswith("_shift")} <= usual
     assert folder.has_tasks == (folder.path / "tasks.py").exists()

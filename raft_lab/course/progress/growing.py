@@ -150,7 +150,9 @@ def why_unfit(exercise: Exercise, answer: type[Server], lesson: str) -> str:
         return _BY_HAND
     if lesson < "03" or not (task in METHODS["01"] or task in METHODS["02"]):
         return ""
-    return remark_on_the_length(answer) or (_NEEDS_OLD_ENTRIES if _fails_after_a_snapshot(exercise, answer) else "")
+    if remark := remark_on_the_length(answer):
+        return remark
+    return _NEEDS_OLD_ENTRIES if _fails_after_a_snapshot(exercise, answer) else ""  # type: ignore[arg-type]
 
 
 @functools.lru_cache(maxsize=64)

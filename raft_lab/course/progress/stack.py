@@ -60,7 +60,7 @@ class Stack(NamedTuple):
 
     def etcd(self) -> type[KVServer]:
         """Return members that run the student's Raft and `change`. Until that is written, they store nothing."""
-        store = folder_of("06").load("own_store")  # lesson 01 need not load the store
+        store = folder_of("06").load("checks.own_store")  # lesson 01 need not load the store
         machine = store.KVServer if self.is_lent("revisions") else store.etcd_with(self.own.get("revisions"))
         return cast("type[KVServer]", type("MyEtcd", (machine, grown(self.work.answers, Server)), {}))
 

@@ -15,6 +15,7 @@ from lessons.cells import changed, run_alone, source_of
 from lessons.originals import LESSONS
 from raft_lab import Electors
 from raft_lab.course.clauses.catalogue import find
+from raft_lab.course.declarations.answer_cells import between
 from raft_lab.course.scenes import kubernetes
 from raft_lab.kube import scenarios
 from raft_lab.kube.api.requests import Delete
@@ -254,7 +255,7 @@ def test_a_former_leader_may_exit_or_go_back_on_standby(style):
 
 @pytest.mark.slow
 def test_the_careless_voter_of_the_ending_sells_seat_14_twice(tmp_path):
-    code = re.findall(r"```python\n(.*?)```", source_of("l7-built"), re.DOTALL)[0]
+    code = between(source_of("l1-uptodate-answer"), "return True")
     with new_kernel(copy_lessons(tmp_path, "07")) as kernel:
         kernel.run(code)
         scene = kubernetes.the_whole_stack()
