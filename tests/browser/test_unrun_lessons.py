@@ -124,5 +124,5 @@ def test_a_click_wakes_a_picture_and_keeps_what_follows_out_of_sight_or_checks_a
 
     task.get_by_role("img", name="A still picture").click()
 
-    expect(task).to_contain_text("✗", timeout=60_000)
+    expect(task).to_contain_text("is still empty", timeout=60_000)
     assert notebook.errors() == []

@@ -98,7 +98,7 @@ def test_a_copy_in_one_part_gets_two_and_keeps_every_answer_and_note(page, numbe
 
     for cell in earlier["cells"]:
         sources.remove(f"note on {cell['id']}")
+    answered = {cell["id"] for cell in earlier["cells"] if "nbgrader" in cell["metadata"]}
     assert sources == [
-        f"answer in {cell['id']}" if "nbgrader" in cell["metadata"] else "".join(cell["source"])
-        for cell in lesson["cells"]
+        f"answer in {cell['id']}" if cell["id"] in answered else "".join(cell["source"]) for cell in lesson["cells"]
     ]

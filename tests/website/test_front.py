@@ -76,7 +76,7 @@ def test_only_our_own_lessons_get_a_picture_and_a_duration():
 
 def test_a_card_says_what_the_course_can_be_finished_without():
     replication, capstone, breaking = cards_for({"02-log-replication": "", "14-your-raft": "", "08-break-it": ""})
-    assert replication.ticks == 3
+    assert replication.ticks == 5
     assert replication.extra == ("lesson_02_shift_follower", "lesson_02_shift_leader", "lesson_02_back_up")
     assert (capstone.duration, capstone.is_optional, breaking.is_optional) == ("an afternoon", True, True)
 

@@ -156,12 +156,12 @@ def test_work_from_an_earlier_edition_is_kept_but_its_verdict_is_not(open_page):
     expect(fence.root).to_contain_text("has been corrected since you began")
     expect(fence.outputs.locator(".output")).to_have_count(0)
     assert "MAY_TAKE_OVER.check" in Bench(page, "l7-build-answer").field.input_value()
-    assert points_shown(page) == {"may-write": 0, "may-take-over": 0, "handover": 0}
+    assert points_shown(page) == {"may-write": 0, "may-take-over": 0, "elector": 0, "handover": 0}
 
     fence.press("Reset")
     fence.run()
     expect(fence.root).to_contain_text("Python could not be loaded")
-    expect(fence.outputs).to_contain_text("✗")  # the recorded verdict on the draft
+    expect(fence.outputs).to_contain_text("is still empty")  # the recorded verdict on the draft
 
 
 @pytest.mark.usefixtures("without_python")
@@ -175,7 +175,7 @@ def test_without_storage_the_page_says_so_and_the_download_has_the_work(open_pag
     fence.write(GRADED["may-write"].solution)
 
     expect(fence.root).to_contain_text("does not let the page save your work")
-    assert "token >= seen" in download(page, tmp_path, "ada").read_text(encoding="utf-8")
+    assert "token < seen" in download(page, tmp_path, "ada").read_text(encoding="utf-8")
 
 
 @pytest.mark.nightly

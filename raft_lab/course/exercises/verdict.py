@@ -179,7 +179,7 @@ class Verdict(Value):
 
 def reminder_to_write(empty: list[str], place: str = "in place of “pass”") -> Verdict:
     """Return the verdict on an answer in which these methods or functions have nothing but `pass`."""
-    where = f"Write your code {place}. If the cell defines a name twice, only the last one counts."
+    where = f"Write your code {place}. If you define it twice, only the last one counts."
     summary = f"Your {names(empty)} {inflected(len(empty), 'is', 'are')} still empty. {where}"
     return Verdict(False, summary, is_reminder=True)
 

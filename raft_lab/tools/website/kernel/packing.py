@@ -38,7 +38,15 @@ EXERCISES = (
     "check/fuzz/",
     "course/exercises/",
     "course/progress/closing.py",
+    "course/progress/growing.py",
     "course/progress/map",
+    "course/progress/milestones.py",
+    "course/progress/seams.py",
+    "course/progress/shared_names.py",
+    "course/progress/shop.py",
+    "course/progress/stack.py",
+    "course/progress/unwritten.py",
+    "course/staging/directing.py",
     "guard/",
 )
 """The modules of raft_lab that are in the pack "exercises", unless a list below has them."""
@@ -49,7 +57,6 @@ ADVANCED = (
     "course/challenges/",
     "course/clauses/",
     "course/examining/",
-    "course/staging/directing.py",
     "course/practising.py",
     "course/problems/",
     "course/rules.py",
@@ -92,6 +99,7 @@ LOADED_LATER = (
     "tools/lease/",
     "tools/grading/",
     "view/elections/",
+    "course/pictures/lanes/programs.py",
     "course/pictures/stack/",
     "view/loopback.py",
     "view/site.py",
@@ -252,7 +260,7 @@ def _pack_in_lesson(lesson: LessonFolder, file: str) -> str:
         return "first"
     if pack == "second":
         return pack
-    if file.startswith(("tasks.py", "checks/")) and not lesson.outline.get("optional"):
+    if file.startswith(("tasks.py", "milestones.py", "checks/")) and not lesson.outline.get("optional"):
         return "exercises"
     return "advanced" if file.startswith("clauses/") or "_shift." in file else pack
 

@@ -62,7 +62,7 @@ CLAUSES = (
     store_clause(
         name="compare-and-swap",
         words="only with a compare-and-swap",
-        struck=Line("[unchanged]", "[]", "The conditions of an elector’s write:"),
+        struck=Line("[unchanged]", "[]", "In an elector’s write:"),
         script=_write_without_a_condition,
         harm=SOLD_TWICE,
         condition="Without the condition",
@@ -71,7 +71,7 @@ CLAUSES = (
     store_clause(
         name="knowing the result",
         words="only when it knows",
-        struck=Line("write.succeeded", "True", "An elector starts to work if:"),
+        struck=Line("write.succeeded", "True", "In an elector, before it works:"),
         script=_ignore_the_response,
         harm=SOLD_TWICE,
         condition="If a pod assumes that it has won",
