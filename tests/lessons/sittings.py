@@ -31,7 +31,6 @@ MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage incl
     "tour-rule-lab": 2,
     "tour-one-list-lab": 3,
     "l1-majority-picture": 2,
-    "l1-dead-lab": LAB_MINUTES,
     "l1-drive-step": 1,
     "l1-candidates-lab": LAB_MINUTES,
     "l1-uptodate-ask": LAB_MINUTES,

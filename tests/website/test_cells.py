@@ -39,7 +39,7 @@ def on_a_page(monkeypatch):
 @pytest.mark.slow
 def test_a_cell_knows_which_cells_it_continues():
     cells = described(lesson("01").cells) | described(lesson("06").cells) | described(lesson("07").cells)
-    assert cells["l1-build-lab"].continues == ("l1-build-answer", "l1-dead-lab")
+    assert cells["l1-build-lab"].continues == ("l1-build-answer", "l1-first-lab")
     assert set(cells["l7-fence-lab"].continues) == {"l7-demo-page", "l7-fence-answer"}
     assert cells["l6-lock-lab"].continues == ("l6-first-page",)  # although two exercises above it import `Put`, too
     assert cells["l1-build-answer"].continues == ()

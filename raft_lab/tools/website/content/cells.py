@@ -205,8 +205,14 @@ def _relied_on(cell: Any, above: Sequence[Any]) -> list[str]:
             between = above[len(_above(makers[-1], above)) :]
             found |= {makers[-1].id, *(other.id for other in between if name in _borrowed_names(other))}
         else:  # an exercise repeats the imports that it needs, but this cell does not depend on its answer
-            found.add(next((other for other in makers[::-1] if _kind_of(other) == "figure"), makers[-1]).id)
+            figures = [other for other in makers[::-1] if _kind_of(other) == "figure"]
+            found.add(min(figures, key=_uses_answers, default=makers[-1]).id)
     return [other.id for other in above if other.id in found and _kind_of(other) != "hidden"]
+
+
+def _uses_answers(cell: Any) -> bool:
+    """Return whether a cell runs the reader's answers, for which it has to load the checks."""
+    return any(name in _TAKE_EXERCISES or READ_PROGRESS.get(name) == "answers" for name, _ in _calls_in(cell))
 
 
 def _borrowed_names(cell: Any) -> set[str]:
