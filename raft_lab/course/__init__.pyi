@@ -24,13 +24,21 @@ from .lessons.compaction.tasks import (
 )
 from .lessons.design.pictures.claims import review as review
 from .lessons.election.tasks import (
+    HEARTBEATS as HEARTBEATS,
+    HIGHER_TERM as HIGHER_TERM,
     LOG_IS_UP_TO_DATE as LOG_IS_UP_TO_DATE,
     REQUEST_VOTE as REQUEST_VOTE,
+    START_ELECTION as START_ELECTION,
     TALLY as TALLY,
     TWO_LEADERS as TWO_LEADERS,
 )
 from .lessons.etcd.tasks import CHANGE as CHANGE, INCREMENT as INCREMENT, WEB_PAGE as WEB_PAGE
-from .lessons.kubernetes.tasks import HANDOVER as HANDOVER, MAY_TAKE_OVER as MAY_TAKE_OVER, MAY_WRITE as MAY_WRITE
+from .lessons.kubernetes.tasks import (
+    ELECTOR as ELECTOR,
+    HANDOVER as HANDOVER,
+    MAY_TAKE_OVER as MAY_TAKE_OVER,
+    MAY_WRITE as MAY_WRITE,
+)
 from .lessons.membership.tasks import (
     HAS_QUORUM as HAS_QUORUM,
     LEAVE_JOINT as LEAVE_JOINT,
@@ -43,16 +51,20 @@ from .lessons.relatives.tasks import CHOOSE as CHOOSE
 from .lessons.replication.tasks import (
     ADVANCE_COMMIT_INDEX as ADVANCE_COMMIT_INDEX,
     APPEND_ENTRIES as APPEND_ENTRIES,
+    APPEND_REPLY as APPEND_REPLY,
     BACK_UP as BACK_UP,
     BEN_LOSES_HIS_SEAT as BEN_LOSES_HIS_SEAT,
     FIGURE_8 as FIGURE_8,
     FIGURE_8_RUN as FIGURE_8_RUN,
+    SEND_ENTRIES as SEND_ENTRIES,
 )
 from .missing_cells import needs as needs
 from .practising import practice as practice
 from .progress.answers import my_answer as my_answer
+from .progress.growing import my_shop as my_shop
 from .progress.map import course_map as course_map
-from .progress.shop import my_shop as my_shop
+from .progress.milestones import my_lab as my_lab
+from .progress.stack import my_etcd as my_etcd
 from .questions import Option as Option, Question as Question, ask as ask, question as question
 from .quiz.cell import quiz_puzzle as quiz_puzzle
 from .rules import rule as rule, run_of as run_of

@@ -118,11 +118,20 @@ def _message_being_created(error: BaseException) -> type | None:
     return None
 
 
+_FROZEN = "Messages, entries, roles and keys cannot be changed: create a new one with `dataclasses.replace(…)`."
+_NEW_PROGRESS = "Such a value cannot be changed. A leader calls `self.note_progress(peer, Progress(…))` with a new one."
+_FOR_FROZEN_FIELDS = {
+    "votes": "A role cannot be changed, so assign a new one: `self.role = Candidate(…)`.",
+    "next_index": _NEW_PROGRESS,
+    "match_index": _NEW_PROGRESS,
+}
+
+
 def _suggestion_for(error: BaseException) -> str:
     if kind := _message_being_created(error):
         return f"{mistake('fields of a message', kind)}."
     if isinstance(error, FrozenInstanceError):
-        return "Messages, entries, roles and keys cannot be changed: create a new one with `dataclasses.replace(…)`."
+        return next((advice for field, advice in _FOR_FROZEN_FIELDS.items() if repr(field) in str(error)), _FROZEN)
     missing = error.name if isinstance(error, AttributeError) and isinstance(error.obj, Core) else None
     if missing and (advice := advice_on_unsupported(missing)):
         return f"{advice}."
@@ -130,6 +139,9 @@ def _suggestion_for(error: BaseException) -> str:
     if place is None or not isinstance(error, NameError | AttributeError | TypeError | LookupError | ValueError):
         return ""
     try:
+        server = place.tb_frame.f_locals.get("self")
+        if isinstance(error, IndexError) and isinstance(server, Core) and server.commit_index > server.log.last_index:
+            return f"`self.commit_index` is {server.commit_index}, but a server can commit only entries in its log."
         line = Line(place.tb_frame, place.tb_lineno)
         return suggestion_for(error, line, line.part_that_failed(place)).strip()
     except Exception:  # no object of a student, however odd, may hide the error itself

@@ -40,6 +40,7 @@ def test_the_download_earns_the_points_that_the_page_shows(open_page, tmp_path):
         return download(page, tmp_path, student).read_text(encoding="utf-8")
 
     expect(fence.outputs.locator(".output")).to_have_count(0)
+    fence.write("return True, token")
     fence.run()
     expect(fence.outputs).to_contain_text("✗")
     hand_in("wrong")
@@ -48,13 +49,13 @@ def test_the_download_earns_the_points_that_the_page_shows(open_page, tmp_path):
     expect(fence.outputs).to_contain_text("✓")
     assert "✓" in hand_in("right")
     expect_to_see(page, "l7-fence-lab", "No seat is sold twice.")
-    expect_to_see(page, "l7-map", "3 of 6 points")
+    expect_to_see(page, "l7-map", "3 of 11 points")
     assert (
         page.locator("#l7-map a", has_text="When an elector").get_attribute("href")
         == f"{LESSON}#exercise-may-take-over"
     )
 
-    fence.write("allowed = False")
+    fence.write("return False, seen")
     expect(fence.outputs).to_be_hidden()
     expect(fence.root).to_contain_text("An earlier version earned 3 of 3 points, and still counts.")
     assert "✓ " not in json.dumps([cell.get("outputs") for cell in json.loads(hand_in("edited"))["cells"]])
@@ -155,12 +156,12 @@ def test_work_from_an_earlier_edition_is_kept_but_its_verdict_is_not(open_page):
     expect(fence.root).to_contain_text("has been corrected since you began")
     expect(fence.outputs.locator(".output")).to_have_count(0)
     assert "MAY_TAKE_OVER.check" in Bench(page, "l7-build-answer").field.input_value()
-    assert points_shown(page) == {"may-write": 0, "may-take-over": 0, "handover": 0}
+    assert points_shown(page) == {"may-write": 0, "may-take-over": 0, "elector": 0, "handover": 0}
 
     fence.press("Reset")
     fence.run()
     expect(fence.root).to_contain_text("Python could not be loaded")
-    expect(fence.outputs).to_contain_text("✗")  # the recorded verdict on the draft
+    expect(fence.outputs).to_contain_text("is still empty")  # the recorded verdict on the draft
 
 
 @pytest.mark.usefixtures("without_python")
@@ -174,7 +175,7 @@ def test_without_storage_the_page_says_so_and_the_download_has_the_work(open_pag
     fence.write(GRADED["may-write"].solution)
 
     expect(fence.root).to_contain_text("does not let the page save your work")
-    assert "token >= seen" in download(page, tmp_path, "ada").read_text(encoding="utf-8")
+    assert "token < seen" in download(page, tmp_path, "ada").read_text(encoding="utf-8")
 
 
 @pytest.mark.nightly

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from raft_lab.base.errors import FailureKind
 from raft_lab.base.values import Value
+from raft_lab.base.words import inflected, names
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.course.exercises.feedback.card import card_for_lab, card_of, content_of
 from raft_lab.course.exercises.feedback.listing import listing_as_html
@@ -85,6 +86,9 @@ class Verdict(Value):
     _way_out: str = field(default="", compare=False, kw_only=True)  # HTML with our answer, folded; see `way_out.py`
     _make_run: Callable[[Any], Cluster | None] | None = field(default=None, compare=False, kw_only=True)  # for a class
     _cluster: Cluster | None = field(default=None, compare=False, kw_only=True)  # see `feedback/workbench.py`
+    _widget: object = field(default=None, compare=False, kw_only=True)  # shown if no workbench can show the run
+    _repaired: Cluster | None = field(default=None, compare=False, kw_only=True)  # shown below a milestone's run
+    _milestone: str = field(default="", compare=False, kw_only=True)  # what works now; see `progress/milestones.py`
     _news: str = field(default="", compare=False, kw_only=True)  # about an edit, or about lines that never ran
 
     def __post_init__(self) -> None:
@@ -112,7 +116,17 @@ class Verdict(Value):
     def _paragraphs(self) -> list[object]:
         listing = listing_as_text(self._title_of_code(), self.code)
         mistake = [self.harm, self.difference, listing, self.counterexample]
-        return [self.headline, self._slip_in_words(), self.remark, self.line, *mistake, self.looked, self.rule]
+        progress = f"{self._milestone} {self._news}".strip() if self._milestone or self.is_reminder else ""
+        return [
+            self.headline,
+            progress,
+            self._slip_in_words(),
+            self.remark,
+            self.line,
+            *mistake,
+            self.looked,
+            self.rule,
+        ]
 
     def _line_with_a_slip(self) -> CodeLine | None:
         """Return the first line in `code` with a slip, unless the summary already explains one."""
@@ -129,9 +143,13 @@ class Verdict(Value):
         number = self.difference.step_number
         return f"The lines that ran in {'this case' if number is None else f'step {number}'}"
 
+    def _has_a_run(self) -> bool:
+        """Return whether a run with the student's lines follows the card."""
+        return self._cluster is not None or self._widget is not None
+
     def _appendix(self) -> str:
         """Return the HTML that needs the whole width, and so comes after the card and its lab."""
-        listing = "" if self._cluster else listing_as_html(self._title_of_code(), self.code)
+        listing = "" if self._has_a_run() else listing_as_html(self._title_of_code(), self.code)
         return listing + self._way_out
 
     def _content(self) -> str:
@@ -145,8 +163,10 @@ class Verdict(Value):
         display({"text/html": card_of(self), "text/plain": str(self)}, raw=True)  # type: ignore[no-untyped-call]
         if self._cluster is not None:
             with silence():
-                lab = self._cluster.lab(show="code")
-            display(lab)  # type: ignore[no-untyped-call]
+                labs = [run.lab(show="code") for run in (self._cluster, self._repaired) if run is not None]
+            display(*labs)  # type: ignore[no-untyped-call]
+        elif self._widget is not None:
+            display(self._widget)  # type: ignore[no-untyped-call]
         elif self.counterexample is not None:
             with silence():
                 # Verdicts name steps by the numbers that the clock shows.
@@ -155,6 +175,13 @@ class Verdict(Value):
             display(lab)  # type: ignore[no-untyped-call]
         if appendix := self._appendix():
             display({"text/html": appendix, "text/plain": ""}, raw=True)  # type: ignore[no-untyped-call]
+
+
+def reminder_to_write(empty: list[str], place: str = "in place of “pass”") -> Verdict:
+    """Return the verdict on an answer in which these methods or functions have nothing but `pass`."""
+    where = f"Write your code {place}. If you define it twice, only the last one counts."
+    summary = f"Your {names(empty)} {inflected(len(empty), 'is', 'are')} still empty. {where}"
+    return Verdict(False, summary, is_reminder=True)
 
 
 def with_remark(verdict: Verdict, remark: str) -> Verdict:

@@ -34,13 +34,14 @@ from raft_lab.tools.grading.marks.jobs import (
 from raft_lab.tools.grading.marks.shifts import mark_of_shift
 from raft_lab.tools.grading.marks.shown import compared_with_output, records_of, shows_a_result
 from raft_lab.tools.grading.marks.skipped_answers import with_skipped_answer
-from raft_lab.tools.grading.register import OURS, SHIFTS, Course
-from raft_lab.tools.grading.results import NOTHING_HANDED_IN, TOO_MANY, Doubt, Mark
+from raft_lab.tools.grading.register import ADDED_IN_2_1, OURS, SHIFTS, Course
+from raft_lab.tools.grading.results import NOTHING_HANDED_IN, OLD_LESSON, TOO_MANY, Doubt, Mark
 from raft_lab.tools.grading.sandbox.sandbox import SILENCE_S
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.programs.processes.machine import MachineFault
 
+_LACKS_THE_TASK = "The notebook lacks this task."
 MAX_ANSWERS = 10  # the most different answers of one student to one exercise that are graded, latest first
 
 STILL_THE_DRAFT = "Not started: the answer's cell still contains the draft."
@@ -96,7 +97,18 @@ def work_for_mark(submission: Submission, exercise: str, grading: Grading) -> Wo
     if exercise in SHIFTS:
         return mark_of_shift(_nothing_handed_in(submission, exercise, grading.course), submission)
     mark = yield from _best_mark(submission, exercise, grading)
+    if exercise in ADDED_IN_2_1 and (not mark.started or _may_be_the_printed_elector(submission, exercise)):
+        checked = submission.checked_tasks(grading.course.tasks_of(grading.course.lesson_of(exercise)))
+        if checked and checked.isdisjoint(ADDED_IN_2_1):  # the student may never have seen this task
+            mark = _no_points(exercise, grading.course, _LACKS_THE_TASK, notebook=mark.notebook, started=False)
+            mark = replace(mark, shown=OLD_LESSON, doubt=Doubt.OLD_LESSON)
     return with_skipped_answer(mark, submission, grading.course)
+
+
+def _may_be_the_printed_elector(submission: Submission, exercise: str) -> bool:
+    """Lesson 07 of 2.0 printed a right elector, and asked students to change it. That cell is no answer."""
+    cells = [cell for notebook in submission.notebooks for cell in notebook.cells]
+    return exercise == "elector" and any("two_pods_run(elector)" in cell.source for cell in cells)
 
 
 @seldom_collecting()

@@ -24,9 +24,18 @@ class Kind(Enum):
     FREEZE_AFTER = auto()
     LOST_ANSWER = auto()
     LATE_REQUEST = auto()
+    LOST_WRITES = auto()
+    REFUSED_WRITES = auto()
+    SLOW_WRITES = auto()
 
 
 OF_A_REQUEST = (Kind.FREEZE_BEFORE, Kind.FREEZE_AFTER, Kind.LOST_ANSWER, Kind.LATE_REQUEST)
+OF_WRITES = {
+    Kind.LOST_WRITES: "will never reach etcd, and will raise Unknown",
+    Kind.REFUSED_WRITES: "will fail with an EtcdError",
+    Kind.SLOW_WRITES: "will take effect at once, but etcd will be slow to answer",
+}
+"""These hit all writes of a pod for a while, but no read. Only the task `elector` has them."""
 PLANNED = (Kind.STOP, Kind.SLOW_TICKETS)
 """If a run has only these, no customer may lose a ticket."""
 
@@ -35,7 +44,8 @@ class Fault(NamedTuple):
     """An event that hits the pod with the Lease, or the one on standby.
 
     A fault that hits a request first lets `spared` requests of that pod pass. If a freeze `delays_watches`,
-    the pod's watches catch up only a moment after it has woken up.
+    the pod's watches catch up only a moment after it has woken up. If `writes` is not 0, the fault hits that many of
+    the pod's next writes, however late they come.
     """
 
     at_s: float
@@ -43,6 +53,7 @@ class Fault(NamedTuple):
     spared: int = 0
     on_standby: bool = False
     delays_watches: bool = False
+    writes: int = 0
 
 
 def scripts(choices: Choices) -> Iterator[FaultScript]:
@@ -50,11 +61,11 @@ def scripts(choices: Choices) -> Iterator[FaultScript]:
     yield from _for_the_leader()
     yield from _for_the_standby()
     yield from _with_a_lost_race()
+    kinds = [kind for kind in Kind if kind not in OF_WRITES]
     for _ in range(_DRAWN_RUNS):
         times = sorted(choices.between(0, 250) / 10 for _ in range(3))
         drawn = tuple(
-            Fault(at_s, choices.one_of(list(Kind)), choices.between(0, 2), on_standby=choices.happens(0.3))
-            for at_s in times
+            Fault(at_s, choices.one_of(kinds), choices.between(0, 2), on_standby=choices.happens(0.3)) for at_s in times
         )
         yield FaultScript(drawn, start=choices.between(0, 19) / 10)
 
