@@ -36,8 +36,8 @@ _BY_HAND = (
     "Call `self.has_quorum(…)` instead."
 )
 _NEEDS_OLD_ENTRIES = (
-    "It reads old entries, which a snapshot will replace in lesson 03. Begin your loop after `self.commit_index`, "
-    "or at the first entry of the message."
+    "It reads old entries, which a snapshot will replace in lesson 03. Ask the log only about entries after "
+    "`self.commit_index`, or about those in the message."
 )
 _ALSO_ASKS = {  # switches on which our answer depends, although its own lines do not ask them
     "observe_term": {"is_sticky"},

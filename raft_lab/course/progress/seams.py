@@ -143,8 +143,10 @@ class CommitSeam(Server):
     _has_handled = False
 
     def advance_commit_index(self) -> None:
-        """Run the student's method only on a leader."""
-        if isinstance(self.role, Leader):
+        """Run the student's method only on a leader, and not while it could ask for an entry in the snapshot."""
+        compacted = self.log.snapshot.last_included_index
+        is_quorum_behind = compacted > 0 and self.configuration.quorum_min(self.match_index) < compacted
+        if isinstance(self.role, Leader) and not is_quorum_behind:  # then there is nothing new to commit, anyway
             super().advance_commit_index()
 
     def after_commit(self) -> None:
