@@ -20,7 +20,7 @@ def labs_of(lesson):
     for cell in code_cells(lesson):
         if not cell.id.endswith(("-lab", "-puzzle", "-ask", "-run")):
             continue
-        if cell.id in ("tour-rule-lab", "l7-fence-lab"):
+        if cell.id in ("tour-rule-lab", "l1-dead-lab", "l1-build-lab", "l7-fence-lab"):
             continue  # it plays the reader's code
         try:
             shown = run_alone(source_of(cell.id))

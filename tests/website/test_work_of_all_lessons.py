@@ -12,6 +12,8 @@ from course.answer_cells import CHALLENGES
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.progress.answers import memory
+from raft_lab.course.progress.growing import TASKS
+from raft_lab.course.progress.stack import FUNCTIONS
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.website.content.cells import cell_on_page
 from raft_lab.tools.website.recording import CANNOT_RUN
@@ -22,6 +24,7 @@ from website.test_essays import broken_links, check_lessons
 pytestmark = pytest.mark.nightly
 
 LESSONS = sorted({task.lesson for task in GRADED.values()})
+WITH_A_MILESTONE = {*TASKS, *FUNCTIONS["06"], *FUNCTIONS["07"]}
 SEED = 20260901
 
 
@@ -73,7 +76,10 @@ def test_drafts_and_solutions_get_the_same_verdicts_everywhere(open_page, live_s
             bench.run()
             source = bench.field.input_value()
             imports = f"from raft_lab.course import {task.called}\n" if is_puzzle else ""
-            assert verdict_on_page(page, task) == verdict_here(imports + source), task.name
+            paragraphs = verdict_on_page(page, task).split("\n\n")
+            if task.name in WITH_A_MILESTONE:  # only a notebook or a page plays it, and tells it below the headline
+                del paragraphs[1]
+            assert "\n\n".join(paragraphs) == verdict_here(imports + source), task.name
         shown[student] = points_shown(page)
         download(page, tmp_path, student)
 
