@@ -131,12 +131,21 @@ def written_answer(exercise: Exercise) -> type[Server] | None:
     return cast("type[Server]", latest)
 
 
-def _add_passed_answer(work: Work, exercise: Exercise, item: Item, lesson: str) -> None:
+def passed_or_why_not(exercise: object, item: Item) -> tuple[Any, str]:
+    """Return the answer that has passed, and ''. Without one, return None, and why if the student once had one."""
     try:
         answer = passed_answer(exercise)
-        trouble = why_unfit(exercise, answer, lesson) if answer else why_missing(item) if achieved(item) else ""
     except RaftLabError as error:
-        answer, trouble = None, str(error)
+        return None, str(error)
+    if answer is None and achieved(item):
+        return None, why_missing(item)
+    return answer, ""
+
+
+def _add_passed_answer(work: Work, exercise: Exercise, item: Item, lesson: str) -> None:
+    answer, trouble = passed_or_why_not(exercise, item)
+    if answer:
+        trouble = why_unfit(exercise, answer, lesson)
     if answer and not trouble:
         work.answers[exercise] = answer
     elif item.name in TASKS:  # nothing is missing without an extra task
@@ -195,6 +204,8 @@ def grown[Machine: Server](answers: Answers, machine: type[Machine], unwritten: 
         machine: `Shop` or `Server`.
         unwritten: the tasks whose methods do nothing, in order. Our code stands in for all others without an answer.
     """
+    if not (answers or unwritten):
+        return machine
     own: Any = combined(answers, machine)
     stubs = {name: vars(Unwritten).get(name, Unwritten.nothing) for task in unwritten for name in TASKS[task]}
     if stubs:
@@ -204,7 +215,7 @@ def grown[Machine: Server](answers: Answers, machine: type[Machine], unwritten: 
     seams = dict.fromkeys(seam for task in SEAMS if task in tasks for seam in SEAMS[task])
     facts: dict[str, Any] = {"is_unfinished": bool(stubs), "lent_tasks": len(TASKS.keys() - tasks)}
     facts |= {"switches_ignored": _ignored_by(answers)}
-    return type(own.__name__ if answers else "MyRaft", (*seams, own), facts) if tasks else machine
+    return type(own.__name__ if answers else "MyRaft", (*seams, own), facts)
 
 
 def _ignored_by(answers: Answers) -> dict[str, Collection[str]]:

@@ -20,13 +20,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
-from raft_lab.base.errors import RaftLabError
 from raft_lab.course.exercises.own_methods import is_empty
 from raft_lab.course.folders import folder_of
 from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.progress import outline
-from raft_lab.course.progress.answers import achieved, memory, passed_answer, why_missing
-from raft_lab.course.progress.growing import Work, grown, work_up_to
+from raft_lab.course.progress.answers import memory, passed_answer
+from raft_lab.course.progress.growing import Work, grown, passed_or_why_not, work_up_to
 from raft_lab.course.progress.outline import Item
 from raft_lab.raft import Server
 
@@ -118,10 +117,8 @@ def stack_up_to(last: object, lessons: tuple[str, ...] = tuple(FUNCTIONS)) -> St
 
 
 def _add_passed_answer(stack: Stack, exercise: object, item: Item) -> None:
-    try:
-        if answer := passed_answer(exercise):
-            stack.own[item.name] = answer
-        else:
-            stack.work.lent[item] = why_missing(item) if achieved(item) else ""
-    except RaftLabError as error:
-        stack.work.lent[item] = str(error)
+    answer, trouble = passed_or_why_not(exercise, item)
+    if answer:
+        stack.own[item.name] = answer
+    else:
+        stack.work.lent[item] = trouble

@@ -46,7 +46,9 @@ def _counter(key: str, store: Store, exchanges: Sequence[Exchange], end: float, 
             states.setdefault(store.at(revision).get(key.encode()), time)
     for (kv, begin), until in zip(states.items(), [*list(states.values())[1:], end], strict=True):
         words, note = (kv.value.decode(errors="replace"), f"rev. {kv.mod_revision}") if kv else ("no key", "")
-        look: Any = "harmful" if ends_badly and until == end else "solid" if kv else "off"
+        look: Any = "solid" if kv else "off"
+        if ends_badly and until == end:
+            look = "harmful"
         yield Bar("etcd", begin, until, look, words, note=note, hue=0)
 
 

@@ -73,8 +73,10 @@ def chart_of(
     spans = _rows(work, holders, end_s)
     for number, ticket in enumerate(tickets):
         is_twin = any(other.seat == ticket.seat and not other.is_refused for other in tickets[:number])
-        fill = palette.WIRE if ticket.is_refused else palette.ALARM if is_twin else palette.INK
-        row = f"{ticket.customer}: " + ("refused" if ticket.is_refused else f"seat {ticket.seat}")
+        if ticket.is_refused:
+            row, fill = f"{ticket.customer}: refused", palette.WIRE
+        else:
+            row, fill = f"{ticket.customer}: seat {ticket.seat}", palette.ALARM if is_twin else palette.INK
         spans.append(_bar(row, Period(ticket.time_s, ticket.time_s + _TICKET_S), "", fill, palette.PAPER))
     return spans_in_rows("", key, spans, "seconds")
 

@@ -120,7 +120,9 @@ def _news_of(yielded: object, outcome: object) -> str:
             return "hears that its write has succeeded."
         case Exception():
             return f"gets the error {type(outcome).__name__}."
-    return "starts." if yielded is None else "ends its pause." if isinstance(yielded, Pause) else "goes on."
+    if yielded is None:
+        return "starts."
+    return "ends its pause." if isinstance(yielded, Pause) else "goes on."
 
 
 def _holders(events: Sequence[_Event], hues: Mapping[str, str], end: float) -> Iterator[Bar]:

@@ -141,8 +141,12 @@ class WholeStack(Widget):
         world = self.shop.cluster.world
         verbs = {slot.name: _VERBS.get(slot.state, ()) for slot in self.shop.slots}
         for name, server in world.servers.items():
-            state = "crashed" if name in world.crashed else "paused" if name in world.paused else "running"
-            verbs[name] = _VERBS[state] + (("timeout",) if state == "running" and not server.is_leader else ())
+            if name in world.crashed:
+                verbs[name] = _VERBS["crashed"]
+            elif name in world.paused:
+                verbs[name] = _VERBS["paused"]
+            else:
+                verbs[name] = _VERBS["running"] if server.is_leader else (*_VERBS["running"], "timeout")
         return verbs
 
     def _receive(self, _widget: object, message: object, _buffers: object) -> None:
