@@ -161,7 +161,7 @@ def _notices(news: "News", kept_as: dict[str, str], options: argparse.Namespace)
 
 def _command_for_fresh(name: str, options: argparse.Namespace) -> str:
     folder = [options.dest] if options.dest else []
-    return own_command("lessons", *folder, "--fresh", name[:2])
+    return own_command("lessons", *folder, "--fresh", name[:2] if name[:2].isdigit() else Path(name).stem)
 
 
 def _where_to_go_on(copy: "WorkingCopy", is_first_visit: bool) -> str:

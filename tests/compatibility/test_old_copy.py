@@ -11,7 +11,7 @@ from lessons.originals import LESSONS
 from lessons.using import reword
 from raft_lab.course.copies.working_copy import WorkingCopy
 
-TOUR, SOLVED, ANNOTATED, *UNTOUCHED = sorted(file.name for file in LESSONS.glob("*.ipynb"))
+TOUR, SOLVED, ANNOTATED, *UNTOUCHED = sorted(file.name for file in LESSONS.glob("[0-9][0-9]-*.ipynb"))
 USED = [TOUR, SOLVED, ANNOTATED]
 RELEASES = releases_with("saved/my-lessons/*")
 NEW = "This sentence is new."

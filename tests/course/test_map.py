@@ -42,7 +42,7 @@ def links():
 
 
 def test_it_has_every_lesson_and_every_graded_exercise():
-    notebooks = sorted(LESSONS.glob("*.ipynb"))
+    notebooks = sorted(LESSONS.glob("[0-9][0-9]-*.ipynb"))
     assert [stop.notebook for stop in outline.stops()] == [path.stem for path in notebooks]
     assert {item.name for stop in outline.stops() for item in stop.items if item.task} == set(GRADED)
 

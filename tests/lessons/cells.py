@@ -13,7 +13,7 @@ from lessons import originals
 from raft_lab.course import scenes
 from repetitions import repetitions
 
-LESSONS = sorted(originals.LESSONS.glob("*.ipynb"))
+LESSONS = sorted(originals.LESSONS.glob("[0-9][0-9]-*.ipynb"))
 TOUR = LESSONS[0]
 COURSE = LESSONS[1:8]
 CARD = re.compile(r"course\.rule\(([^()]*)\)")

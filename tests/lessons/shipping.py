@@ -6,7 +6,7 @@ import tomllib
 
 import tomlkit
 
-from raft_lab.base.lessons_folder import original_lessons
+from raft_lab.base.lessons_folder import FREE_PLAY, original_lessons
 from raft_lab.course.copies import shipped
 from raft_lab.course.copies.notebook_files import source_of
 
@@ -15,7 +15,8 @@ HEADING = "# Written from the notebooks by `python -m lessons.shipping` in the f
 
 def stored_lessons():
     """Return the notebooks as they are in the repository, by name."""
-    return {file.stem: json.loads(file.read_bytes()) for file in sorted(original_lessons().glob("[0-9][0-9]-*.ipynb"))}
+    files = [*sorted(original_lessons().glob("[0-9][0-9]-*.ipynb")), original_lessons() / FREE_PLAY]
+    return {file.stem: json.loads(file.read_bytes()) for file in files}
 
 
 def record_of(lessons):

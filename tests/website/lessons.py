@@ -7,6 +7,7 @@ from pathlib import Path
 
 from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import Frame, Page, sync_playwright
+from raft_lab.base.lessons_folder import FREE_PLAY
 from website.live import serving
 from website.pyodide import has_standins
 
@@ -65,7 +66,7 @@ def main(site: Path, numbers: list[str]) -> int:
         page = playwright.chromium.launch(executable_path=find_chromium(), args=ARGUMENTS).new_page()
         pythons = count_pythons(page)
         for path in sorted((site / "files").glob("*.ipynb")):
-            if numbers and path.name[:2] not in numbers:
+            if path.name == FREE_PLAY or (numbers and path.name[:2] not in numbers):
                 continue
             cells = run_lesson(page, server.address, path.stem, experiments=False if has_standins(site) else None)
             wrong = [cell for cell in cells if cell["error"] or not cell["ran"]]

@@ -109,7 +109,7 @@ def test_without_python_the_page_says_so_and_plays_its_recording(open_page, serv
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("lesson", at_night_only("00", sorted(path.stem for path in live.LESSONS.glob("*.ipynb"))))
+@pytest.mark.parametrize("lesson", at_night_only("00", sorted(path.stem for path in live.LESSONS.glob("??-*.ipynb"))))
 def test_the_page_s_python_makes_the_widgets_that_were_recorded(browser, tmp_path, lesson):
     """Otherwise a widget is redrawn, and the reader's early clicks are lost."""
     needs.package("deno")

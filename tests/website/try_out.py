@@ -12,6 +12,7 @@ from pathlib import Path
 
 from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import Locator, Page, sync_playwright
+from raft_lab.base.lessons_folder import FREE_PLAY
 from website.lessons import open_notebook, run_lesson
 from website.live import serving
 from website.pyodide import has_standins
@@ -66,7 +67,8 @@ def try_out(page: Page, site: Path) -> None:
     page.on("pageerror", lambda error: errors.append(str(error)))
     page.set_default_timeout(PATIENCE_MS)
     with serving(site) as server:
-        lesson = click_in_a_lab(page, server.address, sorted(path.stem for path in site.glob("files/*.ipynb")))
+        lessons = sorted(path.stem for path in site.glob("files/*.ipynb") if path.name != FREE_PLAY)
+        lesson = click_in_a_lab(page, server.address, lessons)
         if errors:
             sys.exit(f"A script failed: {errors[0]}")
         print(f"{lesson}.html: Python answered a click.", flush=True)

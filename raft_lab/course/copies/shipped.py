@@ -19,7 +19,7 @@ def _record() -> Json:
 
 
 def shipped_lessons() -> list[str]:
-    """Return the names of our lessons, such as "01-leader-election"."""
+    """Return the names of our lessons, such as "01-leader-election", and that of the notebook for free play."""
     return list(_record())
 
 

@@ -26,7 +26,7 @@ class CourseMap:
 
     def __repr__(self) -> str:
         lines = [_line(card) for card in self.cards if not card.stop.is_optional]
-        lines += ["Go further:", *(_line(card) for card in self.cards if card.stop.is_optional)]
+        lines += ["Optional:", *(_line(card) for card in self.cards if card.stop.is_optional)]
         return "\n".join([*lines, self.summary.headline, self.summary.totals, *self.summary.warnings])
 
     def _repr_html_(self) -> str:

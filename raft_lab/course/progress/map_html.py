@@ -7,6 +7,7 @@ from html import escape
 from raft_lab.base.browser import on_a_page
 from raft_lab.base.values import Value
 from raft_lab.course.progress import look
+from raft_lab.course.progress.places import address_of_free_play
 from raft_lab.course.progress.outline import Item, Stop
 
 _FLOOR = "rgba(195,165,95,0.2)"
@@ -170,7 +171,9 @@ def _short_course(cards: Sequence[Card]) -> str:
     """Offer the first parts, if the student has all lessons of the course."""
     if any(card.is_absent for card in cards):
         return ""
-    offer = "<b>The short course:</b> take only part 1 of lessons 01 to 07, in under four hours."
+    offer = (
+        "<b>The course's lessons have two parts.</b> For a short course, take part 1 of 01 to 07, in under four hours."
+    )
     return f'<div style="flex:1 1 100%;margin:9px 6px 0;padding:0 9px">{offer} Each card has both times.</div>'
 
 
@@ -185,7 +188,8 @@ def _further_lessons(cards: Sequence[Card]) -> str:
     if not places:
         return ""
     heading = f"flex:1 1 100%;margin:9px 6px 0;padding:6px 9px 0;border-top:2px dotted {_WIRE}"
-    return f'<div style="{heading}"><b>Go further,</b> in any order. The capstone, 14, is the crown.</div>{places}'
+    words = "<b>Lessons 08 to 14 are optional,</b> in any order. The capstone, 14, is the crown."
+    return f'<div style="{heading}">{words}</div>{places}'
 
 
 def _awning(hue: str) -> str:
@@ -244,8 +248,13 @@ def _band(summary: Summary) -> str:
         '<div style="flex:1 1 280px;overflow-wrap:anywhere">'
         f'<div style="font-size:16px;font-weight:700">{escape(summary.headline)}</div>'
         f'<div>{summary.totals}</div><div style="{look.QUIET}">{age_of(summary)}</div>{warnings_of(summary)}</div>'
-        f'<div style="display:flex;flex-wrap:wrap;gap:8px">{_buttons(summary)}</div></div>'
+        f'<div style="display:flex;flex-wrap:wrap;gap:8px">{_free_play()}{_buttons(summary)}</div></div>'
     )
+
+
+def _free_play() -> str:
+    address = address_of_free_play()
+    return look.button(address, "Free play", is_primary=False) if address else ""
 
 
 def _buttons(summary: Summary) -> str:

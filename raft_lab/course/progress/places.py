@@ -4,6 +4,7 @@ import re
 from urllib.parse import quote
 
 from raft_lab.base.browser import on_a_page
+from raft_lab.base.lessons_folder import FREE_PLAY
 from raft_lab.course.declarations import catalog
 from raft_lab.course.progress import folder, notebooks
 from raft_lab.course.progress.outline import Item, stop_of
@@ -22,6 +23,11 @@ def address_of_lesson(notebook: str) -> str:
         return ""
     file = folder.file_of_lesson(notebook)
     return file if found == folder.beside_the_notebooks() else f"../{notebook}/{file}"
+
+
+def address_of_free_play() -> str:
+    """Return the address of the site's playground or of the notebook for free play, or '' if there is neither."""
+    return "play.html" if on_a_page() else address_of_lesson(FREE_PLAY.removesuffix(".ipynb"))
 
 
 def heading_of(item: Item) -> str:

@@ -7,12 +7,13 @@ from pathlib import Path, PurePosixPath
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.instructors_pages import ABOUT_TEACHING, FORMER_INSTRUCTORS_PAGE, LINK, NOT_FOR_STUDENTS
-from raft_lab.base.lessons_folder import CONTENTS, MANUAL
+from raft_lab.base.lessons_folder import CONTENTS, MANUAL, SIGNPOSTS
 from raft_lab.base.page_links import without_dead_entries, without_dead_links
 from raft_lab.course.copies.notebook_files import source_of
 from raft_lab.tools.grading.own.used_files import PICTURES, linked_in
 
-OUR_PAGES = ("figure-2.md", FORMER_INSTRUCTORS_PAGE, "glossary.md", "write-your-own-raft.md", "your-own-raft.md")
+_FORMER_PAGES = (FORMER_INSTRUCTORS_PAGE, "write-your-own-raft.md", "your-own-raft.md")
+OUR_PAGES = ("figure-2.md", "glossary.md", *SIGNPOSTS, *_FORMER_PAGES)
 """The pages beside our lessons. Any other is an instructor's, and may have her answers."""
 
 _WITH_EVERY_LESSON = ("glossary.md", "figure-2.md", f"{MANUAL}/course.md")

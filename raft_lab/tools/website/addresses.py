@@ -3,7 +3,7 @@
 from pathlib import Path, PurePosixPath
 
 from raft_lab.base.instructors_pages import INSTRUCTORS_PAGE
-from raft_lab.base.lessons_folder import CONTENTS, MANUAL
+from raft_lab.base.lessons_folder import CONTENTS, FREE_PLAY, MANUAL
 
 IN_THE_HEADER = {CONTENTS: "manual", INSTRUCTORS_PAGE: "teach"}
 """The manual's pages to which the site's header links, with the names of their pages on the site."""
@@ -30,4 +30,4 @@ def addresses_in(folder: Path) -> dict[str, str]:
             addresses[file] = f"{IN_THE_HEADER[file]}.html"
         else:
             addresses[file] = f"{page_in_manual(file)}.html"
-    return addresses
+    return addresses | {FREE_PLAY: "play.html"}

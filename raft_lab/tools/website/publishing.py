@@ -15,6 +15,7 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_whole, refuse_unwritable
 from raft_lab.base.instructors_pages import FORMER_INSTRUCTORS_PAGE, INSTRUCTORS_PAGE, NOT_FOR_STUDENTS
+from raft_lab.base.lessons_folder import FREE_PLAY, SIGNPOSTS
 from raft_lab.base.terminal import pip_install
 from raft_lab.course.copies.notebook_files import Json, text_of
 from raft_lab.course.copies.unused import notebook_to_hand_out, notebooks_to_hand_out
@@ -115,7 +116,7 @@ def _check_arguments(out: Path, repository: str) -> None:
 
 
 def _chosen_notebooks(lessons: Path, wanted: Collection[str]) -> list[Path]:
-    notebooks = notebooks_to_hand_out(lessons, _remark)
+    notebooks = [path for path in notebooks_to_hand_out(lessons, _remark) if path.name != FREE_PLAY]
     if not notebooks:
         raise CannotPublish(f"there are no notebooks in {lessons}")
     if not wanted:
@@ -155,7 +156,8 @@ def _copy_lessons(
             shutil.copy(path, target)
     if (lessons / "skeletons").is_dir():
         shutil.copytree(lessons / "skeletons", target / "skeletons")
-    texts = [path for path in sorted(lessons.glob("*.md")) if path.name not in NOT_FOR_STUDENTS]
+    texts = [path for path in sorted(lessons.glob("*.md")) if path.name not in (*NOT_FOR_STUDENTS, *SIGNPOSTS)]
+    notebooks = [*notebooks, *lessons.glob(FREE_PLAY)]  # it gets no page, but the full notebooks link to it
     names = published_names([*notebooks, *texts])
     for path in texts:
         (target / names[path.name]).write_text(_with_public_links(_read_page(path), names), encoding="utf-8")

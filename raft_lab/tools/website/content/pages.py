@@ -4,6 +4,7 @@ import shutil
 from collections.abc import Mapping
 from pathlib import Path
 
+from raft_lab.base.lessons_folder import FREE_PLAY
 from raft_lab.tools.website.addresses import addresses_in
 from raft_lab.tools.website.content.front import write_front_pages
 from raft_lab.tools.website.content.lesson_pages import read_lesson, write_lessons
@@ -24,7 +25,7 @@ def write_pages(site: Site, folder: Path) -> None:
         CannotPublish: if a cell of a notebook fails, or its words for its page do not fit.
     """
     addresses = addresses_in(folder)
-    lessons = [read_lesson(path, addresses) for path in sorted(folder.glob("*.ipynb"))]
+    lessons = [read_lesson(path, addresses) for path in sorted(folder.glob("*.ipynb")) if path.name != FREE_PLAY]
     write_lessons(site, lessons, folder)
     write_manual(site, folder, addresses)
     write_texts(site, folder, addresses)
