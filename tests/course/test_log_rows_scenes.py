@@ -32,7 +32,20 @@ def test_the_line_separates_the_real_votes_and_the_sale_is_that_of_the_run(scene
 
 
 def test_a_candidate_that_missed_a_sale_does_harm_unless_voters_compare_logs() -> None:
-    assert tones(election.choose_a_candidate()) == ["calm harm harm harm", "calm saved saved saved"]
+    picture = election.choose_a_candidate()
+    any_log, restricted = picture.shots
+
+    assert tones(picture) == ["calm calm calm harm harm", "calm calm calm saved saved"]
+    assert [sum(shot.parts["ballot"]["votes"].values()) for shot in restricted] == [3, 2, 2, 1, 1]
+    for missed, shot in enumerate(any_log):
+        lengths = {name: state.log.last_index for name, state in shot.world.servers.items()}
+        costs = [shot.parts["ballot"]["remarks"][name][1].split()[1] for name in ("S1", "S2")]
+
+        assert lengths == {"S1": 5, "S2": 3, "S3": 5 - missed}
+        assert costs == [str(lost) if lost > 0 else "its" for lost in (missed, missed - 2)]
+        assert sorted(ticket.customer for ticket in shot.world.customers.tickets()) == ["Ben", "Mia"]
+        assert shot.world.servers["S2"].commit_index == 2  # the lesson says that Ben's order is pending there
+        assert bool(shot.run.violations) == (shot.tone == "harm")
 
 
 def test_piled_up_orders_do_harm_unless_the_last_term_comes_first() -> None:

@@ -1,6 +1,7 @@
 """The races of lessons 01, 05 and 06: each drawing agrees with its run, and only the rule prevents the harm."""
 
 from functools import cache
+from itertools import pairwise
 
 import pytest
 
@@ -74,14 +75,15 @@ def test_a_read_is_drawn_as_mia_and_ben_saw_it(script, has_rule):
         requests = race.cluster.tables.operations
         ben, mia = (requests[requests.client == name].iloc[0] for name in ("Ben", "Mia"))
         [waits] = bars_of(run, "Mia")
-        [ticket] = [mark for mark in run.parts_of(Mark) if mark.face == "Ben"]
+        tickets = [mark.begin + race.zero_ms for mark in run.parts_of(Mark) if mark.face == "Ben"]
         answers = [
             (arrow.end + race.zero_ms, arrow.words) for arrow in run.parts_of(Message) if arrow.receiver == "Mia"
         ]
         is_stale = mia.answer == "free" and ben.answered_ms < mia.sent_ms
 
         check_servers(run, race)
-        assert (waits.begin + race.zero_ms, ticket.begin + race.zero_ms) == (mia.sent_ms, ben.answered_ms)
+        assert waits.begin + race.zero_ms == mia.sent_ms
+        assert tickets == ([ben.answered_ms] if has_rule or ben.answered_ms < mia.sent_ms else [])
         assert answers == ([(mia.answered_ms, f"“{mia.answer}”")] if mia.status == "answered" else [])
         assert (run.ending.tone == "harm") == is_stale == (not check_linearizable(race.cluster))
 
@@ -90,11 +92,28 @@ def test_with_the_rule_a_reply_counts_only_if_its_heartbeat_left_after_the_quest
     verdicts = set()
     for asks in read_index.POSITIONS:
         run = read_index.draw(asks, has_rule=True)
-        [reply] = [arrow for arrow in arrows_of(run, "S2", "S1") if arrow.words]
+        [reply] = arrows_of(run, "S2", "S1")
         [heartbeat] = [arrow for arrow in arrows_of(run, "S1", "S2") if arrow.end == reply.begin]
         verdicts.add((heartbeat.begin >= asks, reply.verdict))
 
     assert verdicts == {(True, "counts"), (False, "too old"), (False, "")}
+
+
+def test_dragging_mias_question_adds_one_thing_at_a_time():
+    scene = read_index.scene()
+    labels = [{part.words for part in run.parts} - {""} for run in scene.sides[0].runs]
+    news = [after - before for before, after in pairwise(labels) if after != before]
+
+    assert scene.start == 0
+    assert news[:4] == [
+        {"old heartbeat"},
+        {"S1 is cut off"},
+        {"S3 votes for S2", "new leader", "believes that it leads"},
+        {"sold", "Ben has his ticket"},
+    ]
+    for run in (*scene.sides[0].runs, *scene.sides[1].runs):
+        between_servers = [arrow for arrow in run.parts_of(Message) if "Mia" not in (arrow.sender, arrow.receiver)]
+        assert sum(bool(arrow.words or arrow.verdict) for arrow in between_servers) <= 2
 
 
 def test_the_earliest_question_overlaps_the_sale_as_the_lesson_says():
@@ -109,14 +128,19 @@ def test_the_earliest_question_overlaps_the_sale_as_the_lesson_says():
 def test_the_new_leaders_table_changes_when_its_no_op_is_committed(has_rule):
     for asks in new_leader.POSITIONS:
         run, race = new_leader.draw(asks, has_rule), new_leader.play(asks, has_rule)
-        _candidate, free, sold = bars_of(run, "S2")
-        lacks, _ = bars_of(run, "S3")
+        free, sold = bars_of(run, "S2")
+        lacks, stored = bars_of(run, "S3")
         before, after = (world_at(race, sold.begin + shift).servers["S2"] for shift in (-1, 0))
 
         assert (before.log.last_index, before.commit_index, owners(before.machine.data)) == (3, 1, {})
         assert (after.commit_index, owners(after.machine.data)) == (3, {"14": "Ben"})
         assert race.when_answered("Ben") < free.begin  # so his order is committed all along, and never pending
-        assert (free.note, sold.note) == ("the order is not applied", "the order is applied")
+        assert (free.is_committed, sold.is_committed, stored.is_committed) == (False, True, False)
+        assert [entry["term"] for entry in free.entries] == [entry.term for _, entry in before.log][1:]
+        assert [(arrow.begin, arrow.end, arrow.entries) for arrow in arrows_of(run, "S2", "S3") if arrow.entries] == [
+            (free.begin, 50, free.entries[1:]),
+            (100, stored.begin, stored.entries),
+        ]
         assert [world_at(race, lacks.end + shift).servers["S3"].log.last_index for shift in (-1, 0)] == [1, 3]
 
 

@@ -25,13 +25,17 @@
     slider.dispatchEvent(new Event("input", { bubbles: true }));
     const svg = widget.querySelector(".pic-dragged > svg");
     const frame = boxOf(svg);
-    const texts = [...svg.querySelectorAll("text")].map((text) => ({ text: text.textContent, box: lettersOf(text) }));
+    const texts = [...svg.querySelectorAll("text")].map((text) => ({
+      text: text.textContent,
+      box: lettersOf(text),
+      isOnPlate: Boolean(text.closest(".pic-load")), // arrows pass behind it
+    }));
     const lines = [...svg.querySelectorAll(".pic-arrow")];
     const points = lines.flatMap(pointsOf);
     const slips = [...svg.querySelectorAll(".pic-slip > rect")].map(boxOf);
     const written = texts.map(({ text }) => text).join(" ");
-    const isCrossed = ({ box }) =>
-      points.some(({ x, y }) => box.left < x && x < box.right && box.top < y && y < box.bottom);
+    const isCrossed = ({ box, isOnPlate }) =>
+      !isOnPlate && points.some(({ x, y }) => box.left < x && x < box.right && box.top < y && y < box.bottom);
     const isOutside = ({ box }) => box.left < frame.left || box.right > frame.right || box.bottom > frame.bottom;
     const problems = [
       ...words.filter((text) => !written.includes(text)).map((text) => `"${text}" is missing`),

@@ -1,5 +1,7 @@
 """The picture with logs as rows draws the run of every position, and Figure 8 tells its story first."""
 
+import math
+
 import pytest
 
 from browser.driver import expect
@@ -38,7 +40,7 @@ def expected_of(shot):
     ballot, copying = shot.parts.get("ballot"), shot.parts.get("copying")
     in_the_end = shot.run.world if ballot else shot.world
     tickets = sum(ticket.seat == "14" for ticket in in_the_end.customers.tickets())
-    longest = copying["orders_index"] if copying else 4
+    longest = copying["orders_index"] if copying else math.inf
     return {
         "logs": [min(state.log.last_index, longest) for state in servers.values()],
         "yes": [ballot["votes"][name] for name in servers] if ballot else [],

@@ -35,7 +35,7 @@ def noor_sets_the_stopwatches() -> Widget:
 
 
 def choose_a_candidate() -> Picture:
-    """Let the reader choose how many sales a candidate has missed, without and with the election restriction."""
+    """Let the reader choose how many orders a candidate has missed, without and with the election restriction."""
     return restriction.missed_sales_picture()
 
 

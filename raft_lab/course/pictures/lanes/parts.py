@@ -4,8 +4,11 @@ A part may begin before the axis or end after it. The picture cuts it off, and f
 `str(part)` is what screen readers hear. It is empty for a part that only decorates.
 """
 
+from collections.abc import Sequence
 from dataclasses import KW_ONLY, dataclass
 from typing import Literal
+
+from raft_lab.view.payload import Json
 
 Hue = int | str
 """A colour of `theme.css`: a term minus 1, or "pod-0" to "pod-2", or "none"."""
@@ -13,7 +16,12 @@ Hue = int | str
 
 @dataclass(frozen=True)
 class Bar:
-    """A state of a lane, such as "leads". Only a "solid" bar has a hue. The note is left out where it does not fit."""
+    """A state of a lane, such as "leads". Only a "solid" bar has a hue. The note is left out where it does not fit.
+
+    Attributes:
+        entries: the end of the server's log, from `encode_entry`.
+        is_committed: whether the server knows these entries to be committed.
+    """
 
     lane: str
     begin: float
@@ -25,9 +33,12 @@ class Bar:
     hue: Hue = "none"
     has_crown: bool = False
     is_large: bool = False
+    entries: Sequence[Json] = ()
+    is_committed: bool = False
 
     def __str__(self) -> str:
-        return _said_of(self.lane, self.words or ("leads" if self.has_crown else ""), self.note)
+        log = f"has {_named(self.entries)}, {'committed' if self.is_committed else 'pending'}" if self.entries else ""
+        return _said_of(self.lane, log, self.words or ("leads" if self.has_crown else ""), self.note)
 
 
 @dataclass(frozen=True)
@@ -55,10 +66,10 @@ class Tear:
     lane: str
     towards: str
     begin: float
-    words: str
+    words: str = ""
 
     def __str__(self) -> str:
-        return f"{self.words}."
+        return f"{self.words or f'{self.lane} cannot reach {self.towards}'}."
 
 
 @dataclass(frozen=True)
@@ -75,12 +86,15 @@ class Fence:
 
 @dataclass(frozen=True)
 class Message:
-    """An arrow from one lane to another. Screen readers skip it if it has neither words nor a verdict.
+    """An arrow from one lane to another. Screen readers skip it if there is nothing to say about it.
 
     Attributes:
+        look: a "dragged" message has the colour of the handle, which moves it.
         fate: a "lost" message ends in a cross, and a "bounced" one at a fence. The others get a sign at their tip.
         verdict: what the receiver makes of it, such as "too old".
         seat: the number on the ticket that bounces off.
+        entries: those that ride on the arrow, from `encode_entry`.
+        spoken: what screen readers hear in place of words, if the eye knows the arrow without them.
     """
 
     sender: str
@@ -88,15 +102,17 @@ class Message:
     begin: float
     end: float
     words: str = ""
-    look: Literal["faint", "plain", "bold", "harmful"] = "plain"
+    look: Literal["faint", "plain", "dragged", "bold", "harmful"] = "plain"
     _: KW_ONLY
     fate: Literal["", "lost", "bounced", "refused", "accepted"] = ""
     verdict: str = ""
     seat: str = ""
+    entries: Sequence[Json] = ()
+    spoken: str = ""
 
     def __str__(self) -> str:
-        outcome = self.verdict or self.fate
-        return _said_of(f"{self.sender} to {self.receiver}", self.words, outcome and f"({outcome})", separator=" ")
+        words, outcome = self.words or self.spoken or _named(self.entries), self.verdict or self.fate
+        return _said_of(f"{self.sender} to {self.receiver}", words, outcome and f"({outcome})", separator=" ")
 
 
 @dataclass(frozen=True)
@@ -134,6 +150,10 @@ class Band:
 
 
 Part = Bar | Timer | Tear | Fence | Message | Mark | Band
+
+
+def _named(entries: Sequence[Json]) -> str:
+    return " and ".join(f"{entry['customer']}’s order" if "customer" in entry else "a no-op" for entry in entries)
 
 
 def _said_of(subject: str, *phrases: str, separator: str = ", ") -> str:

@@ -133,4 +133,4 @@ def _encoded(run: Run) -> Json:
 
 def _filled_fields(thing: Part | Person) -> Json:
     """Leave out what is empty or false, because a saved notebook contains every run."""
-    return {name: value for name, value in vars(thing).items() if value != "" and value is not False}
+    return {name: value for name, value in vars(thing).items() if value not in ("", ()) and value is not False}

@@ -5,6 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from raft_lab import Cluster, RequestVoteReply
+from raft_lab.base.words import counted
 from raft_lab.course.pictures.handle import Tone
 from raft_lab.course.pictures.log_rows.scene import SEAT, Shot, rows_of, ticket_holders
 from raft_lab.raft import Log
@@ -78,7 +79,7 @@ class Contest:
     def _ballot(self, scale: Scale | None) -> Json:
         ballot = {"candidate": self.candidate, "votes": self.votes}
         if scale is None:
-            return ballot
+            return ballot | {"remarks": {name: self._remarks(name) for name in self.votes}}
         marks = {
             name: {
                 "column": scale.column_of(state.log),
@@ -89,6 +90,14 @@ class Contest:
         }
         drawn = {"columns": scale.columns, "sides": list(scale.sides), "marks": marks}
         return ballot | {"scale": drawn}
+
+    def _remarks(self, voter: str) -> list[str]:
+        """Return why a voter that ignores the logs says yes, and which of its entries the winner then erases."""
+        if voter == self.candidate:
+            return ["votes for itself"]
+        kept = list(self.run[voter].log)
+        lost = sum(entry not in kept for entry in self.before.servers[voter].log)
+        return ["its vote is free", f"loses {counted(lost, 'entry', 'entries')}" if lost else "keeps its log"]
 
     def _sale(self) -> Json:
         rows = rows_of(self.before, {})

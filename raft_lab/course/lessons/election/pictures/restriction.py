@@ -9,7 +9,7 @@ from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.view.widget import Picture
 
-_SALES = (("Mia", 7), ("Dan", 9), ("Ben", SEAT))
+_ORDERS = (("Mia", 7), ("Ben", SEAT), ("Dan", 8), ("Dan", 9))
 _LONGEST_LOG = 4
 _BY_LENGTH = Scale(
     _LONGEST_LOG,
@@ -18,23 +18,22 @@ _BY_LENGTH = Scale(
     shows_term=False,
     shows_length=True,
 )
-_WITHIN_A_TERM = Scale(_LONGEST_LOG, _BY_LENGTH.column_of, _BY_LENGTH.sides, shows_length=True)
 _BY_TERM = by_last_term(2)
 
 
 def missed_sales_picture() -> Picture:
-    """Return the scene in which S3 has missed the latest sales, and asks for votes."""
-    missed = range(len(_SALES) + 1)
+    """Return the scene in which S3 has missed the latest orders, and asks for votes."""
+    missed = range(len(_ORDERS) + 1)
 
     def contests(server: type[Server]) -> list[Contest]:
         return [contest(_after_the_sales(server, count), "S3", owner="Ben", rival="Cleo") for count in missed]
 
     return rows_picture(
         "Noor picks the candidate",
-        Rail("S3 misses", [counted(count, "sale") for count in missed]),
+        Rail("S3 misses", [counted(count, "order") for count in missed]),
         Side(
             "Any log",
-            "S3 asks for votes. *Drag the handle: can you get seat 14 sold twice?*",
+            "S3 asks for votes. *Drag the handle: how much can S3 miss without harm?*",
             [_without_comparing(run) for run in contests(without(Shop, "election restriction"))],
         ),
         Side(
@@ -46,13 +45,17 @@ def missed_sales_picture() -> Picture:
 
 
 def _after_the_sales(server: type[Server], missed: int) -> Cluster:
+    """Return a cluster in which Mia and Ben have tickets. Dan has none, because S1 has heard no reply since Ben's."""
     cluster = scenarios.led(3, server)
     director = Director(cluster)
-    for number, (customer, seat) in enumerate(_SALES):
-        if number == len(_SALES) - missed:
-            cluster.partition({"S3"})
+    for number, (customer, seat) in enumerate(_ORDERS):
+        if number == len(_ORDERS) - missed:
+            cluster.cut("S1", "S3")
         director.order(customer, seat, "S1")
         cluster.deliver_all()
+        if customer == "Ben":
+            cluster.cut("S1", "S2")
+            cluster.cut("S3", "S1")
     director.lose_all().attempt("heal")
     return cluster
 
@@ -61,16 +64,24 @@ def _without_comparing(run: Contest) -> Shot:
     if run.is_sold_twice:
         reason = "Nobody looked at S3’s log before voting. The followers copy it, so seat 14 seems free for Cleo."
         return run.shot("S3 wins without Ben’s order, and erases it everywhere.", reason, None)
+    if run.before.servers["S3"].log.last_index < run.before.servers["S1"].log.last_index:
+        reason = "Only S1 had what S3 missed, so it was not committed. Dan has no ticket for it, and can order again."
+        return run.shot("S3 erases what it missed, but nobody is harmed.", reason, None)
     reason = "Cleo asks for Ben’s seat, and hears “sold out”."
-    return run.shot("S3 has every sale, so its win does no harm.", reason, None)
+    return run.shot("S3 has every order, so its win does no harm.", reason, None)
 
 
 def _with_equal_terms(run: Contest) -> Shot:
-    if run.has_won:
+    own = run.before.servers["S3"].log.last_index  # the line stays in the middle, between shorter and longer logs
+    scale = Scale(3, lambda log: (log.last_index >= own) + (log.last_index > own), _BY_LENGTH.sides, shows_length=True)
+    if all(run.votes.values()):
         reason = "An equal log is good enough. Healthy servers have equal logs, and one of them must be able to win."
-        return run.shot("S3 has missed nothing, and gets every vote.", reason, _WITHIN_A_TERM)
-    reason = "All three logs end in term 1, so they come from the same leader. The shorter one has missed something."
-    return run.shot("S1 and S2 have longer logs, so they refuse.", reason, _WITHIN_A_TERM)
+        return run.shot("S3 has missed nothing, and gets every vote.", reason, scale)
+    if run.has_won:
+        reason = "A leader does not need the longest log. It only needs every sale, and S3 has both."
+        return run.shot("S1 refuses, but S3 wins with S2’s vote.", reason, scale)
+    reason = "All three logs end in term 1, so they come from the same leader. The shortest one lacks Ben’s order."
+    return run.shot("S1 and S2 have longer logs, so they refuse.", reason, scale)
 
 
 def long_log_picture() -> Picture:

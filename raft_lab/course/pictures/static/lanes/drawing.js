@@ -4,10 +4,12 @@ import { ACCENT, ALARM, CARD, discPart, EDGE, HUE, INK, ON_HUE, PAPER, PEN } fro
 import { placedPart, shapePart, SOFT, strokePart, WHITE } from "../../../../view/static/art/pen.js";
 import { facePart } from "../../../../view/static/art/people.js";
 import { CROWN } from "../../../../view/static/art/signs.js";
+import { entrySlipPart } from "../../../../view/static/art/slips.js";
 import { smallServerPart } from "../../../../view/static/art/small_server.js";
 import { BOLD, MEDIUM, textPart } from "../../../../view/static/art/text.js";
 import { boxAround } from "../../../../view/static/cluster_picture/geometry.js";
 import { markup } from "../../../../view/static/common/dom.js";
+import { hueOf } from "../../../../view/static/common/theme.js";
 import { KNOB_RADIUS } from "../handle.js";
 import { blockPart, blocksOf, Labels, pointsBetween } from "./labels.js";
 import { Arrow, STOPS } from "./messages.js";
@@ -57,6 +59,7 @@ export class Drawing {
       this.#all("Timer").map((timer) => this.#duePart(timer)),
       this.#all("Fence").map((fence) => this.#fencePart(fence)),
       shown.map((arrow) => arrow.draw()),
+      shown.map((arrow) => arrow.drawLoad()),
       this.#all("Mark").map((mark) => mark.look === "dot" ? this.#dotPart(mark) : this.#slipPart(mark)),
     ];
     if (this.run.handle) this.#writeHandle();
@@ -146,7 +149,27 @@ export class Drawing {
       if (!labels.write(tight, bar.hue)) this.#writeOutside(box, { words: bar.words });
     });
     const shape = boxPart({ ...box, left: box.left + 0.5, right: box.right - 0.5 }, body, outline);
-    return markup`<g class="pic-bar" data-hue=${bar.hue}>${shape}</g>`;
+    return markup`<g class="pic-bar" data-hue=${bar.hue}>${shape}${this.#entriesPart(bar, inside)}</g>`;
+  }
+
+  /**
+   * Describe the entries at the beginning of a bar.
+   * @param {Bar} bar
+   * @param {Box} inside
+   */
+  #entriesPart({ entries = [], is_committed }, { left, top, bottom }) {
+    const width = this.layout.isNarrow ? 38 : 70;
+    const state = { isCommitted: Boolean(is_committed), isOnDisk: true };
+    return entries.map((entry, place) => {
+      const centre = { x: left + width / 2 + place * (width + 3), y: (top + bottom) / 2 };
+      this.labels.taken.push(boxAround(centre, width, bottom - top));
+      const slip = entrySlipPart(entry, state, {
+        width,
+        isLarge: false,
+        form: this.layout.isNarrow ? "slim" : "small",
+      });
+      return markup`<g data-hue=${hueOf(entry.term)}>${placedPart(centre, slip)}</g>`;
+    });
   }
 
   /** @param {Box} box */

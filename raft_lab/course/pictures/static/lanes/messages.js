@@ -1,11 +1,13 @@
 /** The arrows between the lanes, with their words and their fates. */
 
-import { INK, placedPart, SOFT, strokePart } from "../../../../view/static/art/pen.js";
+import { ACCENT, INK, placedPart, SOFT, strokePart } from "../../../../view/static/art/pen.js";
 import { CROSS_PART, TICK_PART } from "../../../../view/static/art/signs.js";
+import { chipPart, chipWidth } from "../../../../view/static/art/slips.js";
 import { rubberStampPart, stampSize } from "../../../../view/static/art/stamp.js";
 import { BOLD, MEDIUM } from "../../../../view/static/art/text.js";
 import { boxAround } from "../../../../view/static/cluster_picture/geometry.js";
 import { markup } from "../../../../view/static/common/dom.js";
+import { hueOf } from "../../../../view/static/common/theme.js";
 import { blockPart, blocksOf, LEFT_FIRST, pointsBetween, RIGHT_FIRST } from "./labels.js";
 import { ALARM_INK, numberedTicketPart, STAMP_COLOURS } from "./shapes.js";
 
@@ -14,12 +16,14 @@ import { ALARM_INK, numberedTicketPart, STAMP_COLOURS } from "./shapes.js";
 const LOOKS = {
   faint: { colour: SOFT, width: 1.3, ink: SOFT, weight: MEDIUM },
   plain: { colour: INK, width: 2, ink: INK, weight: MEDIUM },
+  dragged: { colour: ACCENT, width: 2.5, ink: ACCENT, weight: BOLD },
   bold: { colour: INK, width: 3.2, ink: INK, weight: BOLD },
   harmful: { colour: ALARM_INK, width: 4, ink: ALARM_INK, weight: BOLD },
 };
 /** How far before its lane a message stops at a tear, or at a fence. */
 export const STOPS = { lost: 13, bounced: 26 };
 const SIGN_WIDTH = 21;
+const LOAD_HEIGHT = 19;
 
 export class Arrow {
   /**
@@ -71,6 +75,19 @@ export class Arrow {
         <line class="pic-arrow" x1=${from.x} y1=${from.y} x2=${to.x} y2=${to.y} stroke=${colour} stroke-width=${width} />
         ${this.isWhole && end}
       </g>`;
+  }
+
+  /** Describe the entries that ride on the arrow. Other arrows pass behind them. */
+  drawLoad() {
+    const { from, to, labels, message: { entries = [] } } = this;
+    return entries.map(({ customer, term }, place) => {
+      const words = customer ?? "no-op";
+      const width = chipWidth(words);
+      const [x, y] = [(from.x + to.x) / 2, (from.y + to.y) / 2 + LOAD_HEIGHT * (place - (entries.length - 1) / 2)];
+      labels.taken.push(boxAround({ x, y }, width, LOAD_HEIGHT));
+      const chip = chipPart({ x: x - width / 2, y }, words, width + 2, { width, isLarge: true });
+      return markup`<g class="pic-load" data-hue=${hueOf(term)}>${chip}</g>`;
+    });
   }
 
   /** @param {Arrow} other */

@@ -14,6 +14,8 @@ export interface Bar extends OnLane {
   hue: number | string;
   has_crown?: true;
   is_large?: true;
+  entries?: Entry[];
+  is_committed?: true;
 }
 export interface Timer extends OnLane {
   end: number;
@@ -33,10 +35,11 @@ export interface Message {
   begin: number;
   end: number;
   words?: string;
-  look: "faint" | "plain" | "bold" | "harmful";
+  look: "faint" | "plain" | "dragged" | "bold" | "harmful";
   fate?: "lost" | "bounced" | "refused" | "accepted";
   verdict?: string;
   seat?: string;
+  entries?: Entry[];
 }
 export interface Parts {
   Bar: Bar;

@@ -37,7 +37,7 @@ const NO_PART = markup`${shapePart(centredPath(15, 15, 7.5), CARD, SOFT, 1.2)}${
  * @param {Row[]} rows
  * @param {Layout} layout
  */
-export function ballotPart({ candidate, votes, scale }, rows, layout) {
+export function ballotPart({ candidate, votes, scale, remarks }, rows, layout) {
   const { isPhone, right, footerY } = layout;
   const left = layout.logsRight + (isPhone ? 3 : GAP);
   const voteX = right - (isPhone ? 15 : 58);
@@ -56,10 +56,16 @@ export function ballotPart({ candidate, votes, scale }, rows, layout) {
       ${strokePart(`M${layout.xOf(entries.length) + layout.column / 2 + 2} ${y}H${tip}`, WIRE, 1.5)}
       ${placedPart({ x: tip, y, scale: isPhone ? 0.6 : 1 }, strokePart(ARROW_TIP, WIRE, 1.5))}
       ${placedPart({ x: xOf(name), y }, markPart(mark, markWidth, name === candidate))}`;
-    const spoken = [name, ...(mark ? wordsOf(mark) : []), `votes ${answer}`].join(", ");
+    const lines = remarks?.[name] ?? [];
+    const said = lines.map((line, number) => {
+      const size = isPhone ? 12 : 17;
+      const place = { x: left + (isPhone ? 5 : 16), y: y + size * (0.35 + 1.25 * (number - (lines.length - 1) / 2)) };
+      return textPart(place, line, { size, weight: number ? BOLD : 400, room: voteX - place.x - 12 });
+    });
+    const spoken = [name, ...(mark ? wordsOf(mark) : lines), `votes ${answer}`].join(", ");
     return markup`
       <g class="pic-vote" role="img" aria-label=${spoken}>
-        ${compared}
+        ${compared}${said}
         ${placedPart({ x: voteX, y, scale: isPhone ? 1.25 : 1.6 }, votes[name] ? TICK_PART : NO_PART)}
         ${!isPhone && textPart({ x: voteX + 19, y: y + 6 }, answer, { size: 17, weight: BOLD, room: 35 })}
       </g>`;

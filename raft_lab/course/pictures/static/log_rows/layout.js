@@ -49,10 +49,11 @@ export class Layout {
 
     /** Where the rows end. */
     this.right = this.isWide ? this.ending.x - GAP : width - MARGIN;
-    this.logsRight = tally || copying ? this.right : Math.round((this.isPhone ? 0.57 : 0.6) * this.right);
+    const longest = Math.max(...shots.flatMap((shot) => shot.rows ?? []).map(({ entries }) => entries.length));
+    const share = (this.isPhone ? 0.57 : 0.6) + (longest > 4 ? 0.07 : 0);
+    this.logsRight = tally || copying ? this.right : Math.round(share * this.right);
     this.serverWidth = this.isPhone ? 30 : 84;
     this.logsLeft = MARGIN + this.serverWidth + (this.isPhone ? 5 : 10);
-    const longest = Math.max(...shots.flatMap((shot) => shot.rows ?? []).map(({ entries }) => entries.length));
     this.column = (this.logsRight - this.logsLeft) / longest;
   }
 

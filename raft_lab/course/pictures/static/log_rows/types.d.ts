@@ -25,8 +25,9 @@ export interface Scale {
 export interface Ballot {
   candidate: string;
   votes: Record<string, boolean>;
-  /** Without it, voters compare nothing. */
+  /** Without it, voters compare nothing, and have remarks: the reason for their vote, and what it costs them. */
   scale?: Scale;
+  remarks?: Record<string, string[]>;
 }
 
 export interface Sale {
