@@ -10,14 +10,14 @@ USUAL = ("logs", "commands", "network")
 EVERYTHING = "everything"
 RING = "ring"
 CODE = "code"
-CONTROLS = ("commands", "network", "members", "snapshots", "next-event", "play", "speed")
+CONTROLS = ("commands", "network", "members", "snapshots", "next-event", "play", "speed", "timeline")
 """The parts that only add buttons and menus, which nobody misses in a still picture."""
 
 
-def chosen_parts(show: str | Iterable[str] | None) -> list[str]:
-    """Return the parts that a lab opens with. `Lab` describes `show`."""
+def chosen_parts(show: str | Iterable[str] | None, *, has_task: bool = False) -> list[str]:
+    """Return the parts that a lab opens with. `Lab` describes `show`. A question or a goal needs the timeline's room."""
     if show is None:
-        return list(USUAL)
+        return list(USUAL) if has_task else [*USUAL, "timeline"]
     if isinstance(show, Mapping) or not isinstance(show, Iterable):
         raise TypeError(f"show is the name of a part or a list of names, such as ['logs', 'fields'], not {show!r:.100}")
     names = [show] if isinstance(show, str) else list(show)

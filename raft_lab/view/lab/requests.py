@@ -6,7 +6,6 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.raft import Candidate, Message, Server
-from raft_lab.raft.messages import InstallSnapshot
 from raft_lab.raft.state import Rejected
 from raft_lab.sim import ActionRefused, Cluster, Step, UnknownName, World, actions
 from raft_lab.sim.actions.requests import unused_read_name
@@ -141,19 +140,13 @@ def _logs_are_equal(cluster: Cluster) -> bool:
 
 
 def _is_event(cluster: Cluster) -> bool:
-    """Return whether "Next event" stops here.
-
-    Besides the marks, it stops where a server installs a snapshot, and where the last learner catches up.
-    """
+    """Return whether "Next event" stops here: at a mark, or where the last learner catches up."""
     step = cluster.now
     if _has_mark(*EVENTS)(cluster):
         return True
     if step.parent is None:
         return False
     before, after = step.parent.world, step.world
-    if isinstance(step.action, actions.Deliver) and isinstance(step.action.message, InstallSnapshot):
-        receiver = step.action.message.dst
-        return after.servers[receiver].log is not before.servers[receiver].log
     return bool(caught_up_learners(after) - caught_up_learners(before)) and not _learners_on_their_way(after)
 
 

@@ -225,6 +225,8 @@ interface Server {
 interface Entry {
   term: number;
   text: string;
+  /** If the browser has asked for the whole of a long text, the shortened one that the other logs still have. */
+  beginning?: string;
   /** "command", "no-op" or "configuration". In the game, an entry that opens a session is a "session". */
   kind: string;
   /** In Paxos, what tells it apart from other entries at its index, whatever their terms. */
@@ -569,6 +571,8 @@ interface Moment {
   remarks?: Record<string, string>;
   /** Whether cards name each server of a short list, where they would otherwise write a range. */
   spells_out_lists?: boolean;
+  /** Whether each election timer is also a ring around its card. */
+  has_large_timers?: boolean;
 }
 
 /** What the picture needs to know about a step. */

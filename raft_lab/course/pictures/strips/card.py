@@ -77,7 +77,7 @@ class RuleWithStrip(Picture):
             at_first_moment(play(rule, clause, is_struck=is_struck)),
             send=lambda message: self.send({"lab": message}),
             publish=lambda _name, _value: None,  # it has neither a question nor a goal
-            show=["logs", "commands", "network", "members"],
+            show=["logs", "commands", "network", "members", "timeline"],
         )
         return {"tape": self._lab.tape(), "options": self._lab.options}
 

@@ -1,10 +1,12 @@
 """The important moments of a run: marks on the timeline, and where "Next event" stops."""
 
+from raft_lab.raft.messages import InstallSnapshot
 from raft_lab.sim import Step, World, actions
 from raft_lab.view.lab.client_requests.client_record import record_of
 from raft_lab.view.lab.encoding.servers import role_of
 
-EVENTS = frozenset({"election", "leader", "commit", "crash", "violation"})  # where "Next event" stops; see `session.js`
+# "Next event" stops at these; see `key_steps.js`.
+EVENTS = frozenset({"election", "leader", "commit", "crash", "install", "violation"})
 _LEADING_ROLES = ("leader", "primary")
 
 
@@ -14,11 +16,19 @@ def marks(step: Step) -> list[str]:
         return []
     old, new = step.parent.world, step.world
     record = record_of(step)
+    changed = [(state, new.servers[name]) for name, state in old.servers.items() if state is not new.servers[name]]
+    running = [(before, after) for before, after in changed if before.id not in old.crashed | new.crashed]
+    has_new_snapshot = any(after.log.first_index > before.log.first_index for before, after in running)
+    is_sent_snapshot = isinstance(step.action, actions.Deliver) and isinstance(step.action.message, InstallSnapshot)
     has_happened = {
         "election": isinstance(step.action, actions.Timeout),
-        "leader": _has_new_leader(old, new),
+        "leader": any(_leads(state.id, new) and not _leads(state.id, old) for state, _ in changed),
+        "step-down": any(_leads(state.id, old) and not _leads(state.id, new) for state, _ in running),
         "term": _highest_term(new) > _highest_term(old),
         "commit": new.ghosts.committed.last_index > old.ghosts.committed.last_index,
+        "overwrite": any(not before.log.same_prefix(after.log, before.log.last_index) for before, after in running),
+        "snapshot": has_new_snapshot and not is_sent_snapshot,
+        "install": has_new_snapshot and is_sent_snapshot,
         "crash": isinstance(step.action, actions.Crash),
         "partition": bool(new.cuts - old.cuts),
         "heal": new.cuts < old.cuts,
@@ -39,11 +49,6 @@ def marked_customer(step: Step) -> str:
     if record.asked and record.asked.wants_seat:
         return record.asked.client
     return next((request.client for request in record.answered if request.ticket), "")
-
-
-def _has_new_leader(old: World, new: World) -> bool:
-    changed = (name for name, state in old.servers.items() if state is not new.servers[name])
-    return any(_leads(name, new) and not _leads(name, old) for name in changed)
 
 
 def _leads(name: str, world: World) -> bool:

@@ -92,6 +92,6 @@ export const STOPWATCH_PART = markup`
  * @param {number} fraction from 0 to 1
  */
 export function setTimeLeft(timer, fraction) {
-  const offset = String(Math.round(100 - 100 * fraction));
+  const offset = (100 - 100 * fraction).toFixed(1);
   if (timer.getAttribute("stroke-dashoffset") !== offset) timer.setAttribute("stroke-dashoffset", offset);
 }

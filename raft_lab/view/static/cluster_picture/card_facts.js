@@ -25,6 +25,7 @@ const MAX_NAMES_LISTED = 3;
  * @property {"leader" | "candidate" | "pre-candidate" | "stopwatch" | "pause" | "plain" | ""} hat
  * @property {string} hatWords
  * @property {boolean} hasAwning
+ * @property {boolean} hasTimerRing
  * @property {boolean} isCrashed
  * @property {boolean} isPaused
  * @property {boolean} hasVote
@@ -44,7 +45,7 @@ const MAX_NAMES_LISTED = 3;
  * @param {string} id
  * @returns {CardFacts}
  */
-export function cardFactsOf({ frame, before, refusers, remarks, spells_out_lists = false }, id) {
+export function cardFactsOf({ frame, before, refusers, remarks, spells_out_lists = false, has_large_timers }, id) {
   const server = frame.servers[id];
   const role = roleWords(frame, id);
   const membership = membershipWords(frame, id);
@@ -62,6 +63,7 @@ export function cardFactsOf({ frame, before, refusers, remarks, spells_out_lists
     hat: hatOf(server, role, "isWaitingForLeader" in window),
     hatWords: showsMembershipInHat ? membership : role,
     hasAwning: frame.shop !== undefined,
+    hasTimerRing: Boolean(has_large_timers) && server.timer.kind === "election" && !server.crashed,
     isCrashed: server.crashed,
     isPaused: role.startsWith("paused"),
     hasVote,

@@ -42,6 +42,9 @@ import { NOTES_HEIGHT } from "./seating.js";
 /** @typedef {import("./card_facts.js").CardFacts} CardFacts */
 
 const CORNER = 11;
+/** How far outside a card the middles of its rings are. */
+const HALO_GAP = 4.5;
+const TIMER_GAP = 5.5;
 const CRASHED_TILT = -5;
 const OFF = "var(--rl-off)";
 
@@ -80,7 +83,7 @@ export class Cards {
 
   /** The servers whose cards show a stopwatch. */
   get timed() {
-    return this.#stopwatches.map(({ id }) => id);
+    return [...new Set(this.#stopwatches.map(({ id }) => id))];
   }
 
   clear() {
@@ -144,8 +147,9 @@ export const cardPart = remembered((facts, card) => {
   const head = `M${-width / 2} ${top + headHeight}V${top + CORNER}q0 ${-CORNER} ${CORNER} ${-CORNER}` +
     `h${width - 2 * CORNER}q${CORNER} 0 ${CORNER} ${CORNER}V${top + headHeight}z`;
   const body = markup`
-    <path class="rl-halo" d=${haloPath(facts, card)} />
-    <path d=${outline} fill=${isCrashed ? "none" : SHADE} transform="translate(0 4)" />
+    <path d=${outline} fill=${isCrashed || facts.hasTimerRing ? "none" : SHADE} transform="translate(0 4)" />
+    ${facts.hasTimerRing && timerRingPart(ringPath(facts, card, TIMER_GAP))}
+    <path class="rl-halo" d=${ringPath(facts, card, facts.hasTimerRing ? TIMER_GAP + HALO_GAP : HALO_GAP)} />
     ${shapePart(outline, isCrashed || isPaused ? OFF : CARD, "none")}
     ${shapePart(head, isCrashed ? "none" : HUE, "none")}
     <path class="rl-card" d=${outline} fill="none" stroke=${isCrashed ? SOFT : EDGE}
@@ -159,16 +163,30 @@ export const cardPart = remembered((facts, card) => {
 });
 
 /**
- * Return the ring around a card. It is open at the top, where it would otherwise cross the words of a plain hat.
+ * Describe an election timer that is large enough to watch it race the others. `setTimeLeft` drains it.
+ * @param {string} path
+ */
+function timerRingPart(path) {
+  return markup`
+    <g class="rl-timer-ring" fill="none" stroke-width="6" stroke-linecap="butt">
+      <path d=${path} opacity="0.18" />
+      <path class="rl-timer" d=${path} pathLength="100" stroke-dasharray="100 100" />
+    </g>`;
+}
+
+/**
+ * Return a ring around a card. It is open at the top, where it would otherwise cross the words of a hat.
  * @param {CardFacts} facts
  * @param {CardSize} card
+ * @param {number} gap between the card and the ring
  */
-function haloPath({ hat, hatWords }, { width, height }) {
-  const right = (width + 9) / 2;
-  const bottom = (height + 9) / 2;
-  const radius = CORNER + 4;
-  if (hat !== "stopwatch" && hat !== "pause" && hat !== "plain") return centredPath(2 * right, 2 * bottom, radius);
-  const hatWidth = plainHatSize(hatWords, width, hat === "plain" ? "" : hat).width;
+function ringPath({ hat, hatWords, hasTimerRing }, { width, height }, gap) {
+  const right = width / 2 + gap;
+  const bottom = height / 2 + gap;
+  const radius = CORNER + gap;
+  const sign = hat === "stopwatch" || hat === "pause" ? hat : "";
+  if (!sign && hat !== "plain" && !hasTimerRing) return centredPath(2 * right, 2 * bottom, radius);
+  const hatWidth = plainHatSize(hatWords, width, sign).width;
   const opening = Math.min(hatWidth / 2 + 6, right - radius);
   const corner = `a${radius} ${radius} 0 0 1`;
   return [

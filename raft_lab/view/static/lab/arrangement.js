@@ -18,6 +18,8 @@ const ASIDE_HEIGHT = 385;
 const CONTROLS_HEIGHT = 32;
 const LITTLE_TO_SPARE = 32;
 const STACKED_CONTROLS_HEIGHT = 90;
+/** Beside the picture after "More", with the desk's padding. */
+const ALL_CONTROLS_HEIGHT = 104;
 /** So many logs stay in the picture even if that makes it a little too high. */
 const MAX_LOGS_THAT_STAY = 3;
 const DESK_PADDING = 9;
@@ -48,6 +50,7 @@ const NARROWEST_WIDE_DESK = 980;
  *   row below them, or it has none
  * @property {boolean} [isTooHigh] whether the desk fits nowhere, so that only picture and band share the room
  * @property {boolean} fillsRoom whether the lab takes all its room at once, so that the band stays when a part grows
+ * @property {number} logsHeight how high the logs may grow after "More", without pushing anything out of sight
  */
 
 /**
@@ -61,18 +64,22 @@ export function arrangementFor({ width, height }, { logCount, hasControls, hasAs
   const isInTheWay = hasAside ? aboveBand < ASIDE_HEIGHT : logCount > 0 && aboveBand < PICTURE_HEIGHT.usual;
   if (deskHeight === 0 || !isInTheWay) {
     const wantedHeight = hasAside ? ASIDE_HEIGHT : PICTURE_HEIGHT.usual;
-    return { desk: "below-band", fillsRoom: aboveBand < wantedHeight + LITTLE_TO_SPARE };
+    const logsHeight = deskHeight === 0 ? Infinity : height - wantedHeight - DESK_PADDING;
+    return { desk: "below-band", fillsRoom: aboveBand < wantedHeight + LITTLE_TO_SPARE, logsHeight };
   }
   const hasOneColumn = hasAside || width < NARROWEST_WIDE_DESK;
   const neededWithLogs = hasOneColumn ? PICTURE_HEIGHT.lowest : STACKED_CONTROLS_HEIGHT;
   if (logCount > MAX_LOGS_THAT_STAY && aboveBand < neededWithLogs) {
-    return { desk: "below-band", isTooHigh: true, fillsRoom: false };
+    return { desk: "below-band", isTooHigh: true, fillsRoom: false, logsHeight: Infinity };
   }
   if (hasOneColumn) {
-    return { desk: "below-picture", shape: hasControls ? "slim" : "bare", fillsRoom: true };
+    return { desk: "below-picture", shape: hasControls ? "slim" : "bare", fillsRoom: true, logsHeight: 0 };
   }
-  if (aboveBand < PICTURE_HEIGHT.lowestRing) return { desk: "beside-picture", fillsRoom: true };
-  return { desk: "below-picture", shape: "wide", fillsRoom: true };
+  if (aboveBand < PICTURE_HEIGHT.lowestRing) {
+    return { desk: "beside-picture", fillsRoom: true, logsHeight: height - ALL_CONTROLS_HEIGHT };
+  }
+  const logsHeight = height - PICTURE_HEIGHT.lowestRing - DESK_PADDING;
+  return { desk: "below-picture", shape: "wide", fillsRoom: true, logsHeight };
 }
 
 /**

@@ -1,7 +1,10 @@
-/** Keep captions from flashing by. While a run plays, the band shows only the headlines that there is time to read. */
+/**
+ * Keep captions from flashing by. While a run plays, the band tells the news, and each headline stays until the next one.
+ * Other steps get their headline only if they stay on screen long enough to read it.
+ */
 
 import { readingMs } from "../common/reading.js";
-import { isEvent } from "../run/key_steps.js";
+import { isNews } from "../run/key_steps.js";
 import { NO_STEP } from "../run/tape.js";
 
 /** @typedef {import("../frame/caption.js").CaptionTexts} CaptionTexts */
@@ -9,18 +12,18 @@ import { NO_STEP } from "../run/tape.js";
 
 /** @type {StepWords} */
 const SILENCE = { stepId: NO_STEP, headline: "" };
-/** If a recorded event is this few steps ahead, the band keeps itself free for it. */
-const STEPS_BEFORE_EVENT = 3;
+/** @type {StepWords} */
+const NO_NEWS = { stepId: NO_STEP, headline: "The cluster runs on." };
 
 export class CaptionPace {
   #shown = SILENCE;
   /** When the reader will have read those words. */
   #readAtMs = 0;
   /**
-   * The latest event that has happened while the reader was busy.
+   * The latest news that has happened while the reader was busy.
    * @type {StepWords | undefined}
    */
-  #missedEvent;
+  #missedNews;
   /** The headline that the reader was reading when the run stopped by itself, and the step at which it stopped. */
   #interrupted = SILENCE;
   #wasRunning = false;
@@ -74,25 +77,25 @@ export class CaptionPace {
    * @param {CaptionTexts} texts
    */
   #followRun(stepId, { headline, isLoud }) {
-    if (stepId === this.#shown.stepId && headline === this.#shown.headline) return;
-    const step = this.session.tape.step(stepId);
-    if (isLoud || isEvent(step) || step.chosen) this.#missedEvent = { stepId, headline };
-    if (this.#unreadMs <= 0) {
-      this.#show(this.#missedEvent ?? (this.#wouldHideEvent(stepId, headline) ? SILENCE : { stepId, headline }));
+    const { tape, player, playing } = this.session;
+    const words = { stepId, headline };
+    const isShown = stepId === this.#shown.stepId && headline === this.#shown.headline;
+    if (!isShown && (isLoud || isNews(tape.step(stepId)))) this.#missedNews = words;
+    if (!isShown && this.#unreadMs <= 0) {
+      const hasTimeToRead = playing && player.stayMs() >= readingMs(headline);
+      if (this.#missedNews) this.#show(this.#missedNews);
+      else if (hasTimeToRead) this.#show(words);
+      else if (this.#showsNews) this.#show({ ...this.#shown, reason: undefined }); // a reason is soon out of date
+      else this.#show(NO_NEWS);
     }
-    if (this.#unreadMs > 0) this.#timer = setTimeout(this.onRead, Math.ceil(this.#unreadMs));
+    if (this.#unreadMs <= 0) return;
+    this.#timer = setTimeout(this.onRead, Math.ceil(this.#unreadMs));
+    player.awaitReader(this.#unreadMs + readingMs(this.#missedNews?.headline ?? ""));
   }
 
-  /**
-   * Would the reader still be busy with this headline when a recorded event happens?
-   * @param {number} stepId
-   * @param {string} headline
-   */
-  #wouldHideEvent(stepId, headline) {
-    const { tape, player } = this.session;
-    const nextDepth = tape.depth(stepId) + 1;
-    const ahead = tape.branch.slice(nextDepth, nextDepth + STEPS_BEFORE_EVENT);
-    return ahead.some((id) => isEvent(tape.step(id))) && player.stayMs() < readingMs(headline);
+  get #showsNews() {
+    const { tape } = this.session;
+    return tape.has(this.#shown.stepId) && isNews(tape.step(this.#shown.stepId));
   }
 
   /**
@@ -100,7 +103,8 @@ export class CaptionPace {
    * @param {CaptionTexts} texts
    */
   #rest(stepId, { headline, reason }) {
-    const isCutShort = this.#wasRunning && this.#unreadMs > 0 && this.#shown.headline !== headline;
+    const isCutShort = this.#wasRunning && this.#unreadMs > 0 && this.#shown !== NO_NEWS &&
+      this.#shown.headline !== headline;
     if (isCutShort) this.#interrupted = { stepId, headline: this.#shown.headline };
     this.#show({ stepId, headline, reason });
   }
@@ -110,6 +114,6 @@ export class CaptionPace {
     const isNew = words.headline !== this.#shown.headline || words.reason !== this.#shown.reason;
     if (isNew) this.#readAtMs = performance.now() + readingMs(`${words.headline} ${words.reason ?? ""}`);
     this.#shown = words;
-    this.#missedEvent = undefined;
+    this.#missedNews = undefined;
   }
 }

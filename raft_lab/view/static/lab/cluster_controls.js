@@ -11,7 +11,7 @@ import { OrderForm } from "./orders.js";
 import { Partition } from "./partition.js";
 
 const DEFAULT_IN_SHOP = "buy any Ben";
-const NO_LEADER = "There is no leader now. To send a command to another server, open its menu.";
+const NO_LEADER = "There is no leader now. Press Play until one is elected, or send the command from a server’s menu.";
 
 export class ClusterControls {
   element = make("div", { class: "rl-faults", role: "group", "aria-label": "Actions on the whole cluster" });
@@ -120,13 +120,16 @@ export class ClusterControls {
     const form = this.#form;
     const hasOrderForm = parts.has("commands") && frame.shop !== undefined;
     const hasCommandField = hasOrderForm ? parts.showsAll : parts.has("commands");
-    fill(this.element)`
-      ${hasOrderForm && this.orders.describe()}
-      ${hasCommandField && this.#proposePart()}
-      ${parts.has("network") && this.#formButton("Partition…", Partition)}
-      ${parts.has("members") && canReconfigure(frame) && this.#formButton("Members…", Members)}
-      ${parts.has("network") && this.#healButton()}
-      ${parts.has("logs") && parts.largeLogsButton()}`;
+    const hasMembers = parts.has("members") && canReconfigure(frame);
+    const controls = [
+      hasOrderForm && this.orders.describe(),
+      hasCommandField && this.#proposePart(hasOrderForm),
+      parts.has("network") && this.#formButton("Partition…", Partition),
+      hasMembers && this.#formButton("Members…", Members, !parts.hasChosen("members")),
+      parts.has("network") && this.#healButton(),
+      parts.has("logs") && parts.largeLogsButton(),
+    ];
+    fill(this.element)`${controls}`;
     fill(this.formElement)`${form && this.#formPart(form)}`;
     this.markServers(form ? form.markedServers(frame) : null);
   }
@@ -146,24 +149,28 @@ export class ClusterControls {
     return `${verb} x ${this.#nextValue}`;
   }
 
-  /** Describe the field and the button that propose a command to the leader. */
-  #proposePart() {
+  /**
+   * Describe the field and the button that propose a command to the leader.
+   * @param {boolean} isAdded whether only "More" shows them
+   */
+  #proposePart(isAdded) {
     const leader = leaderOf(this.session.frame);
     const refusal = this.#refusalToPropose(leader);
     /** @param {Event} event */
     const propose = (event) => {
       event.preventDefault();
-      if (!refusal) this.perform({ verb: "propose", args: [leader, this.command()] });
+      if (refusal) this.session.link.showNotice("refused", refusal);
+      else this.perform({ verb: "propose", args: [leader, this.command()] });
     };
     /** @param {any} event */
     const rememberCommand = (event) => {
       this.#typedCommand = event.target.value;
     };
     return markup`
-      <form class="rl-propose" submit=${propose}>
+      <form class=${["rl-propose", isAdded && "rl-added"]} submit=${propose}>
         <input type="text" class="rl-input" aria-label="Command to propose" spellcheck="false"
           value=${this.#typedCommand ?? this.#defaultCommand()} input=${rememberCommand} />
-        <button type="submit" class="rl-button" aria-disabled=${refusal !== ""}
+        <button type="submit" class="rl-button" aria-disabled=${this.session.isReadOnly}
           title=${refusal || `Send this command to ${leader}, the leader.`}>Propose</button>
       </form>`;
   }
@@ -192,13 +199,17 @@ export class ClusterControls {
    * Describe the button that opens and closes a form.
    * @param {string} label
    * @param {new () => ServerForm} Form
+   * @param {boolean} [isAdded] whether only "More" shows it
    */
-  #formButton(label, Form) {
+  #formButton(label, Form, isAdded = false) {
     const { isReadOnly, readOnlyReason } = this.session;
     const isOpen = this.#form instanceof Form;
     const toggle = () => this.#showForm(isOpen ? null : new Form());
     return markup`
-      <button class="rl-button rl-form-button" aria-pressed="${isOpen}" aria-disabled=${isReadOnly}
+      <button class=${[
+      "rl-button rl-form-button",
+      isAdded && "rl-added",
+    ]} aria-pressed="${isOpen}" aria-disabled=${isReadOnly}
         title=${readOnlyReason || null} click=${toggle}>${label}</button>`;
   }
 
@@ -208,7 +219,7 @@ export class ClusterControls {
     const host = {
       perform: (...calls) => this.perform(...calls),
       repaint: () => this.update(),
-      close: () => this.#showForm(null),
+      close: () => this.cancel(),
     };
     return markup`
       <div class=${form.className} role="group" aria-label=${form.label}>

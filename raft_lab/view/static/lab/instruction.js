@@ -22,7 +22,7 @@ export function instructionOf(lab) {
  * @param {import("./lab.js").Lab} lab
  * @returns {import("../frame/strip.js").Strip}
  */
-function taskOf({ session, tour, prediction, narrator, story, transport, model }) {
+function taskOf({ session, tour, prediction, narrator, story, transport, model, parts }) {
   const goal = model.get("progress");
   if (tour.strip) return tour.strip;
   if (goal?.task) return goalStrip(goal);
@@ -37,5 +37,8 @@ function taskOf({ session, tour, prediction, narrator, story, transport, model }
     return { tag: PAST, words: "*See how this happened.*" };
   }
   if (session.isReadOnly) return { tag: "A recording", words: "*Go through the run,* step by step." };
+  if (parts.showsAll && !parts.isLongPage) {
+    return { tag: "Try it", words: "*Scroll down* for other views, the rules and the code." };
+  }
   return { tag: "Try it", words: "*Let the cluster run,* or click a server to act on it." };
 }

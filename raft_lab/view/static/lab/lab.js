@@ -114,6 +114,13 @@ export class Lab {
     if (options.play !== undefined) this.#playOnceVisible(options.play);
   }
 
+  /** Does the lab ask something of its reader, or show code, or belong to another widget? Otherwise, it is a free lab. */
+  get hasTask() {
+    const { tour, ask, hasOwnButton } = this.model.get("options") ?? {};
+    const goal = this.model.get("progress")?.task;
+    return Boolean(tour || ask || goal || hasOwnButton || this.bench || this.widgetFrame.options.parent);
+  }
+
   close() {
     this.narrator.past.closePrologue();
     for (const cleanUp of this.#cleanUps) cleanUp();

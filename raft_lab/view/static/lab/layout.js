@@ -3,7 +3,7 @@
  * arrangement.js chooses the desk's place. Sizes are read only when one has changed, and never for a step.
  */
 
-import { make, setData, setVisible } from "../common/dom.js";
+import { fill, make, setData, setVisible } from "../common/dom.js";
 import { zoomOf } from "../frame/zoom.js";
 import { TAB_NAMES } from "../tabs/tabs.js";
 import { arrangementFor, largeLogsArrangementFor, LOGS_MARGINS, NARROWEST_WITH_COLUMNS } from "./arrangement.js";
@@ -20,10 +20,14 @@ export class Layout {
   /** Holds the picture and the large logs. */
   #drawings = make("div", { class: "rl-drawings" });
   #desk = make("div", { class: "rl-desk" });
+  /** Below the band, the desk follows this. */
+  #deskPlace = make("div", { hidden: "" });
   #side = make("div", { class: "rl-desk-side" });
   #foot = make("footer", { class: "rl-foot" });
   /** The most servers so far. The arrangement does not change back when the reader goes back. */
   #serverCount = 0;
+  /** How high all below the band was before "More". What that adds takes no room from the picture. */
+  #closedHeightBelow = 0;
   /** Drawing changes sizes, which an observer of sizes must not do at once. */
   #deskSize = new ResizeObserver(() => requestAnimationFrame(() => this.fit()));
 
@@ -39,7 +43,15 @@ export class Layout {
     this.#foot.append(invariants.element, ...drawers.map(({ element }) => element));
     aside.append(this.goal, prediction.element);
     buttons.append(transport.element);
-    below.append(transport.toolbar.element, sentence.element, this.#desk, events.element, this.#foot);
+    // What the notebook has chosen comes before the desk, and what only "More" shows comes after it.
+    const { toolbar } = transport;
+    const hasToolbar = lab.parts.isLongPage || (lab.parts.hasChosen("timeline") && lab.hasTask);
+    const hasExplanation = lab.parts.hasChosen("explanation");
+    fill(below)`
+      ${hasToolbar && toolbar.element}${hasExplanation && sentence.element}${this.#deskPlace}
+      ${!hasToolbar && toolbar.element}${!hasExplanation && sentence.element}
+      ${tabs.moreElement}${events.element}${this.#foot}`;
+    this.#deskPlace.after(this.#desk);
     root.append(make("p", { class: "rl-quiet rl-waiting" }, "Waiting for the cluster…"), lab.menu.element);
     this.#deskSize.observe(this.#desk);
     this.close = () => this.#deskSize.disconnect();
@@ -48,7 +60,7 @@ export class Layout {
   /** Show the chosen parts, and leave out the others. */
   arrange() {
     const { root, parts, clusterPicture, tabs, events } = this.lab;
-    setData(root, { open: parts.showsAll, "large-logs": parts.hasLargeLogs });
+    setData(root, { open: parts.showsAll, "long-page": parts.isLongPage, "large-logs": parts.hasLargeLogs });
     setVisible(this.#desk, parts.has(...TAB_NAMES, ...CONTROLS));
     setVisible(events.element, parts.has("events"));
     setVisible(this.#foot, parts.has("invariants"));
@@ -78,7 +90,7 @@ export class Layout {
     const width = root.clientWidth;
     const isStacked = width < NARROWEST_WITH_COLUMNS && !options.parent;
     const isPrologue = this.lab.narrator.leave !== undefined; // its "Next" must stay in place when customers appear
-    if (isStacked || this.lab.bench || parts.has(...LONG_PARTS)) {
+    if (isStacked || this.lab.bench || parts.hasChosen(...LONG_PARTS)) {
       this.#placeDesk({ desk: "below-band" });
       // The views may be below the screen's edge, but a button must be on one screen with what it does.
       const controlsHeight = isStacked && !parts.showsAll ? this.#heightOfControls() : 0;
@@ -87,14 +99,16 @@ export class Layout {
       picture.style.minHeight = keepsBandInPlace ? `${Math.min(height, picture.offsetHeight)}px` : "";
       if (isPrologue && isStacked) picture.style.minHeight = `${height}px`;
       this.#limitDrawings({ width, height });
+      this.lab.tabs.limitLogs(Infinity);
       return;
     }
-    const deskBelowBand = below.contains(this.#desk) ? this.#desk.offsetHeight : 0;
-    const room = { width, height: this.#pictureHeight() + deskBelowBand };
+    const room = { width, height: this.#pictureHeight() + below.offsetHeight - this.#heightOfToolbar() };
     const content = this.#content();
-    const { desk, shape, fillsRoom, isTooHigh } = arrangementFor(room, content);
+    const { desk, shape, fillsRoom, isTooHigh, logsHeight } = arrangementFor(room, content);
     this.#placeDesk({ desk, shape });
-    const height = isTooHigh ? room.height : this.#pictureHeight();
+    this.lab.tabs.limitLogs(logsHeight);
+    if (!parts.showsAll) this.#closedHeightBelow = below.offsetHeight;
+    const height = isTooHigh ? room.height : this.#pictureHeight() + below.offsetHeight - this.#closedHeightBelow;
     const hasOnlyLogs = clusterPicture.element.hidden && !content.hasAside; // then nothing grows
     picture.style.minHeight = isPrologue || (fillsRoom && !hasOnlyLogs) ? `${height}px` : "";
     this.#limitDrawings({ width, height: desk === "below-picture" ? height - this.#desk.offsetHeight : height });
@@ -104,6 +118,12 @@ export class Layout {
   #pictureHeight() {
     const { widgetFrame } = this.lab;
     return widgetFrame.height - widgetFrame.heightAroundPicture();
+  }
+
+  /** Return the height of a toolbar that is on screen without "More". */
+  #heightOfToolbar() {
+    const { toolbar } = this.lab.transport;
+    return toolbar.isChosen ? toolbar.element.offsetHeight : 0;
   }
 
   /** Return how far the desk's buttons and its open form reach below the band. */
@@ -120,18 +140,17 @@ export class Layout {
   #content() {
     const { parts, widgetFrame } = this.lab;
     return {
-      logCount: parts.has("logs") && !parts.hasLargeLogs ? this.#serverCount : 0,
-      hasControls: parts.has(...CONTROLS) || (parts.has("logs") && parts.hasLargeLogs),
+      logCount: parts.hasChosen("logs") && !parts.hasLargeLogs ? this.#serverCount : 0,
+      hasControls: parts.hasChosen(...CONTROLS) || (parts.hasChosen("logs") && parts.hasLargeLogs),
       hasAside: widgetFrame.picture.offsetWidth < widgetFrame.sheet.offsetWidth,
     };
   }
 
   /** @param {Pick<LabArrangement, "desk" | "shape">} arrangement */
   #placeDesk({ desk, shape }) {
-    const { root, sentence } = this.lab;
-    setData(root, { desk });
+    setData(this.lab.root, { desk });
     setData(this.#desk, { shape: shape ?? false });
-    const neighbour = desk === "below-band" ? sentence.element : this.#drawings;
+    const neighbour = desk === "below-band" ? this.#deskPlace : this.#drawings;
     if (neighbour.nextElementSibling === this.#desk) return;
     /** @type {HTMLElement | null} */
     const focused = this.#desk.querySelector(":focus");

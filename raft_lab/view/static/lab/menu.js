@@ -6,7 +6,7 @@ import { clamp, wrappingAt } from "../common/numbers.js";
 import { clockText } from "../common/words.js";
 import { NOTEBOOK_SCROLLER } from "../frame/room.js";
 import { unzoomedBoxOf, zoomOf } from "../frame/zoom.js";
-import { roleWords, timerLeft } from "../run/cluster.js";
+import { roleWords } from "../run/cluster.js";
 import { serverFields } from "../tabs/fields.js";
 import { TAB_NAMES } from "../tabs/tabs.js";
 import { actionsFor } from "./actions.js";
@@ -300,11 +300,8 @@ function serverFacts(frame, id) {
   const server = frame.servers[id];
   const facts = serverFields(frame, id);
   if (server.timer.kind) {
-    const percentLeft = Math.round(timerLeft(server, frame.time_us) * 100);
-    facts.push({
-      label: `${server.timer.kind} timer`,
-      text: `${clockText(server.timer.due_us)} (${percentLeft}% left)`,
-    });
+    const leftUs = Math.max(0, server.timer.due_us - frame.time_us);
+    facts.push({ label: `${server.timer.kind} timer`, text: `${clockText(leftUs)} left` });
   }
   return facts;
 }

@@ -135,7 +135,7 @@ export class Painter {
    */
   #momentOf(stepId) {
     const { session: { tape }, parts, tour, story } = this.lab;
-    const moment = momentOf(tape, stepId);
+    const moment = { ...momentOf(tape, stepId), has_large_timers: !this.lab.hasTask };
     if (story.innerAlarmOf(moment.frame)) moment.frame = { ...moment.frame, disaster: undefined };
     if (parts.showsAll) return moment;
     const sendsCustomers = tour.plan?.moves.some(({ at }) => at in (moment.frame.clients ?? {}));
@@ -235,7 +235,8 @@ export class Painter {
     const { widgetFrame, transport, tour, narrator, task, model } = this.lab;
     if (model.get("options")?.hasOwnButton || (widgetFrame.options.parent && !task)) return undefined;
     const main = tour.strip && !narrator.action ? undefined : transport.mainMove(next);
-    const usual = { ...instructionOf(this.lab), ...main && { main, choices: [] } };
+    const controls = transport.toolbar.stripPart();
+    const usual = { ...instructionOf(this.lab), ...controls && { controls }, ...main && { main, choices: [] } };
     const strip = this.lab.bench?.strip(usual) ?? usual;
     showStrip(widgetFrame, strip);
     return main && (strip.main || undefined);

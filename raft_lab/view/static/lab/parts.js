@@ -53,15 +53,28 @@ export class Parts {
    * @param {...string} names
    */
   has(...names) {
-    return this.showsAll || names.some((name) => this.#chosen.includes(name));
+    return this.showsAll || this.hasChosen(...names);
   }
 
   /**
-   * Has the notebook chosen this button as the main one? After "More", Step is the main button again.
+   * Has the notebook chosen one of these parts? Those keep their places when "More" brings the others.
+   * @param {...string} names
+   */
+  hasChosen(...names) {
+    return this.isLongPage || names.some((name) => this.#chosen.includes(name));
+  }
+
+  /** Has the notebook chosen all parts, and the reader not closed them? */
+  get isLongPage() {
+    return this.showsAll && this.#chosen.includes("everything");
+  }
+
+  /**
+   * Has the notebook chosen this button as the main one?
    * @param {"play" | "next-event"} name
    */
   leadsWith(name) {
-    return !this.showsAll && this.#chosen.includes(name);
+    return this.#chosen.includes(name);
   }
 
   /** Has the reader or the notebook asked for the timeline, and for the buttons that go by single steps? */

@@ -13,7 +13,7 @@ import { NO_STEP } from "../run/tape.js";
 /** @typedef {import("./lab.js").Lab} Lab */
 
 /** A recording has no use for these parts. */
-const TOOLS = ["commands", "network", "members", "everything"];
+const TOOLS = ["commands", "network", "members", "timeline", "everything"];
 
 export class Past {
   hasBeenTold = false;

@@ -1,6 +1,6 @@
 /**
- * The playback controls below the band, which appear after "More" or if the notebook asks for them: speed, clock, jumps
- * and branches.
+ * The clock, the speed, and the switch between branches. "More" adds a row below the band, with jumps and the tree of
+ * branches.
  */
 
 import { selectPart } from "../common/controls.js";
@@ -24,8 +24,10 @@ export class Toolbar {
    * @param {Session} session
    * @param {Parts} parts
    * @param {Record<string, () => void>} shortcuts what each key does
+   * @param {() => boolean} isStripFree whether the strip has room for the clock and the branches
    */
-  constructor(session, parts, shortcuts) {
+  constructor(session, parts, shortcuts, isStripFree) {
+    this.isStripFree = isStripFree;
     this.session = session;
     this.parts = parts;
     this.shortcuts = shortcuts;
@@ -37,32 +39,56 @@ export class Toolbar {
     });
   }
 
+  /** Is the row on screen even without "More"? */
+  get isChosen() {
+    return this.#hasStatus && !this.isStripFree();
+  }
+
+  get #hasStatus() {
+    return this.session.live !== null || this.parts.hasChosen("timeline");
+  }
+
   update() {
     const { parts, session } = this;
-    const isLive = session.live !== null;
-    const isShown = isLive || parts.has("timeline", "speed");
+    const isShown = parts.showsAll || this.isChosen;
     setVisible(this.element, isShown);
     if (!isShown) return fill(this.element)``;
     const mayShowFuture = parts.showsAll && !session.guide.isOpen;
     const isDrawerOpen = mayShowFuture && this.#wantsDrawer;
+    const hasStatus = !this.#hasStatus || this.isChosen;
     fill(this.element)`
       <div class="rl-toolbar-row">
         ${parts.showsAll && this.#tapeButtons()}
         ${parts.showsAll && this.#nextEventButton()}
-        ${(isLive || parts.has("timeline", "speed")) && this.#speedMenu()}
         ${parts.showsAll && this.#drawerButton(isDrawerOpen)}
-        ${(isLive || parts.has("timeline", "clock")) && this.#positionLabel()}
+        ${hasStatus && this.#positionLabel()}
         <span class="rl-toolbar-rest">${mayShowFuture && this.#nextEventLabel()}</span>
-        ${parts.has("timeline") && this.#branchSwitcher()}
+        ${hasStatus && this.#branchSwitcher()}
       </div>
       ${isDrawerOpen && this.#drawerPart()}`;
   }
 
+  /** Describe the branches and the clock for the strip of a free lab, where they cost no height. */
+  stripPart() {
+    return this.#hasStatus && this.isStripFree() && markup`${this.#branchSwitcher() ?? []}${this.#positionLabel()}`;
+  }
+
   /** Describe the clock if it would be alone in the toolbar. The caption then shows it, which saves a row. */
   loneClockPart() {
-    const { parts, session } = this;
-    const isAlone = parts.has("clock") && !parts.has("timeline", "speed") && !session.live;
+    const isAlone = this.parts.has("clock") && !this.parts.showsAll && !this.#hasStatus;
     return isAlone ? this.#positionLabel() : undefined;
+  }
+
+  /** Describe the menu of speeds, which stands beside Play. */
+  speedPart() {
+    const { session } = this;
+    if (!session.live && !this.parts.has("timeline", "speed")) return undefined;
+    const current = session.live ? session.live.speed : session.speed;
+    const options = new Map([...SPEEDS, current].map((speed) => [String(speed), `${speed}×`]));
+    return selectPart("Speed", options, current, (chosen) => {
+      if (session.live) session.request({ do: "live", speed: Number(chosen) });
+      else session.speed = Number(chosen);
+    });
   }
 
   #drawerPart() {
@@ -91,16 +117,6 @@ export class Toolbar {
     return markup`
       <button class="rl-button" title="Run to the next election, commit or crash (N)"
         aria-disabled=${isReadOnly && atTip} click=${this.shortcuts.n}>Next event</button>`;
-  }
-
-  #speedMenu() {
-    const { session } = this;
-    const current = session.live ? session.live.speed : session.speed;
-    const options = new Map([...SPEEDS, current].map((speed) => [String(speed), `${speed}×`]));
-    return selectPart("Speed", options, current, (chosen) => {
-      if (session.live) session.request({ do: "live", speed: Number(chosen) });
-      else session.speed = Number(chosen);
-    });
   }
 
   /** @param {boolean} isOpen */

@@ -10,6 +10,8 @@ import { Toolbar } from "./toolbar.js";
 /** @typedef {import("../frame/strip.js").Move} Move */
 /** @typedef {import("../lab/next_step.js").NextStep} NextStep */
 
+const KEYS = /** @type {const} */ (["step", "play"]);
+
 export class Transport {
   element = make("section", { class: "rl-transport", "aria-label": "Playback" });
   /**
@@ -35,6 +37,11 @@ export class Transport {
   };
   /** Whether the band announces a broken promise. */
   isAtDisaster = false;
+  /**
+   * Which of Play and Step the band has shown, from right to left. They stay, so that none moves away under the pointer.
+   * @type {Set<"play" | "step">}
+   */
+  #keys = new Set();
 
   /**
    * @param {Session} session
@@ -49,7 +56,7 @@ export class Transport {
     this.finishAnimation = finishAnimation;
     this.scrubber = new Scrubber(session);
     /** @type {Toolbar} */
-    this.toolbar = new Toolbar(session, parts, this.shortcuts);
+    this.toolbar = new Toolbar(session, parts, this.shortcuts, () => !narrator.lab.hasTask);
     this.close = followWidth(this.element, (width) => {
       this.scrubber.width = width;
       if (session.isReady) this.scrubber.update();
@@ -57,7 +64,7 @@ export class Transport {
   }
 
   /**
-   * Show the band's buttons. Play and Step are among them unless the strip has them, or a story needs neither.
+   * Show the band's buttons. Play and Step join them as soon as the strip lacks them, unless a story needs neither.
    * @param {NextStep} next
    * @param {Move | undefined} main the strip's main button
    */
@@ -65,11 +72,17 @@ export class Transport {
     const { session, parts, narrator } = this;
     const isOpen = parts.showsSingleSteps;
     const hasSingleSteps = isOpen || !(isGuided || (hasEnded && !parts.offersMore));
-    const keyPart = (/** @type {Move} */ { label, press, isOff, hint }) => {
+    const moves = { play: this.#play, step: this.#step };
+    if (!hasSingleSteps) this.#keys.clear();
+    for (const name of KEYS) {
+      if (hasSingleSteps && moves[name].label !== main?.label) this.#keys.add(name);
+    }
+    const keyParts = [...new Set([...this.#keys, ...KEYS])].reverse().map((name) => {
+      const { label, press, isOff, hint } = moves[name];
       return markup`
-        <button class="rl-button rl-key" title=${hint} hidden=${!hasSingleSteps || label === main?.label}
+        <button key=${name} class="rl-button rl-key" title=${hint} hidden=${!this.#keys.has(name)}
           aria-disabled=${isOff} click=${press}>${label}</button>`;
-    };
+    });
     const goBack = () => narrator.onKey("ArrowLeft") || this.shortcuts.ArrowLeft();
     const hasEarlierStep = session.step.parent !== NO_STEP && !(isGuided && narrator.isAtOpening);
     const canGoBack = hasEarlierStep || Boolean(narrator.lab.bench?.canGoBack);
@@ -80,7 +93,9 @@ export class Transport {
     fill(this.element)`
       ${this.scrubber.element}
       <div class="rl-keys" role="group" aria-label="Timeline">
-        ${narrator.sideButtonPart()}${keyPart(this.#play)}${keyPart(this.#step)}
+        ${narrator.sideButtonPart()}
+        <span class="rl-single-steps">${keyParts}</span>
+        <span class="rl-speed-place">${this.toolbar.speedPart()}</span>
         ${waysPart(canGoBack && goBack, () => parts.toggleMore(), isOpen)}
       </div>`;
     if (hadFocus && this.element.querySelector(":focus[hidden]")) narrator.focus();

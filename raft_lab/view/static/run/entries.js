@@ -11,6 +11,14 @@ export function isSameEntry(entry, other) {
 }
 
 /**
+ * Return what tells an entry apart from all others at its index. In a broken Raft, two entries can share a term.
+ * @param {Entry} entry
+ */
+export function contentOf({ identity, term, text, beginning = text }) {
+  return identity ?? `${term} ${beginning}`;
+}
+
+/**
  * Has an entry got another term, and otherwise stayed the same?
  * @param {Entry | undefined} old
  * @param {Entry | undefined} now

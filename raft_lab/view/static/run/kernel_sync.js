@@ -85,7 +85,7 @@ export class KernelSync {
   /** Let the next due event happen. If the kernel told us what it expects, show that at once. */
   runNextEvent() {
     const { session } = this;
-    const likelyStep = this.#likelyNextStep();
+    const likelyStep = this.likelyNextStep();
     const requestNumber = this.send({ do: "step", count: 1 });
     if (session.isReadOnly || !likelyStep) return;
     session.tape.add([likelyStep]);
@@ -114,7 +114,8 @@ export class KernelSync {
     return { do: "hello", have: this.session.confirmedSize };
   }
 
-  #likelyNextStep() {
+  /** Return the step that the kernel expects after the one on screen, if it has told us. */
+  likelyNextStep() {
     if (!this.isCurrent) return undefined;
     return this.#likelySteps.find(({ id, parent }) => id === this.session.tape.size && parent === this.session.cursor);
   }
@@ -177,7 +178,7 @@ export class KernelSync {
     const { session } = this;
     if (session.tape.has(step)) {
       const entry = session.tape.frame(step).servers[server]?.log[index];
-      if (entry) entry.text = text;
+      if (entry) Object.assign(entry, { beginning: entry.beginning ?? entry.text, text });
     }
     session.notify("repaint");
   }

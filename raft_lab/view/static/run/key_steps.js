@@ -7,7 +7,9 @@
  */
 
 /** The marks at which "Next event" stops. `marks.py` has the same list. */
-export const EVENT_MARKS = ["election", "leader", "commit", "crash", "violation"];
+export const EVENT_MARKS = ["election", "leader", "commit", "crash", "install", "violation"];
+/** Play tells the steps with these marks, too. */
+const OTHER_NEWS = ["step-down", "overwrite", "snapshot", "move", "ticket", "answer"];
 /** With more letters than this, a reason needs very small type. */
 export const LONGEST_REASON = 200;
 const MOST_MARKED_STOPS = 7;
@@ -69,6 +71,14 @@ export function sentencesOf(text) {
  */
 export function isEvent({ marks }) {
   return marks.some((mark) => EVENT_MARKS.includes(mark));
+}
+
+/**
+ * Does Play tell this step? It passes over the others in silence.
+ * @param {Step} step
+ */
+export function isNews(step) {
+  return isEvent(step) || Boolean(step.chosen) || step.marks.some((mark) => OTHER_NEWS.includes(mark));
 }
 
 /**

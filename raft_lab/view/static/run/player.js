@@ -1,18 +1,22 @@
 /**
  * Play a run: messages move and timers run down between steps. Playing a recorded part stops at its end. Playing from
- * the end lets the cluster run on, as if the user clicked Step again and again.
+ * the end lets the cluster run on, as if the user clicked Step again and again. It hurries through quiet time, and
+ * waits for the reader before the next piece of news.
  */
 
 import { clamp, interpolate, US_PER_MS } from "../common/numbers.js";
 import { readingMs } from "../common/reading.js";
 import { dueEvents } from "./cluster.js";
-import { wordsOf } from "./key_steps.js";
+import { isNews, wordsOf } from "./key_steps.js";
+import { hurriedMs, isQuiet } from "./quiet_time.js";
 import { NO_STEP } from "./tape.js";
 
 /** How many times as slowly as in the cluster time passes on screen. */
 const SLOW_MOTION = 50;
 const MIN_STAY_MS = 320;
-const MAX_STAY_MS = 1400;
+const MAX_STAY_MS = 1000;
+/** Messages often arrive one right after the other. Unless they bring news, each gets only this long. */
+const MIN_PLAIN_STAY_MS = 160;
 /** If the browser shows a step late, the next one comes earlier, but by no more than this. */
 const MAX_CATCH_UP_MS = 50;
 /** The marks of the steps at which an introduction stops. It plays on when an election only starts. */
@@ -36,6 +40,10 @@ export class Player {
   #shownSinceMs = 0;
   /** Did playing begin before the end of the recorded run? If so, it stops at that end. */
   #isReplay = false;
+  /** When the reader is ready for more news. */
+  #readyAtMs = 0;
+  /** Whether the step on screen is quiet, which every animation frame asks. */
+  #pace = { step: /** @type {Step | undefined} */ (undefined), isQuiet: false };
 
   /** @param {Session} session */
   constructor(session) {
@@ -53,6 +61,7 @@ export class Player {
     this.#firstStep = this.#shownStep = this.session.cursor;
     this.#shownSinceMs = performance.now();
     this.#isReplay = !this.session.atTip;
+    this.#readyAtMs = 0;
     this.#requestTick();
   }
 
@@ -61,12 +70,23 @@ export class Player {
     return this.session.playing && this.#mode === "brisk";
   }
 
+  /**
+   * Bring no more news until the reader has had time for the last. At a higher speed, the reader gets less.
+   * @param {number} unreadMs
+   */
+  awaitReader(unreadMs) {
+    this.#readyAtMs = performance.now() + unreadMs / Math.max(1, this.session.speed);
+  }
+
   /** Return how long the current step stays on screen. */
   stayMs() {
     if (this.#mode === "brisk") return this.#brisk.stayMs;
-    const { frame, step, speed } = this.session;
-    const clusterMs = (this.#nextStepTimeUs() - frame.time_us) / US_PER_MS;
-    const motionMs = clamp(clusterMs * SLOW_MOTION, MIN_STAY_MS, MAX_STAY_MS) / speed;
+    const { frame, step, speed, tape } = this.session;
+    const clusterUs = this.#nextStepTimeUs() - frame.time_us;
+    if (this.#pace.step !== step) this.#pace = { step, isQuiet: isQuiet(tape, step.id) };
+    if (this.#pace.isQuiet && this.#mode === "normal") return hurriedMs(frame, clusterUs) / speed;
+    const leastMs = isNews(step) ? MIN_STAY_MS : MIN_PLAIN_STAY_MS;
+    const motionMs = clamp(clusterUs / US_PER_MS * SLOW_MOTION, leastMs, MAX_STAY_MS) / speed;
     if (this.#mode !== "introduction") return motionMs;
     const { headline, reason } = wordsOf(step);
     const caption = step.id === this.#firstStep ? `${headline} ${reason}` : headline;
@@ -104,7 +124,7 @@ export class Player {
     if (session.atTip && session.isKernelSilent) return session.pause();
 
     const overdueMs = nowMs - this.#shownSinceMs - this.stayMs();
-    if (overdueMs >= 0) this.#advance();
+    if (overdueMs >= 0 && !this.#waitsForReader(nowMs)) this.#advance();
     // The cursor has moved either just now, or since the last tick because the kernel has answered.
     if (this.#shownStep !== session.cursor) {
       this.#shownStep = session.cursor;
@@ -113,6 +133,14 @@ export class Player {
     }
     session.notify("glide");
     this.#requestTick();
+  }
+
+  /** @param {number} nowMs */
+  #waitsForReader(nowMs) {
+    if (this.#mode !== "normal" || nowMs >= this.#readyAtMs) return false;
+    const { tape, cursor, atTip, kernel } = this.session;
+    const next = atTip ? kernel.likelyNextStep() : tape.step(tape.after(cursor));
+    return !next || isNews(next);
   }
 
   /** Go to the next recorded step or, at the end of the run, ask the kernel for one. */

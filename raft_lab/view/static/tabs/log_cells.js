@@ -8,8 +8,10 @@ import { cameWithVote, hasNewTerm } from "../run/entries.js";
 import { isWritten, rangeText } from "./log_columns.js";
 import { entrySlipPart, slipSize } from "../art/slips.js";
 import { runSlipPart, snapshotSlipPart } from "./log_slips.js";
+import { versionsOfEntries, versionsOfSnapshots } from "./log_versions.js";
 
 /** @typedef {import("./log_columns.js").Column} Column */
+/** @typedef {{left: number, letters: Map<Server, string>, what: string}} Versions */
 /**
  * A log, and how to show it.
  * @typedef {object} Shelf
@@ -37,6 +39,35 @@ export function cellParts(columns, shelf) {
   return markup`
     ${compacted.length > 0 && snapshotCell(compacted, shelf)}
     ${filled.map((column) => (column.first === column.last ? entryCell(column, shelf) : runCell(column, shelf)))}`;
+}
+
+/**
+ * Describe a letter on each slip that could be mistaken for another server's. Equal slips have equal letters.
+ * @param {Versions[]} versions
+ * @param {Server} server
+ */
+export function versionParts(versions, server) {
+  return versions.filter(({ letters }) => letters.has(server)).map(({ left, letters, what }) => {
+    const words = `Version ${letters.get(server)} of ${what}. Another server has another version.`;
+    return markup`
+      <div key="version ${what}" class="rl-version" role="cell" style="left:${left}px" title=${words}
+        aria-label=${words}>${letters.get(server)}</div>`;
+  });
+}
+
+/**
+ * Return where the servers have different versions that look alike.
+ * @param {Column[]} columns
+ * @param {Server[]} servers
+ * @returns {Versions[]}
+ */
+export function versionsIn(columns, servers) {
+  const ofEntries = columns.map((column) => {
+    const what = `${column.first === column.last ? "entry" : "entries"} ${rangeText(column.first, column.last)}`;
+    return { left: column.left + column.width, letters: versionsOfEntries(servers, column), what };
+  });
+  const ofSnapshots = { left: columns[0].left + columns[0].width, letters: versionsOfSnapshots(servers) };
+  return [{ ...ofSnapshots, what: "the snapshot" }, ...ofEntries].filter(({ letters }) => letters.size > 0);
 }
 
 /**

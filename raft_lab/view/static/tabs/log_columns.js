@@ -5,6 +5,7 @@
 
 import { integersBetween } from "../common/numbers.js";
 import { knownCommitIndex } from "../run/cluster.js";
+import { contentOf } from "../run/entries.js";
 
 /**
  * One index, or a run of several. In a run, each server has all entries or none, and all are in the same state.
@@ -283,7 +284,7 @@ function separateColumns(servers, borders, pinned) {
   /** @type {(index: number, holders: Server[]) => number} */
   const interestOf = (index, holders) => {
     if (pinned.includes(index) || (index === latest && latest > LONG_LOG)) return INTEREST.pinned;
-    const differs = holders.some(({ log }) => log[index]?.term !== holders[0].log[index]?.term);
+    const differs = new Set(holders.map(({ log }) => log[index] && contentOf(log[index]))).size > 1;
     const isOnlyInMemory = holders.some((server) => !isWritten(server, index));
     if (!differs && !isOnlyInMemory && index <= committed && index !== latest) return INTEREST.settled;
     if (holders.every(({ log }) => log[index]?.kind === "no-op")) return INTEREST.pendingNoOp;

@@ -4,6 +4,7 @@ import { wearsAwning } from "./log_cards.js";
 import { columnAt, columnsFor, gridOfTerms } from "./log_columns.js";
 import { REQUEST_LANE } from "./log_request.js";
 import { BOTTOM_MARGIN, COMPACT_ROWS, largestRowsFor } from "./log_rows.js";
+import { firstClash } from "./log_versions.js";
 import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "../art/slips.js";
 
 /**
@@ -93,7 +94,9 @@ export function layOutLogs(frame, scene, { width, height }, wantsLarge) {
     left: 2 * margin + card.width + card.ballotWidth + NARROW_GAP,
     right: width - margin - NARROW_GAP,
     gap,
-    pinned: [scene.framed, scene.chosen, arrival?.index ?? 0, deletion?.index ?? 0].filter(Boolean),
+    pinned: [scene.framed, scene.chosen, arrival?.index ?? 0, deletion?.index ?? 0, firstClash(servers)].filter(
+      Boolean,
+    ),
     lanes,
     isLarge,
     fullWidthOf: (/** @type {number} */ index) => widestSlip(servers, index, isLarge),
@@ -186,8 +189,8 @@ function columnsWithRoomAfter(index, room, servers, wishes) {
  * @param {boolean} isLarge
  */
 function widestSlip(servers, index, isLarge) {
-  const entryByTerm = new Map(servers.map(({ log }) => [log[index]?.term, log[index]]));
-  const widths = [...entryByTerm.values()].filter(Boolean).map((entry) => fullSlipWidth(entry, isLarge));
+  const entryByText = new Map(servers.map(({ log }) => [`${log[index]?.term} ${log[index]?.text}`, log[index]]));
+  const widths = [...entryByText.values()].filter(Boolean).map((entry) => fullSlipWidth(entry, isLarge));
   return Math.max(slipSize(isLarge).narrowest, ...widths);
 }
 

@@ -18,9 +18,12 @@ export const BOTTOM_MARGIN = 2;
 /** With more servers, large logs would be higher than most windows. */
 const MAX_LARGE_ROWS = 7;
 
-/** @param {number} rowCount */
-export function compactLogsHeight(rowCount) {
-  return heightOf(COMPACT_ROWS, rowCount, false);
+/**
+ * @param {number} rowCount
+ * @param {boolean} [showsProgress]
+ */
+export function compactLogsHeight(rowCount, showsProgress = false) {
+  return heightOf(COMPACT_ROWS, rowCount, showsProgress);
 }
 
 /**

@@ -3,11 +3,12 @@
 import { create, fill, make, markup, setData } from "../common/dom.js";
 import { EMPTY_FRAME, knownCommitIndex, leaderOf } from "../run/cluster.js";
 import { cardPart } from "./log_cards.js";
-import { cellAround, cellParts } from "./log_cells.js";
+import { cellAround, cellParts, versionParts, versionsIn } from "./log_cells.js";
 import { layOutLogs } from "./log_layout.js";
 import { arrivalPart, deletionPart, framePart, headingParts, progressPart } from "./log_marks.js";
 import { LogReader } from "./log_reader.js";
 import { requestPart, requestToDraw } from "./log_request.js";
+import { compactLogsHeight } from "./log_rows.js";
 import { deletionBetween, disputedIndex, nextArrival } from "./overwrites.js";
 
 /** @typedef {import("./log_layout.js").LogLayout} LogLayout */
@@ -113,6 +114,7 @@ export class Logs {
     const scene = this.#scene();
     const room = { width: Math.floor(this.width), height: this.maxHeight };
     const layout = layOutLogs(frame, scene, room, this.host.isLarge);
+    const versions = versionsIn(layout.columns, Object.values(frame.servers));
     const { width, height, headingHeight, shelfHeight, gapBelow, card } = layout;
     const heights = `--rl-heading:${headingHeight}px;--rl-shelf:${shelfHeight}px;--rl-gap:${gapBelow}px`;
     setData(this.element, { large: layout.isLarge, hats: card.hasHat, overflows: width > this.width });
@@ -122,7 +124,7 @@ export class Logs {
         ${headingParts(layout, scene.framed)}
       </div>
       <div class="rl-ledger-rows" role="rowgroup">
-        ${Object.keys(frame.servers).map((id) => this.#rowPart(id, layout, scene))}
+        ${Object.keys(frame.servers).map((id) => this.#rowPart(id, layout, scene, versions))}
       </div>`;
     fill(this.#sheet)`
       <div class="rl-ledger-sheet" style="width:${width}px;height:${height}px;${heights}">
@@ -156,17 +158,22 @@ export class Logs {
       showsRequest,
       framed: (focus ? focus.index : overwritten) ?? (watchedIndex || disputed),
       chosen: this.#reader.index,
-      showsProgress: parts.has("progress"),
+      showsProgress: parts.hasChosen("progress") || (parts.has("progress") && (isLarge || this.#hasRoomForProgress)),
       showsVotes: parts.showsVotes,
     };
+  }
+
+  get #hasRoomForProgress() {
+    return compactLogsHeight(Object.keys(this.#frame.servers).length, true) <= this.maxHeight;
   }
 
   /**
    * @param {string} id
    * @param {LogLayout} layout
    * @param {LogScene} scene
+   * @param {import("./log_cells.js").Versions[]} versions
    */
-  #rowPart(id, layout, { arrival, deletion, chosen, showsProgress }) {
+  #rowPart(id, layout, { arrival, deletion, chosen, showsProgress }, versions) {
     const frame = this.#frame;
     const server = frame.servers[id];
     const progress = showsProgress && frame.servers[leaderOf(frame)]?.progress[id];
@@ -189,6 +196,7 @@ export class Logs {
         style="margin-top:${layout.gapAbove(id)}px">
         ${cardPart(frame, id, layout.card, onCardClicked)}
         ${server.last_index === 0 ? emptyShelf : cellParts(layout.columns, shelf)}
+        ${versionParts(versions, server)}
         ${progress && !hasTornSlip && progressPart(layout, progress)}
       </div>`;
   }

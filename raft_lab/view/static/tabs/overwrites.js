@@ -2,7 +2,7 @@
 
 import { integersBetween } from "../common/numbers.js";
 import { dueEvents, knownCommitIndex } from "../run/cluster.js";
-import { isSameEntry } from "../run/entries.js";
+import { contentOf, isSameEntry } from "../run/entries.js";
 
 /**
  * A copy on its way to a server that has another entry at that index.
@@ -63,8 +63,10 @@ export function disputedIndex({ disaster, servers }) {
   const disputed = all.flatMap((server) => {
     const committed = integersBetween(server.first_index, knownCommitIndex(server));
     const orders = committed.filter((index) => server.log[index]?.customer);
-    return orders.find((index) => all.some(({ log }) => log[index] && !isSameEntry(log[index], server.log[index]))) ??
-      [];
+    const isDisputed = (/** @type {number} */ index) => {
+      return all.some(({ log }) => log[index] && contentOf(log[index]) !== contentOf(server.log[index]));
+    };
+    return orders.find(isDisputed) ?? [];
   });
   return disputed.length ? Math.min(...disputed) : 0;
 }

@@ -1,4 +1,7 @@
-/** The tabs below the picture. Only the open tab is painted, and the tab that the user chose last opens next time. */
+/**
+ * The views of a run. Those that the notebook has chosen are on the desk, and "More" shows the others below it. Only
+ * open tabs are painted, and the tab that the user chose last opens next time.
+ */
 
 import { fill, followWidth, make, markup, setVisible, uniqueId } from "../common/dom.js";
 import { consume, horizontalDirection } from "../common/keyboard.js";
@@ -26,13 +29,10 @@ const DEFAULT_TAB = "logs";
 const STORAGE_KEY = "raft_lab view";
 
 export class Tabs {
-  element = make("section", { class: "rl-views" });
   /** The logs at full size, which the lab shows in place of the floor. */
   largeLogs = make("div", { class: "rl-large-logs", hidden: "" });
   #largeView;
-  #id = uniqueId("rl");
-  /** The name of the open tab. */
-  #current;
+  #rows;
   /**
    * The step on screen, as the arguments for a view's `update`.
    * @type {Parameters<View["update"]> | undefined}
@@ -45,22 +45,20 @@ export class Tabs {
    * @param {LogsHost["onClick"]} [onClick] takes a click on a server's card in the logs
    */
   constructor(session, parts, onClick = () => {}) {
-    this.parts = parts;
-    this.#current = parts.showsAll ? rememberedTab() : DEFAULT_TAB;
-    this.views = new Map(TABS.map(({ name, View }) => [name, new View(session, { parts, onClick, isLarge: false })]));
+    const isShown = (/** @type {string} */ name) => parts.has(name) && !(name === "logs" && this.#isLarge);
+    this.#rows = [true, false].map((isChosen) => {
+      const tabs = TABS.filter(({ name }) => parts.hasChosen(name) === isChosen);
+      return new TabRow(tabs, session, { parts, onClick, isLarge: false }, isShown);
+    });
+    [this.element, this.moreElement] = this.#rows.map(({ element }) => element);
     this.#largeView = new Logs(session, { parts, onClick, isLarge: true });
     this.largeLogs.append(this.#largeView.element);
-    this.element.addEventListener("keydown", (event) => this.#onKey(event));
-    const stopFollowingTabs = followWidth(this.element, (width) => {
-      for (const view of this.views.values()) view.width = width;
-      this.repaintView();
-    });
     const stopFollowingLargeLogs = followWidth(this.largeLogs, (width) => {
       this.#largeView.width = width;
-      this.repaintView();
+      this.#repaintLargeLogs();
     });
     this.close = () => {
-      stopFollowingTabs();
+      for (const row of this.#rows) row.close();
       stopFollowingLargeLogs();
     };
   }
@@ -72,15 +70,24 @@ export class Tabs {
   setLarge(isLarge) {
     if (isLarge === this.#isLarge) return;
     setVisible(this.largeLogs, isLarge);
-    if (!isLarge) this.#current = DEFAULT_TAB;
-    this.#paint();
+    for (const row of this.#rows) row.show(this.#step, isLarge ? undefined : DEFAULT_TAB);
+    this.#repaintLargeLogs();
+  }
+
+  /** @param {number} maxHeight how high the logs on the desk may be */
+  limitLogs(maxHeight) {
+    const [desk] = this.#rows;
+    const logs = desk.views.get("logs");
+    if (!(logs instanceof Logs) || maxHeight === logs.maxHeight) return;
+    logs.maxHeight = maxHeight;
+    desk.repaintView();
   }
 
   /** @param {number} maxHeight how high the large logs may be */
   limitLargeLogs(maxHeight) {
     if (maxHeight === this.#largeView.maxHeight) return;
     this.#largeView.maxHeight = maxHeight;
-    if (this.#isLarge) this.repaintView();
+    this.#repaintLargeLogs();
   }
 
   get #isLarge() {
@@ -88,35 +95,81 @@ export class Tabs {
   }
 
   /**
-   * Show a step in the open tab.
+   * Show a step in the open tabs.
    * @param {Frame} frame
    * @param {Frame | undefined} before
    * @param {ChangedFields} changed
    */
   update(frame, before, changed) {
     this.#step = [frame, before, changed];
+    for (const row of this.#rows) row.show(this.#step);
+    this.#repaintLargeLogs();
+  }
+
+  /** Show the same step again, because the branch has grown beyond it. */
+  repaintView() {
+    for (const row of this.#rows) row.repaintView();
+    this.#repaintLargeLogs();
+  }
+
+  #repaintLargeLogs() {
+    if (this.#step && this.#isLarge) this.#largeView.update(...this.#step);
+  }
+}
+
+/** Several views, of which one is open. */
+class TabRow {
+  element = make("section", { class: "rl-views", hidden: "" });
+  #id = uniqueId("rl");
+  /** The name of the open tab. */
+  #current;
+  /** @type {Parameters<View["update"]> | undefined} */
+  #step;
+
+  /**
+   * @param {typeof TABS} tabs
+   * @param {Session} session
+   * @param {LogsHost} host
+   * @param {(name: string) => boolean} isShown
+   */
+  constructor(tabs, session, host, isShown) {
+    this.tabs = tabs;
+    this.isShown = isShown;
+    this.#current = host.parts.showsAll ? rememberedTab() : DEFAULT_TAB;
+    this.views = new Map(tabs.map(({ name, View }) => [name, new View(session, host)]));
+    this.element.addEventListener("keydown", (event) => this.#onKey(event));
+    this.close = followWidth(this.element, (width) => {
+      for (const view of this.views.values()) view.width = width;
+      this.repaintView();
+    });
+  }
+
+  /**
+   * @param {Parameters<View["update"]> | undefined} step
+   * @param {string} [name] of the tab to open, if this row has it
+   */
+  show(step, name = "") {
+    this.#step = step;
+    if (this.views.has(name)) this.#current = name;
     this.#paint();
   }
 
-  /** Show the same step again, because the branch has grown beyond it, or the width has changed. */
   repaintView() {
-    if (!this.#step) return;
-    if (this.#isLarge) this.#largeView.update(...this.#step);
-    if (!this.element.hidden) this.views.get(this.#current)?.update(...this.#step);
+    if (this.#step && !this.element.hidden) this.views.get(this.#current)?.update(...this.#step);
   }
 
-  /** Return the names of the tabs that the notebook chose and that have something to show at this step. */
+  /** Return the names of the tabs that have something to show at this step. */
   #availableTabs() {
     const [frame] = this.#step ?? [];
-    const chosen = TAB_NAMES.filter((name) => this.parts.has(name) && !(name === "logs" && this.#isLarge));
-    if (!frame) return chosen;
-    return chosen.filter((name) => this.views.get(name)?.fits?.(frame) ?? true); // a view without `fits` always fits
+    const shown = [...this.views.keys()].filter(this.isShown);
+    if (!frame) return shown;
+    return shown.filter((name) => this.views.get(name)?.fits?.(frame) ?? true); // a view without `fits` always fits
   }
 
   #paint() {
     const available = this.#availableTabs();
     if (!available.includes(this.#current)) this.#current = available[0] ?? DEFAULT_TAB;
-    const buttons = TABS.map(({ name, label }) => this.#buttonPart(name, label, available.includes(name)));
+    const buttons = this.tabs.map(({ name, label }) => this.#buttonPart(name, label, available.includes(name)));
     const panels = [...this.views].map(([name, view]) => this.#panelPart(name, view));
     setVisible(this.element, available.length > 0);
     fill(this.element)`
