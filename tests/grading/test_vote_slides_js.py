@@ -52,7 +52,7 @@ def test_the_answer_comes_only_after_the_discussion(browser):
     page = browser.new_page(viewport=PROJECTOR)
     page.set_content(lecture_page(CLASS, "Week 1"))
     trap = TRAPS["old-term"][1]
-    for step in ("Vote", "Discuss"):
+    for step in ("Think", "Discuss"):
         expect(page.get_by_role("region")).to_have_accessible_name(f"Decision 1 of 3: {step}")
         expect(page.get_by_role("listitem")).to_have_text(["A Vote", "B Refuse"])
         spoken = page.locator("body").aria_snapshot()
@@ -67,7 +67,28 @@ def test_the_answer_comes_only_after_the_discussion(browser):
 
     page.keyboard.press("PageUp")
     page.get_by_role("button", name="Back").click()
-    expect(page.get_by_role("region")).to_have_accessible_name("Decision 1 of 3: Vote")
+    expect(page.get_by_role("region")).to_have_accessible_name("Decision 1 of 3: Think")
+
+
+def test_space_turns_the_slides_and_a_reload_stays_on_one(browser, tmp_path):
+    (tmp_path / "lecture.html").write_text(lecture_page(CLASS, "Week 1"), encoding="utf-8")
+    page = browser.new_page(viewport=PROJECTOR)
+    page.goto((tmp_path / "lecture.html").as_uri())
+    slide = page.get_by_role("region")
+    expect(slide.get_by_text("Vote", exact=True)).to_have_count(0)  # it would look like the chosen option
+    for key in ("Space", "Space", "Shift+Space"):
+        page.keyboard.press(key)
+    page.reload()
+    expect(slide).to_have_accessible_name("Decision 1 of 3: Discuss")
+    page.get_by_role("button", name="Back").press("Space")
+    expect(slide).to_have_accessible_name("Decision 1 of 3: Think")
+
+
+def test_the_class_page_fits_a_small_phone(browser):
+    page = browser.new_page(viewport={"width": 340, "height": 660})
+    page.set_content(class_page(CLASS, {}, has_lecture=True))
+    page.evaluate("document.querySelectorAll('details').forEach((fold) => fold.open = true)")
+    assert page.evaluate("document.documentElement.scrollWidth") == 340
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])
