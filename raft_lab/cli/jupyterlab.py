@@ -91,7 +91,8 @@ def jupyterlab_environment() -> dict[str, str]:
     """Return the environment variables for JupyterLab."""
     environment = dict(os.environ)
     # Our default settings keep JupyterLab from asking about news, in a window that would cover the first lesson.
-    # They also open Markdown pages rendered, and save every few seconds. The user's own settings still win.
+    # They also open Markdown pages rendered, leave room for whole file names, and save every few seconds.
+    # The user's own settings still win.
     _put_first(environment, "JUPYTER_CONFIG_PATH", str(FOR_JUPYTER))
     # Installing copies our extensions into the environment, but `git pull` changes only those in the package.
     _put_first(environment, "JUPYTER_PATH", str(FOR_JUPYTER))

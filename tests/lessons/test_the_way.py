@@ -57,10 +57,10 @@ def test_the_leader_that_is_cut_off_loses_its_command():
     split.propose("lost")
     split.run(2000)
     assert split.leader != old
-    assert "lost" in [entry.value for _, entry in split[old].log]
+    assert "lost" in [getattr(entry.value, "op", "") for _, entry in split[old].log]
     split.heal()
     split.run(2000)
-    assert "lost" not in [entry.value for _, entry in split[old].log]
+    assert "lost" not in [getattr(entry.value, "op", "") for _, entry in split[old].log]
 
 
 def test_without_the_rule_the_recipe_loses_a_committed_command():
