@@ -9,8 +9,8 @@ const CODE_FONT = 'ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace'
 export const SMALLEST_SIZE = 12;
 export const MEDIUM = 500;
 export const BOLD = 700;
-/** A text that is too wide is condensed down to this fraction of its width. Beyond that, it loses its end. */
-const NARROWEST = 0.8;
+/** A text that is too wide is condensed down to this fraction. Then it gets smaller, and at last it loses its end. */
+export const NARROWEST = 0.8;
 
 /**
  * @typedef {object} TextStyle
@@ -28,20 +28,37 @@ const TYPICAL_LETTER_WIDTH = 0.6;
 
 const ruler = globalThis.document?.createElement("canvas").getContext("2d");
 
-const measure = remembered((/** @type {string} */ text, /** @type {string} */ font) => {
-  if (!ruler) return undefined;
-  ruler.font = font;
-  return ruler.measureText(text).width;
-});
+const measure = remembered(
+  (/** @type {string} */ text, /** @type {string} */ font) => {
+    if (!ruler) return undefined;
+    ruler.font = font;
+    return ruler.measureText(text).width;
+  },
+);
 
 /**
  * Return how wide a text is drawn.
  * @param {string} text
  * @param {TextStyle} [style]
  */
-export function textWidth(text, { size = SMALLEST_SIZE, weight = 400, isCode = false, room = Infinity } = {}) {
-  const width = measure(text, `${weight} ${size}px ${isCode ? CODE_FONT : FONT}`);
+export function textWidth(
+  text,
+  { size = SMALLEST_SIZE, weight = 400, isCode = false, room = Infinity } = {},
+) {
+  const width = measure(
+    text,
+    `${weight} ${size}px ${isCode ? CODE_FONT : FONT}`,
+  );
   return Math.min(room, width ?? text.length * size * TYPICAL_LETTER_WIDTH);
+}
+
+/**
+ * Return whether a text fits into its room at this size, if necessary condensed.
+ * @param {string} text
+ * @param {TextStyle} style
+ */
+export function isWhole(text, { room = Infinity, ...font }) {
+  return textWidth(text, font) <= room / NARROWEST;
 }
 
 /**
@@ -51,12 +68,19 @@ export function textWidth(text, { size = SMALLEST_SIZE, weight = 400, isCode = f
  * @param {TextStyle} [style]
  */
 export function textPart({ x, y }, text, style = {}) {
-  const { size = SMALLEST_SIZE, weight, isCode, colour = INK, anchor, room = Infinity, className } = style;
+  const { weight, isCode, colour = INK, anchor, room = Infinity, className } = style;
+  let { size = SMALLEST_SIZE } = style;
+  while (size > SMALLEST_SIZE && !isWhole(text, { ...style, size })) {
+    size = Math.max(SMALLEST_SIZE, size - 1);
+  }
   const font = { size, weight, isCode };
   const shown = shortenedTo(room / NARROWEST, text, font);
   const isCondensed = textWidth(shown, font) > room;
   return markup`
-    <text x=${x} y=${y} class=${[className, isCode && "rl-code"]} fill=${colour} font-size=${size} font-weight=${weight}
+    <text x=${x} y=${y} class=${[
+    className,
+    isCode && "rl-code",
+  ]} fill=${colour} font-size=${size} font-weight=${weight}
       text-anchor=${anchor} textLength=${isCondensed && room} lengthAdjust=${isCondensed && "spacingAndGlyphs"}>
       ${shown}
     </text>`;
@@ -73,7 +97,8 @@ export function linesOf(text, width, style = {}) {
   const lines = [];
   for (const word of text.split(" ").filter(Boolean)) {
     const longerLine = `${lines.at(-1)} ${word}`;
-    const fitsIntoLastLine = lines.length > 0 && textWidth(longerLine, { ...style, room: Infinity }) <= width;
+    const fitsIntoLastLine = lines.length > 0 &&
+      textWidth(longerLine, { ...style, room: Infinity }) <= width;
     if (fitsIntoLastLine) lines[lines.length - 1] = longerLine;
     else lines.push(word);
   }

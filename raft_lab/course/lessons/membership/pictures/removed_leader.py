@@ -45,7 +45,7 @@ def removed_leader_picture() -> Picture:
             director.lose_all().attempt("heartbeat", "S1").ask("S1", follower)
         shots.append(_shot(cluster, *caption))
     words = "Ada removes the leader S1. *Drag through the replies. When can S1 stop leading?*"
-    stretches = [Stretch(f"“{entry}” reaches…", 1, _LISTS["new list"]) for entry in _WORDS.values()]
+    stretches = [Stretch(f"“{entry}” reaches:", 1, _LISTS["new list"]) for entry in _WORDS.values()]
     rail = Rail("Replies", list(_MOMENTS), stretches=stretches)
     return rows_picture("The leader has to go", rail, Side("Raft’s rule", words, shots), goal="saved")
 

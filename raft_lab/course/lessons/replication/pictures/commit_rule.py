@@ -46,7 +46,7 @@ def figure_8_picture() -> Picture:
     mos = [_shot(run) for run in _crashes(cluster, without(Shop, "current-term commit"))]
     rafts = [_shot(run) for run in _crashes(cluster, Shop)]
     positions = ["before any copy", *(f"after {_ENTRIES[index][0]} reaches {name}" for index, name in _COPIES)]
-    stretches = [Stretch(f"S1 copies {words} to…", term, _FOLLOWERS) for words, term in _ENTRIES.values()]
+    stretches = [Stretch(f"S1 copies {words} to:", term, _FOLLOWERS) for words, term in _ENTRIES.values()]
     return rows_picture(
         "Figure 8",
         Rail("S1 crashes", positions, _AT_MOS_TICKET, stretches),

@@ -12,7 +12,7 @@ import {
   SOFT,
 } from "../../../../view/static/art/pen.js";
 import { SMALL_TICKET_PART } from "../../../../view/static/art/props.js";
-import { BOLD, textPart } from "../../../../view/static/art/text.js";
+import { BOLD, isWhole, textPart } from "../../../../view/static/art/text.js";
 import { markup } from "../../../../view/static/common/dom.js";
 import { hueOf } from "../../../../view/static/common/theme.js";
 import { MARGIN } from "./layout.js";
@@ -24,25 +24,47 @@ import { MARGIN } from "./layout.js";
  * @param {import("../handle.js").Handle<Shot>} handle
  * @param {import("./layout.js").Layout} layout
  */
-export function labelledRailPart({ label, positions, stretches }, handle, { rail, isPhone, width }) {
+export function labelledRailPart(
+  { label, positions, stretches },
+  handle,
+  { rail, isPhone, width },
+) {
   const step = (rail.right - rail.left) / (positions.length - 1);
   const xOf = (/** @type {number} */ position) => rail.left + position * step;
   const { position } = handle.place;
   const size = isPhone ? 12 : 15;
   const above = rail.y - 23;
 
+  // On a crowded rail, only the chosen number keeps its unit.
+  const isCrowded = positions.some((words) => !isWhole(words, { size, weight: BOLD, room: step - 6 }));
   const stops = positions.map((words, stop) => {
-    const look = stop === position ? { weight: BOLD } : { colour: SOFT };
-    return textPart({ x: xOf(stop), y: above }, words, { ...look, size, anchor: "middle", room: step - 6 });
+    const bare = isCrowded ? words.replace(/^(\d+) .*/, "$1") : words;
+    const room = bare === words ? step - 6 : 2 * rail.left - 4;
+    const [shown, look] = stop === position ? [words, { weight: BOLD }] : [bare, { colour: SOFT }];
+    return textPart({ x: xOf(stop), y: above }, shown, {
+      ...look,
+      size,
+      anchor: "middle",
+      room,
+    });
   });
   const stations = stretches.map(({ words, term, servers }, number) => {
     const first = number * servers.length;
     const pills = servers.map((name, place) => {
-      const pill = stationPart(name, first + place < position, isPhone ? 24 : 46, size);
+      const pill = stationPart(
+        name,
+        first + place < position,
+        isPhone ? 24 : 46,
+        size,
+      );
       return placedPart({ x: xOf(first + place + 0.5), y: rail.y }, pill);
     });
     const middle = { x: xOf(first + servers.length / 2), y: above };
-    const heading = textPart(middle, words, { size, anchor: "middle", room: servers.length * step });
+    const heading = textPart(middle, words, {
+      size,
+      anchor: "middle",
+      room: servers.length * step - 8,
+    });
     return markup`<g data-hue=${hueOf(term)}>${heading}${pills}</g>`;
   });
 
@@ -51,10 +73,22 @@ export function labelledRailPart({ label, positions, stretches }, handle, { rail
   const ticketWords = isPhone ? "Ben’s ticket" : "from here on, Ben has a ticket";
   const ticket = markup`
     ${placedPart({ x: 0, y: 0, scale: 1.4 }, SMALL_TICKET_PART)}
-    ${textPart({ x: 17, y: 5 }, ticketWords, { size: isPhone ? 12 : 14, room: width - MARGIN - 17 - ticketX })}`;
+    ${
+    textPart({ x: 17, y: 5 }, ticketWords, {
+      size: isPhone ? 12 : 14,
+      room: width - MARGIN - 17 - ticketX,
+    })
+  }`;
   const labelPlace = { x: MARGIN + 2, y: rail.y + (isPhone ? 31 : 6) };
   return markup`
-    ${textPart(labelPlace, label, { size: size + 1, weight: BOLD, colour: ACCENT, room: 130 })}
+    ${
+    textPart(labelPlace, label, {
+      size: size + 1,
+      weight: BOLD,
+      colour: ACCENT,
+      room: 130,
+    })
+  }
     ${handle.railPart(rail)}
     ${stretches.length > 0 ? stations : stops}
     ${firstWithTicket > 0 && placedPart({ x: ticketX, y: rail.y + 25 }, ticket)}`;
@@ -68,6 +102,19 @@ export function labelledRailPart({ label, positions, stretches }, handle, { rail
  */
 function stationPart(name, isReached, width, size) {
   return markup`
-    ${shapePart(centredPath(width, 24, 11), isReached ? HUE : CARD, isReached ? INK : HUE)}
-    ${textPart({ x: 0, y: 5 }, name, { size, weight: BOLD, anchor: "middle", colour: isReached ? ON_HUE : SOFT })}`;
+    ${
+    shapePart(
+      centredPath(width, 24, 11),
+      isReached ? HUE : CARD,
+      isReached ? INK : HUE,
+    )
+  }
+    ${
+    textPart({ x: 0, y: 5 }, name, {
+      size,
+      weight: BOLD,
+      anchor: "middle",
+      colour: isReached ? ON_HUE : SOFT,
+    })
+  }`;
 }
