@@ -38,26 +38,8 @@ import { BOLD, isWhole, NARROWEST, textPart, textWidth } from "./text.js";
 
 /** `upper` and `lower` are the middles of the two lines. `face` is the width of a face. */
 const SLIP_SIZES = {
-  compact: {
-    height: 33,
-    padding: 5,
-    textSize: 12,
-    upper: -8,
-    lower: 7.5,
-    chip: 14,
-    face: 28,
-    narrowest: 132,
-  },
-  large: {
-    height: 50,
-    padding: 8,
-    textSize: 14,
-    upper: -10,
-    lower: 11,
-    chip: 18,
-    face: 38,
-    narrowest: 160,
-  },
+  compact: { height: 33, padding: 5, textSize: 12, upper: -8, lower: 7.5, chip: 14, face: 28, narrowest: 132 },
+  large: { height: 50, padding: 8, textSize: 14, upper: -10, lower: 11, chip: 18, face: 38, narrowest: 160 },
 };
 /** As in slips.css. */
 const CELL_WIDTHS = { tiny: 38, narrow: 52, wide: 94 };
@@ -111,13 +93,9 @@ export function fullSlipWidth(entry, isLarge) {
   const { head, tail, headStyle, tailStyle } = titleOf(entry, isLarge);
   const upper = textWidth(head, headStyle) + SPACE + textWidth(tail, tailStyle);
   const usualState = entry.customer ? "sold out" : "committed";
-  const longestState = textWidth(entry.identity ? "from a vote" : usualState, {
-    weight: BOLD,
-  });
-  const lower = chipWidth(`term ${entry.term}`) + SPACE + SIGN_WIDTH +
-    longestState;
-  const needed = 2 * padding + (entry.customer ? face + SPACE : 0) +
-    Math.max(upper, lower);
+  const longestState = textWidth(entry.identity ? "from a vote" : usualState, { weight: BOLD });
+  const lower = chipWidth(`term ${entry.term}`) + SPACE + SIGN_WIDTH + longestState;
+  const needed = 2 * padding + (entry.customer ? face + SPACE : 0) + Math.max(upper, lower);
   return clamp(Math.ceil(needed), narrowest, WIDEST_SLIP);
 }
 
@@ -126,20 +104,13 @@ export function fullSlipWidth(entry, isLarge) {
  * room, the slip adds the seat and the state. Without, it drops the name.
  * @type {(entry: Entry, state: SlipState, shape: SlipShape, isWorried?: boolean) => Content[]}
  */
-export const entrySlipPart = remembered(
-  (entry, state, shape, isWorried = false) => {
-    if (shape.form === "term") return termBoxPart(entry, state, shape);
-    const calmMood = entry.outcome === "sold out" ? "sad" : "calm";
-    const shownState = state.isUnknown ? undefined : state;
-    const content = contentPart(
-      entry,
-      shape,
-      isWorried ? "worried" : calmMood,
-      shownState,
-    );
-    return [...paperPart(shape, state.isCommitted), ...content];
-  },
-);
+export const entrySlipPart = remembered((entry, state, shape, isWorried = false) => {
+  if (shape.form === "term") return termBoxPart(entry, state, shape);
+  const calmMood = entry.outcome === "sold out" ? "sad" : "calm";
+  const shownState = state.isUnknown ? undefined : state;
+  const content = contentPart(entry, shape, isWorried ? "worried" : calmMood, shownState);
+  return [...paperPart(shape, state.isCommitted), ...content];
+});
 
 /**
  * Describe an entry that fills a cell of a grid. `slips.css` shows the form that the cell has room for.
@@ -166,18 +137,14 @@ export function contentPart(entry, shape, mood, state) {
   if (shape.form === "slim" || shape.width < NARROWEST_WITH_WORDS) {
     const { customer } = entry;
     const scale = shape.isLarge ? 1.3 * TINY_FACE_SCALE : TINY_FACE_SCALE;
-    const face = customer &&
-      placedPart({ x: 0, y: 1, scale }, facePart(customer, mood));
+    const face = customer && placedPart({ x: 0, y: 1, scale }, facePart(customer, mood));
     /** @type {TextStyle} */
     const style = { colour: SOFT, anchor: "middle", room: shape.width - SPACE };
     const hasWord = shape.form === "slim" || !state;
     const titles = shortTitlesOf(entry);
-    const title = titles.find((words) => isWhole(words, style)) ?? titles[0];
+    const title = titles.find((words) => !words.startsWith("…") && isWhole(words, style)) ?? titles[0];
     const sign = hasWord
-      ? textPart({ x: 0, y: TO_BASELINE }, title, {
-        ...style,
-        size: shape.width < 70 ? 12 : 14,
-      })
+      ? textPart({ x: 0, y: TO_BASELINE }, title, { ...style, size: shape.width < 70 ? 12 : 14 })
       : signOf(state);
     return tinyPart(face || sign, String(entry.term || ""), shape);
   }
@@ -200,39 +167,19 @@ function fullPart(entry, shape, mood, state) {
   // Commands often differ at the end, so the tail keeps up to half of the line.
   const tailWidth = textWidth(tail, { ...tailStyle, room: (right - left) / 2 });
   const headRoom = right - left - SPACE - tailWidth;
-  const tailLeft = left + textWidth(head, { ...headStyle, room: headRoom }) +
-    SPACE;
+  const tailLeft = left + textWidth(head, { ...headStyle, room: headRoom }) + SPACE;
   // A result matters more than the word "term".
   const result = state?.isCommitted ? entry.outcome ?? "" : "";
-  const resultRoom = right + 2 - left - chipWidth(`term ${term}`) - SPACE -
-    SIGN_WIDTH;
+  const resultRoom = right + 2 - left - chipWidth(`term ${term}`) - SPACE - SIGN_WIDTH;
   const chip = !result || isWhole(result, { weight: BOLD, room: resultRoom }) ? `term ${term}` : `t${term}`;
   const stateLeft = term > 0 ? left + chipWidth(chip) + SPACE : left;
-  const facePlace = {
-    x: edge + face / 2 - 1,
-    y: face / 16,
-    scale: face / FACE_WIDTH,
-  };
+  const facePlace = { x: edge + face / 2 - 1, y: face / 16, scale: face / FACE_WIDTH };
   return markup`
     ${customer && placedPart(facePlace, facePart(customer, mood))}
-    ${
-    textPart({ x: left, y: upper + TO_BASELINE }, head, {
-      ...headStyle,
-      room: headRoom,
-    })
-  }
-    ${
-    tail &&
-    textPart({ x: tailLeft, y: upper + TO_BASELINE }, tail, {
-      ...tailStyle,
-      room: right - tailLeft + 1,
-    })
-  }
+    ${textPart({ x: left, y: upper + TO_BASELINE }, head, { ...headStyle, room: headRoom })}
+    ${tail && textPart({ x: tailLeft, y: upper + TO_BASELINE }, tail, { ...tailStyle, room: right - tailLeft + 1 })}
     ${term > 0 && chipPart({ x: left, y: lower }, chip, right - left, shape)}
-    ${
-    state &&
-    statePart({ x: stateLeft, y: lower }, entry, state, right - stateLeft + 2)
-  }`;
+    ${state && statePart({ x: stateLeft, y: lower }, entry, state, right - stateLeft + 2)}`;
 }
 
 /**
@@ -247,37 +194,22 @@ function smallPart(entry, shape, mood, state) {
   const edge = SPACE - shape.width / 2;
   const right = -edge;
   const chip = chipWidth(`term ${term}`);
-  const hasWholeFace = Boolean(customer) &&
-    face + SPACE + NARROWEST * chip <= right - edge;
+  const hasWholeFace = Boolean(customer) && face + SPACE + NARROWEST * chip <= right - edge;
   const faceWidth = hasWholeFace ? face : 0.62 * face;
-  const facePlace = {
-    x: edge + faceWidth / 2,
-    y: hasWholeFace ? face / 16 : upper + 1,
-    scale: faceWidth / FACE_WIDTH,
-  };
+  const facePlace = { x: edge + faceWidth / 2, y: hasWholeFace ? face / 16 : upper + 1, scale: faceWidth / FACE_WIDTH };
   const left = hasWholeFace ? edge + face + SPACE : edge;
   const signY = left + chip + SIGN_WIDTH <= right ? lower : upper;
   const wordLeft = customer ? edge + faceWidth + SPACE : edge;
-  const room = right - wordLeft -
-    (state && signY === upper ? SIGN_WIDTH - 1 : 0);
-  const ofText = {
-    isCode: entry.kind === "command",
-    colour: entry.kind === "no-op" ? SOFT : INK,
-  };
+  const room = right - wordLeft - (state && signY === upper ? SIGN_WIDTH - 1 : 0);
+  const ofText = { isCode: entry.kind === "command", colour: entry.kind === "no-op" ? SOFT : INK };
   const style = customer ? { size: hasWholeFace ? textSize : undefined, weight: BOLD } : ofText;
   const word = firstThatFits(shortTitlesOf(entry), room, style);
   const hasWord = !customer || textWidth(word) <= room;
   return markup`
     ${customer && placedPart(facePlace, facePart(customer, mood))}
-    ${
-    hasWord &&
-    textPart({ x: wordLeft, y: upper + TO_BASELINE }, word, { ...style, room })
-  }
+    ${hasWord && textPart({ x: wordLeft, y: upper + TO_BASELINE }, word, { ...style, room })}
     ${state && placedPart({ x: right - 6, y: signY }, signOf(state))}
-    ${
-    term > 0 &&
-    chipPart({ x: left, y: lower }, `term ${term}`, right - left, shape)
-  }`;
+    ${term > 0 && chipPart({ x: left, y: lower }, `term ${term}`, right - left, shape)}`;
 }
 
 /**
@@ -290,24 +222,11 @@ function termBoxPart({ term }, { isCommitted }, { width, isLarge }) {
   const height = Math.min(slipSize(isLarge).height, 40);
   const size = width < 28 ? 13 : 17;
   /** @type {TextStyle} */
-  const style = {
-    size,
-    weight: BOLD,
-    colour: ON_HUE,
-    anchor: "middle",
-    room: width - 2,
-    className: "rl-cell-chip",
-  };
+  const style = { size, weight: BOLD, colour: ON_HUE, anchor: "middle", room: width - 2, className: "rl-cell-chip" };
   return markup`
     ${shapePart(centredPath(width, height, 5), HUE, "none")}
     ${textPart({ x: 0, y: size * 0.35 - 3 }, String(term), style)}
-    ${
-    isCommitted &&
-    placedPart(
-      { x: 0, y: height / 2 - 7 },
-      strokePart("M-4 0l3 3 5-6", ON_HUE, 1.8),
-    )
-  }`;
+    ${isCommitted && placedPart({ x: 0, y: height / 2 - 7 }, strokePart("M-4 0l3 3 5-6", ON_HUE, 1.8))}`;
 }
 
 /**
@@ -318,9 +237,7 @@ function termBoxPart({ term }, { isCommitted }, { width, isLarge }) {
 export function tinyPart(sign, terms, shape) {
   const { upper, lower } = slipSize(shape.isLarge);
   const room = shape.width - SPACE;
-  const words = firstThatFits([`term ${terms}`, `t${terms}`], room, {
-    weight: BOLD,
-  });
+  const words = firstThatFits([`term ${terms}`, `t${terms}`], room, { weight: BOLD });
   const left = -Math.min(room, chipWidth(words)) / 2;
   return markup`${placedPart({ x: 0, y: upper }, sign)}${terms && chipPart({ x: left, y: lower }, words, room, shape)}`;
 }
@@ -350,21 +267,9 @@ export function chipPart({ x, y }, words, room, { isLarge }) {
   const height = slipSize(isLarge).chip;
   const width = Math.min(room, chipWidth(words));
   /** @type {TextStyle} */
-  const style = {
-    weight: BOLD,
-    colour: ON_HUE,
-    anchor: "middle",
-    room: width - 2,
-    className: "rl-cell-chip",
-  };
+  const style = { weight: BOLD, colour: ON_HUE, anchor: "middle", room: width - 2, className: "rl-cell-chip" };
   return markup`
-    ${
-    shapePart(
-      roundedPath({ x, y: y - height / 2, width, height }, 4.5),
-      HUE,
-      "none",
-    )
-  }
+    ${shapePart(roundedPath({ x, y: y - height / 2, width, height }, 4.5), HUE, "none")}
     ${textPart({ x: x + width / 2, y: y + TO_BASELINE }, words, style)}`;
 }
 
@@ -372,10 +277,7 @@ export function chipPart({ x, y }, words, room, { isLarge }) {
 export function signOf({ isCommitted, isOnDisk, hasFailed }) {
   const ofResult = hasFailed ? CROSS_PART : TICK_PART;
   const ofCommit = isCommitted ? ofResult : HOURGLASS_PART;
-  const sign = placedPart(
-    { x: 0, y: 0, scale: 0.76 },
-    isOnDisk ? ofCommit : NOT_ON_DISK_PART,
-  );
+  const sign = placedPart({ x: 0, y: 0, scale: 0.76 }, isOnDisk ? ofCommit : NOT_ON_DISK_PART);
   return markup`<g class="rl-cell-sign">${sign}</g>`;
 }
 
@@ -391,17 +293,10 @@ function statePart({ x, y }, entry, state, room) {
   const note = textWidth(state.note ?? "", { weight: BOLD }) <= room - SIGN_WIDTH ? state.note : undefined;
   const look = state.isCommitted || note ? { weight: BOLD } : { colour: SOFT };
   const words = state.isOnDisk ? note ?? ofCommit : "not on disk";
-  const style = {
-    ...look,
-    room: room - SIGN_WIDTH,
-    className: "rl-cell-state",
-  };
+  const style = { ...look, room: room - SIGN_WIDTH, className: "rl-cell-state" };
   return markup`
     ${placedPart({ x: x + 6, y }, signOf(state))}
-    ${
-    isWhole(words, style) &&
-    textPart({ x: x + SIGN_WIDTH, y: y + TO_BASELINE }, words, style)
-  }`;
+    ${isWhole(words, style) && textPart({ x: x + SIGN_WIDTH, y: y + TO_BASELINE }, words, style)}`;
 }
 
 // Words
@@ -416,28 +311,13 @@ function titleOf(entry, isLarge) {
   const size = slipSize(isLarge).textSize;
   const [head, tail] = entryLines(entry);
   if (entry.customer) {
-    return {
-      head,
-      tail: tail && `· ${tail}`,
-      headStyle: { size, weight: BOLD },
-      tailStyle: { size },
-    };
+    return { head, tail: tail && `· ${tail}`, headStyle: { size, weight: BOLD }, tailStyle: { size } };
   }
   if (entry.kind === "no-op") {
-    return {
-      head,
-      tail,
-      headStyle: { size, colour: SOFT },
-      tailStyle: { size, colour: SOFT },
-    };
+    return { head, tail, headStyle: { size, colour: SOFT }, tailStyle: { size, colour: SOFT } };
   }
   if (entry.kind === "configuration") {
-    return {
-      head,
-      tail: membersText(entry.text),
-      headStyle: { size },
-      tailStyle: { size, weight: BOLD },
-    };
+    return { head, tail: membersText(entry.text), headStyle: { size }, tailStyle: { size, weight: BOLD } };
   }
   const code = { size: size - (isLarge ? 1 : 0), isCode: true };
   return { head, tail, headStyle: code, tailStyle: { ...code, weight: BOLD } };
@@ -452,12 +332,8 @@ function shortTitlesOf(entry) {
   if (entry.kind === "no-op") return ["no-op"];
   if (entry.kind === "configuration") return membersTitles(entry.text);
   const title = entryLines(entry).join(" ").trim();
-  if (entry.lines?.[0] === "new session") {
-    return [title, "new session", "session"];
-  }
-  if (entry.kind === "words" && title.includes(": ")) {
-    return [title, title.split(": ")[1]]; // "Cleo: seat 15"
-  }
+  if (entry.lines?.[0] === "new session") return [title, "new session", "session"];
+  if (entry.kind === "words" && title.includes(": ")) return [title, title.split(": ")[1]]; // "Cleo: seat 15"
   const words = title.split(" ");
   const withoutSpaces = title.replace(" = ", "=");
   return words.length > 1 ? [title, withoutSpaces, `…${words.at(-1)}`] : [title];
@@ -470,8 +346,7 @@ function shortTitlesOf(entry) {
  * @param {TextStyle} style
  */
 export function firstThatFits(texts, room, style) {
-  return texts.find((text) => textWidth(text, style) <= room) ??
-    texts[texts.length - 1];
+  return texts.find((text) => textWidth(text, style) <= room) ?? texts[texts.length - 1];
 }
 
 /** @param {string} text a configuration as Python prints it */
@@ -480,19 +355,8 @@ function configurationLines(text) {
   if (!configuration) return ["members", text];
   const { old, voters, learners } = configuration;
   if (old.length) {
-    return [
-      "old + new",
-      old.length === voters.length ? "(both lists)" : `${old.length} → ${voters.length} voters`,
-    ];
+    return ["old + new", old.length === voters.length ? "(both lists)" : `${old.length} → ${voters.length} voters`];
   }
-  if (learners.length) {
-    return [
-      counted(voters.length, "voter"),
-      counted(learners.length, "learner"),
-    ];
-  }
-  return [
-    "members",
-    voters.length <= 3 ? voters.join(" ") : counted(voters.length, "voter"),
-  ];
+  if (learners.length) return [counted(voters.length, "voter"), counted(learners.length, "learner")];
+  return ["members", voters.length <= 3 ? voters.join(" ") : counted(voters.length, "voter")];
 }

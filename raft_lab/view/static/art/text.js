@@ -28,27 +28,19 @@ const TYPICAL_LETTER_WIDTH = 0.6;
 
 const ruler = globalThis.document?.createElement("canvas").getContext("2d");
 
-const measure = remembered(
-  (/** @type {string} */ text, /** @type {string} */ font) => {
-    if (!ruler) return undefined;
-    ruler.font = font;
-    return ruler.measureText(text).width;
-  },
-);
+const measure = remembered((/** @type {string} */ text, /** @type {string} */ font) => {
+  if (!ruler) return undefined;
+  ruler.font = font;
+  return ruler.measureText(text).width;
+});
 
 /**
  * Return how wide a text is drawn.
  * @param {string} text
  * @param {TextStyle} [style]
  */
-export function textWidth(
-  text,
-  { size = SMALLEST_SIZE, weight = 400, isCode = false, room = Infinity } = {},
-) {
-  const width = measure(
-    text,
-    `${weight} ${size}px ${isCode ? CODE_FONT : FONT}`,
-  );
+export function textWidth(text, { size = SMALLEST_SIZE, weight = 400, isCode = false, room = Infinity } = {}) {
+  const width = measure(text, `${weight} ${size}px ${isCode ? CODE_FONT : FONT}`);
   return Math.min(room, width ?? text.length * size * TYPICAL_LETTER_WIDTH);
 }
 
@@ -70,17 +62,12 @@ export function isWhole(text, { room = Infinity, ...font }) {
 export function textPart({ x, y }, text, style = {}) {
   const { weight, isCode, colour = INK, anchor, room = Infinity, className } = style;
   let { size = SMALLEST_SIZE } = style;
-  while (size > SMALLEST_SIZE && !isWhole(text, { ...style, size })) {
-    size = Math.max(SMALLEST_SIZE, size - 1);
-  }
+  while (size > SMALLEST_SIZE && !isWhole(text, { ...style, size })) size = Math.max(SMALLEST_SIZE, size - 1);
   const font = { size, weight, isCode };
   const shown = shortenedTo(room / NARROWEST, text, font);
   const isCondensed = textWidth(shown, font) > room;
   return markup`
-    <text x=${x} y=${y} class=${[
-    className,
-    isCode && "rl-code",
-  ]} fill=${colour} font-size=${size} font-weight=${weight}
+    <text x=${x} y=${y} class=${[className, isCode && "rl-code"]} fill=${colour} font-size=${size} font-weight=${weight}
       text-anchor=${anchor} textLength=${isCondensed && room} lengthAdjust=${isCondensed && "spacingAndGlyphs"}>
       ${shown}
     </text>`;
@@ -97,8 +84,7 @@ export function linesOf(text, width, style = {}) {
   const lines = [];
   for (const word of text.split(" ").filter(Boolean)) {
     const longerLine = `${lines.at(-1)} ${word}`;
-    const fitsIntoLastLine = lines.length > 0 &&
-      textWidth(longerLine, { ...style, room: Infinity }) <= width;
+    const fitsIntoLastLine = lines.length > 0 && textWidth(longerLine, { ...style, room: Infinity }) <= width;
     if (fitsIntoLastLine) lines[lines.length - 1] = longerLine;
     else lines.push(word);
   }

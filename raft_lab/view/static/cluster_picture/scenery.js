@@ -51,50 +51,27 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
   const visitors = visitorsOf(moment);
   const underGroups = kind === "groups" ? groupCounts(frame, visitors, layout) : undefined;
   const standsAtFloor = layout.wingCount ? standsAroundFloor : standsInStrip;
-  const standsOf = layout.standsOf ??
-    (kind === "hall" ? standsInHall : standsAtFloor);
+  const standsOf = layout.standsOf ?? (kind === "hall" ? standsInHall : standsAtFloor);
   const stands = underGroups?.stands ?? standsOf(visitors, layout);
-  const reserved = [
-    ...layout.covered ?? [],
-    ...frame.disaster ? [] : layout.reserved ?? [],
-  ];
-  const outside = [
-    ...stands.flatMap(boxesOfStand),
-    ...(underGroups?.boxes ?? []),
-    ...reserved,
-  ];
-  const bottom = Math.max(
-    layout.height,
-    ...outside.map((box) => box.bottom + 2),
-  );
+  const reserved = [...layout.covered ?? [], ...frame.disaster ? [] : layout.reserved ?? []];
+  const outside = [...stands.flatMap(boxesOfStand), ...(underGroups?.boxes ?? []), ...reserved];
+  const bottom = Math.max(layout.height, ...outside.map((box) => box.bottom + 2));
   const top = layout.isTight ? layout.floor.top : 0;
-  const space = new Space({ left: 0, top, right: width, bottom }, [
-    ...[...cardBoxes.values()].flat(),
-    ...outside,
-  ]);
+  const space = new Space({ left: 0, top, right: width, bottom }, [...[...cardBoxes.values()].flat(), ...outside]);
 
   const titles = outlines && outlinesPart(outlines, space);
-  const thoughts = kind === "hall" && hasRoomForThoughts(frame, layout) &&
-    thoughtsPart(frame, layout, space);
+  const thoughts = kind === "hall" && hasRoomForThoughts(frame, layout) && thoughtsPart(frame, layout, space);
   const scissors = layout.hasCable && scissorsPart(frame, layout, space);
-  const stamp = frame.disaster &&
-    placeStamp(frame.disaster, layout, space, maxHeight);
+  const stamp = frame.disaster && placeStamp(frame.disaster, layout, space, maxHeight);
   const traces = tracesOf(moment, layout, cardBoxes, space);
   const links = linksOf(frame);
   space.taken.push(...crossBoxes(links, layout));
   const tearWords = healed ? "partition healed" : "partition";
-  const tearLabel = !layout.hasUnnamedTear &&
-    tearLabelPart(tearWords, healed ?? layout, space);
+  const tearLabel = !layout.hasUnnamedTear && tearLabelPart(tearWords, healed ?? layout, space);
 
   const bursts = stamp && burstsPart(stamp, stands, layout);
-  const lowest = Math.max(
-    bottom,
-    stamp ? Math.min(maxHeight, stamp.y + stamp.height) : 0,
-  );
-  const moreClients = moreClientsPart(frame, stands, {
-    width,
-    height: maxHeight,
-  }, lowest);
+  const lowest = Math.max(bottom, stamp ? Math.min(maxHeight, stamp.y + stamp.height) : 0);
+  const moreClients = moreClientsPart(frame, stands, { width, height: maxHeight }, lowest);
   return {
     ground: markup`
       <g>${kind === "floor" && floorPart(layout.floor)}${outlines && groupGroundPart(outlines)}</g>
@@ -126,31 +103,21 @@ export function sceneryOfClients(moment, width, maxHeight) {
   const showsOnlyFaces = maxHeight < LOWEST_CLIENTS;
   const height = showsOnlyFaces ? heightOfStrip(1, width, true) + 4 : Math.min(maxHeight, HEIGHT_OF_CLIENTS);
   // A low picture has room for either a count or the stamp.
-  const hidesCounts = frame.disaster !== undefined &&
-    height < HEIGHT_OF_CLIENTS;
-  const visitors = visitorsOf(moment).map((
-    visitor,
-  ) => (hidesCounts ? { ...visitor, copies: undefined } : visitor));
+  const hidesCounts = frame.disaster !== undefined && height < HEIGHT_OF_CLIENTS;
+  const visitors = visitorsOf(moment).map((visitor) => (hidesCounts ? { ...visitor, copies: undefined } : visitor));
   const matters = (/** @type {Visitor} */ one) => !isBystander(one) || one.tickets.includes(frame.shop?.wanted ?? "");
   const stands = showsOnlyFaces
     ? standsInStrip(visitors.filter(matters), { width, showsOnlyFaces })
     : standsAlone(visitors, width, height);
-  const space = new Space(
-    { left: 0, top: 0, right: width, bottom: height },
-    stands.flatMap(boxesOfStand),
-  );
+  const space = new Space({ left: 0, top: 0, right: width, bottom: height }, stands.flatMap(boxesOfStand));
   const stamp = frame.disaster && !(showsOnlyFaces && stands.length) &&
     placeStamp(frame.disaster, undefined, space, maxHeight);
   const bottom = Math.max(
     stands.length || (stamp && height < HEIGHT_OF_CLIENTS) ? height : 0,
     stamp ? Math.min(maxHeight, stamp.y + stamp.height) : 0,
   );
-  const stamped = frame.disaster && stamp &&
-    stampPart(frame.disaster, stamp, width);
-  const moreClients = moreClientsPart(frame, stands, {
-    width,
-    height: maxHeight,
-  }, bottom);
+  const stamped = frame.disaster && stamp && stampPart(frame.disaster, stamp, width);
+  const moreClients = moreClientsPart(frame, stands, { width, height: maxHeight }, bottom);
   return {
     ground: stamp && burstsPart(stamp, stands, undefined),
     links: null,
@@ -176,16 +143,11 @@ function moreClientsPart(frame, stands, { width, height }, top) {
   const count = (frame.more_clients ?? 0) + leftOut.length;
   if (!count) return { part: null, bottom: top };
   const words = count === 1 ? "1 more client waits" : `${count} more clients wait`;
-  const hasRoomBelow = top + MORE_CLIENTS_HEIGHT <= height ||
-    width < NARROWEST_WITH_FREE_EDGE;
-  const part = textPart(
-    { x: width / 2, y: hasRoomBelow ? top + 12 : top - 3 },
-    words,
-    {
-      anchor: "middle",
-      colour: SOFT,
-      className: "rl-more-clients",
-    },
-  );
+  const hasRoomBelow = top + MORE_CLIENTS_HEIGHT <= height || width < NARROWEST_WITH_FREE_EDGE;
+  const part = textPart({ x: width / 2, y: hasRoomBelow ? top + 12 : top - 3 }, words, {
+    anchor: "middle",
+    colour: SOFT,
+    className: "rl-more-clients",
+  });
   return { part, bottom: hasRoomBelow ? top + MORE_CLIENTS_HEIGHT : top };
 }

@@ -36,21 +36,9 @@ const ALARM_INK = "var(--rl-alarm-ink)";
  */
 export function floorPart({ floor, logs }, name) {
   return markup`
-    ${
-    shapePart(
-      roundedPath({ ...floor, y: floor.y + 4 }, 16),
-      "var(--rl-lip)",
-      "none",
-    )
-  }
+    ${shapePart(roundedPath({ ...floor, y: floor.y + 4 }, 16), "var(--rl-lip)", "none")}
     ${shapePart(roundedPath(floor, 16), "var(--rl-floor)", "none")}
-    ${
-    textPart({ x: logs.left + 2, y: floor.y + 18 }, name, {
-      size: 15,
-      weight: BOLD,
-      room: 126,
-    })
-  }`;
+    ${textPart({ x: logs.left + 2, y: floor.y + 18 }, name, { size: 15, weight: BOLD, room: 126 })}`;
 }
 
 /**
@@ -65,12 +53,7 @@ export function logsPart(servers, layout) {
   const arrow = strokePart(`M-14 0H0${ARROW_TIP}`, SOFT);
   const result = markup`
     ${placedPart({ x: record.x - 4, y: logs.rowYs[1] }, arrow)}
-    ${
-    textPart({ x: middleOf(record).x, y: headingY }, "the result of the log", {
-      anchor: "middle",
-      colour: SOFT,
-    })
-  }`;
+    ${textPart({ x: middleOf(record).x, y: headingY }, "the result of the log", { anchor: "middle", colour: SOFT })}`;
   return markup`
     <g class="st-etcd">
       <g>${columns.map((column) => headingPart(column, headingY))}</g>
@@ -87,11 +70,7 @@ function headingPart({ kind, index, x, width }, y) {
   /** @type {TextStyle} */
   const style = { anchor: "middle", colour: SOFT, room: width };
   if (kind === "erased") {
-    return textPart({ x, y }, `was entry ${index}`, {
-      ...style,
-      colour: ALARM_INK,
-      weight: BOLD,
-    });
+    return textPart({ x, y }, `was entry ${index}`, { ...style, colour: ALARM_INK, weight: BOLD });
   }
   return kind === "entry" && textPart({ x, y }, `entry ${index}`, style);
 }
@@ -107,32 +86,14 @@ function rowPart(server, columns, { logs, sizes, isWide }) {
   const { width, height } = sizes.server;
   const look = role === "leader" || role === "candidate" || role === "crashed" ? role : "plain";
   const card = serverCardPart(
-    {
-      name,
-      term: isWide || !trouble ? `term ${term}` : "",
-      role: trouble || role,
-      look,
-      hasAwning: false,
-      vote: "",
-    },
+    { name, term: isWide || !trouble ? `term ${term}` : "", role: trouble || role, look, hasAwning: false, vote: "" },
     { width, height, hasHat: isWide, ballotWidth: 0 },
   );
-  const shelfHeight = Math.max(
-    height,
-    slipSize(sizes.hasLargeSlips).height + 2,
-  );
+  const shelfHeight = Math.max(height, slipSize(sizes.hasLargeSlips).height + 2);
   const shelfWidth = logs.right + sizes.afterLogs - logs.left - 20;
-  const shelf = {
-    x: logs.left + 20,
-    y: -shelfHeight / 2,
-    width: shelfWidth,
-    height: shelfHeight,
-  };
+  const shelf = { x: logs.left + 20, y: -shelfHeight / 2, width: shelfWidth, height: shelfHeight };
   const slips = columns.map((column) =>
-    placedPart(
-      { x: column.x, y: 0 },
-      slipPart(server, column, sizes.hasLargeSlips),
-    )
+    placedPart({ x: column.x, y: 0 }, slipPart(server, column, sizes.hasLargeSlips))
   );
   return markup`
     <g class="st-log" data-server=${name} data-role=${role}>
@@ -155,18 +116,9 @@ function votePart(words, lastColumn, right) {
   const sign = markup`
     ${shapePart(centredPath(width, 26, 13), INK, "none")}
     ${
-    textPart({ x: 0, y: 4.5 }, words, {
-      size: 13,
-      weight: BOLD,
-      anchor: "middle",
-      colour: PAPER,
-      room: width - 14,
-    })
+    textPart({ x: 0, y: 4.5 }, words, { size: 13, weight: BOLD, anchor: "middle", colour: PAPER, room: width - 14 })
   }`;
-  return placedPart(
-    { x: Math.min(afterLog, right - width) + width / 2, y: 0 },
-    sign,
-  );
+  return placedPart({ x: Math.min(afterLog, right - width) + width / 2, y: 0 }, sign);
 }
 
 /**
@@ -175,29 +127,15 @@ function votePart(words, lastColumn, right) {
  * @param {StackColumn} column
  * @param {boolean} isLarge
  */
-function slipPart(
-  { entries, erased, missed },
-  { kind, index, width },
-  isLarge,
-) {
-  if (kind === "earlier") {
-    return textPart({ x: 0, y: 2 }, "…", {
-      size: 16,
-      anchor: "middle",
-      colour: SOFT,
-    });
-  }
+function slipPart({ entries, erased, missed }, { kind, index, width }, isLarge) {
+  if (kind === "earlier") return textPart({ x: 0, y: 2 }, "…", { size: 16, anchor: "middle", colour: SOFT });
   if (kind === "erased" && erased) {
     const lines = erased.customer ? erased.lines : ["Lease", erased.writer ?? ""];
     return placedPart({ x: 0, y: 4 }, tornSlipPart({ ...erased, lines }));
   }
   const entry = kind === "entry" && entries.find((one) => one.index === index);
   if (!entry) return missed?.includes(index) && gapPart(width, isLarge);
-  const state = {
-    isCommitted: entry.is_committed,
-    isOnDisk: true,
-    hasFailed: entry.has_failed,
-  };
+  const state = { isCommitted: entry.is_committed, isOnDisk: true, hasFailed: entry.has_failed };
   const shown = entry.has_failed ? { ...entry, outcome: "failed" } : entry;
   const narrowForm = entry.kind === "no-op" && isLarge ? "slim" : "small";
   const form = width >= NARROWEST_FULL_SLIP ? "full" : narrowForm;
@@ -215,13 +153,7 @@ function gapPart(width, isLarge) {
   const outline = centredPath(width - 2, slipSize(isLarge).height - 2, 7);
   return markup`
     <path class="st-gap" d=${outline} fill="none" stroke=${SOFT} stroke-dasharray="2 4" />
-    ${
-    textPart({ x: 0, y: 4.5 }, "not received", {
-      size: 13,
-      anchor: "middle",
-      room: width - 10,
-    })
-  }`;
+    ${textPart({ x: 0, y: 4.5 }, "not received", { size: 13, anchor: "middle", room: width - 10 })}`;
 }
 
 /**
@@ -232,73 +164,33 @@ function gapPart(width, isLarge) {
  */
 export function recordPart(record, area) {
   const drawing = area.height < 100 ? flatRecordPart(record, area) : tallRecordPart(record, area);
-  return placedPart(
-    middleOf(area),
-    markup`<g class="st-record" data-value=${record.value}>${drawing}</g>`,
-  );
+  return placedPart(middleOf(area), markup`<g class="st-record" data-value=${record.value}>${drawing}</g>`);
 }
 
 /** @type {typeof recordPart} */
-function tallRecordPart(
-  { title, value, revision, annotation },
-  { width, height },
-) {
+function tallRecordPart({ title, value, revision, annotation }, { width, height }) {
   /** @type {TextStyle} */
   const style = { anchor: "middle", room: width - 14 };
   const top = annotation ? -22 : 6;
   const nameLines = annotation.split(/(?=kubernetes)/);
   const small = annotation ? ["in the annotation", ...nameLines] : [];
   const content = markup`
-    ${
-    textPart({ x: 0, y: top }, value, {
-      ...style,
-      size: 30,
-      weight: BOLD,
-      className: "st-value",
-    })
-  }
-    ${
-    revision > 0 &&
-    textPart({ x: 0, y: top + 23 }, `revision ${revision}`, {
-      ...style,
-      size: 15,
-    })
-  }
+    ${textPart({ x: 0, y: top }, value, { ...style, size: 30, weight: BOLD, className: "st-value" })}
+    ${revision > 0 && textPart({ x: 0, y: top + 23 }, `revision ${revision}`, { ...style, size: 15 })}
     ${small.map((line, row) => textPart({ x: 0, y: 24 + 15 * row }, line, { ...style, colour: SOFT }))}`;
-  return smallServerPart(
-    { name: title, width, height, look: "marked" },
-    content,
-  );
+  return smallServerPart({ name: title, width, height, look: "marked" }, content);
 }
 
 /** @type {typeof recordPart} */
-function flatRecordPart(
-  { title, value, revision, annotation },
-  { width, height },
-) {
+function flatRecordPart({ title, value, revision, annotation }, { width, height }) {
   const [left, right] = [10 - width / 2, width / 2 - 10];
-  const details = [
-    revision > 0 && `revision ${revision}`,
-    annotation && "in an annotation",
-  ].filter(Boolean).join(", ");
+  const details = [revision > 0 && `revision ${revision}`, annotation && "in an annotation"].filter(Boolean).join(", ");
   const room = 0.6 * width;
   /** @type {TextStyle} */
-  const valueStyle = {
-    size: 22,
-    weight: BOLD,
-    anchor: "end",
-    room: right - left - room,
-    className: "st-value",
-  };
+  const valueStyle = { size: 22, weight: BOLD, anchor: "end", room: right - left - room, className: "st-value" };
   return markup`
     ${shapePart(centredPath(width, height, 10), CARD, ACCENT, 3)}
-    ${
-    textPart({ x: left, y: details ? -3 : 5 }, title, {
-      size: 14,
-      weight: BOLD,
-      room,
-    })
-  }
+    ${textPart({ x: left, y: details ? -3 : 5 }, title, { size: 14, weight: BOLD, room })}
     ${textPart({ x: right, y: 8 }, value, valueStyle)}
     ${details && textPart({ x: left, y: 14 }, details, { colour: SOFT, room })}`;
 }
