@@ -11,7 +11,7 @@ from raft_lab.view.widget import Picture
 
 SEAT = 14
 _FEWEST_MESSAGES = 4  # two copies, and their replies
-_TASK = "Get Ben his ticket with as few messages as you can."
+_TASK = "Click messages to deliver them. Can you get Ben his ticket with as few as possible?"
 
 
 def mos_plan() -> Lab:

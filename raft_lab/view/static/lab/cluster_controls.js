@@ -40,12 +40,18 @@ export class ClusterControls {
    * @param {Parts} parts
    * @param {(servers: Set<string> | null) => void} markServers shows which servers were chosen; null ends
    *   the choice
+   * @param {() => void} onFormChange is called when a form opens or closes
    */
-  constructor(session, parts, markServers) {
+  constructor(session, parts, markServers, onFormChange) {
+    this.onFormChange = onFormChange;
     this.session = session;
     this.parts = parts;
     this.markServers = markServers;
     this.orders = new OrderForm(session, (call) => this.perform(call));
+  }
+
+  get hasOpenForm() {
+    return this.#form !== null;
   }
 
   /** Return the command that "Propose" sends. */
@@ -232,5 +238,6 @@ export class ClusterControls {
   #showForm(form) {
     this.#form = form;
     this.update();
+    this.onFormChange();
   }
 }

@@ -8,11 +8,13 @@ const PAST = "The story so far";
 /**
  * Return the strip. A tour brings its own buttons, and `Transport` adds the main button to the others.
  * @param {import("./lab.js").Lab} lab
+ * @param {string} [awaited] what the main button waits for
  * @returns {import("../frame/strip.js").Strip}
  */
-export function instructionOf(lab) {
+export function instructionOf(lab, awaited) {
   const { session: { telling }, parts } = lab;
   const strip = lab.task ?? taskOf(lab);
+  if (awaited) return { ...strip, tag: `${strip.tag} · ${awaited}` };
   if (!telling.progress) return strip;
   const progress = parts.has("clock") ? `key ${telling.progress}` : telling.progress; // a clock counts single steps
   return { ...strip, tag: `${strip.tag} · ${progress}` };

@@ -89,7 +89,12 @@ export class Lab {
     /** @type {ClusterPicture} */
     this.clusterPicture = this.bench?.picture ?? new ClusterPicture(onClick);
     this.tabs = new Tabs(session, parts, onClick);
-    this.controls = new ClusterControls(session, parts, (servers) => this.clusterPicture.mark(servers));
+    this.controls = new ClusterControls(
+      session,
+      parts,
+      (servers) => this.clusterPicture.mark(servers),
+      () => this.painter.paintNextStep(),
+    );
     this.sentence = new Sentence(parts, this.controls);
     this.events = new EventList(session, this.controls, onClick);
     this.transport = new Transport(session, parts, () => this.painter.finishAnimation(), this.narrator);

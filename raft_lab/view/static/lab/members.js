@@ -74,7 +74,7 @@ export class Members {
     if (!leaderOf(frame)) return "There is no leader now, and only a leader can change the members.";
     if (!this.markedServers(frame).size) return "Click a server to change its membership.";
     const tooEarly = this.#emptyLearners(frame).filter((id) => this.#chosen.get(id) === "voter");
-    if (tooEarly.length) return `${tooEarly.join(", ")} must catch up first. Let the cluster run, and then apply.`;
+    if (tooEarly.length) return `${tooEarly.join(", ")} must catch up first. Press Play, and then apply.`;
     return action.refusal;
   }
 

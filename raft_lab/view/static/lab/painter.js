@@ -236,7 +236,11 @@ export class Painter {
     if (model.get("options")?.hasOwnButton || (widgetFrame.options.parent && !task)) return undefined;
     const main = tour.strip && !narrator.action ? undefined : transport.mainMove(next);
     const controls = transport.toolbar.stripPart();
-    const usual = { ...instructionOf(this.lab), ...controls && { controls }, ...main && { main, choices: [] } };
+    const usual = {
+      ...instructionOf(this.lab, main && next.awaits),
+      ...controls && { controls },
+      ...main && { main, choices: [] },
+    };
     const strip = this.lab.bench?.strip(usual) ?? usual;
     showStrip(widgetFrame, strip);
     return main && (strip.main || undefined);

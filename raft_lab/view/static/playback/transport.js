@@ -38,7 +38,7 @@ export class Transport {
   /** Whether the band announces a broken promise. */
   isAtDisaster = false;
   /**
-   * Which of Play and Step the band has shown, from right to left. They stay, so that none moves away under the pointer.
+   * Which of Play and Step the band shows, from right to left. While the reader is at the band, none leaves its place.
    * @type {Set<"play" | "step">}
    */
   #keys = new Set();
@@ -73,9 +73,10 @@ export class Transport {
     const isOpen = parts.showsSingleSteps;
     const hasSingleSteps = isOpen || !(isGuided || (hasEnded && !parts.offersMore));
     const moves = { play: this.#play, step: this.#step };
-    if (!hasSingleSteps) this.#keys.clear();
+    const isInUse = this.element.matches(":hover, :focus-within");
     for (const name of KEYS) {
       if (hasSingleSteps && moves[name].label !== main?.label) this.#keys.add(name);
+      else if (!hasSingleSteps || !isInUse) this.#keys.delete(name);
     }
     const keyParts = [...new Set([...this.#keys, ...KEYS])].reverse().map((name) => {
       const { label, press, isOff, hint } = moves[name];
@@ -102,11 +103,12 @@ export class Transport {
   }
 
   /**
-   * Return what comes next. The button is white if the lab asks for something else, or for nothing.
+   * Return what comes next. The button waits while the reader has to act, and is white if the lab asks for nothing.
    * @param {NextStep} next
    * @returns {Move}
    */
-  mainMove({ asksFor, isGuided, hasEnded }) {
+  mainMove({ asksFor, awaits, isGuided, hasEnded }) {
+    if (awaits) return { label: "Your move", press: () => {}, isOff: true };
     const { parts, narrator, session: { guide, live, step, telling } } = this;
     const action = narrator.action ?? (guide.action?.isReady || isGuided ? guide.action : undefined);
     if (action) return { label: action.label, press: action.run, isOff: action.isReady === false };
@@ -116,8 +118,10 @@ export class Transport {
     if (hasRunEnded && !live && step.parent !== NO_STEP) {
       return startAgain(() => narrator.tellAgain() || this.#watchAgain());
     }
+    if (asksFor === "Back") return { label: "Try again", press: () => this.session.goHome() };
     if (asksFor === "Play" || parts.leadsWith("play")) return this.#play;
-    const move = parts.leadsWith("next-event") ? { label: "Next event", press: this.shortcuts.n } : this.#step;
+    const skips = asksFor === "Next event" || (asksFor !== "Step" && parts.leadsWith("next-event"));
+    const move = skips ? { label: "Next event", press: this.shortcuts.n } : this.#step;
     return { ...move, isQuiet: asksFor !== undefined && asksFor !== move.label };
   }
 

@@ -51,6 +51,7 @@ export class Tabs {
       return new TabRow(tabs, session, { parts, onClick, isLarge: false }, isShown);
     });
     [this.element, this.moreElement] = this.#rows.map(({ element }) => element);
+    this.moreElement.className = "rl-more-views";
     this.#largeView = new Logs(session, { parts, onClick, isLarge: true });
     this.largeLogs.append(this.#largeView.element);
     const stopFollowingLargeLogs = followWidth(this.largeLogs, (width) => {

@@ -87,7 +87,8 @@ class BoxOffice extends StoryPlayer {
 
   /** @override */
   memory() {
-    return { moves: this.place.moves, is_solved: this.#office.sold_twice !== "" };
+    const { moves, showsProof = false } = this.place;
+    return { moves, is_solved: showsProof || this.#office.sold_twice !== "" };
   }
 
   /** @override @param {number} direction */
@@ -146,12 +147,15 @@ class BoxOffice extends StoryPlayer {
   #paintStrip() {
     const { sold_twice, moves } = this.#office;
     const restart = () => this.restart();
-    const main = (sold_twice !== "" || moves.length === 0 || this.place.showsProof) && startAgain(restart);
+    const hasEnded = sold_twice !== "" || moves.length === 0 || this.place.showsProof;
+    const expiry = moves.find(({ kind }) => kind === "expire");
+    const letTimePass = expiry && { label: expiry.label, press: () => this.goTo(this.#after(expiry)) };
+    const main = hasEnded ? startAgain(restart) : letTimePass;
     const told = this.#isTelling && { step: this.position, steps: this.keySteps.length };
     /** @type {import("../../../../../view/static/frame/strip.js").Move[]} */
     const more = [{ label: "Show the answer", press: () => this.goTo(this.#answer()) }];
     const hasBegun = this.place.moves.length > 0 || this.place.showsProof;
-    if (hasBegun && !main) more.push(startAgain(restart));
+    if (hasBegun && !hasEnded) more.push(startAgain(restart));
     this.showAnswer({ tag: "Try it", words: this.task, main }, told, more);
   }
 
@@ -220,29 +224,22 @@ class BoxOffice extends StoryPlayer {
             click=${() => call && this.goTo(this.#after(call))}>
             ${call ? `▶ ${call.label}` : IDLE_WORDS[state] ?? "stopped here"}
           </button>
-          ${fault && this.#moveButton(fault)}
+          ${fault && buttonPart(fault.label, () => this.goTo(this.#after(fault)))}
         </div>
         <ol>${lines}</ol>
       </section>`;
   }
 
   #storeCard() {
-    const { keys, revision, moves } = this.#office;
-    const expiry = moves.find(({ kind }) => kind === "expire");
+    const { keys, revision } = this.#office;
     const rows = keys.map(({ text, note }) => markup`<li><code>${text}</code> <small>${note}</small></li>`);
     return markup`
       <section class="pic-card pic-store" aria-label="etcd">
         <strong class="pic-card-head"><span>etcd</span> <small>revision ${revision}</small></strong>
         <div class="pic-keys">
           <ul>${rows.length ? rows : markup`<li><small>no keys</small></li>`}</ul>
-          ${expiry && this.#moveButton(expiry)}
         </div>
       </section>`;
-  }
-
-  /** @param {OfficeMove} move */
-  #moveButton(move) {
-    return buttonPart(move.label, () => this.goTo(this.#after(move)));
   }
 }
 

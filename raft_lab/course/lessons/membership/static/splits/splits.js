@@ -4,6 +4,7 @@ import { fill, markup } from "../../../../../view/static/common/dom.js";
 import { recall } from "../../../../../view/static/common/memory.js";
 import { initialize } from "../../../../../view/static/common/saved_widget.js";
 import { showStrip, startAgain } from "../../../../../view/static/frame/strip.js";
+import { showWays } from "../../../../../view/static/frame/ways.js";
 import { rendererOf, WIDE } from "../../../../pictures/static/picture.js";
 import { StoryPlayer } from "../../../../pictures/static/player.js";
 import { scenePart } from "./split_scene.js";
@@ -93,6 +94,7 @@ class Splits extends StoryPlayer {
       words: `*${QUESTION}* ${this.#invitation()}`,
       main: hasStages && this.#mainMove(),
     });
+    showWays(frame, { more: [{ label: "Show the answer", press: () => this.#showPoint() }] });
     fill(frame.head)`${hasPhases && this.#phasesPart()}`;
     fill(frame.picture)`${scenePart({ split, movable, move, marksSharedList: !isOpening }, frame.room.width)}`;
     frame.caption.show({
@@ -116,11 +118,20 @@ class Splits extends StoryPlayer {
     return markup`<div class="pic-switch pic-phases" role="group" aria-label="Phases of the change">${buttons}</div>`;
   }
 
+  /** @returns {import("../../../../../view/static/frame/strip.js").Move} */
   #mainMove() {
     const stage = this.place.stage + 1;
     if (stage === this.stages.length) return startAgain(() => this.restart());
     const goOn = () => this.goTo({ stage, withCleo: this.place.withCleo });
-    return { label: this.stages[stage].button, press: goOn, isQuiet: !this.#split.makes_the_point };
+    const { button: label, winners } = this.stages[stage];
+    // Each phase has a button of its own, so the main one can lead to the split that tells most.
+    const { makes_the_point } = this.#split;
+    if (winners !== undefined && !makes_the_point) return { label: "Try a hard split", press: () => this.#showPoint() };
+    return { label, press: goOn, isOff: !makes_the_point };
+  }
+
+  #showPoint() {
+    this.goTo(this.stops.findLast(({ stage }) => stage === this.place.stage));
   }
 }
 
