@@ -17,6 +17,12 @@ FIT_PROBLEMS = f"""async (widget, smallestText) => {{
   return problemsOf(widget, view, smallestText ?? {_SMALLEST_TEXT});
 }}"""
 
+ILLEGIBLE_TEXTS = f"""(widget) => {{
+  const problemsOf = {Path(__file__).with_name("legibility.js").read_text(encoding="utf-8")}
+  return problemsOf(widget);
+}}"""
+"""Find texts that are shortened, covered or printed over each other. Use it after a reader that awaits the layout."""
+
 PHONE_PROBLEMS = f"""async (widget) => {{
   const others = (await ({FIT_PROBLEMS})(widget)).filter((problem) => !problem.endsWith("px are out of view"));
   widget.dataset.inUse = ""; // as after the first press
@@ -49,6 +55,11 @@ _PLACEMENT = """async (cell) => {
 def phone_problems(widget: Locator) -> list[str]:
     """Like `fit_problems`, but only the task, the picture, the caption and the buttons must share one screen."""
     return widget.evaluate(PHONE_PROBLEMS)
+
+
+def illegible_texts(widget: Locator) -> list[str]:
+    """Return the texts that are shortened, covered or printed over each other."""
+    return widget.evaluate(ILLEGIBLE_TEXTS)
 
 
 def fit_problems(widget: Locator) -> list[str]:

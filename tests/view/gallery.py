@@ -22,12 +22,14 @@ from lessons.originals import LESSONS
 from lessons.stills import Sitting, parts_in
 from raft_lab.view.assets import entry_of
 from raft_lab.view.widget import Widget
-from view.fit import fit_problems, phone_problems
+from view.fit import fit_problems, illegible_texts, phone_problems
 from view.lab_page import DARK, LIGHT, PAGE, load_script
 
 NOTEBOOK_ON_A_LAPTOP = {"width": 998, "height": 529}
 """What JupyterLab leaves of a window of 1366 x 650, with the file browser open."""
 PHONE = {"width": 390, "height": 660}
+NOTEBOOK_ON_A_PHONE = {"width": 366, "height": 549}
+"""What JupyterLab leaves a lesson's widget of that window. The site leaves it the same width."""
 ZOOMED_WINDOW = {"width": 683, "height": 325}
 ZOOMED_SCREEN = {"width": 683, "height": 384}
 """A laptop's window and its whole screen at 200 % zoom. Both need `device_scale_factor=2`."""
@@ -222,7 +224,8 @@ def main() -> None:
             for moment in shown.moments():
                 page.evaluate("scrollTo(0, 0)")
                 page.mouse.move(0, 0)
-                print(cell, type(widget).__name__, moment, *problems_of(shown.root)[:4], sep=" | ", flush=True)
+                problems = problems_of(shown.root) + illegible_texts(shown.root)
+                print(cell, type(widget).__name__, moment, *problems[:4], sep=" | ", flush=True)
                 page.screenshot(path=options.folder / f"{cell}-{moment}.png", full_page=True)
 
 

@@ -1,21 +1,36 @@
-"""The site shows the lessons' widgets on phones, too."""
+"""The lessons' widgets work on phones, too, on the site and in JupyterLab."""
+
+import json
+from itertools import takewhile
 
 import pytest
 
 from browser.driver import expect
+from lessons.stills import parts_in
+from raft_lab.course.lessons.tour.scenes.systems import two_transactions
 from raft_lab.course.pictures.strips.card import RuleWithStrip
 from repetitions import repetitions
-from view.fit import PHONE_PROBLEMS, fit_problems
-from view.gallery import PHONE, Shown, first_of_each_kind, widgets_of
+from view.fit import FIT_PROBLEMS, ILLEGIBLE_TEXTS, PHONE_PROBLEMS, fit_problems, illegible_texts
+from view.gallery import (
+    LESSONS,
+    NOTEBOOK_ON_A_LAPTOP,
+    NOTEBOOK_ON_A_PHONE,
+    PHONE,
+    Shown,
+    first_of_each_kind,
+    widgets_of,
+)
+from view.reader import every_moment
 
 pytestmark = pytest.mark.browser
 
-SITE_MARGINS = 24
+ROOMS = {"phone": NOTEBOOK_ON_A_PHONE, "laptop": NOTEBOOK_ON_A_LAPTOP}
+TEXT = '<text x="10" y="30" font-size="16">Ben</text>'
 
 
 @pytest.mark.parametrize("lesson", ["00", "01", *repetitions("02", "07")])
 def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson, request):
-    lab.page.set_viewport_size({**PHONE, "width": PHONE["width"] - SITE_MARGINS})
+    lab.page.set_viewport_size({**PHONE, "width": NOTEBOOK_ON_A_PHONE["width"]})
     problems, widgets = {}, widgets_of(lesson)
     for cell, widget in widgets if request.node.get_closest_marker("nightly") else first_of_each_kind(widgets):
         # The card of rules is a page to read.
@@ -35,3 +50,58 @@ def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson, reques
             problems |= {(cell, moment): shown.read(PHONE_PROBLEMS) for moment in shown.moments()}
     assert problems, "the lesson shows no widget"
     assert {place: found for place, found in problems.items() if found} == {}
+
+
+def widgets_of_first_part(lesson):
+    [path] = LESSONS.glob(f"{lesson}-*.ipynb")
+    cells = {cell["id"] for cell, _ in parts_in(json.loads(path.read_bytes()))[0]}
+    return takewhile(lambda pair: pair[0] in cells, widgets_of(lesson))
+
+
+def unreadable_texts(shown):
+    """Return each problem with the first moment that has it. The reader may scroll the page."""
+    problems = {}
+    for moment in every_moment(shown):
+        for problem in shown.read(FIT_PROBLEMS, ILLEGIBLE_TEXTS):
+            if not problem.endswith("px are out of view"):
+                problems.setdefault(problem, moment)
+    return problems
+
+
+@pytest.mark.parametrize("room", ["phone", *repetitions("laptop")])
+@pytest.mark.parametrize("lesson", ["07", *repetitions("00", "01", "02", "03", "04", "05", "06")])
+def test_no_text_of_a_first_part_is_cut_off_or_covered(lab, lesson, room):
+    lab.page.set_viewport_size(ROOMS[room])
+    problems = {cell: unreadable_texts(Shown(lab.page, widget)) for cell, widget in widgets_of_first_part(lesson)}
+    assert problems, "the lesson shows no widget"
+    assert {cell: found for cell, found in problems.items() if found} == {}
+
+
+@pytest.mark.parametrize("room", ROOMS)
+def test_a_log_says_in_a_whole_word_that_a_transaction_has_failed(lab, room):
+    lab.page.set_viewport_size(ROOMS[room])
+    shown = Shown(lab.page, two_transactions())
+    for _ in shown.moments():
+        assert illegible_texts(shown.root) == []
+    expect(shown.root.locator("[data-failed] .rl-cell-state")).to_have_text(["failed"] * 3)
+
+
+@pytest.mark.parametrize(
+    ("content", "problems"),
+    [
+        ("<p>SOLD…</p>", ['"SOLD…" is shortened']),
+        ('<p>Ben</p><p style="margin-top: -36px">Cleo</p>', ['"Cleo" is printed over "Ben"']),
+        (f'<svg>{TEXT}<text x="20" y="34">Cleo</text></svg>', ['"Cleo" is printed over "Ben"']),
+        (f'<svg class="hall">{TEXT}<circle cx="36" cy="26" r="9" /></svg>', ['"Ben" is covered by circle in .hall']),
+        (
+            '<p style="margin-top: 2000px">Ben</p><p class="ticket" style="position: relative; top: -36px; '
+            'height: 30px; background: gold"></p>',
+            ['"Ben" is covered by p in .ticket'],
+        ),
+        ('<button style="width: 20px">Restart</button>', ['"Restart" sticks out of its button']),
+        (f'<svg><circle r="90" />{TEXT}<circle r="90" opacity="0.2" /><text x="10" y="46">Cleo</text></svg>', []),
+    ],
+)
+def test_the_check_notices_what_a_reader_cannot_read(lab, content, problems):
+    lab.page.set_content(f"<main>{content}</main>")
+    assert illegible_texts(lab.page.locator("main")) == problems
