@@ -1,5 +1,7 @@
 """Each claim of lesson 09 has a run that refutes it, or else survives its best attack and a search."""
 
+import re
+
 import pytest
 
 from raft_lab import explore
@@ -22,6 +24,12 @@ def attacked(name):
     question(name).deciding_run(cluster)
     assert not cluster.violations
     return cluster
+
+
+@pytest.mark.parametrize("name", CLAIMS)
+def test_the_strip_has_the_whole_task(name):
+    task = CLAIMS[name].progress(CLAIMS[name].begin()).task
+    assert re.fullmatch(r"To refute the claim, [a-z].+\.", task)
 
 
 def test_one_of_the_claims_is_true():

@@ -19,7 +19,6 @@ if TYPE_CHECKING:
 
 _Harm = Callable[[World], Iterator[Disaster]]
 
-_TASK = "To refute the claim:"
 _FALSE_CLAIMS = ("09-backup", "09-again", "09-cities", "09-refund")  # each can earn a tick
 _TITLES = {
     "09-again": "Mia's page comes from S2, which has already shown her seat 14 as sold.",
@@ -39,7 +38,7 @@ class Claim(Value):
 
     Attributes:
         begin: makes the cluster with which the reader starts.
-        harm: what the reader must do to refute the claim, in words.
+        harm: what the reader must do to refute the claim, as the end of a sentence.
         is_broken: returns whether that harm is done in a world.
         forbidden: the verbs of the actions that the claim does not cover.
         is_too_late: returns whether the reader has missed the chance to refute the claim; None if that cannot happen.
@@ -69,7 +68,7 @@ class Claim(Value):
         return next(step.id for step in cluster.history if self.is_broken(step.world))
 
     def _progress(self, summary: str, *, is_refuted: bool = False) -> Progress:
-        return Progress(_TASK, summary, is_refuted, milestones=((self.harm, is_refuted),), is_claim=True)
+        return Progress(f"To refute the claim, {self.harm}", summary, is_refuted, is_claim=True)
 
 
 def review(name: str) -> "Lab":
@@ -199,19 +198,19 @@ def _claim_against(
     return Claim(_start(scenario, harm), task, lambda world: any(harm(world)), is_too_late=is_too_late)
 
 
-_ELECT_A_LEADER_WITHOUT_THE_SALE = "Get a leader elected that lacks Ben's sale."
-_COMMIT_THE_FAILED_ORDER = "Get Ben's failed order committed."
+_ELECT_A_LEADER_WITHOUT_THE_SALE = "get a leader elected that lacks Ben's sale."
+_COMMIT_THE_FAILED_ORDER = "get Ben's failed order committed."
 
 CLAIMS = {
     "09-backup": _claim_against(
-        harms.sale_missing_from_backup, _ordered, "Get Ben his ticket while a follower lacks the sale."
+        harms.sale_missing_from_backup, _ordered, "get Ben his ticket while a follower lacks the sale."
     ),
     "09-power": Claim(_start(_just_sold), _ELECT_A_LEADER_WITHOUT_THE_SALE, harms.latest_leader_lacks_a_sale),
-    "09-again": _claim_against(harms.seat_free_again, _seen_as_sold, "Make S2 tell Mia that seat 14 is free."),
+    "09-again": _claim_against(harms.seat_free_again, _seen_as_sold, "make S2 tell Mia that seat 14 is free."),
     "09-cities": _claim_against(
         harms.one_city_cannot_sell,
         _idle_in_two_cities,
-        "Crash one city, and show that the other cannot sell Ben a seat.",
+        "crash one city, and show that the other cannot sell Ben a seat.",
     ),
     "09-refund": _claim_against(
         harms.failed_order_committed, _leader_replaced, _COMMIT_THE_FAILED_ORDER, harms.failed_order_is_overruled
@@ -223,14 +222,14 @@ CLAIMS_OF_SAVED_LINKS = {
     "09-shown": (
         "“The map never shows a sale that can be undone.”",
         Claim(
-            _start(_ordered), "Make a server apply Ben's order before it is committed.", harms.uncommitted_sale_is_shown
+            _start(_ordered), "make a server apply Ben's order before it is committed.", harms.uncommitted_sale_is_shown
         ),
     ),
     "09-twice": (
         "“A duplicate between servers never books Ben twice.”",
         Claim(
             _start(_ordered_any_seat),
-            "Get Ben two seats for his one order.",
+            "get Ben two seats for his one order.",
             harms.ben_has_two_seats,
             forbidden=("propose", *_NEVER_COVERED),
         ),
@@ -238,7 +237,7 @@ CLAIMS_OF_SAVED_LINKS = {
     "09-health": (
         "“If all servers run and one says ‘leader’, it can sell.”",
         _claim_against(
-            harms.waiting_without_alarm, _idle, "Crash nothing, but keep a customer waiting at a leader forever."
+            harms.waiting_without_alarm, _idle, "crash nothing, but keep a customer waiting at a leader forever."
         ),
     ),
     "09-timers": ("“Wrong timers lose no confirmed sale.”", CLAIMS["09-power"]),
