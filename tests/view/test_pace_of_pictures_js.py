@@ -55,6 +55,8 @@ def test_a_story_has_one_caption_for_each_press(stopped_page, scene):
 )
 def test_an_answer_has_a_few_key_steps_and_the_reader_can_go_back(stopped_page, scene, start):
     timed = Timed(stopped_page, scene())
+    if start == "Find out":
+        timed.click(timed.root.get_by_role("radio").first)
     timed.click(under_more(timed.root, start) if start == "Show the answer" else button(timed, start))
     first = headline(timed)
     timed.click(button(timed, "Next"))

@@ -66,6 +66,7 @@ def test_a_log_hides_its_fault_and_its_question_until_the_keyboard_finds_the_clu
 
 def test_the_mailer_misses_three_sales_until_the_keyboard_bumps_the_revision(lab: LabPage) -> None:
     show(lab, incident.the_mailer_reconnects())
+    lab.page.get_by_role("radio").first.press("Space")
     press_with_the_keyboard(lab, "Find out", "Next", "Next")
     expect(lab.button("Restore with --bump-revision")).to_be_visible(timeout=60_000)
     expect(lab.page.get_by_text("no email")).to_have_count(3)

@@ -78,8 +78,10 @@ def test_the_stack_tells_the_terms_and_the_votes(lab):
 
 
 @pytest.mark.parametrize("scene", [election.five_servers_start, replication.two_logs, compaction.mo_cuts_the_log])
-def test_after_a_guess_tab_leads_to_find_out(lab, scene):
+def test_find_out_waits_for_a_guess_and_then_tab_leads_to_it(lab, scene):
     shown = Shown(lab.page, scene())
+    expect(shown.root.get_by_role("button", name="Find out")).to_be_disabled()
+    expect(shown.root.locator(".rl-ask-tag")).to_contain_text("guess first")
     shown.root.get_by_role("radio").nth(1).press("Space")
     shown.settle()
     lab.page.keyboard.press("Tab")

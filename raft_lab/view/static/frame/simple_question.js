@@ -16,6 +16,8 @@ import { startAgain } from "./strip.js";
  * @property {(number: number) => void} [onRun] handles "See it happen"
  */
 
+const GUESS_FIRST = "Your prediction · guess first";
+
 export class SimpleQuestion {
   #text;
   #options;
@@ -50,8 +52,11 @@ export class SimpleQuestion {
    */
   get strip() {
     const press = () => this.#findOut();
-    const main = this.isMarked ? startAgain(press) : { label: "Find out", press, isQuiet: !this.#guess.keys.length };
-    return { ...questionStrip(this.#text), main: this.#options.onFindOut && main };
+    const isOff = !this.#guess.keys.length && !this.#guess.isLocked;
+    const main = this.isMarked ? startAgain(press) : { label: "Find out", press, isOff };
+    const { onFindOut } = this.#options;
+    const tag = onFindOut && isOff && !this.isMarked ? GUESS_FIRST : undefined;
+    return { ...questionStrip(this.#text, tag), main: onFindOut && main };
   }
 
   get isMarked() {

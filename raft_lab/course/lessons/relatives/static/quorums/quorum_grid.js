@@ -56,7 +56,7 @@ class Grid {
     const isRevealed = this.#isRevealed;
     const score = markup`<span class="pic-score" role="status">${isRevealed && this.#score()}</span>`;
     const press = () => this.#showResults(!isRevealed);
-    const main = isRevealed ? startAgain(press) : { label: "Find out", press, isQuiet: !this.#guessedSafe.size };
+    const main = isRevealed ? startAgain(press) : { label: "Find out", press, isOff: !this.#guessedSafe.size };
     showStrip(this.frame, { ...isRevealed ? WITH_RESULTS : WHILE_GUESSING, controls: score, main });
     fill(picture)`
       <div class="pic-quorums" data-revealed=${isRevealed}>
