@@ -36,10 +36,13 @@ def test_a_reopened_practice_takes_no_answer_until_it_runs_and_then_has_its_mark
     notebook = notebook.reopen()
 
     for _, practice, root in each_practice(notebook):
-        expect(root).to_contain_text(ADVICE)
+        expect(root.locator(".rl-strip")).to_contain_text(ADVICE)
+        expect(root.locator(".rl-strip-button:visible")).to_have_text(["Run this cell"])
         if practice.respond is answer:
             root.get_by_role("radio").first.press("Space")
-        root.locator("button.shift-option, .rl-strip-button").last.dispatch_event("click")
+            root.get_by_role("radio").first.press("Enter")
+        for option in root.locator("button.shift-option").all():
+            option.dispatch_event("click")
         expect(root.locator("[data-look=wrong], .rl-caption:has-text('Right')")).to_have_count(0)
         expect(root.get_by_role("button", name="Next")).to_have_count(0)
     notebook.run_all()

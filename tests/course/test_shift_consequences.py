@@ -89,7 +89,7 @@ def test_the_first_meeting_of_a_trap_shows_its_own_run(name):
         ("leader", "own-copy", True, ""),
         ("snapshot", "snapshot-beyond-log", True, ""),
         ("snapshot", "conflicting-last-entry", True, ""),
-        ("joint", "only-new-list", False, "Joint consensus: each list"),
+        ("joint", "only-new-list", False, ""),
         ("joint", "only-old-list", True, ""),
         ("read", "no-own-commit", False, "ReadIndex: an entry of its own term"),
         ("worker", "other-buyer", False, ""),
@@ -106,6 +106,31 @@ def test_a_mistake_is_called_safe_only_if_it_cheats_nobody(name, trap_id, is_saf
 @pytest.mark.parametrize("trap_id", ["only-old-list", "list-without-you", "only-new-list", "merged-lists"])
 def test_a_commit_without_a_majority_of_each_list_is_never_called_safe(trap_id):
     assert "safe" not in options_of(dealt("joint", trap_id))["Commit"]["consequence"].lower()
+
+
+@pytest.mark.parametrize("name", ["voter", "leader", "joint"])
+def test_a_strip_never_has_the_name_of_another_mistake_below_it(name):
+    role = role_named(name)
+    shown_by = {trap.clause: trap.belief for trap in role.traps if trap.clause}
+    for trap in role.traps:
+        for option in options_of(dealt(name, trap.id)).values():
+            if option["clause"]:
+                is_own = shown_by[option["clause"]] == trap.belief and (option["is_right"] or option["is_trapped"])
+                assert (trap.belief in option["moral"]) == is_own
+                assert option["moral"]
+
+
+@pytest.mark.parametrize("trap_id", ["only-new-list", "merged-lists"])
+def test_the_joint_shift_replays_a_commit_only_with_the_same_lists_and_copies(trap_id):
+    for decision in (dealt("joint", trap_id, seed) for seed in range(8)):
+        copies = [(len(group.have), len(group.servers)) for group in decision.sight.groups]
+        assert bool(options_of(decision)["Commit"]["clause"]) == (copies == [(1, 3), (3, 5)])
+
+
+def test_a_shop_that_stays_closed_is_not_called_slow():
+    [strip] = encode_decision(dealt("voter", "equal-logs"))["strips"].values()
+    assert "closed" in strip["blame"]
+    assert "slow" not in strip["blame"]
 
 
 def test_committing_even_more_in_figure_8_shows_harm_too():

@@ -153,6 +153,22 @@ def test_the_next_decision_waits_for_a_busy_kernel(page):
     expect(shown.root.locator(".shift-floor")).to_contain_text(shown.widget.data["decision"]["description"])
 
 
+@pytest.mark.parametrize("seed", [None, 1])
+def test_without_python_the_strip_says_how_to_go_on(page, seed):
+    shown = Shown(page, practice("voter", seed=seed))
+    page.evaluate("model.comm_live = false")  # a restart of the kernel sends no event
+    page.evaluate("addEventListener('raft-lab-run', () => window.hasRun = true)")
+    shown.root.evaluate("(root) => root.style.setProperty('--rl-run-button', 'block')")  # as our extension does
+    strip = shown.root.locator(".rl-strip")
+
+    button(shown, "Vote").click()
+
+    expect(strip).to_contain_text("your progress is kept" if seed is None else "this does not count")
+    strip.get_by_role("button", name="Run this cell").click()
+    assert page.evaluate("window.hasRun")
+    assert shown.read(FIT_PROBLEMS) == []
+
+
 def test_the_arrows_stay_in_the_shift_and_choose_an_option(page):
     shown = Shown(page, practice("voter", seed=1))
     page.evaluate("addEventListener('keydown', ({ key }) => window.leaked = key)")
@@ -163,7 +179,11 @@ def test_the_arrows_stay_in_the_shift_and_choose_an_option(page):
     assert page.evaluate("window.leaked") is None
 
 
-def test_the_narrowest_phone_still_shows_the_readers_vote(page):
+@pytest.mark.parametrize(
+    ("name", "trap", "fact"),
+    [("voter", "a second candidate", "voted for S1"), ("read", "no commit in your term", "seat 14: free")],
+)
+def test_the_narrowest_phone_still_shows_what_the_reader_knows(page, name, trap, fact):
     page.set_viewport_size({"width": 290, "height": 660})
-    shown = Shown(page, at_trap("voter", "a second candidate"))
-    expect(shown.root.locator(".shift-card").get_by_text("voted for S1")).to_be_in_viewport(ratio=1)
+    shown = Shown(page, at_trap(name, trap))
+    expect(shown.root.locator(".shift-card").get_by_text(fact)).to_be_in_viewport(ratio=1)

@@ -48,7 +48,15 @@ def _encode_option(decision: Decision[Any], option: Option) -> Json:
     words, clause = decision.role.consequence(decision.situation, mistake)
     fields = {name: value for name, value in option._asdict().items() if name != "result"}
     verdict = {"is_right": is_right, "is_trapped": decision.is_trapped(option)}
-    return {**fields, **verdict, "consequence": "" if is_right else words, "clause": clause}
+    moral = _moral(decision, clause) if decision.is_trapped(mistake) else ""
+    return {**fields, **verdict, "consequence": "" if is_right else words, "clause": clause, "moral": moral or words}
+
+
+def _moral(decision: Decision[Any], clause: str) -> str:
+    """Return the trap's belief and lesson for the line below a strip, or "" if that strip shows another belief."""
+    trap = decision.trap
+    shown = {other.belief for other in decision.role.traps if other.clause == clause}
+    return "" if shown - {trap.belief} else f"False belief: “{trap.belief}” {trap.lesson}"
 
 
 def _encode_harm(decision: Decision[Any], name: str) -> Json:
@@ -56,7 +64,7 @@ def _encode_harm(decision: Decision[Any], name: str) -> Json:
     meeting = decision.meeting if name == decision.trap.clause else None
     strip = encode_struck_run(name, decision.role.culprit(name), decision.sight.you, is_you=meeting is not None)
     rule, clause = clause_named(name)
-    blame = strip["headline"] if strip["breaks_a_promise"] else f"Safe, but slow. {strip['headline']}"
+    blame = strip["headline"] if strip["breaks_a_promise"] else f"Safe, but customers wait. {strip['headline']}"
     if meeting and meeting.is_only_mistake and clause.harm is UsualHarm.SOLD_TWICE:
         blame = f"Your decision sold seat {SEAT} twice."
     elif meeting:

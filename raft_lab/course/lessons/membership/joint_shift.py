@@ -166,12 +166,13 @@ class LeaderWithTwoLists(ServerRole[AppendEntriesReply]):
         """Return the cost of a wait, or what the list without a majority can do."""
         if not wrong.result:
             return Consequence("Safe, but the change and the sales have to wait.")
-        old, _ = _groups(situation)
+        old, new = _groups(situation)
         if _is_majority(old):
             # Only a server with the final entry needs no old majority. It gets that from the reader, after this entry.
             return Consequence("Wrong. If another leader had begun this change, the new list could resell a seat.")
         words = "The old list can elect a leader without this entry, and sell a customer’s seat again."
-        return Consequence(words, "Joint consensus: each list")
+        has_the_same_lists = len(new.servers) == 5  # in that clause's run, three voters become five
+        return Consequence(words, "Joint consensus: each list" if has_the_same_lists else "")
 
     def reason(self, situation: Reply) -> str:
         """Count the copies on each list."""

@@ -226,7 +226,8 @@ class Practice {
     const names = { current: this.#kindName, only: this.#turns.only };
     fill(frame.head)`${streaksPart(this.model.get("data"), names, (kind) => this.#toggleKind(kind))}`;
     fill(frame.picture)`${board}${mark && this.#isImpossible && proofPart("The contradiction", proof)}`;
-    showStrip(frame, { ...questionStrip(text, this.#tag()), main: this.#mainMove() });
+    const strip = { ...questionStrip(text, this.#tag()), main: this.#mainMove() };
+    showStrip(frame, this.progress.stripOrWayOn(strip, Boolean(this.#awaited)));
     showWays(frame, mark && !this.#isImpossible ? this.#waysThroughRun() : {});
     fill(this.#proof)`${this.#showsProof && proofPart("What is safe, and why", proof)}`;
     this.#paintCard();
@@ -284,10 +285,9 @@ class Practice {
 
   #mainMove() {
     const { mark, keys } = this.#guess;
-    const isOff = Boolean(this.#awaited) || !keys.length || (this.progress.isCutOff && !mark);
-    let label = mark ? "Next question" : "Find out";
-    if (this.#awaited && !this.link.whyGone) label = "One moment…";
-    return { label, press: () => this.#goOn(), isOff };
+    const label = mark ? "Next question" : "Find out";
+    const isOff = Boolean(this.#awaited) || !keys.length;
+    return { label: this.#awaited ? "One moment…" : label, press: () => this.#goOn(), isOff };
   }
 }
 

@@ -19,7 +19,7 @@ import { sightPart } from "./sight.js";
 /**
  * From `course/shifts/encoding.py` and `widget.py`.
  * @typedef {{label: string, deed: string, button: number, place: number | null, consequence: string,
- *   clause: string, is_right: boolean, is_trapped: boolean, is_roundabout: boolean}} Option
+ *   clause: string, moral: string, is_right: boolean, is_trapped: boolean, is_roundabout: boolean}} Option
  * @typedef {import("../../../view/static/game/strip_panels.js").Strip & {drawings: string[], panel_width: number, parting: number,
  *   key: string, blame: string, is_own_run: boolean}} Harm
  * @typedef {{number: number, owed: number, title: string, arrival: string[], tool: import("./sight.js").Tool["kind"],
@@ -211,14 +211,15 @@ class Shift {
     const { frame } = this;
     const strip = this.#showsStrip ? this.#strip : undefined;
     setData(frame.root, { view: strip ? "strip" : "floor" });
-    frame.showNotice(this.progress.notice);
     frame.showDisaster(Boolean(strip?.breaks_a_promise));
     const tag = (this.#decision ?? this.#data).title;
-    showStrip(frame, { tag, words: this.#task(), controls: dotsPart(this.#data), main: this.#mainMove() });
+    const task = { tag, words: this.#task(), controls: dotsPart(this.#data), main: this.#mainMove() };
+    showStrip(frame, this.progress.stripOrWayOn(task, task.main !== null));
+    frame.showNotice(this.progress.notice);
     showWays(frame, this.#ways());
     fill(frame.below)`<p class="rl-sr" role="status">${this.#spoken()}</p>`;
     if (!this.#decision) this.#paintEnd();
-    else if (strip) this.#paintStrip(this.#decision, strip);
+    else if (strip) this.#paintStrip(strip);
     else this.#paintFloor(this.#decision);
   }
 
@@ -268,17 +269,13 @@ class Shift {
       </button>`;
   }
 
-  /**
-   * @param {Decision} decision
-   * @param {Harm} strip
-   */
-  #paintStrip({ belief, lesson }, strip) {
+  /** @param {Harm} strip */
+  #paintStrip(strip) {
     const { frame } = this;
     fill(frame.picture)`${panelsPart(strip.panels, strip.drawings, strip)}<p class="strip-key">${strip.key}</p>`;
     fill(frame.aside)``;
-    const { is_right, is_trapped, consequence } = /** @type {Option} */ (this.#chosen);
-    const reason = is_right || is_trapped ? `False belief: “${belief}” ${lesson}` : consequence;
-    frame.caption.show({ headline: is_right ? strip.headline : strip.blame, reason });
+    const { is_right, moral } = /** @type {Option} */ (this.#chosen);
+    frame.caption.show({ headline: is_right ? strip.headline : strip.blame, reason: moral });
   }
 
   #paintEnd() {
@@ -296,8 +293,7 @@ class Shift {
     if (this.#decision && !this.#chosen) return null;
     const press = () => this.#goOn();
     const move = this.#chosen ? { label: this.#isOver ? "End the shift" : "Next decision", press } : startAgain(press);
-    const label = this.#isWaiting && !this.link?.whyGone ? "One moment…" : move.label;
-    return { ...move, label, isOff: this.#isWaiting || this.progress.isCutOff };
+    return this.#isWaiting ? { ...move, label: "One moment…", isOff: true } : move;
   }
 
   /** Return the way between the verdict and the harm. After a mistake, the harm comes first. */

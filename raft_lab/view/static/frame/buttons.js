@@ -27,3 +27,11 @@ export function pressedByKey(press) {
     press();
   };
 }
+
+/**
+ * Ask our extension of JupyterLab to run the cell that shows a widget.
+ * @param {HTMLElement} root
+ */
+export function runCellOf(root) {
+  root.dispatchEvent(new Event("raft-lab-run", { bubbles: true }));
+}

@@ -21,7 +21,7 @@ import {
 } from "../common/keyboard.js";
 import { followTheme } from "../common/theme.js";
 import { fitAside, isAbove } from "./aside.js";
-import { buttonPart } from "./buttons.js";
+import { buttonPart, runCellOf } from "./buttons.js";
 import { Caption } from "./caption.js";
 import { leadTabTo } from "./first_tab.js";
 import { FullScreen } from "./full_screen.js";
@@ -120,7 +120,7 @@ export class WidgetFrame {
    */
   showNotice({ kind, text }) {
     const isRefusal = kind === "refused";
-    const runCell = () => this.root.dispatchEvent(new Event("raft-lab-run", { bubbles: true }));
+    const runCell = () => runCellOf(this.root);
     fill(this.notice)`
       <div class="rl-alert" role="alert">${isRefusal && text}</div>
       <p class="rl-silent" role="status">${!isRefusal && text}</p>

@@ -224,7 +224,8 @@ export class KernelLink {
    * @param {string} text
    */
   showNotice(kind, text) {
-    this.notice = this.whyGone ? { kind: "gone", text: this.whyGone } : { kind, text };
+    const kindOfGone = this.isRecording ? "silent" : "gone"; // running its cell would only record it again
+    this.notice = this.whyGone ? { kind: kindOfGone, text: this.whyGone } : { kind, text };
     this.#options.onChange?.("notice");
   }
 

@@ -41,7 +41,7 @@ const MORE_PADDING = 6;
 class Game {
   #link = new KernelLink({
     onMessage: (state) => this.#receive(state),
-    onChange: () => this.#showNotice(),
+    onChange: (news) => this.#showNotice(news === "state"),
   });
   #remote = new Remote();
   #score = new Drawer("rl-game-score", () => scorePart(this.state), () => detailsPart(this.#panel()));
@@ -93,7 +93,8 @@ class Game {
     });
   }
 
-  #showNotice() {
+  #showNotice(hasNewState = false) {
+    if (hasNewState) this.repaint();
     this.frame.showNotice(this.progress.notice);
   }
 
@@ -148,7 +149,7 @@ class Game {
     const wasSent = this.#link.request(request) !== NO_MESSAGE;
     if (!wasSent) {
       this.table.projector.finish();
-      this.say("The game needs Python."); // the frame's notice says what to do
+      this.say("The game needs Python."); // the frame says what to do
     }
     return wasSent;
   }
@@ -264,7 +265,8 @@ class Game {
         ${this.#winningMove}
       </div>`;
     const { main, ...ways } = buttonsOf(panel);
-    showStrip(frame, this.#showsMap ? this.#stripOfMap() : { ...instructionOf(panel), main });
+    const task = this.progress.stripOrWayOn({ ...instructionOf(panel), main });
+    showStrip(frame, this.#showsMap ? this.#stripOfMap() : task);
     showWays(frame, this.#showsMap ? {} : ways);
     frame.caption.show(isSettled ? storyOf(panel) : captionOfFilm(panel));
     this.#shareRoom(panel);

@@ -137,7 +137,7 @@ export class Session {
     const lacksLaterSteps = this.totalAtOpening > confirmedSize;
     if (this.isReadOnly && (lacksLaterSteps || tape.leftOut.length > 0)) {
       const extent = `This run is long, so only steps ${tape.first} to ${confirmedSize - 1} were recorded.`;
-      return { kind: "gone", text: `${link.whyGone} ${extent}` };
+      return { ...link.notice, text: `${link.whyGone} ${extent}` };
     }
     if (link.notice.kind) return link.notice;
     const text = lacksLaterSteps ? `Loading the steps after step ${confirmedSize - 1}…` : this.earlier.remark;
