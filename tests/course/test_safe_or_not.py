@@ -263,6 +263,27 @@ def test_a_seed_or_a_part_of_the_rules_earns_no_tick(arguments):
 
 
 @pytest.mark.slow
+def test_a_right_answer_that_ticks_no_box_says_why(monkeypatch):
+    by_length = {question.moves: question for question in unsafe_questions()}
+    monkeypatch.setattr(QuestionDealer, "deal", lambda _, moves: by_length[moves])
+    game = safe_or_not(seed=1)
+
+    def solve_it():
+        answer_rightly(game)
+        result = game.shown["safety"]["result"]
+        press(game, "next")
+        return result
+
+    assert "box" not in solve_it()
+    assert "next question is shorter" in press(game, "safe")["text"]
+    assert solve_it().endswith("You called it safe first, so you tick no box.")
+    assert solve_it().endswith("You already have this box. Next, you need 3 moves.")
+    assert boxes(game) == ([2], 0)
+    assert "box" not in solve_it()
+    assert boxes(game) == ([2, 3], 0)
+
+
+@pytest.mark.slow
 def test_calling_every_change_safe_earns_no_tick():
     game = safe_or_not()
     for _ in range(25):

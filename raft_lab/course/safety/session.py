@@ -132,6 +132,8 @@ class SafetySession(GameSession):
             return
         text = f"From the start, {self.question.moves} moves cheat a customer. Look for them, or ask for a hint."
         self._miss()
+        if self._standing.moves in range(self.question.moves):
+            text += " The next question is shorter, but your boxes stay ticked."
         self._warning = ""
         self.show(acts.after_move(self.play)._replace(headline="No: this change is not safe.", text=text))
 
@@ -158,12 +160,27 @@ class SafetySession(GameSession):
             self._standing.step_back()
 
     def _count_success(self, result: str) -> None:
-        self._result = result
         if self._has_hint:
-            self._result += " With a hint, you tick no box."
-        elif not self._has_missed:
-            self._standing.note_success(self.question)
-            self._on_success()
+            remark = "With a hint, you tick no box."
+        elif self._has_missed:
+            remark = "You called it safe first, so you tick no box."
+        else:
+            remark = self._tick_a_box()
+        self._result = f"{result} {remark}".strip()
+
+    def _tick_a_box(self) -> str:
+        """Count an answer that needed no help. If that ticks no new box although some are open, say why."""
+        standing = self._standing
+        before = standing.cheats, standing.safe_ones
+        standing.note_success(self.question)
+        self._on_success()
+        if standing.is_complete or (standing.cheats, standing.safe_ones) != before:
+            return ""
+        if self.question.change.is_safe:
+            return "You already have both boxes for “safe”."
+        if standing.moves is None:
+            return "You already have this box, and only need “safe”."
+        return f"You already have this box. Next, you need {standing.moves} moves."
 
     def _first_move(self) -> Json:
         """Return the hint. A safe question has the move of its unsafe twin, so that the hint leaves the answer open."""
