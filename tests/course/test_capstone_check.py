@@ -133,6 +133,12 @@ def test_our_page_fails_if_its_follower_looks_for_a_conflict_only_at_the_first_e
     assert len(verdict.counterexample.actions) <= 12
 
 
+def test_a_page_that_passes_its_first_stage_learns_what_that_has_earned():
+    with briefly():
+        assert "You have earned 4 points." in content_of(YOUR_RAFT.check(page_of(PLAIN, stages=1)))
+        assert "earned" not in content_of(YOUR_RAFT.check(page_of(PLAIN, stages=0)))
+
+
 def test_an_unwritten_stage_is_next_and_no_mistake():
     verdict = verdict_in(page_of(PLAIN, stages=1), "rivals")
     assert (verdict.passed, verdict.points, verdict.failed_stage) == (False, 4, 0)

@@ -7,7 +7,8 @@ import pytest
 
 from course.answer_cells import LESSONS
 from course.student import copy_lessons, new_kernel
-from raft_lab.course import Verdict, course_map
+from raft_lab.course import YOUR_RAFT, Verdict, course_map
+from raft_lab.course.capstone.verdict import CapstoneVerdict
 from raft_lab.course.declarations import catalog
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.progress import folder, outline, places, remember, tick
@@ -39,6 +40,24 @@ def finish(*numbers, but=()):
 
 def links():
     return re.findall(r'href="([^"]+)"', course_map()._repr_html_())
+
+
+def test_the_stages_of_an_unfinished_capstone_are_kept_with_their_points(tmp_path):
+    lessons = copy_lessons(tmp_path)
+    with new_kernel(lessons):
+        for stages in (1, 2, 0):  # a later slip takes nothing away
+            remember(YOUR_RAFT, object, CapstoneVerdict(False, "", stages_passed=stages))
+
+    with new_kernel(lessons):
+        headline, task = repr(course_map("14")).splitlines()
+        assert headline == "Lesson 14: 8 of 20 points"
+        assert task.startswith("·")
+        assert task.endswith("✓ voter, ✓ follower")
+        assert "✓ voter, ✓ follower" in course_map("14")._repr_html_()
+
+        finish("14")
+        assert repr(course_map("14")).startswith("Lesson 14: 20 of 20 points")
+        assert "voter" not in repr(course_map("14"))
 
 
 def test_it_has_every_lesson_and_every_graded_exercise():

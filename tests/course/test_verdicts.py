@@ -33,6 +33,12 @@ def unfolded_text(verdict):
     return text_of(re.sub(r"<details.*?</details>", "", card_of(verdict)))
 
 
+@pytest.mark.parametrize("milestone", ["", "A leader is elected."])
+def test_a_passed_verdict_says_what_it_has_earned(milestone):
+    assert "earned 5 points." in unfolded_text(Verdict(True, "Right.", points=5.0, _milestone=milestone))
+    assert "earned" not in unfolded_text(Verdict(True, "Right.", _milestone=milestone))
+
+
 @pytest.mark.sample(5)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", HANDLERS)

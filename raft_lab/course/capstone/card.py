@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from raft_lab.base.words import names
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.course.capstone.briefs import brief_of
-from raft_lab.course.capstone.stages import STAGES, Stage
+from raft_lab.course.capstone.stages import POINTS_PER_STAGE, STAGES, Stage
 from raft_lab.course.exercises.feedback.card import (
     ACCENT,
     ALARM,
@@ -18,6 +18,7 @@ from raft_lab.course.exercises.feedback.card import (
     LINK,
     SOFT,
     WASH,
+    earnings,
     folded,
     invitation,
     marked_up,
@@ -95,7 +96,7 @@ def _praise(verdict: "CapstoneVerdict") -> list[str]:
         paragraph(f"{brief_of(len(STAGES)).achieved} {_WHAT_FOLLOWS}"),
         *remark_of(verdict),
         *invitation(verdict),
-        paragraph(marked_up(verdict.looked), "quiet"),
+        paragraph(f"{earnings(verdict)} {marked_up(verdict.looked)}", "quiet"),
     ]
 
 
@@ -105,6 +106,8 @@ def _next_stage(verdict: "CapstoneVerdict") -> list[str]:
     if verdict.stages_passed:
         headline = f"{brief_of(verdict.stages_passed).achieved} {headline}"
     parts = [paragraph(headline, "headline")]
+    if verdict.points:
+        parts.append(paragraph(f"{earnings(verdict)} Each stage adds {POINTS_PER_STAGE:g}.", "small"))
     if len(verdict.unwritten) < len(stage.needs):
         parts.append(paragraph(marked_up(f"Its check begins when you have also written {names(verdict.unwritten)}.")))
     return [*parts, *remark_of(verdict), *invitation(verdict), _instructions(stage.number)]

@@ -66,7 +66,11 @@ def remember(exercise: object, answer: Any, verdict: Verdict) -> None:
         verdict: the result of the check. Code is saved from its `record`.
     """
     memory.latest[id(exercise)] = (exercise, answer)
-    item = outline.item_of(exercise) if verdict.passed else None
+    stages = getattr(verdict, "stages_passed", 0)  # only the capstone has them
+    item = outline.item_of(exercise) if verdict.passed or stages else None
+    if item and not verdict.passed:
+        keep_tick(item.part(f"stage {stages}"))
+        return
     if item is None:
         if verdict.passed and (task := task_of(exercise)):  # an instructor's own task is not on the map
             memory.passed[task.name] = answer
@@ -77,6 +81,12 @@ def remember(exercise: object, answer: Any, verdict: Verdict) -> None:
         _keep(item, Achievement(item.key, line=answer, solved_in=notebook.name if notebook else ""))
     else:
         _keep(item, Achievement(item.key, module=_module_of(item, verdict.record)))
+
+
+def stages_passed(capstone: Item) -> int:
+    """Return the highest stage of the capstone that a page has passed without passing all, or 0."""
+    numbers = (key.rpartition("_stage_")[2] for key in way_towards(capstone))
+    return max((int(number) for number in numbers if re.fullmatch("[1-4]", number)), default=0)
 
 
 def tick(lesson: int | str, name: str) -> None:

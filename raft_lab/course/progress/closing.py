@@ -99,7 +99,7 @@ def _items(lesson: Card) -> str:
         address = places.address_of(item) if item.task and item not in lesson.done else ""
         parts += (
             '<span style="display:inline-flex;align-items:center;gap:5px">'
-            f"{map_html.sign_of(item, lesson)}{look.link(address, escape(item.title))}</span>"
+            f"{map_html.sign_of(item, lesson)}{look.link(address, escape(lesson.title_of(item)))}</span>"
         )
     return f'<div style="display:flex;flex-wrap:wrap;gap:4px 16px;margin-top:4px">{parts}</div>'
 

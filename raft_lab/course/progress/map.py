@@ -66,7 +66,7 @@ class _EndOfPart1(_EndOfLesson):
 
 
 def _ticks(card: Card) -> list[str]:
-    return [f"{'✓' if item in card.done else '·'} {item.title}" for item in card.stop.items]
+    return [f"{'✓' if item in card.done else '·'} {card.title_of(item)}" for item in card.stop.items]
 
 
 def _line(card: Card) -> str:
@@ -121,7 +121,14 @@ def _card(stop: Stop, address: str, has_other_lessons: bool) -> Card:
     challenges = tuple(item for item in stop.items if item.task and item.task.is_challenge)
     usual = (item for item in stop.items if item not in challenges)
     stop = replace(stop, items=(*usual, *_with_a_tick(challenges + stop.earlier_goals)))
-    return Card(stop, _with_a_tick(stop.items), address, is_absent=has_other_lessons and not address)
+    done = _with_a_tick(stop.items)
+    card = Card(stop, done, address, is_absent=has_other_lessons and not address)
+    capstone = next((item for item in card.missing if item.task and item.task.is_capstone), None)
+    if not (passed := capstone and answers.stages_passed(capstone)):
+        return card
+    from raft_lab.course.capstone.stages import POINTS_PER_STAGE, STAGES  # a web page loads these only on demand
+
+    return replace(card, stages=tuple(stage.name for stage in STAGES[:passed]), stage_points=POINTS_PER_STAGE * passed)
 
 
 def _with_a_tick(items: Sequence[Item]) -> tuple[Item, ...]:

@@ -7,8 +7,8 @@ from html import escape
 from raft_lab.base.browser import on_a_page
 from raft_lab.base.values import Value
 from raft_lab.course.progress import look
-from raft_lab.course.progress.places import address_of_free_play
 from raft_lab.course.progress.outline import Item, Stop
+from raft_lab.course.progress.places import address_of_free_play
 
 _FLOOR = "rgba(195,165,95,0.2)"
 _WIRE = "#8f8672"
@@ -26,12 +26,22 @@ class Card(Value):
         done: its items that have a tick.
         address: the link to its notebook, or ''.
         is_absent: whether the student has other lessons, but not this one.
+        stages: the names of the stages of its capstone that have passed, as long as that has no tick.
+        stage_points: what they have earned.
     """
 
     stop: Stop
     done: tuple[Item, ...]
     address: str
     is_absent: bool
+    stages: tuple[str, ...] = ()
+    stage_points: float = 0
+
+    def title_of(self, item: Item) -> str:
+        """Return an item's title. That of an unfinished capstone names the stages that have passed."""
+        if not (self.stages and item.task and item.task.is_capstone):
+            return item.title
+        return f"{item.title}. So far: {', '.join(f'✓ {stage}' for stage in self.stages)}"
 
     @property
     def missing(self) -> tuple[Item, ...]:
@@ -40,8 +50,8 @@ class Card(Value):
 
     @property
     def is_begun(self) -> bool:
-        """Whether it has a tick that no earlier lesson gives."""
-        return any(item.name not in self.stop.shared for item in self.done)
+        """Whether it has a stage, or a tick that no earlier lesson gives."""
+        return bool(self.stages) or any(item.name not in self.stop.shared for item in self.done)
 
     @property
     def is_finished(self) -> bool:
@@ -56,7 +66,7 @@ class Card(Value):
     @property
     def points(self) -> float:
         """The points that the student has earned in it."""
-        return sum(item.points for item in self.done)
+        return sum(item.points for item in self.done) + self.stage_points
 
     @property
     def possible_points(self) -> float:

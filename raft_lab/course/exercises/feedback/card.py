@@ -126,7 +126,7 @@ def _achievement(verdict: "Verdict") -> list[str]:
         paragraph(escape(verdict.headline), "praise"),
         paragraph(escape(verdict._milestone), "milestone"),
         *remark_of(verdict),
-        paragraph(" ".join([marked_up(verdict._news), *small_print]), "small"),
+        paragraph(" ".join([earnings(verdict), marked_up(verdict._news), *small_print]), "small"),
     ]
 
 
@@ -146,8 +146,10 @@ def _judgement(verdict: "Verdict") -> list[str]:
         parts.append(_situation(verdict, verdict.difference))
     if verdict.picture:
         parts.append(verdict.picture)
-    if verdict.looked and (verdict.passed or not (verdict.picture or verdict._widget)):
-        parts.append(paragraph(marked_up(verdict.looked), "quiet" if verdict.passed else "text"))
+    if verdict.passed and (small_print := f"{earnings(verdict)} {marked_up(verdict.looked)}".strip()):
+        parts.append(paragraph(small_print, "quiet"))
+    elif verdict.looked and not (verdict.picture or verdict._widget):
+        parts.append(paragraph(marked_up(verdict.looked)))
     if verdict.rule:
         parts.append(folded("Show the rule", paragraph(marked_up(verdict.rule))))
     parts += invitation(verdict)
@@ -187,6 +189,12 @@ def _about_a_line(heading: str, code: str, error: str, suggestion: str) -> str:
     if suggestion:
         html += paragraph(f"<b>{marked_up(suggestion)}</b>")
     return element("div", "case", html)
+
+
+def earnings(verdict: "Verdict") -> str:
+    """Return the HTML that says how many points an answer has earned, or ''."""
+    unit = "point" if verdict.points == 1 else "points"
+    return f"<b>You have earned {verdict.points:g} {unit}.</b>" if verdict.points else ""
 
 
 def remark_of(verdict: "Verdict") -> list[str]:
