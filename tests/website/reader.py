@@ -58,7 +58,7 @@ def expect_to_see(page, cell_id: str, text: str) -> None:
 def points_shown(page) -> dict[str, float]:
     """Return the points of each task in the list at the end of the lesson."""
     points = {}
-    for row in page.locator("#my-work li").all():
+    for row in page.locator("#my-work .tasks li").all():
         task = row.locator("a").get_attribute("href").removeprefix("#exercise-")
         earned = re.search(r"([\d.]+) of [\d.]+ point", row.locator("span").inner_text())
         points[task] = float(earned[1]) if earned else 0.0

@@ -4,7 +4,9 @@ import random
 
 import pytest
 
-from browser.driver import Axe
+from browser.driver import Axe, expect
+from raft_lab.course import course_map
+from raft_lab.course.progress.outline import goal
 from raft_lab.tools.website.content.front import cards_for
 from raft_lab.tools.website.game_answers import recorded_answers
 from raft_lab.view.game.session import GameSession
@@ -70,14 +72,17 @@ def test_on_any_way_through_the_recording_a_session_gives_the_same_answers():
 
 def test_only_our_own_lessons_get_a_picture_and_a_duration():
     ours, other = cards_for({"01-leader-election": "Elections", "01-paxos": "Paxos"})
-    assert (ours.number, ours.duration.endswith(" minutes"), ours.ticks > 0) == ("01", True, True)
+    assert (ours.number, ours.duration.endswith(" minutes"), len(ours.ticks) > 0) == ("01", True, True)
     assert (other.title, other.number, other.sentence, other.duration) == ("Paxos", "", "", "")
 
 
 def test_a_card_says_what_the_course_can_be_finished_without():
     replication, capstone, breaking = cards_for({"02-log-replication": "", "14-your-raft": "", "08-break-it": ""})
-    assert replication.ticks == 5
-    assert replication.extra == ("lesson_02_shift_follower", "lesson_02_shift_leader", "lesson_02_back_up")
+    on_the_map = course_map().cards[2].stop.items
+    assert replication.ticks == tuple(item.key for item in on_the_map)
+    assert len(replication.needed) == 5
+    extra = {"lesson_02_shift_follower", "lesson_02_shift_leader", "lesson_02_back_up"}
+    assert set(replication.ticks) - set(replication.needed) == extra
     assert (capstone.duration, capstone.is_optional, breaking.is_optional) == ("an afternoon", True, True)
 
 
@@ -169,3 +174,18 @@ def test_each_lesson_has_a_card_with_its_own_picture_and_the_readers_progress(op
     cards.first.get_by_text("1 of 2 done").wait_for()
     cards.nth(1).click()
     page.wait_for_url("**/01-leader-election.html")
+
+
+def test_a_shift_counts_on_the_first_page_and_in_the_list_of_work(open_page, server):
+    server.refused.append("python/")
+    page = open_page("01-leader-election.html")
+    shift = page.locator("#my-work .goals li", has_text=goal(1, "shift-voter").title)
+    expect(shift).to_contain_text("Not done yet")
+    for key, words in [("part_01_shift_voter_old_term_at_1_is_0", "Begun"), ("lesson_01_shift_voter", "✓ Done")]:
+        tick = f"raft-lab-work-1 /raft/ file my_raft/ticks/{key}.json"
+        page.evaluate("(key) => localStorage.setItem(key, JSON.stringify({text: '{}'}))", tick)
+        page.reload()
+        expect(shift).to_contain_text(words)
+    page.goto(server.address)
+    on_the_map = len(course_map().cards[1].stop.items)
+    expect(page.locator("[data-lesson='01'] .progress")).to_have_text(f"1 of {on_the_map} done")

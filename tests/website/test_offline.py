@@ -98,6 +98,29 @@ def test_pages_work_offline_after_a_visit_and_python_once_it_has_started(profile
     assert page.evaluate("fetch('files/for ü.ipynb').then((response) => response.text())") == "A"
 
 
+def test_the_footer_promises_python_only_once_that_is_kept(open_page, server):
+    page = open_page("glossary.html", service_workers="allow")
+    promise = page.get_by_text("These pages now work offline")
+    store = page.get_by_role("button", name="Store Python")
+    store.wait_for()
+    expect(promise).to_be_hidden()
+
+    server.refused.append("python/")
+    store.click()
+    again = page.get_by_role("button", name="could not be stored")
+    again.wait_for()
+    expect(promise).to_be_hidden()
+
+    server.refused.clear()
+    again.click()
+    promise.wait_for()
+    page.goto(f"{server.address}manual.html")  # which starts no Python
+    promise.wait_for()
+    go_offline(page, server)
+    for file in (server.sites["/raft/"] / "python").glob("*.pack"):
+        assert page.evaluate("(path) => fetch(path).then(({ ok }) => ok)", f"python/{file.name}")
+
+
 def test_nothing_is_downloaded_while_the_reader_waits_for_python_or_a_picture(profile, host):
     page = profile.new_page()
     page.add_init_script("navigator.serviceWorker.register = () => { window.hasRegistered = true; }")

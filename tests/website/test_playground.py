@@ -144,6 +144,15 @@ def test_on_a_phone_the_servers_and_the_main_button_are_on_the_first_screen(open
     assert [0 < card["y"] < band_top - card["height"] for card in cards] == [True] * 5
 
 
+@pytest.mark.parametrize("width", [320, 340, 375])
+def test_on_a_small_phone_the_menu_has_one_line_and_no_starting_point_is_cut_off(open_page, width):
+    page = open_page("play.html", viewport={"width": width, "height": 660})
+    assert page.locator(".site-header").bounding_box()["height"] <= 56
+    starts = page.locator(".play-starts")
+    assert starts.evaluate("(starts) => starts.scrollWidth - starts.clientWidth") == 0
+    assert starts.locator("a").evaluate_all("(all) => all.every((one) => one.scrollWidth <= one.clientWidth)")
+
+
 def test_without_python_a_link_says_so_and_a_starting_point_is_shown(open_page, server):
     server.refused.append("python/")
     page = open_page("play.html#raft-lab:1;3")

@@ -45,7 +45,7 @@ def answers_in_download(page, folder):
 def test_an_answer_comes_back_reaches_other_tabs_and_is_in_the_download(page, server, tmp_path):
     field = field_on(page, server)
     expect(page.get_by_text("Double-click here")).to_have_count(0)
-    standings = page.locator("#my-work li > span")
+    standings = page.locator("#my-work .tasks li > span")
     expect(standings).to_have_text(["Not answered yet"] * 2)
     assert answers_in_download(page, tmp_path) == ["Why wait?", "Why vote?"]
 

@@ -23,8 +23,8 @@ class Card(NamedTuple):
         number: its two digits, which choose its picture.
         sentence: what happens in it.
         duration: about how long it takes, in words.
-        ticks: how many ticks finish it.
-        extra: the keys of its other ticks.
+        ticks: the keys of the ticks that the map of the course shows for it.
+        needed: the keys of those that finish it.
         is_optional: whether the course can be finished without it.
     """
 
@@ -33,8 +33,8 @@ class Card(NamedTuple):
     number: str = ""
     sentence: str = ""
     duration: str = ""
-    ticks: int = 0
-    extra: tuple[str, ...] = ()
+    ticks: tuple[str, ...] = ()
+    needed: tuple[str, ...] = ()
     is_optional: bool = False
 
 
@@ -62,6 +62,7 @@ def _card_of(page: str, title: str) -> Card:
     for stop in stops():
         if stop.notebook == page:
             sentence = TEXTS["lessons"][stop.number]
-            extra = tuple(item.key for item in (*stop.items, *stop.earlier_goals) if item not in stop.needed)
-            return Card(page, title, stop.number, sentence, stop.duration(), len(stop.needed), extra, stop.is_optional)
+            ticks = tuple(item.key for item in stop.items if not (item.task and item.task.is_challenge))
+            needed = tuple(item.key for item in stop.needed if item.key in ticks)
+            return Card(page, title, stop.number, sentence, stop.duration(), ticks, needed, stop.is_optional)
     return Card(page, title)

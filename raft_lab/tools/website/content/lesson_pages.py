@@ -9,6 +9,7 @@ from pathlib import Path
 import nbformat
 
 from raft_lab.course.progress.outline import Stop, stops
+from raft_lab.course.progress.places import PART_2
 from raft_lab.guard.tracing.disclosure import NO_ANSWERS_FILE
 from raft_lab.tools.website.content.cells import cell_on_page, check_recorded_cells, recorded_with
 from raft_lab.tools.website.content.prose import Heading, Prose, coloured
@@ -54,8 +55,17 @@ class Lesson:
         """Its number and how long it takes, or "" if these are not known."""
         if self.stop is None:
             return ""
-        parts = " · two parts" if self.stop.has_two_parts else ""
+        parts = " · two parts" if self.stop.has_two_parts else " · optional" if self.stop.is_optional else ""
         return f"Lesson {self.stop.number}{parts} · about {self.stop.duration()}"
+
+    @property
+    def goals(self) -> dict[str, str]:
+        """The titles of what earns a tick but no points, such as a shift, by key. An assignment may lack part 2."""
+        if self.stop is None:
+            return {}
+        is_whole = not self.stop.has_two_parts or any(PART_2.match(heading.words) for heading in self.headings)
+        goals = (item for item in self.stop.items if not item.task and (is_whole or item.name in self.stop.part_1))
+        return {item.key: item.title for item in goals}
 
 
 def read_lesson(path: Path, addresses: Mapping[str, str]) -> Lesson:

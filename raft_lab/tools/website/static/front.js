@@ -40,10 +40,11 @@ function drawPictures() {
 
 function showProgress() {
   for (const card of CARDS) {
-    const total = Number(card.dataset.ticks);
-    const done = Math.min(total, ticksIn(card.dataset.lesson ?? "", card.dataset.extra?.split(" ")));
-    const words = done === total ? "✓ done" : `${done} of ${total} done`;
-    setText(/** @type {Element} */ (card.querySelector(".progress")), done > 0 ? words : "");
+    const [all, needed] = [card.dataset.ticks, card.dataset.needed].map((keys) => keys?.match(/\w+/g) ?? []);
+    const done = ticksIn(card.dataset.lesson ?? "");
+    const total = new Set([...all, ...done]).size;
+    const words = needed.every((key) => done.has(key)) ? "✓ done" : `${done.size} of ${total} done`;
+    setText(/** @type {Element} */ (card.querySelector(".progress")), done.size > 0 ? words : "");
   }
 }
 

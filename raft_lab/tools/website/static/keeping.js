@@ -22,12 +22,18 @@ export async function startServiceWorker() {
 }
 
 /**
- * Let the service worker download a group of files. Afterwards, the root element has `data-kept-GROUP`.
+ * Let the service worker download a group of files. Afterwards, the root element has `data-kept-GROUP`. It also has
+ * `data-kept-python` if an earlier visit has kept Python.
  * @param {"pages" | "python" | "notebook"} group
+ * @returns {Promise<boolean>} whether that worked
  */
 export async function keepOffline(group) {
   const { port1, port2 } = new MessageChannel();
-  port1.onmessage = ({ data: isKept }) => document.documentElement.toggleAttribute(`data-kept-${group}`, isKept);
   const worker = await startServiceWorker();
-  worker?.postMessage({ keep: group }, [port2]);
+  if (!worker) return false;
+  worker.postMessage({ keep: group }, [port2]);
+  const { data } = await new Promise((resolve) => port1.onmessage = resolve);
+  const kept = typeof data === "object" ? data : { [group]: data }; // an earlier build's worker may still be in charge
+  for (const name in kept) document.documentElement.toggleAttribute(`data-kept-${name}`, kept[name]);
+  return kept[group];
 }

@@ -41,6 +41,12 @@ function waitForQuiet() {
   timer = setTimeout(keepWhatIsDue, QUIET_MS);
 }
 
+/** The footer's button keeps Python for a reader who has not yet used it. */
+document.querySelector(".works-offline button")?.addEventListener("click", async ({ currentTarget }) => {
+  const button = /** @type {HTMLElement} */ (currentTarget);
+  button.textContent = "Storing Python…";
+  if (!(await keepOffline("python"))) button.textContent = "Python could not be stored. Try again";
+});
 document.addEventListener("python", (event) => {
   const state = /** @type {CustomEvent<string>} */ (event).detail;
   isPythonLoading = state === "loading";

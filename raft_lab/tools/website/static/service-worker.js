@@ -210,14 +210,16 @@ async function tidyUp() {
 }
 
 /**
- * Keep the group that a page names, and tell the page whether that worked.
+ * Keep the group that a page names. Then tell the page whether that worked, and whether Python is kept.
  * @param {any} event
  */
 function onMessage(event) {
   const group = event.data?.keep;
   if (!Object.hasOwn(build.groups, group)) return;
   downloads = downloads.then(tidyUp).then(() => keep(group)).then(() => true, () => false);
-  event.waitUntil(downloads.then((isKept) => event.ports[0]?.postMessage(isKept)));
+  event.waitUntil(downloads.then(async (isKept) => {
+    event.ports[0]?.postMessage({ python: Boolean(await lookUp(noteOn("python"))), [group]: isKept });
+  }));
 }
 
 worker.addEventListener(

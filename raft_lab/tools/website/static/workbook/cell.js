@@ -273,7 +273,8 @@ export class Cell {
       return markup`Python was stopped. <button click=${() => this.#makeAgain()}>Show this with my work</button>`;
     }
     if (this.#update === "failed" && kind === "figure") return "Without Python, this cannot show your latest work.";
-    if (this.#isPersonal && hasUnsavedWork()) return markup`<strong>${NOT_SAVED}</strong>`;
+    const keepsProgress = this.#isPersonal || (kind === "figure" && task); // a practice, or a puzzle
+    if (keepsProgress && hasUnsavedWork()) return markup`<strong>${NOT_SAVED}</strong>`;
     if (this.#waitsForRun && this.#isOutdated) return "You have changed the code above. Press Run for a new result.";
     const solution = this.earlierSolution;
     if (!task || !solution) return undefined;

@@ -5,7 +5,7 @@
  * question is known by the words of its answers, in any order. If the author changes the words, it is open again.
  */
 
-import { readItems, writeItem } from "./store.js";
+import { onWorkChanged, readItems, writeItem } from "./store.js";
 
 /** A lab paints the choice a moment after the click. */
 const SAVE_AFTER_MS = 100;
@@ -15,8 +15,17 @@ const SAVE_AFTER_MS = 100;
  * @param {string} name "LESSON CELL"
  */
 export function rememberGuesses(element, name) {
-  const saved = readItems("guess", `${name} `);
-  if (saved.size) chooseAgain(element, new Map(saved));
+  /** @type {Map<string, import("./store.js").Guess>} */
+  const saved = new Map();
+
+  /** Take up the guesses of an earlier visit, of another tab, or of a file that was loaded. */
+  function takeUp() {
+    const added = new Map([...readItems("guess", `${name} `)].filter(([question]) => !saved.has(question)));
+    for (const [question, guess] of added) saved.set(question, guess);
+    if (added.size) chooseAgain(element, added);
+  }
+  takeUp();
+  onWorkChanged(takeUp);
 
   function save() {
     for (const [question, inputs] of questionsIn(element, [...saved.keys()])) {
@@ -38,7 +47,8 @@ export function rememberGuesses(element, name) {
  * @param {Map<string, import("./store.js").Guess>} waiting by question
  */
 function chooseAgain(element, waiting) {
-  const observer = new MutationObserver(() => {
+  const observer = new MutationObserver(choose);
+  function choose() {
     for (const [question, inputs] of questionsIn(element, [...waiting.keys()])) {
       const chosen = waiting.get(question)?.chosen ?? [];
       waiting.delete(question);
@@ -47,8 +57,9 @@ function chooseAgain(element, waiting) {
       }
     }
     if (!waiting.size) observer.disconnect();
-  });
+  }
   observer.observe(element, { childList: true, subtree: true });
+  choose();
 }
 
 /**

@@ -16,13 +16,8 @@ const WRITTEN_ANSWER = /^answer-.+-in-words$/;
  * @throws if the lesson cannot be fetched
  */
 export async function notebookWithWork(lesson) {
-  const response = await fetch(`files/${lesson}.ipynb`);
-  if (!response.ok) throw new Error(`The server answered with status ${response.status}.`);
-  const notebook = await response.json();
-  const cells = new Map();
-  for (const [number, cell] of notebook.cells.entries()) {
-    if (cell.cell_type === "code") cells.set(cell.id ?? `cell-${number}`, cell); // as in tools/website/recording.py
-  }
+  const notebook = await fetchLesson(lesson);
+  const cells = new Map([...cellsById(notebook)].filter(([, cell]) => cell.cell_type === "code"));
   const drafts = [...readItems("draft", `${lesson} `)];
   const removed = drafts.filter(([id]) => !cells.has(id) && !WRITTEN_ANSWER.test(id));
   if (removed.length > 0) append(notebook, "your-earlier-code", { cell_type: "markdown", source: EARLIER_CODE });
@@ -40,6 +35,26 @@ export async function notebookWithWork(lesson) {
     addRecord(answer, cells.get(answer.cell) ?? [...cells.values()].at(-1));
   }
   return notebook;
+}
+
+/**
+ * Return a lesson's notebook as the site has it.
+ * @param {string} lesson
+ * @returns {Promise<any>}
+ */
+export async function fetchLesson(lesson) {
+  const response = await fetch(`files/${lesson}.ipynb`);
+  if (!response.ok) throw new Error(`The server answered with status ${response.status}.`);
+  return response.json();
+}
+
+/**
+ * Return a notebook's cells by their ids. A cell without one is named as in tools/website/recording.py.
+ * @param {{cells: any[]}} notebook
+ * @returns {Map<string, any>}
+ */
+export function cellsById({ cells }) {
+  return new Map(cells.map((cell, number) => [String(cell.id ?? `cell-${number}`), cell]));
 }
 
 /**
@@ -84,14 +99,23 @@ function addRecord({ record, source }, cell) {
   cell.outputs = [...resultsOf(cell), {
     output_type: "display_data",
     data,
-    metadata: {},
+    metadata: note ? { raft_lab_source: source } : {},
   }];
+}
+
+/**
+ * If an output records an earlier version of its cell, return that code, or "" if the file does not have it.
+ * @param {any} output
+ */
+export function earlierSourceIn({ data, metadata }) {
+  const isEarlier = sourceOf({ source: data["text/plain"] }) === EARLIER_VERSION;
+  return isEarlier ? sourceOf({ source: metadata?.raft_lab_source }) : undefined;
 }
 
 /**
  * @param {{source: string | string[]}} cell
  * @returns {string}
  */
-function sourceOf({ source }) {
+export function sourceOf({ source }) {
   return [source].flat().join("");
 }

@@ -1,9 +1,10 @@
-/** The list of the reader's exercises at the end of a lesson, with "Download my work". */
+/** The list of the reader's goals and exercises at the end of a lesson, with "Download my work". */
 
 import { fill, make, markup, setVisible } from "../../../../view/static/common/dom.js";
+import { offerToLoad } from "./load_button.js";
 import { notebookWithWork } from "./notebook.js";
 import { withProgress } from "./progress.js";
-import { hasUnsavedWork, onWorkChanged, readItem, readItems, savedFiles } from "./store.js";
+import { hasUnsavedWork, onWorkChanged, readItem, readItems, savedFiles, ticksIn } from "./store.js";
 
 /** @typedef {import("./cell.js").CellOnPage} CellOnPage */
 /** @typedef {{id: string, label: string}} WrittenField */
@@ -21,14 +22,17 @@ const RELEASE_AFTER_MS = 60_000;
  * @param {WrittenField[]} fields those for written answers
  */
 export function showWork(panel, lesson, cells, fields) {
-  const [list, earlier, alert] = ["ul", ".earlier-drafts", "[role=alert]"].map((
+  const [goalList, list, earlier] = [".goals", ".tasks", ".earlier-drafts"].map((
     selector,
   ) => /** @type {HTMLElement} */ (panel.querySelector(selector)));
   // A puzzle can have two cells. The later one is the one with an editor.
   const tasks = new Map(cells.flatMap(({ task, id }) => task ? [[task.name, { ...task, id }]] : []));
   const editors = cells.filter(({ kind }) => kind !== "figure");
+  /** @type {[string, string][]} */
+  const goals = JSON.parse(panel.dataset.goals ?? "[]");
 
   function paint() {
+    fill(goalList)`${goals.map(([key, title]) => goalPart(key, title))}`;
     const rows = [...tasks.values()].map(({ name, title, points, is_question, id }) => {
       const earned = readItem("earned", `${lesson} ${name}`);
       const cellName = `${lesson} ${id}`;
@@ -41,17 +45,36 @@ export function showWork(panel, lesson, cells, fields) {
     fill(list)`${[...rows, ...written]}`;
     const drafts = draftsWithoutEditor(lesson, [...editors, ...fields]);
     fill(earlier)`${drafts.map(earlierDraftPart)}`;
-    fill(alert)`${hasUnsavedWork() && NOT_SAVED}`;
     const hasProgress = Object.keys(savedFiles()).some((path) => path.includes(`_${lesson.slice(0, 2)}_`));
-    setVisible(panel, hasProgress || drafts.length > 0 || tasks.size + editors.length + fields.length > 0);
+    setVisible(
+      panel,
+      hasProgress || drafts.length > 0 || goals.length + tasks.size + editors.length + fields.length > 0,
+    );
   }
   paint();
   onWorkChanged(paint);
+  offerToLoad(panel, lesson, [
+    ...editors.map(({ id, source, task }) => ({ id, source, label: task?.title ?? "Code that you can change" })),
+    ...fields.map((field) => ({ ...field, source: "" })),
+  ]);
   for (const place of [panel, ...document.querySelectorAll(".stop-here")]) {
     const say = fill(/** @type {HTMLElement} */ (place.querySelector("[role=alert]")));
-    const onClick = () => download(lesson).then(() => say`${hasUnsavedWork() && NOT_SAVED}`, () => say`${NOT_FETCHED}`);
+    const warn = () => say`${hasUnsavedWork() && NOT_SAVED}`;
+    onWorkChanged(warn);
+    const onClick = () => download(lesson).then(warn, () => say`${NOT_FETCHED}`);
     place.querySelector("button")?.addEventListener("click", onClick);
   }
+}
+
+/**
+ * @param {string} key that of the goal's tick, such as "lesson_01_shift_voter"
+ * @param {string} title
+ */
+function goalPart(key, title) {
+  const isDone = ticksIn(key.split("_")[1]).has(key);
+  const isBegun = Object.keys(savedFiles()).some((path) => path.includes(`/${key.replace("lesson", "part")}_`));
+  const words = isDone ? "✓ Done" : isBegun ? "Begun" : "Not done yet";
+  return markup`<li>${title} <span data-earned=${isDone}>${words}</span></li>`;
 }
 
 /**
@@ -91,7 +114,7 @@ function standingOf(earned, points, cellName) {
   if (earned?.share === 1) return `✓ ${pointsInWords(earned, points)}`;
   const draft = readItem("draft", cellName);
   // The grader also runs the code as it stands, so an answer that was never checked may earn points.
-  const isUnchecked = draft && draft.source !== readItem("result", cellName)?.source;
+  const isUnchecked = draft && ![readItem("result", cellName)?.source, earned?.source].includes(draft.source);
   if (earned) return pointsInWords(earned, points) + (isUnchecked ? ", and changed since" : "");
   return isUnchecked ? "Not checked since your last change" : "No points yet";
 }

@@ -8,17 +8,27 @@ This cell keeps your ticks, and how far you are in each practice. Run the cell o
 const TICK_FILE = /^my_raft\/ticks\/(\w+)\.json$/;
 
 /**
- * Return a notebook with a last cell for the progress, if there is any. course/progress/notebooks.py reads its metadata.
+ * Return a notebook with a last cell for the progress, if there is any. course/progress/notebooks.py reads the names of
+ * the ticks in its metadata, and loading.js the rest.
  * @param {any} notebook
  * @param {string} lesson
  */
 export function withProgress(notebook, lesson) {
   const ticks = Object.keys(savedFiles()).flatMap((path) => TICK_FILE.exec(path)?.[1] ?? []);
   const guesses = guessesIn(notebook, lesson);
-  if (ticks.length + guesses.length === 0) return notebook;
+  const isNeeded = (/** @type {string} */ path) =>
+    TICK_FILE.test(path) || path.includes(`/lesson_${lesson.slice(0, 2)}_`);
+  const files = Object.entries(savedFiles()).filter(([path]) => isNeeded(path)); // but no code of other lessons
+  if (files.length + guesses.length === 0) return notebook;
+  const chosen = [...readItems("guess", `${lesson} `)].map(([name, guess]) => [name, guess.chosen]);
+  const metadata = {
+    raft_lab_ticks: ticks,
+    raft_lab_files: Object.fromEntries(files),
+    raft_lab_guesses: Object.fromEntries(chosen),
+  };
   const source = [INTRODUCTION, ...guesses.length ? ["Your guesses:", guesses.join("\n")] : []].join("\n\n");
   const id = notebook.nbformat_minor >= 5 ? `your-progress-${notebook.cells.length}` : undefined;
-  const cell = { cell_type: "markdown", id, source, metadata: { raft_lab_ticks: ticks } };
+  const cell = { cell_type: "markdown", id, source, metadata };
   return { ...notebook, cells: [...notebook.cells, cell] };
 }
 

@@ -37,6 +37,6 @@ export function keepRecords(lesson, origin, outputs) {
 }
 
 /** @param {Earned} answer */
-function worthOf({ share, isDoubtful }) {
+export function worthOf({ share, isDoubtful }) {
   return isDoubtful ? 0 : share;
 }

@@ -115,6 +115,10 @@ function storedKeys() {
  */
 export function writeItem(kind, name, item) {
   refused.set(`${PREFIX}${kind} ${name}`, item ? JSON.stringify(item) : null);
+  storeAll();
+}
+
+function storeAll() {
   for (const [key, text] of refused) { // there may be room again for the earlier ones
     try {
       if (text === null) localStorage.removeItem(key);
@@ -163,20 +167,20 @@ export function savedFiles() {
  */
 export function saveFiles(files) {
   for (const [path, text] of Object.entries(files)) {
-    if (TICK.test(path) || PART.test(path)) writeItem("file", path, text === null ? undefined : { text });
+    if (TICK.test(path) || PART.test(path)) {
+      refused.set(`${PREFIX}file ${path}`, text === null ? null : JSON.stringify({ text }));
+    }
   }
+  storeAll(); // once, because a loaded notebook can bring hundreds of files
 }
 
 /**
- * Return how many ticks the reader has in a lesson.
+ * Return the keys of the reader's ticks in a lesson.
  * @param {string} lessonNumber such as "01"
- * @param {string[]} [ignored] the keys of ticks that do not count
  */
-export function ticksIn(lessonNumber, ignored = []) {
+export function ticksIn(lessonNumber) {
   const matches = Object.keys(savedFiles()).map((path) => TICK.exec(path));
-  const keys = new Set(matches.filter((match) => match?.[2] === lessonNumber).map((match) => match?.[1]));
-  for (const key of ignored) keys.delete(key);
-  return keys.size;
+  return new Set(matches.flatMap((match) => match?.[2] === lessonNumber ? [match[1]] : []));
 }
 
 addEventListener("storage", ({ key }) => {

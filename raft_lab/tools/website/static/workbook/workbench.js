@@ -180,7 +180,8 @@ export class Workbench {
     const earned = task && readItem("earned", `${lesson.name} ${task.name}`);
     if (earned?.cell === id && !earned.isDoubtful && task) {
       const points = pointsInWords(earned, task.points);
-      const restore = markup`<button click=${() => this.editor.replaceAll(earned.source)}>Bring it back</button>`;
+      const restore = earned.source &&
+        markup`<button click=${() => this.editor.replaceAll(earned.source)}>Bring it back</button>`;
       if (earned.source !== source) return markup`An earlier version earned ${points}, and still counts. ${restore}`;
       if (!isCurrent || !recordsIn(outputs.outputs).length) return `This answer has earned ${points}.`;
     }
