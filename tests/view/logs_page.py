@@ -18,7 +18,8 @@ _MOUNT = """({ css, steps, width, isLarge, theme, parts }) => {
   window.clicked = [];
   window.session = { cursor: 0, guide: { isOpen: false, flags: [] }, link: { send: (request) => sent.push(request) } };
   const onClick = (subject) => clicked.push(subject);
-  const logs = new Logs(session, { isLarge, onClick, parts: { has: (name) => parts.includes(name) } });
+  const has = (name) => parts.includes(name);
+  const logs = new Logs(session, { isLarge, onClick, parts: { has, hasChosen: has } });
   logs.width = width;
   document.body.firstChild.append(logs.element);
   window.goTo = (step) => {

@@ -328,7 +328,7 @@ def test_idle_customers_appear_only_where_the_reader_can_send_them(
 
 def test_only_servers_that_no_leader_can_reach_show_a_large_stopwatch(lab: LabPage) -> None:
     lab.show(Recorded(Cluster(3, server=Shop)), options=RING)
-    assert lab.page.locator(f"{server('S1')} .rl-timer").count() == 1
+    assert lab.page.locator(f"{server('S1')} circle.rl-timer").count() == 1
     assert lab.page.locator(f"{server('S1')} .rl-hat .rl-timer").count() == 0
 
     for cluster in (led_shop(), scenarios.cable_start()):

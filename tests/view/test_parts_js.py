@@ -89,7 +89,7 @@ def test_a_notebook_names_the_parts_that_it_needs(lab: LabPage) -> None:
     ],
 )
 def test_a_task_asks_for_what_is_otherwise_behind_more(lab: LabPage, part: str, selector: str) -> None:
-    for show in (None, part):
+    for show in (USUAL, part):
         lab.show(sample_tapes.branches(), options={"show": chosen_parts(show)})
         assert lab.page.locator(selector).is_visible() == (show == part)
 
@@ -110,7 +110,8 @@ def test_two_views_have_tabs(lab: LabPage) -> None:
 
 
 def test_parts_have_names() -> None:
-    assert chosen_parts(None) == list(USUAL)
+    assert chosen_parts(None, has_task=True) == list(USUAL)
+    assert chosen_parts(None) == [*USUAL, "timeline"]
     assert set(USUAL) < set(PARTS)
     with pytest.raises(ValueError, match="a lab has no part 'graph'; its parts are ring, logs"):
         Cluster(3).lab(show="graph")
@@ -120,7 +121,8 @@ def test_parts_have_names() -> None:
 def test_a_lab_of_five_servers_is_no_higher_with_a_question(lab: LabPage, show: str | None, height: int) -> None:
     cluster = scenarios.led()
     for options in ({}, {"ask": asked(cluster, question("01-stopwatches"))}):
-        lab.show(Recorded(cluster), width=1100, options={"show": chosen_parts(show), **options})
+        parts = chosen_parts(show, has_task=bool(options))
+        lab.show(Recorded(cluster), width=1100, options={"show": parts, **options})
         assert lab.page.locator(".raft-lab").last.bounding_box()["height"] <= height
 
 
@@ -164,8 +166,8 @@ def test_a_lab_that_asks_for_next_event_has_it_as_its_main_button(lab: LabPage) 
     assert not lab.page.locator(".rl-toolbar").is_visible()
 
     lab.button("More").click()
-    assert lab.text(".rl-main") == "Step"
-    assert lab.button("Next event").is_visible()
+    assert lab.text(".rl-main") == "Next event"
+    assert lab.button("Step").is_visible()
 
 
 def test_a_long_menu_stays_on_the_screen_although_the_lab_does_not(lab):

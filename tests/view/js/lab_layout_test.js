@@ -23,7 +23,7 @@ function planOf(serverCount, maxHeight, changes = {}) {
 
 Deno.test("on a large screen, the desk is below the band", () => {
   const arrangement = arrangementFor({ width: 1500, height: 740 }, { ...PLAIN, logCount: 5, hasAside: true });
-  assert.deepEqual(arrangement, { desk: "below-band", fillsRoom: false });
+  assert.deepEqual(arrangement, { desk: "below-band", fillsRoom: false, logsHeight: 346 });
 });
 
 Deno.test("logs go below the stage if that leaves room for a ring, and else beside it", () => {
@@ -34,7 +34,7 @@ Deno.test("logs go below the stage if that leaves room for a ring, and else besi
 Deno.test("on a laptop, an aside gets the whole height", () => {
   for (const logCount of [0, 3]) {
     const arrangement = arrangementFor(LAPTOP, { ...PLAIN, logCount, hasAside: true });
-    assert.deepEqual(arrangement, { desk: "below-picture", shape: "slim", fillsRoom: true });
+    assert.deepEqual(arrangement, { desk: "below-picture", shape: "slim", fillsRoom: true, logsHeight: 0 });
   }
 });
 

@@ -59,7 +59,7 @@ export class Toolbar {
     fill(this.element)`
       <div class="rl-toolbar-row">
         ${parts.showsAll && this.#tapeButtons()}
-        ${parts.showsAll && this.#nextEventButton()}
+        ${parts.showsAll && !parts.leadsWith("next-event") && this.#nextEventButton()}
         ${parts.showsAll && this.#drawerButton(isDrawerOpen)}
         ${hasStatus && this.#positionLabel()}
         <span class="rl-toolbar-rest">${mayShowFuture && this.#nextEventLabel()}</span>

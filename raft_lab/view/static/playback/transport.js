@@ -10,7 +10,8 @@ import { Toolbar } from "./toolbar.js";
 /** @typedef {import("../frame/strip.js").Move} Move */
 /** @typedef {import("../lab/next_step.js").NextStep} NextStep */
 
-const KEYS = /** @type {const} */ (["step", "play"]);
+/** From right to left. */
+const KEYS = /** @type {const} */ (["play", "step"]);
 
 export class Transport {
   element = make("section", { class: "rl-transport", "aria-label": "Playback" });
@@ -73,10 +74,9 @@ export class Transport {
     const isOpen = parts.showsSingleSteps;
     const hasSingleSteps = isOpen || !(isGuided || (hasEnded && !parts.offersMore));
     const moves = { play: this.#play, step: this.#step };
-    const isInUse = this.element.matches(":hover, :focus-within");
+    if (!hasSingleSteps || !this.element.matches(":hover, :focus-within")) this.#keys.clear();
     for (const name of KEYS) {
       if (hasSingleSteps && moves[name].label !== main?.label) this.#keys.add(name);
-      else if (!hasSingleSteps || !isInUse) this.#keys.delete(name);
     }
     const keyParts = [...new Set([...this.#keys, ...KEYS])].reverse().map((name) => {
       const { label, press, isOff, hint } = moves[name];

@@ -50,7 +50,9 @@ export class Tabs {
       const tabs = TABS.filter(({ name }) => parts.hasChosen(name) === isChosen);
       return new TabRow(tabs, session, { parts, onClick, isLarge: false }, isShown);
     });
-    [this.element, this.moreElement] = this.#rows.map(({ element }) => element);
+    const [onDesk, belowDesk] = this.#rows;
+    this.element = onDesk.element;
+    this.moreElement = belowDesk.element;
     this.moreElement.className = "rl-more-views";
     this.#largeView = new Logs(session, { parts, onClick, isLarge: true });
     this.largeLogs.append(this.#largeView.element);

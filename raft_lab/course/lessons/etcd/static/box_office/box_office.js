@@ -131,7 +131,7 @@ class BoxOffice extends StoryPlayer {
     const office = this.#office;
     const { frame } = this;
     const isSoldTwice = office.sold_twice !== "";
-    const focused = frame.picture.querySelector(":focus");
+    const focused = frame.sheet.querySelector(":focus");
     fill(frame.picture)`
       <div class="pic-office">
         ${hallPicture(office)}
