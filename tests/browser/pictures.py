@@ -28,8 +28,10 @@ from grading.handed_in import cell, notebook
 from manual.examples import examples_of
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.scenes import compaction, election, etcd, kubernetes, membership, replication
+from raft_lab.raft.messages import RequestVote
 from raft_lab.view.widget import Widget
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
+from view.workbench_runs import longer_but_older_log
 
 TESTS = Path(__file__).parents[1]
 WIDTH = 838  # of a README on GitHub
@@ -141,6 +143,14 @@ def fence(studio: Studio) -> Image.Image:
     picture.paste(harm)
     picture.paste(fenced, (0, harm.height + 16))
     return picture
+
+
+def workbench(studio: Studio) -> Image.Image:
+    """The step at which a student's voter grants a vote that Raft refuses."""
+    cluster = longer_but_older_log()
+    requests = [step for step in cluster.history if isinstance(getattr(step.action, "message", None), RequestVote)]
+    cluster.goto(requests[-1].id)
+    return studio.shoot_scene(cluster.lab(show="code"), [])
 
 
 def shortest_run(studio: Studio) -> Image.Image:
@@ -256,7 +266,7 @@ def lesson(name: str, studio: Studio) -> Image.Image:
 
 SUBJECTS: dict[str, Callable[[Studio], Image.Image]] = {
     take.__name__.replace("_", "-"): take
-    for take in (python, fence, shortest_run, game, any_language, incident, real_kubernetes, grading)
+    for take in (python, fence, workbench, shortest_run, game, any_language, incident, real_kubernetes, grading)
 }
 SUBJECTS["kubernetes"] = kubectl
 SUBJECTS |= {f"guide-{name}": partial(guide, name) for name in GUIDES}
