@@ -26,6 +26,14 @@ const BURST_POINTS = 44;
 const lastPlaces = new WeakMap();
 
 /**
+ * Return whether a picture may grow beyond its room, so that nothing is covered. Readers on a phone scroll anyway.
+ * @param {number} width
+ */
+export function mayScroll(width) {
+  return width < 660;
+}
+
+/**
  * Find room for the stamp: as large as possible, and near the middle. If there is none, it goes below everything
  * or, if the picture must not grow, gets smaller.
  * @param {Disaster} disaster
@@ -67,7 +75,10 @@ export function placeStamp({ stamp }, layout, space, maxHeight = Infinity) {
     const centre = space.takeNearest({ width: measures.width + 4, height: measures.height + 8 }, middle, REACHES[1]);
     if (centre) return { ...measures, ...centre };
   }
-  return { ...measuresOf(SQUEEZED_SIZES[1]), ...middle };
+  const smallest = measuresOf(SQUEEZED_SIZES[1]);
+  return mayScroll(width)
+    ? { ...smallest, x: width / 2, y: bottom + smallest.height * 0.75 }
+    : { ...smallest, ...middle };
 }
 
 /**

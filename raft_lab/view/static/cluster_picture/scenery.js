@@ -8,7 +8,7 @@ import { textPart } from "../art/text.js";
 import { markup } from "../common/dom.js";
 import { scissorsPart } from "./cable.js";
 import { boxesOfStand, clientPart } from "./clients.js";
-import { burstsPart, placeStamp, stampPart } from "./disaster.js";
+import { burstsPart, mayScroll, placeStamp, stampPart } from "./disaster.js";
 import { floorPart, seamPart, tearLabelPart, tearPart } from "./floor.js";
 import { groupCounts } from "./group_counts.js";
 import { groupGroundPart, outlinesPart } from "./groups.js";
@@ -24,8 +24,6 @@ import { tracesOf } from "./traces.js";
 const HEIGHT_OF_CLIENTS = 372;
 const LOWEST_CLIENTS = 124;
 const MORE_CLIENTS_HEIGHT = 20;
-/** In a narrower picture, the names of the clients fill the lower edge. */
-const NARROWEST_WITH_FREE_EDGE = 660;
 
 /**
  * @typedef {object} Scenery
@@ -70,7 +68,7 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
   const tearLabel = !layout.hasUnnamedTear && tearLabelPart(tearWords, healed ?? layout, space);
 
   const bursts = stamp && burstsPart(stamp, stands, layout);
-  const lowest = Math.max(bottom, stamp ? Math.min(maxHeight, stamp.y + stamp.height) : 0);
+  const lowest = Math.max(bottom, stamp ? bottomOfStamp(stamp, width, maxHeight) : 0);
   const moreClients = moreClientsPart(frame, stands, { width, height: maxHeight }, lowest);
   return {
     ground: markup`
@@ -114,7 +112,7 @@ export function sceneryOfClients(moment, width, maxHeight) {
     placeStamp(frame.disaster, undefined, space, maxHeight);
   const bottom = Math.max(
     stands.length || (stamp && height < HEIGHT_OF_CLIENTS) ? height : 0,
-    stamp ? Math.min(maxHeight, stamp.y + stamp.height) : 0,
+    stamp ? bottomOfStamp(stamp, width, maxHeight) : 0,
   );
   const stamped = frame.disaster && stamp && stampPart(frame.disaster, stamp, width);
   const moreClients = moreClientsPart(frame, stands, { width, height: maxHeight }, bottom);
@@ -131,6 +129,15 @@ export function sceneryOfClients(moment, width, maxHeight) {
 }
 
 /**
+ * @param {import("./disaster.js").StampPlace} stamp
+ * @param {number} width of the picture
+ * @param {number} maxHeight
+ */
+function bottomOfStamp({ y, height }, width, maxHeight) {
+  return mayScroll(width) && y + height / 2 > maxHeight ? y + height : Math.min(maxHeight, y + height);
+}
+
+/**
  * Say below everything else how many clients wait without being drawn.
  * @param {Frame} frame
  * @param {Stand[]} stands
@@ -143,7 +150,7 @@ function moreClientsPart(frame, stands, { width, height }, top) {
   const count = (frame.more_clients ?? 0) + leftOut.length;
   if (!count) return { part: null, bottom: top };
   const words = count === 1 ? "1 more client waits" : `${count} more clients wait`;
-  const hasRoomBelow = top + MORE_CLIENTS_HEIGHT <= height || width < NARROWEST_WITH_FREE_EDGE;
+  const hasRoomBelow = top + MORE_CLIENTS_HEIGHT <= height || mayScroll(width);
   const part = textPart({ x: width / 2, y: hasRoomBelow ? top + 12 : top - 3 }, words, {
     anchor: "middle",
     colour: SOFT,
