@@ -107,6 +107,16 @@ def test_the_main_button_waits_for_an_open_form_and_the_focus_survives_it(laptop
     expect(shown.root.get_by_role("button", name="Next event")).to_be_enabled()
 
 
+def test_a_double_click_does_not_hit_the_control_that_comes_under_the_pointer(laptop: Page) -> None:
+    shown = Shown(laptop, led().lab())
+    step = shown.root.get_attribute("data-cursor")
+
+    shown.root.get_by_role("button", name="Large logs").dblclick(delay=100)
+    shown.settle()
+
+    assert shown.root.get_attribute("data-cursor") == step
+
+
 def test_a_command_without_a_leader_gets_a_reason(laptop: Page) -> None:
     shown = Shown(laptop, Cluster(3).lab())
 
@@ -191,6 +201,19 @@ def test_play_tells_each_event_even_if_they_follow_each_other_at_once(stopped_pa
     positions = [told.find(words) for words in ("starts an election", "steps down", "becomes the leader", "commits")]
     assert -1 not in positions, told
     assert positions == sorted(positions)
+
+
+def test_play_goes_on_after_an_action_from_a_menu(stopped_page: Page) -> None:
+    cluster = led()
+    timed = Timed(stopped_page, cluster.lab())
+    timed.root.press(" ")
+    timed.wait(500)
+
+    timed.root.locator(f'[data-server="{cluster.leader}"]').dispatch_event("click")
+    timed.root.get_by_role("menuitem", name="Crash").dispatch_event("click")
+    timed.wait(PATIENCE_MS)
+
+    assert any("starts an election" in stay.text for stay in timed.stays())
 
 
 # --- Logs ---

@@ -338,7 +338,7 @@ def test_after_a_restart_the_lab_plays_and_does_not_act(lab: LabPage) -> None:
         assert lab.button(name).get_attribute("aria-disabled") == "true", name
     lab.button("Back").click()
     assert lab.step == 3
-    lab.button("Step").click()
+    lab.button("Step").last.click()
     assert (lab.step, len(lab.sent())) == (4, sent)
     assert lab.text(".rl-silent") == RESTARTED
 

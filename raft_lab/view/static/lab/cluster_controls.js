@@ -175,7 +175,9 @@ export class ClusterControls {
     return markup`
       <form class=${["rl-propose", isAdded && "rl-added"]} submit=${propose}>
         <input type="text" class="rl-input" aria-label="Command to propose" spellcheck="false"
-          value=${this.#typedCommand ?? this.#defaultCommand()} input=${rememberCommand} />
+          placeholder=${this.#defaultCommand()} value=${
+      this.#typedCommand ?? this.#defaultCommand()
+    } input=${rememberCommand} />
         <button type="submit" class="rl-button" aria-disabled=${this.session.isReadOnly}
           title=${refusal || `Send this command to ${leader}, the leader.`}>Propose</button>
       </form>`;

@@ -1,11 +1,18 @@
 /** Decide which part of a lab gets a click, a key, or a press of a presenter's remote. */
 
+import { isSecondClick } from "../common/clicks.js";
 import { isReachedByTalk } from "../frame/talk.js";
 import { NO_STEP } from "../run/tape.js";
 
 const FOCUSABLE = "button, input, select, summary, [tabindex]:not(.raft-lab)";
 
 export class Input {
+  /**
+   * The control that got the latest single click.
+   * @type {Element | null}
+   */
+  #clicked = null;
+
   /** @param {import("./lab.js").Lab} lab */
   constructor(lab) {
     this.lab = lab;
@@ -19,6 +26,9 @@ export class Input {
     root.addEventListener("pointerdown", (event) => this.#onPointerDown(targetOf(event)));
     root.addEventListener("click", (event) => this.lab.prediction.chooseEntryAt(targetOf(event)));
     for (const type of ["click", "keydown"]) root.addEventListener(type, () => this.lab.painter.pace.dismiss(), true);
+    for (const type of /** @type {const} */ (["mousedown", "click"])) {
+      root.addEventListener(type, (event) => this.#dropStrayClick(event), true);
+    }
     root.addEventListener("pointerenter", () => this.lab.session.probe());
     clusterPicture.element.addEventListener("dblclick", (event) => this.#deliverMessageAt(targetOf(event)));
   }
@@ -73,8 +83,20 @@ export class Input {
       if (this.lab.controls.chooseServer(subject.id)) return;
       if (this.lab.prediction.choose(subject.id)) return;
     }
-    this.lab.session.pause();
+    this.lab.session.interrupt();
     this.lab.menu.open(subject, anchor);
+  }
+
+  /**
+   * Ignore the second half of a double click if the first half has brought another control under the pointer.
+   * @param {MouseEvent} event
+   */
+  #dropStrayClick(event) {
+    const control = /** @type {Element} */ (event.target).closest("button, input");
+    if (!isSecondClick(event)) this.#clicked = control;
+    if (!control || control === this.#clicked) return;
+    event.preventDefault();
+    event.stopPropagation();
   }
 
   /**

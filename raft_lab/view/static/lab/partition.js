@@ -46,14 +46,18 @@ export class Partition {
       host.perform({ verb: "partition", args: [oneSide, otherSide] });
     };
     return markup`
-      <span class="rl-hint">${hintText(oneSide)}</span>
+      <span class="rl-hint">${hintText(oneSide, otherSide)}</span>
       <button class="rl-button" aria-disabled=${!leader} click=${isolateLeader}>Leader alone</button>
       <button class="rl-button rl-primary" aria-disabled=${!hasTwoSides} click=${apply}>Apply</button>`;
   }
 }
 
-/** @param {string[]} oneSide the chosen servers that exist at this step */
-function hintText(oneSide) {
+/**
+ * @param {string[]} oneSide the chosen servers that exist at this step
+ * @param {string[]} otherSide
+ */
+function hintText(oneSide, otherSide) {
+  if (!otherSide.length) return "All servers are on one side. Click one again to move it back.";
   if (!oneSide.length) return "Click the servers that should be on one side.";
   return `${oneSide.join(", ")} on one side, all others on the other side.`;
 }

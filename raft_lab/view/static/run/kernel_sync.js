@@ -276,5 +276,6 @@ export class KernelSync {
     // A repeated action leads to its old step. Playing on from there must not repeat the user's later actions, too.
     if (answered === "act") session.tape.beginAttempt(cursor, session.loadedSize);
     session.moveCursor(cursor, { skips: answered === "run" });
+    if (answered === "act" && session.isInterrupted && !session.frame.disaster) session.play();
   }
 }

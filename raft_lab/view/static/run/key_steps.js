@@ -9,7 +9,7 @@
 /** The marks at which "Next event" stops. `marks.py` has the same list. */
 export const EVENT_MARKS = ["election", "leader", "commit", "crash", "install", "violation"];
 /** Play tells the steps with these marks, too. */
-const OTHER_NEWS = ["step-down", "overwrite", "snapshot", "move", "ticket", "answer"];
+const OTHER_NEWS = ["term", "step-down", "overwrite", "snapshot", "move", "ticket", "answer"];
 /** With more letters than this, a reason needs very small type. */
 export const LONGEST_REASON = 200;
 const MOST_MARKED_STOPS = 7;

@@ -65,6 +65,11 @@ export class Player {
     this.#requestTick();
   }
 
+  /** Has the user pressed Play, with no step to stop at? */
+  get runsFreely() {
+    return this.#mode === "normal";
+  }
+
   /** Is the run hurrying to a given step? */
   get isBrisk() {
     return this.session.playing && this.#mode === "brisk";
@@ -84,7 +89,7 @@ export class Player {
     const { frame, step, speed, tape } = this.session;
     const clusterUs = this.#nextStepTimeUs() - frame.time_us;
     if (this.#pace.step !== step) this.#pace = { step, isQuiet: isQuiet(tape, step.id) };
-    if (this.#pace.isQuiet && this.#mode === "normal") return hurriedMs(frame, clusterUs) / speed;
+    if (this.#pace.isQuiet && this.runsFreely) return hurriedMs(frame, clusterUs) / speed;
     const leastMs = isNews(step) ? MIN_STAY_MS : MIN_PLAIN_STAY_MS;
     const motionMs = clamp(clusterUs / US_PER_MS * SLOW_MOTION, leastMs, MAX_STAY_MS) / speed;
     if (this.#mode !== "introduction") return motionMs;
@@ -137,7 +142,7 @@ export class Player {
 
   /** @param {number} nowMs */
   #waitsForReader(nowMs) {
-    if (this.#mode !== "normal" || nowMs >= this.#readyAtMs) return false;
+    if (!this.runsFreely || nowMs >= this.#readyAtMs) return false;
     const { tape, cursor, atTip, kernel } = this.session;
     const next = atTip ? kernel.likelyNextStep() : tape.step(tape.after(cursor));
     return !next || isNews(next);

@@ -40,6 +40,8 @@ export class Session {
   /** Did we skip over other steps to reach the one on screen? If so, the lab still shows how this one happened. */
   hasSkipped = false;
   playing = false;
+  /** Has Play stopped only so that the user can act on the cluster? It then goes on after the action. */
+  isInterrupted = false;
   speed = 1;
   /**
    * How time passes in a live cluster, which clients outside the notebook can use. It is null for other clusters.
@@ -313,6 +315,7 @@ export class Session {
     if (!this.isReady || this.playing || cannotContinue) return;
     if (this.link.notice.kind) this.link.clearNotice();
     this.playing = true;
+    this.isInterrupted = false;
     this.player.start(mode, lastStep);
     this.notify("play");
   }
@@ -329,7 +332,15 @@ export class Session {
     if (firstStep !== lastStep) this.play("brisk", lastStep);
   }
 
+  /** Pause until the user's action has happened. */
+  interrupt() {
+    const goesOn = this.isInterrupted || (this.playing && this.player.runsFreely);
+    this.pause();
+    this.isInterrupted = goesOn;
+  }
+
   pause() {
+    this.isInterrupted = false;
     if (!this.playing) return;
     this.playing = false;
     this.notify("play");
@@ -352,7 +363,8 @@ export class Session {
    */
   request(request) {
     const addsSteps = request.do !== "live" && request.do !== "name";
-    if (addsSteps) this.pause();
+    if (request.do === "act") this.interrupt();
+    else if (addsSteps) this.pause();
     this.kernel.send(request);
   }
 

@@ -62,7 +62,7 @@ def _after_the_sales(server: type[Server], missed: int) -> Cluster:
 
 def _without_comparing(run: Contest) -> Shot:
     if run.is_sold_twice:
-        reason = "Nobody looked at S3’s log before voting. The followers copy it, so seat 14 seems free for Cleo."
+        reason = "Nobody looked at S3’s log before voting. The followers copy that log, so seat 14 seems free for Cleo."
         return run.shot("S3 wins without Ben’s order, and erases it everywhere.", reason, None)
     if run.before.servers["S3"].log.last_index < run.before.servers["S1"].log.last_index:
         reason = "Only S1 had what S3 missed, so it was not committed. Dan has no ticket for it, and can order again."
