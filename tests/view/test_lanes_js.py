@@ -34,13 +34,14 @@ def expected_of(scene, run):
     """Return what must be drawn. A bar may be too short for its words, and the axis may cut off a verdict."""
     arrows = [one for one in run.parts_of(Message) if one.end > scene.axis.begin and one.begin < scene.axis.end]
     whole = [arrow for arrow in arrows if scene.axis.begin <= arrow.begin and arrow.end <= scene.axis.end]
-    labelled = [*whole, *(part for part in run.parts if isinstance(part, Mark | Tear | Fence | Band))]
+    labelled = [part for part in run.parts if isinstance(part, Mark | Tear | Fence | Band)]
     words = [
         run.handle,
         run.ending.stamp,
         *(person.says for person in run.ending.people),
         *(lane.name for lane in scene.lanes),
         *(part.words for part in labelled),
+        *(arrow.brief or arrow.words for arrow in whole),  # test_lessons_on_a_phone.py reads both forms
         *(arrow.verdict for arrow in whole),
         *(mark.seat for mark in run.parts_of(Mark)),
     ]

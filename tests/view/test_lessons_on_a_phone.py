@@ -7,7 +7,9 @@ import pytest
 
 from browser.driver import expect
 from lessons.stills import parts_in
+from raft_lab.course.lessons.clients.pictures import read_index
 from raft_lab.course.lessons.tour.scenes.systems import two_transactions
+from raft_lab.course.pictures.lanes.scene import lanes_picture
 from raft_lab.course.pictures.strips.card import RuleWithStrip
 from repetitions import repetitions
 from view.fit import FIT_PROBLEMS, ILLEGIBLE_TEXTS, PHONE_PROBLEMS, fit_problems, illegible_texts
@@ -24,6 +26,7 @@ from view.reader import every_moment
 
 pytestmark = pytest.mark.browser
 
+ACCENT = "var(--rl-accent)"
 ROOMS = {"phone": NOTEBOOK_ON_A_PHONE, "laptop": NOTEBOOK_ON_A_LAPTOP}
 TEXT = '<text x="10" y="30" font-size="16">Ben</text>'
 
@@ -84,6 +87,14 @@ def test_a_log_says_in_a_whole_word_that_a_transaction_has_failed(lab, room):
     for _ in shown.moments():
         assert illegible_texts(shown.root) == []
     expect(shown.root.locator("[data-failed] .rl-cell-state")).to_have_text(["failed"] * 3)
+
+
+def test_an_arrow_without_room_for_its_words_gets_a_short_form(lab):
+    lab.page.set_viewport_size(NOTEBOOK_ON_A_PHONE)
+    shown = Shown(lab.page, lanes_picture(read_index.scene()))
+    with_rule = (moment for moment in every_moment(shown) if "side-1" in moment)
+    labels = {shown.root.locator(f"text[fill='{ACCENT}']", has_text="new").text_content().strip() for _ in with_rule}
+    assert labels == {"new heartbeat", "new"}
 
 
 @pytest.mark.parametrize(

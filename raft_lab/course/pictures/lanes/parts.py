@@ -95,6 +95,7 @@ class Message:
         seat: the number on the ticket that bounces off.
         entries: those that ride on the arrow, from `encode_entry`.
         spoken: what screen readers hear in place of words, if the eye knows the arrow without them.
+        brief: what a phone shows if the words find no place close to the arrow.
     """
 
     sender: str
@@ -109,6 +110,7 @@ class Message:
     seat: str = ""
     entries: Sequence[Json] = ()
     spoken: str = ""
+    brief: str = ""
 
     def __str__(self) -> str:
         words, outcome = self.words or self.spoken or _named(self.entries), self.verdict or self.fate

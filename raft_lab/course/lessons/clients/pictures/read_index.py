@@ -111,8 +111,8 @@ def _heartbeats(race: Race, asks: float, reply: Trip, latest: str) -> Iterator[M
         if not isinstance(trip.message, AppendEntries) or trip.way[:2] != ("S1", "S2"):
             continue
         if trip.begin == asks and (latest in ("question", "rule") or asks > reply.end):
-            words = "heartbeat" if latest == "question" else "new heartbeat"
-            yield Message(*trip.way, words, "dragged", fate="lost" if trip.is_lost else "")
+            words, brief = ("heartbeat", "") if latest == "question" else ("new heartbeat", "new")
+            yield Message(*trip.way, words, "dragged", fate="lost" if trip.is_lost else "", brief=brief)
         elif trip.end == reply.begin:
             yield Message(*trip.way, "old heartbeat" if latest == "heartbeat" else "", spoken="old heartbeat")
 

@@ -4,7 +4,7 @@ import { ACCENT, INK, placedPart, SOFT, strokePart } from "../../../../view/stat
 import { CROSS_PART, TICK_PART } from "../../../../view/static/art/signs.js";
 import { chipPart, chipWidth } from "../../../../view/static/art/slips.js";
 import { rubberStampPart, stampSize } from "../../../../view/static/art/stamp.js";
-import { BOLD, MEDIUM } from "../../../../view/static/art/text.js";
+import { BOLD, MEDIUM, NARROWEST, textWidth } from "../../../../view/static/art/text.js";
 import { boxAround } from "../../../../view/static/cluster_picture/geometry.js";
 import { markup } from "../../../../view/static/common/dom.js";
 import { hueOf } from "../../../../view/static/common/theme.js";
@@ -111,8 +111,11 @@ export class Arrow {
     const points = pointsBetween(from, to).sort((a, b) => Math.abs(a.y - best) - Math.abs(b.y - best));
     /** @param {import("./labels.js").Block[]} blocks */
     const take = (blocks) => labels.takeBeside(points, blocks, this.bounds, isReply ? RIGHT_FIRST : LEFT_FIRST);
-    const room = 4.1 * style.size; // at worst, the words are condensed
-    labels.write(take(blocksOf(message, style)) ?? take(blocksOf(message, { ...style, room }, [room])));
+    const longestWord = Math.max(...message.words.split(" ").map((word) => textWidth(word, style)));
+    const room = Math.max(4.1 * style.size, Math.ceil(NARROWEST * longestWord)); // at worst, the words are condensed
+    const brief = layout.isNarrow ? blocksOf({ words: message.brief }, style) : []; // it stays close to its arrow
+    const condensed = blocksOf(message, { ...style, room }, [room]);
+    labels.write(take([...blocksOf(message, style), ...brief]) ?? take(condensed));
   }
 
   /** Write what the receiver makes of the message, beside its tip. */

@@ -37,6 +37,7 @@ export interface Message {
   words?: string;
   look: "faint" | "plain" | "dragged" | "bold" | "harmful";
   fate?: "lost" | "bounced" | "refused" | "accepted";
+  brief?: string;
   verdict?: string;
   seat?: string;
   entries?: Entry[];
