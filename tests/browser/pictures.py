@@ -60,7 +60,7 @@ _ONLY_CELLS = f"""
 _TABLE_BESIDE_CHART = """
 .jp-OutputArea { display: grid !important; grid-template-columns: auto 1fr; align-items: center; gap: 8px; }
 .jp-OutputArea-child:has(.raft-lab) { grid-column: span 2; }
-.jp-OutputArea-child:has(table.dataframe) { width: 372px; }
+.jp-OutputArea-child:has(table.dataframe) { width: 396px; }
 table.dataframe { font: 12px Inter !important; }
 .jp-RenderedHTMLCommon { padding: 0 !important; }
 """
@@ -231,8 +231,8 @@ def real_kubernetes(studio: Studio) -> Image.Image:
 
 
 def grading(studio: Studio) -> Image.Image:
-    """The page of an invented student who got one of three tasks wrong."""
-    answers = {name: GRADED[name].solution for name in ("up-to-date", "tally")}
+    """The page of an invented student who got one task of lesson 01 wrong."""
+    answers = {name: task.solution for name, task in GRADED.items() if task.cell.startswith("l1-")}
     answers["request-vote"] = WRONG["request-vote"]["votes twice (1)"]
     cells = [cell(GRADED[name].cell, filled_in(GRADED[name], answer)) for name, answer in answers.items()]
     folder = studio.jupyter.root / "class" / "Dara"

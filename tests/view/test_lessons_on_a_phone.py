@@ -48,6 +48,15 @@ def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson, reques
                 panel.evaluate("(panel) => panel.scrollIntoView()")
                 expect(root.locator(".rl-band-buttons button").first).to_be_in_viewport(ratio=1)
             problems[cell, "opened"] = [found for found in fit_problems(root) if "out of view" not in found]
+        elif "code" in getattr(widget, "options", {}).get("show", ()):  # so is a step's code, and the band lies over it
+            shown = Shown(lab.page, widget)
+            for moment in shown.moments():
+                problems[cell, moment] = [found for found in fit_problems(shown.root) if "out of view" not in found]
+                shown.root.evaluate("(root) => { root.dataset.inUse = ''; root.scrollIntoView(); }")
+                for part in (".rl-strip", ".rl-band"):
+                    expect(shown.root.locator(part)).to_be_in_viewport(ratio=0.99)
+                servers, band = (shown.root.locator(part).bounding_box() for part in (".rl-wb-servers", ".rl-band"))
+                assert servers["y"] + servers["height"] <= band["y"], (cell, moment)
         elif not cell.endswith("-card"):
             shown = Shown(lab.page, widget)
             problems |= {(cell, moment): shown.read(PHONE_PROBLEMS) for moment in shown.moments()}

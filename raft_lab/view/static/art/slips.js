@@ -142,7 +142,7 @@ export function contentPart(entry, shape, mood, state) {
     const style = { colour: SOFT, anchor: "middle", room: shape.width - SPACE };
     const hasWord = shape.form === "slim" || !state;
     const titles = shortTitlesOf(entry);
-    const title = titles.find((words) => !words.startsWith("…") && isWhole(words, style)) ?? titles[0];
+    const title = titles.find((words) => isWhole(words, style)) ?? titles[0]; // commands often differ at the end
     const sign = hasWord
       ? textPart({ x: 0, y: TO_BASELINE }, title, { ...style, size: shape.width < 70 ? 12 : 14 })
       : signOf(state);
