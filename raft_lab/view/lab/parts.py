@@ -15,7 +15,7 @@ CONTROLS = ("commands", "network", "members", "snapshots", "next-event", "play",
 
 
 def chosen_parts(show: str | Iterable[str] | None, *, has_task: bool = False) -> list[str]:
-    """Return the parts that a lab opens with. `Lab` describes `show`. A question or a goal needs the timeline's room."""
+    """Return the parts that a lab opens with. `Lab` describes `show`. A task needs the timeline's room."""
     if show is None:
         return list(USUAL) if has_task else [*USUAL, "timeline"]
     if isinstance(show, Mapping) or not isinstance(show, Iterable):
