@@ -13,7 +13,7 @@ from raft_lab import ActionRefused, Cluster, Timing, UnknownName
 from raft_lab.view.lab import Lab
 from raft_lab.view.lab.ask import QUESTIONS
 from raft_lab.view.lab.options import LabOptions
-from raft_lab.view.lab.parts import PARTS, USUAL
+from raft_lab.view.lab.parts import PARTS, chosen_parts
 
 PLUMBING = {"as_one_change", "driver", "lock", "tape", "tell", "was_live"}
 
@@ -47,7 +47,7 @@ def test_the_help_of_lab_names_every_part_and_question():
 
     assert re.findall(r'- "([\w-]+)":', text) == list(PARTS)
     assert all(f'"{question}"' in text for question in QUESTIONS)
-    assert re.findall(r'"(\w+)"', re.search(r"open with; by default, (.*?)\.", text)[1]) == list(USUAL)
+    assert re.findall(r'"(\w+)"', re.search(r"open with; by default, (.*?)\.", text)[1]) == chosen_parts(None)
 
 
 def test_a_goal_can_be_a_plain_condition():
