@@ -25,7 +25,7 @@ READ_WORK = """async (storage) => {
   const { readItems, ticksIn } = await import("./tools/website/static/workbook/store.js");
   const kinds = ["draft", "result", "earned", "guess", "file"];
   const items = kinds.map((kind) => [kind, Object.fromEntries(readItems(kind))]);
-  return { items: Object.fromEntries(items), ticks: ticksIn("07") };
+  return { items: Object.fromEntries(items), ticks: ticksIn("07").size };
 }"""
 UPDATE_COPY = """async (copy) => {
   const { freshCopy, updated } = await import("./tools/website/static/notebook/merge.js");

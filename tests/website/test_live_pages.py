@@ -197,5 +197,6 @@ def test_the_footer_says_when_the_pages_work_offline(open_page, server, live_sit
     write_service_worker(tmp_path)
     server.sites[live.PREFIX] = tmp_path
 
-    expect(open_page("manual.html").get_by_text("now work offline")).to_be_hidden()
-    expect(open_page("manual.html", service_workers="allow").get_by_text("now work offline")).to_be_visible(**SLOWLY)
+    promise = "You can now read these pages offline"
+    expect(open_page("manual.html").get_by_text(promise)).to_be_hidden()
+    expect(open_page("manual.html", service_workers="allow").get_by_text(promise)).to_be_visible(**SLOWLY)

@@ -528,6 +528,8 @@ type Membership = "voter" | "learner" | "out";
 
 /** A form for which users choose servers by clicking on them. */
 interface ServerForm {
+  /** Must the cluster run on before the form can be applied? */
+  waitsForCluster?(frame: Frame): boolean;
   label: string;
   className: string;
   /** Take a click on a server. */

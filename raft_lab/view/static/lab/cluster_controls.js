@@ -40,7 +40,7 @@ export class ClusterControls {
    * @param {Parts} parts
    * @param {(servers: Set<string> | null) => void} markServers shows which servers were chosen; null ends
    *   the choice
-   * @param {() => void} onFormChange is called when a form opens or closes
+   * @param {() => void} onFormChange is called when a form opens, changes or closes
    */
   constructor(session, parts, markServers, onFormChange) {
     this.onFormChange = onFormChange;
@@ -50,8 +50,9 @@ export class ClusterControls {
     this.orders = new OrderForm(session, (call) => this.perform(call));
   }
 
-  get hasOpenForm() {
-    return this.#form !== null;
+  /** Is a form open that waits only for the user? */
+  get awaitsUser() {
+    return this.#form !== null && !this.#form.waitsForCluster?.(this.session.frame);
   }
 
   /** Return the command that "Propose" sends. */
@@ -102,7 +103,7 @@ export class ClusterControls {
   chooseServer(id) {
     if (!this.#form) return false;
     this.#form.choose(id, this.session.frame);
-    this.update();
+    this.#showForm(this.#form);
     return true;
   }
 
@@ -226,7 +227,7 @@ export class ClusterControls {
     /** @type {FormHost} */
     const host = {
       perform: (...calls) => this.perform(...calls),
-      repaint: () => this.update(),
+      repaint: () => this.#showForm(form),
       close: () => this.cancel(),
     };
     return markup`

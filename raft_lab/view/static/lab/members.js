@@ -38,6 +38,11 @@ export class Members {
     return new Set(ids.filter((id) => this.#wantedMembership(id, frame) !== membershipOf(frame, id)));
   }
 
+  /** @param {Frame} frame */
+  waitsForCluster(frame) {
+    return !leaderOf(frame) || this.#promotedTooEarly(frame).length > 0;
+  }
+
   /**
    * @param {Frame} frame
    * @param {FormHost} host
@@ -73,19 +78,19 @@ export class Members {
   #refusal(frame, action) {
     if (!leaderOf(frame)) return "There is no leader now, and only a leader can change the members.";
     if (!this.markedServers(frame).size) return "Click a server to change its membership.";
-    const tooEarly = this.#emptyLearners(frame).filter((id) => this.#chosen.get(id) === "voter");
-    if (tooEarly.length) return `${tooEarly.join(", ")} must catch up first. Press Play, and then apply.`;
+    const tooEarly = this.#promotedTooEarly(frame);
+    if (tooEarly.length) return `${tooEarly.join(", ")} must catch up first. Let the cluster run, and then apply.`;
     return action.refusal;
   }
 
   /**
-   * Return the learners that have not confirmed any entry to the leader.
+   * Return the learners that are to become voters, but have not confirmed any entry to the leader.
    * @param {Frame} frame
    */
-  #emptyLearners(frame) {
+  #promotedTooEarly(frame) {
     const { progress } = frame.servers[leaderOf(frame)];
     const learners = Object.keys(frame.servers).filter((id) => membershipOf(frame, id) === "learner");
-    return learners.filter((id) => progress?.[id]?.match_index === 0);
+    return learners.filter((id) => progress?.[id]?.match_index === 0 && this.#chosen.get(id) === "voter");
   }
 
   /**

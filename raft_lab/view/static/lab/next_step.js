@@ -23,7 +23,7 @@ export function nextStepOf({ session, tour, parts, model, narrator, controls }) 
   const goal = model.get("progress");
   const mayHideControls = !parts.showsSingleSteps;
 
-  if (controls.hasOpenForm) return { asksFor: "", awaits: "finish the form first", isGuided: false };
+  if (controls.awaitsUser) return { asksFor: "", awaits: "finish the form first", isGuided: false };
   if (hasOwnButton) return { asksFor: "", isGuided: false }; // the widget around the lab has the main button
   if (session.telling.run.kind === "story" && narrator.action) return { isGuided: false }; // the reader may step in
   if (narrator.action) return { isGuided: mayHideControls && narrator.leadsOn && session.telling.isFollowed };

@@ -53,6 +53,7 @@ def test_the_keyboard_takes_one_split_through_the_phases_in_any_order(blank_page
 def test_dragging_moves_a_server_and_a_double_click_skips_no_stage(blank_page):
     page = show(blank_page, membership.ada_adds_a_step())
 
+    server(page, "S5").press("Enter")
     server(page, "S2").drag_to(server(page, "S3"))
     page.get_by_role("button", name="Tear it later").dblclick()
 
