@@ -340,7 +340,7 @@ def test_only_servers_that_no_leader_can_reach_show_a_large_stopwatch(lab: LabPa
         cluster.crash("S1")
         lab.show(Recorded(cluster), options=RING)
         card = lab.page.locator(server("S2")).last
-        assert (card.locator(".rl-timer").count(), card.locator(".rl-hat .rl-timer").count()) == (1, 0)
+        assert (card.locator("circle.rl-timer").count(), card.locator(".rl-hat .rl-timer").count()) == (1, 0)
 
 
 def test_an_order_in_a_premature_snapshot_is_not_shown_as_committed(lab: LabPage) -> None:

@@ -22,7 +22,7 @@ def test_the_reader_follows_a_refusal_a_retry_and_the_repair(blank_page: Page) -
     shown.click(shown.root.get_by_role("button", name="More", exact=True))
     seen = []
     for _ in range(7):  # S3's log is repaired in between
-        shown.click(shown.root.get_by_role("button", name="Step", exact=True))
+        shown.click(shown.root.locator(".rl-keys").get_by_role("button", name="Step"))
         seen += [label.get_attribute("aria-label").strip() for label in request.all()]
     retry = seen[0]
     assert "prev_log_index 1, prev_log_term 1" in retry
