@@ -83,7 +83,7 @@ def test_off_the_story_its_words_are_gone_and_one_button_leads_back(lab):
 
     tour.until_it_says("on your own")
     assert "scissors" not in tour.strip.inner_text()
-    assert lab.buttons() == ["Back to the story", "Play", "Step", "Back", "More"]
+    assert lab.buttons() == ["Back to the story", "Step", "Play", "Back", "More"]
     expect(lab.page.locator(".rl-invited")).to_have_count(0)
 
     lab.button("Back to the story").click()
