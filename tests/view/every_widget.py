@@ -7,7 +7,7 @@ from importlib import import_module
 
 from raft_lab import Cluster, examine, explore, play
 from raft_lab.base.lessons_folder import PACKAGE
-from raft_lab.course import FIGURE_8_RUN, ask, practice, quiz_puzzle, rule, rule_card, safe_or_not
+from raft_lab.course import FIGURE_8_RUN, INCREMENT, ask, practice, quiz_puzzle, rule, rule_card, safe_or_not
 from raft_lab.course.examining.examination import picture_for
 from raft_lab.course.lessons.breaking.pictures import pictures
 from raft_lab.course.lessons.breaking.pictures.fuzz_chart import FuzzChart
@@ -29,7 +29,7 @@ from raft_lab.course.scenes import (
     replication,
 )
 from raft_lab.game.personal.puzzle import PersonalPuzzle
-from raft_lab.kv import KV, KVServer
+from raft_lab.kv import KV, KVServer, Put
 from raft_lab.view.assets import entries_in
 from raft_lab.view.site import Site
 from raft_lab.view.widget import Picture, Widget
@@ -48,6 +48,10 @@ def picture_scripts() -> set[str]:
     """Return the scripts that a `Picture` can have."""
     scripts = set(entries_in(PACKAGE / "course"))
     return scripts - {kind._esm.entry for kind in widget_classes()}
+
+
+def _forgets_the_count(key):
+    yield Put(key, "1")
 
 
 def every_widget() -> list[Widget]:
@@ -82,6 +86,7 @@ def every_widget() -> list[Widget]:
         etcd.a_page_on_raft(),
         etcd.the_past_of(store),
         etcd.the_last_rehearsal(),
+        INCREMENT._picture_of(INCREMENT.check(_forgets_the_count), _forgets_the_count, 0),
         incident.checkout_hangs(),
         incident.the_mailer_reconnects(),
         kubernetes.the_demo_of_the_talk(),

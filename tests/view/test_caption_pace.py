@@ -55,7 +55,7 @@ def watch_everything(timed: Timed) -> None:
 
 @pytest.mark.at_night(1)
 @pytest.mark.sample(1)
-@pytest.mark.parametrize("lesson", ["00", "01", "02", "03", "04", "05"])
+@pytest.mark.parametrize("lesson", ["00", "01", "02", "03", "05"])  # no lab of lesson 04 tells a run
 def test_stories_predictions_and_failed_drafts_can_be_read(stopped_page: Page, lesson: str, request) -> None:
     too_fast, widgets = {}, widgets_of(lesson)
     for cell, widget in widgets if request.node.get_closest_marker("nightly") else first_of_each_kind(widgets):
