@@ -83,6 +83,7 @@ class WholeStack {
     const now = this.state.frames[this.#place];
     const followed = now.tickets.at(this.#chosen);
     const { width } = this.frame.room;
+    if (!width) return; // the frame is not on the page yet, and asks again once it is
     const isWide = width >= WIDTHS.narrow;
     const room = width - (isWide ? WIDTHS.trail : 0) - 28;
     fill(this.frame.picture)`
