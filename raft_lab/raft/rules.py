@@ -77,18 +77,19 @@ class Rule(Value):
         return hash(self.name)
 
 
-# The replacements for methods of `Server`
+# The replacements for methods of `Server`. A student's handler may pass their arguments by name.
 
 
-def _always(*_: object) -> bool:
+def _always(*_: object, **__: object) -> bool:
     return True
 
 
-def _never(*_: object) -> bool:
+def _never(*_: object, **__: object) -> bool:
     return False
 
 
-def _is_at_least_as_long(server: Server, last_log_index: int, _last_log_term: int) -> bool:
+def _is_at_least_as_long(server: Server, last_log_index: int, last_log_term: int) -> bool:
+    del last_log_term  # ignoring it is the mistake
     return last_log_index >= server.log.last_index
 
 
@@ -112,7 +113,8 @@ def _obeys_an_old_leader(server: Server, m: AppendEntries) -> None:
         server.send(replace(reply, conflict_index=m.prev_log_index))
 
 
-def _has_any_entry_there(server: Server, prev_log_index: int, _prev_log_term: int) -> bool:
+def _has_any_entry_there(server: Server, prev_log_index: int, prev_log_term: int) -> bool:
+    del prev_log_term  # ignoring it is the mistake
     return prev_log_index <= server.log.last_index
 
 

@@ -62,6 +62,14 @@ def broken(cluster: Cluster) -> set[str]:
 # --- Rules that Raft needs ---------------------------------------------------------------------------------------
 
 
+@pytest.mark.parametrize("switch", RULES, ids=lambda switch: switch.name)
+def test_a_replaced_method_takes_its_arguments_by_the_same_names(switch):
+    for name, replacement in switch.methods.items():
+        if inspect.isfunction(replacement):
+            _, *parameters = inspect.signature(getattr(Server, name)).parameters
+            inspect.signature(replacement).bind(None, **dict.fromkeys(parameters))
+
+
 def test_every_safety_rule_has_a_run_that_needs_it():
     assert set(NEEDED) == {each.name for each in RULES if each.protects}
     assert {rule(name).protects for name in NEEDED} <= {invariant.name for invariant in INVARIANTS}

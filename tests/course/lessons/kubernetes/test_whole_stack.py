@@ -29,7 +29,7 @@ def no_answers_yet():
 
 
 def pass_everything(number=None):
-    """Pass each task with its solution, or with a mixture of other right answers."""
+    """Pass each task with its solution, or with a mixture of other right answers. Return the answers."""
     answers = {task: handed_in(GRADED[task], GRADED[task].solution) for task in (*TASKS, *FUNCTIONS)}
     if number is not None:
         answers |= mixture(number)
@@ -38,6 +38,7 @@ def pass_everything(number=None):
             answers[task] = right[number % len(right)]
     for task, answer in answers.items():
         remember(GRADED[task].exercise, answer, Verdict(True, "It passed.", points=5))
+    return answers
 
 
 def check_a_voter(code):
@@ -73,7 +74,7 @@ def test_without_a_fence_the_milestone_shows_the_seat_twice():
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("number", MIXTURES)
 def test_the_main_button_sells_a_seat_twice_only_without_the_election_restriction(number):
-    pass_everything(number)
+    answers = pass_everything(number)
     scene = kubernetes.the_whole_stack()
     assert follow(scene, "tour") == [("Ben", 14, False), ("Dan", 15, False), ("Cleo", 15, True)]
     assert follow(scene, "attack") == [("Cleo", 14, False), ("Ben", 14, True)]
@@ -82,7 +83,9 @@ def test_the_main_button_sells_a_seat_twice_only_without_the_election_restrictio
     check_a_voter("return True")
     scene = kubernetes.the_whole_stack()
     follow(scene, "attack")
-    assert scene.seen["frames"][-1]["sold_twice"] == [14]
+    voter = answers["request-vote"].on_request_vote
+    asks_the_wrong_method = "log_is_up_to_date" in voter.__code__.co_names  # others compare the logs themselves
+    assert scene.seen["frames"][-1]["sold_twice"] == ([14] if asks_the_wrong_method else [])
 
 
 @pytest.mark.sample(2)

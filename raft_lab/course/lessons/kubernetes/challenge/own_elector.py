@@ -61,7 +61,8 @@ class Pod(pods.Pod):
         if not isinstance(deadline, int | float):
             raise TypeError(f"work_until takes a time in seconds, such as pod.clock() + 12, not {deadline!r:.60}")
         now_s = self._run_time_s()
-        end_s = max(now_s, deadline - self._clock_at_start_s)
+        is_over = deadline <= self.clock()  # rounding must not turn `work_until(clock())` into a moment of work
+        end_s = now_s if is_over else max(now_s, deadline - self._clock_at_start_s)
         if self._work and self._work[-1].end_s >= now_s:
             self._work[-1].end_s = end_s
         elif end_s > now_s:
