@@ -66,7 +66,7 @@ def test_the_same_five_steps_work_with_moodle(tmp_path: Path) -> None:
     grading.prepare(tmp_path)
     download_from_moodle(tmp_path)
     follow(text_of("grading.md"), tmp_path)
-    assert [row["Grade"] for row in rows_in(tmp_path / "hw1/gradebook.csv")] == ["20", "10", "7.2"]  # of 60
+    assert [row["Grade"] for row in rows_in(tmp_path / "hw1/gradebook.csv")] == ["13.64", "6.82", "4.91"]  # of 60
     assert (tmp_path / "hw1/feedback.zip").exists()
 
 
@@ -116,4 +116,4 @@ def test_the_autograder_needs_only_the_settings(tmp_path: Path) -> None:
     (tmp_path / "submission/lesson.ipynb").write_text(notebook_with(RIGHT), encoding="utf-8")
     run(tmp_path, grade.replace("/autograder/", ""))
     results = json.loads((tmp_path / "results/results.json").read_text(encoding="utf-8"))
-    assert [test["score"] for test in results["tests"]] == [2, 0, 0]
+    assert [test["score"] for test in results["tests"]] == [2, 0, 0, 0, 0, 0]

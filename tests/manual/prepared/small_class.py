@@ -33,9 +33,10 @@ def notebook_with(answer: str, in_words: str = "") -> str:
     """Return the text of a notebook with this answer to the task `up-to-date`, and perhaps to the written question."""
     notebook = json.loads(LESSON.read_text(encoding="utf-8"))
     (cell,) = [cell for cell in notebook["cells"] if "LOG_IS_UP_TO_DATE.check(" in "".join(cell["source"])]
-    answered = cell | {"source": between("".join(cell["source"]), answer)}
+    cell["source"] = between("".join(cell["source"]), answer)
+    tasks = [task for task in notebook["cells"] if task["id"].endswith("-answer")]  # without one, the grade would wait
     written = markdown_cell("why", f"{marker_of('why-01')}\n{in_words}")
-    return json.dumps(notebook | {"cells": [answered, written]})
+    return json.dumps(notebook | {"cells": [*tasks, written]})
 
 
 def download_from_canvas(folder: Path) -> None:
