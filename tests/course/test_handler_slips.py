@@ -8,10 +8,10 @@ from raft_lab.course.exercises.exercise import Exercise
 
 pytestmark = pytest.mark.slow
 
-COMMITS_WITHOUT_APPLYING = """on_all = min(map(self.match_index, self.configuration.voters))
-        if not committed and on_all > self.commit_index:
-            self.commit_index = self.last_applied = on_all
-        if committed:"""
+COMMITS_WITHOUT_APPLYING = """self.apply_committed()
+        on_all = min(map(self.match_index, self.configuration.voters))
+        if on_all > self.commit_index:
+            self.commit_index = self.last_applied = on_all"""
 RENEWS = """if command.seq == known.seq and %s:
                 self.machine = self.remember(self.machine, command, known.reply)
             return known.reply"""
@@ -29,9 +29,19 @@ def verdict_on(name, old="", new=""):
 @pytest.mark.parametrize(
     ("name", "old", "new", "said"),
     [
-        ("append-entries", "!= entry.term", "< entry.term", "Log Matching is broken"),
+        (
+            "append-entries",
+            "not self.log.matches(index, entry.term)",
+            "self.log.term(index) < entry.term",
+            "Log Matching is broken",
+        ),
         ("back-up", "m.prev_log_index > self", "m.prev_log_index >= self", "A refusal must lead the leader back."),
-        ("commit-rule", "if committed:", COMMITS_WITHOUT_APPLYING, "State Is the Fold is broken"),
+        (
+            "commit-rule",
+            "self.apply_committed()\n        # END",
+            f"{COMMITS_WITHOUT_APPLYING}\n        # END",
+            "State Is the Fold is broken",
+        ),
         ("install-snapshot", "index, m.snapshot.last_included_term", "index, m.term", "keeps the later entries"),
         ("install-snapshot", "= self.last_applied =", "=", "sets both commit_index and last_applied"),
         ("has-quorum", "> len(half) / 2", "> min(2, len(half) / 2)", "without a majority"),
@@ -44,7 +54,7 @@ def verdict_on(name, old="", new=""):
             ">= self.role.reads[0].round",
             "should still wait; your code answers the read of round 5.",
         ),
-        ("answer-reads", "self.role = replace(self.role, reads=tuple(left))", "", "your code answers a read twice"),
+        ("answer-reads", "self.role = replace(self.role, reads=tuple(waiting))", "", "your code answers a read twice"),
     ],
 )
 def test_a_slip_is_explained(name, old, new, said):
