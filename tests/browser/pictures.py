@@ -49,6 +49,19 @@ SCENES = {
     "pods": (kubernetes.three_pods_and_a_printer, [], (268, 62, 994, 292)),
 }
 
+# A first attempt, because the README must not show the answer to a task.
+_HASTY_VOTER = """\
+from raft_lab import Shop
+from raft_lab.raft.messages import RequestVoteReply
+
+
+class Mine(Shop):
+    def on_request_vote(self, m):
+        is_long_enough = m.last_log_index >= self.log.last_index
+        if is_long_enough:
+            self.voted_for = m.src
+        self.send(RequestVoteReply(self.id, m.src, self.current_term, is_long_enough))
+"""
 _SCREEN = {"device_scale_factor": SHARPNESS, "reduced_motion": "reduce"}
 _ONLY_CELLS = f"""
 .jp-Notebook .jp-Cell {{ width: {WIDTH}px; padding: 0 0 6px; --jp-code-font-size: 15px; }}
@@ -147,7 +160,7 @@ def fence(studio: Studio) -> Image.Image:
 
 def workbench(studio: Studio) -> Image.Image:
     """The step at which a student's voter grants a vote that Raft refuses."""
-    cluster = longer_but_older_log()
+    cluster = longer_but_older_log(_HASTY_VOTER)
     requests = [step for step in cluster.history if isinstance(getattr(step.action, "message", None), RequestVote)]
     cluster.goto(requests[-1].id)
     return studio.shoot_scene(cluster.lab(show="code"), [])
