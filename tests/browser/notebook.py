@@ -30,6 +30,12 @@ _PANEL = """
 """
 _CLOSE = "() => { for (const panel of [...(window.jupyterapp?.shell.widgets('main') ?? [])]) panel.dispose(); }"
 _SWITCH = "(path) => window.jupyterapp.commands.execute('docmanager:open', { path }).then(() => null)"
+# JupyterLab draws cells when the browser is idle, or else one every three seconds. At times, Chromium stops reporting
+# that a page is idle. A lesson would then take minutes to appear.
+_LIMIT_WAITS_FOR_IDLENESS = """() => {
+  window.whenIdle ??= requestIdleCallback.bind(window);
+  window.requestIdleCallback = (work) => whenIdle(work, { timeout: 100 });
+}"""
 _OPEN = f"async () => {{ {_PANEL} await idle(); }}"
 _RUN = f"async (code) => {{ {_PANEL} window.running = app.commands.execute(code); }}"
 # The toolbar's button runs a cell as soon as it is pressed. So nothing, such as a saved lab, can come in between.
@@ -49,6 +55,7 @@ _OUTPUTS_WITH_ERRORS = f"""async () => {{ {_PANEL}
 _SHOW = f"""async (id) => {{ {_PANEL}
   const number = panel.content.widgets.findIndex((cell) => cell.model.id === id);
   panel.content.activeCellIndex = number;
+  await panel.content.widgets[number].ready; // JupyterLab silently drops a scroll to a cell that takes long to appear
   // A lab that has just appeared can ask for a scroll of its own, which cancels this one.
   const scroll = () => panel.content.scrollToItem(number, "start");
   await scroll().catch(scroll);
@@ -130,6 +137,7 @@ class Notebook:
     def await_session(self) -> None:
         """Wait until the notebook is open and its kernel is idle."""
         self.page.wait_for_function("() => window.jupyterapp")
+        self.page.evaluate(_LIMIT_WAITS_FOR_IDLENESS)
         self.page.evaluate(_OPEN)
 
     def run_all(self) -> None:
