@@ -58,7 +58,7 @@ def page(request: pytest.FixtureRequest, jupyter: Jupyter) -> Iterator[Page]:
     """A page on which any error, and any request that would leave this machine, fails the test."""
     troubles: list[str] = []
     hear: dict[str, Callable[..., None]] = {
-        "pageerror": lambda error: troubles.append(f"error on the page: {error}"),
+        "pageerror": lambda error: troubles.append(f"error on the page: {error.stack or error}"),
         "console": lambda said: troubles.extend(_errors(said)),
         "request": lambda asked: troubles.extend(_leaves_the_machine(asked.url)),
     }

@@ -28,7 +28,14 @@ _PANEL = """
   await panel.sessionContext.ready;
   const idle = async () => { while (panel.sessionContext.session?.kernel?.status !== 'idle') await pause(); };
 """
-_CLOSE = "() => { for (const panel of [...(window.jupyterapp?.shell.widgets('main') ?? [])]) panel.dispose(); }"
+# If a notebook is closed while its kernel starts, ipywidgets throws an error, which can fall into the next test.
+_CLOSE = """async () => {
+  for (const panel of [...(window.jupyterapp?.shell.widgets("main") ?? [])]) {
+    const started = panel.sessionContext?.ready.then(() => panel.sessionContext.session?.kernel?.info);
+    await Promise.race([started, new Promise((giveUp) => setTimeout(giveUp, 30_000))]);
+    panel.dispose();
+  }
+}"""
 _SWITCH = "(path) => window.jupyterapp.commands.execute('docmanager:open', { path }).then(() => null)"
 # JupyterLab draws cells when the browser is idle, or else one every three seconds. At times, Chromium stops reporting
 # that a page is idle. A lesson would then take minutes to appear.
