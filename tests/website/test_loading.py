@@ -13,6 +13,7 @@ pytestmark = pytest.mark.browser
 
 LESSON = "07-kubernetes"
 FENCE = GRADED["may-write"]
+QUESTION = "#l7-token-ask .rl-choices"
 HTML = "<img src=x onerror=alert(1)>"
 
 
@@ -61,7 +62,7 @@ def stored(page):
 
 def test_another_browser_gets_the_code_the_points_the_ticks_and_the_guesses(open_page, tmp_path):
     home = open_page(f"{LESSON}.html")
-    home.locator(".rl-choices label:has(input)").first.click()
+    home.locator(f"{QUESTION} label:has(input)").first.click()
     bench = solve(home, FENCE.name)
     bench.write("return False  # newer than the answer that has passed")
     work, source = stored(home), bench.field.input_value()
@@ -73,7 +74,7 @@ def test_another_browser_gets_the_code_the_points_the_ticks_and_the_guesses(open
     load(away, file.read_bytes())
     assert stored(away) == work
     expect(Bench(away, FENCE.cell).field).to_have_value(source)
-    expect(away.locator(".rl-choices input").first).to_be_checked()
+    expect(away.locator(f"{QUESTION} input").first).to_be_checked()
     expect_to_see(away, "l7-map", f"Lesson 07: {FENCE.points:g} of")
     assert "nothing that this browser lacks" in load(away, file.read_bytes(), "again.ipynb")
 

@@ -107,7 +107,7 @@ def test_practice_goes_on_from_version_1_9_from_another_tab_and_with_full_storag
 
 def test_the_download_has_the_guesses(open_page, tmp_path):
     page = open_page("01-leader-election.html")
-    choice = page.locator(".rl-choices label:has(input)").first
+    choice = page.locator("#l1-experiment-guess .rl-choices label:has(input)").first
     words = choice.locator("> span").first.text_content()
     choice.click()
     page.wait_for_function("() => Object.keys(localStorage).some((key) => key.includes(' guess '))")
