@@ -28,7 +28,7 @@ _PANEL = """
   await panel.sessionContext.ready;
   const idle = async () => { while (panel.sessionContext.session?.kernel?.status !== 'idle') await pause(); };
 """
-# If a notebook is closed while its kernel starts, ipywidgets throws an error, which can fall into the next test.
+# If a notebook is closed while its kernel starts, ipywidgets throws an error, which can fail the next test.
 _CLOSE = """async () => {
   for (const panel of [...(window.jupyterapp?.shell.widgets("main") ?? [])]) {
     const started = panel.sessionContext?.ready.then(() => panel.sessionContext.session?.kernel?.info);
