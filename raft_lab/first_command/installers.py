@@ -11,7 +11,7 @@ from .failures import NO_VERSION_FITS
 from .pythons import CHECKOUT, python_in
 from .steps import StepFailed, run, say, succeeds
 
-UV = "uv==0.14.0"
+UV = "uv==0.14.1"
 TESTED_VERSIONS = "binder/requirements.txt"
 """Binder installs this list, and we keep to its versions. So new releases of other packages cannot break a course."""
 VENV = CHECKOUT / ".venv"

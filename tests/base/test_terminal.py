@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -89,10 +90,9 @@ def test_the_hint_for_an_extra_names_its_packages_and_not_ours(extra: str, packa
     assert "raft_lab" not in packages
 
 
-def test_the_hint_lets_pip_skip_a_package_that_has_no_wheel_for_this_python() -> None:
+def test_the_hint_lets_pip_skip_a_package_that_has_no_wheel_for_this_system() -> None:
     hint = terminal.pip_install("raft_lab[site]")
-    assert "\"minify-html>=0.18; python_version < '3.15'\"" in hint
-    assert "'3.15' and sys_platform == 'linux'" in hint
+    assert re.search(r'"tdewolff-minify>=[\d.]+; [^"]*sys_platform == .linux.[^"]*"', hint)
     assert "extra ==" not in hint
 
 

@@ -2,7 +2,6 @@
 
 import re
 import shutil
-import sys
 
 import pytest
 
@@ -77,7 +76,6 @@ def test_a_click_a_card_and_a_check_need_only_their_packs_and_a_missing_pack_giv
     expect(bench.root).not_to_contain_text("✗")
 
 
-@pytest.mark.skipif(sys.version_info >= (3, 15), reason="minify-html has no wheel for this Python")
 def test_the_first_picture_needs_at_most_250_kilobytes(browser, server):
     needs.package("minify")
     with browser.new_context(service_workers="block") as context:

@@ -64,23 +64,18 @@ def test_the_wheel_needs_what_any_cell_may_need(tmp_path):
 
 def test_without_the_minifier_scripts_are_published_as_they_are(monkeypatch):
     monkeypatch.setitem(sys.modules, "minify", None)
-    monkeypatch.setitem(sys.modules, "minify_html", None)
     script = SITE_STATIC / "worker.js"
     assert minified(script) == bundle(script).encode()
 
 
 def test_publishing_does_not_ask_for_the_minifier(monkeypatch):
-    monkeypatch.setattr(publishing, "find_spec", lambda module: None if module == "minify_html" else object())
+    monkeypatch.setattr(publishing, "find_spec", lambda module: None if module == "minify" else object())
     publishing._check_installation()
 
 
 @pytest.mark.external
-@pytest.mark.skipif(sys.version_info >= (3, 15), reason="minify-html has no wheel for this Python")
-@pytest.mark.parametrize("missing", [[], ["minify"]])
-def test_the_minifier_makes_scripts_smaller(monkeypatch, missing):
-    for module in missing:
-        monkeypatch.setitem(sys.modules, module, None)
-    needs.package("minify_html")
+def test_the_minifier_makes_scripts_smaller():
+    needs.package("minify")
     script = SITE_STATIC / "worker.js"
     without_spaces = re.sub(r"\s(?=\W)|(?<=\W)\s", "", bundle(script))  # the bundler alone cannot get below this
     assert len(minified(script)) < len(without_spaces)

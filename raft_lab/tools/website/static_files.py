@@ -3,7 +3,6 @@
 import pkgutil
 import re
 from collections.abc import Iterator
-from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
 
@@ -25,17 +24,11 @@ def minified(path: Path) -> bytes:
     if path.suffix == ".css":
         return joined_styles(path).encode()
     module = _without_parts_for_notebooks(bundle(path))
-    with suppress(ModuleNotFoundError):
-        import minify  # it also shortens names, which saves a seventh of the lab's download
-
-        return str(minify.string("application/javascript", module)).encode()
     try:
-        import minify_html
-    except ModuleNotFoundError:  # it has no wheels for the newest Python
+        import minify
+    except ModuleNotFoundError:  # it has no wheel for Apple silicon
         return module.encode()
-    start, end = "<script type=module>", "</script>"  # the minifier accepts scripts only as a part of a page
-    page: str = minify_html.minify(start + module + end, minify_js=True)
-    return page.removeprefix(start).removesuffix(end).encode()
+    return str(minify.string("application/javascript", module)).encode()
 
 
 def _without_parts_for_notebooks(module: str) -> str:
