@@ -213,7 +213,7 @@ def guides_arguments[Function: Callable[..., Any]](call: str) -> Callable[[Funct
                     raise
             raise TypeError(problem)
 
-        cast(Any, guided).__kwdefaults__ = function.__kwdefaults__
+        cast(Any, guided).__kwdefaults__ = inspect.unwrap(function).__kwdefaults__
         return guided
 
     return decorate

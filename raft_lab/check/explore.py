@@ -20,6 +20,7 @@ from raft_lab.check.search.raft_system import RaftSystem
 from raft_lab.check.search.renaming import symmetries
 from raft_lab.check.search.search import NOWHERE, Search, Stop
 from raft_lab.check.witnesses import REWRITES
+from raft_lab.guard.printing import searching
 from raft_lab.raft import Command, Server, base
 from raft_lab.raft.state import REBUILDS_UP_TO
 from raft_lab.sim import Action, Cluster, Violation
@@ -191,6 +192,7 @@ class Report(Value):
 
 
 @guides_arguments("explore")
+@searching()
 def explore(
     cluster: Cluster,
     *,

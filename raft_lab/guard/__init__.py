@@ -4,14 +4,16 @@ Running
     for_servers.py    what `Server` asks of this folder
     step.py           runs one step of a student's class
     work_limit.py     stops endless loops
+    debuggers.py      lets that work at a debugger's prompt, too
     own_program.py    runs a user's state machine on a copy of its data
-    printing.py       shortens what an answer prints while it is checked, and what a page prints anywhere
+    printing.py       shortens what an answer prints in a check or a search, and what a page prints anywhere
     numpy_values.py   turns numpy's values into Python's own
 
 Checking
     student_code.py   finds the code that a student's class can run
     checks.py         checks what a class declares, and what a step leaves behind
     overrides.py      finds methods that were meant to replace one of Raft's, but do not
+    compared_roles.py finds tests such as `self.role is Leader`, which are never true
     drift.py          finds clocks and chance in a state machine
 
 Explaining

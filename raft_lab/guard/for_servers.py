@@ -8,6 +8,7 @@ from raft_lab.guard.checks import check_declaration, mistake
 from raft_lab.guard.overrides import refuse_suspended
 from raft_lab.guard.own_program import run_on_a_copy as run_on_a_copy
 from raft_lab.guard.step import step as step
+from raft_lab.guard.work_limit import limited as limited
 from raft_lab.raft.core import Core
 from raft_lab.raft.own_messages import handler_of
 

@@ -14,9 +14,9 @@ from raft_lab.guard.work_limit import is_students_file
 
 SHOWN = 10  # the number of lines that are shown
 AND_SO_ON = "… and so on. A check calls your code thousands of times.\n"
-SHOWN_OF_A_PAGE = 20  # lines, outside a check
-REST_OF_A_PAGE = "… Your page's later prints are left out. To see each one, step through a Cluster by hand.\n"
-PAUSE_S = 3  # after this long without a step, a page may print again
+SHOWN_OF_STEPS = 20  # lines of a page, or of any class in a search
+REST_OF_STEPS = "… Your later prints are left out. To see each one, step through a Cluster by hand.\n"
+PAUSE_S = 3  # after this long without a step, the count starts again
 _LONGEST_LINE = 2_000  # characters. Without this, `print(…, end=" ")` would never reach the limit.
 
 
@@ -53,13 +53,15 @@ class _ThisThread(threading.local):
 
     Attributes:
         is_diverted: whether `printing_to` takes all of it.
-        outputs: by the `id` of a stream, the part of it that pages may use.
-        cell: the number of the notebook's cell in which a page took its last step.
+        is_searching: whether `fuzz` or `explore` is running.
+        outputs: by the `id` of a stream, the part of it that steps may use.
+        cell: the number of the notebook's cell in which the last limited step was taken.
         last_step_s: when that step ended.
     """
 
     def __init__(self) -> None:
         self.is_diverted = False
+        self.is_searching = False
         self.outputs: dict[int, FirstLines] = {}
         self.cell = 0
         self.last_step_s = 0.0
@@ -133,11 +135,26 @@ def silence() -> contextlib.AbstractContextManager[None]:
     return printing_to(FirstLines(io.StringIO()))
 
 
-# In a page's step
+# In a page's step, and in the steps of a search
+
+
+@contextlib.contextmanager
+def searching() -> Iterator[None]:
+    """Let all classes print only a few lines, because this thread is about to take thousands of steps."""
+    was_searching, _this_thread.is_searching = _this_thread.is_searching, True
+    try:
+        yield
+    finally:
+        _this_thread.is_searching = was_searching
+
+
+def is_searching() -> bool:
+    """Return whether this thread is inside `searching`."""
+    return _this_thread.is_searching
 
 
 class _Limited:
-    """Stands in for `sys.stdout` or `sys.stderr`, and limits only the threads that are in a page's step."""
+    """Stands in for `sys.stdout` or `sys.stderr`, and limits only the threads that are inside `few_prints`."""
 
     def __init__(self, usual: TextIO) -> None:
         self.usual = usual
@@ -149,7 +166,7 @@ class _Limited:
         while isinstance(stream, _Diverted | _Limited):  # a check in the main thread does not renew this one's limit
             stream = stream.usual
         if id(stream) not in _this_thread.outputs:
-            _this_thread.outputs[id(stream)] = FirstLines(stream, SHOWN_OF_A_PAGE, REST_OF_A_PAGE)
+            _this_thread.outputs[id(stream)] = FirstLines(stream, SHOWN_OF_STEPS, REST_OF_STEPS)
         return _this_thread.outputs[id(stream)].write(text)
 
     def __getattr__(self, name: str) -> Any:
@@ -163,7 +180,7 @@ _stand_ins: deque[_Limited] = deque(maxlen=16)
 
 @contextlib.contextmanager
 def few_prints() -> Iterator[None]:
-    """Limit what a page prints in a step. All steps of a thread share the limit, until a new cell or a pause."""
+    """Limit what a step prints. All steps of a thread share the limit, until a new cell or a pause."""
     if _this_thread.is_diverted:
         yield
         return

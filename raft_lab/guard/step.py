@@ -9,10 +9,12 @@ from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError, failure_kind_of
 from raft_lab.base.own_data import CannotBeKept
 from raft_lab.guard.checks import check_results, mistake
+from raft_lab.guard.compared_roles import refuse_compared_roles
 from raft_lab.guard.explaining import explain
 from raft_lab.guard.numpy_values import without_numpy
 from raft_lab.guard.overrides import can_return_a_value, methods_with_results
-from raft_lab.guard.student_code import student_code
+from raft_lab.guard.printing import few_prints, is_searching
+from raft_lab.guard.student_code import StudentCode, student_code
 from raft_lab.guard.work_limit import limited
 from raft_lab.raft.clients import Clients
 from raft_lab.raft.core import Core
@@ -38,18 +40,29 @@ latest_failure: ContextVar[FailedStep | None] = ContextVar("latest_failure", def
 def step(cls: type[Core], state: State, event: Event, now: int) -> Outcome:
     """Do what `Core.step` does, but limit the work, and turn every error into a `HandlerError` that explains it."""
     try:
-        return _explained_step(cls, state, event, now)
+        code = student_code(cls)
+        refuse_compared_roles(cls, code)
+        if code.may_print and is_searching():
+            with few_prints():
+                return _explained_step(cls, code, state, event, now)
+        return _explained_step(cls, code, state, event, now)
     except HandlerError as error:
         latest_failure.set(FailedStep(cls, state, event, now, str(error)))
         raise
 
 
-def _explained_step(cls: type[Core], state: State, event: Event, now: int) -> Outcome:
+def _explained_step(cls: type[Core], code: StudentCode, state: State, event: Event, now: int) -> Outcome:
     event_name = type(event.message if isinstance(event, Receive) else event).__name__
     try:
         server = cls(state, now)
-        limited(cls, f"{state.id} while handling {event_name}", server._handle, event, entries=len(state.log))
-        return _checked_outcome(server, state, event_name)
+
+        def handle_and_freeze() -> Outcome:  # to freeze a server also calls methods that a class can override
+            server._handle(event)
+            return _checked_outcome(server, code, state, event_name)
+
+        where = f"{state.id} while handling {event_name}"
+        outcome: Outcome = limited(cls, where, handle_and_freeze, entries=len(state.log))
+        return outcome
     except _FAILURES as error:
         failed = f"{cls.__name__} failed on {state.id} while handling {event_name}"
         # An error about None often appears far from its cause, which is a method without a `return`.
@@ -64,11 +77,11 @@ def _explained_step(cls: type[Core], state: State, event: Event, now: int) -> Ou
         raise HandlerError(f"{failed}: {explain(error)}", kind=failure_kind_of(error)) from error
 
 
-def _checked_outcome(server: Core, before: State, event_name: str) -> Outcome:
+def _checked_outcome(server: Core, code: StudentCode, before: State, event_name: str) -> Outcome:
     """Check what a handler has left behind, and freeze it."""
     cls = type(server)
     try:
-        if student_code(cls).uses_numpy:
+        if code.uses_numpy:
             vars(server).update(without_numpy(vars(server)))
         check_results(server, before.id)
         return server._outcome(before)

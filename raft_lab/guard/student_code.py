@@ -7,11 +7,11 @@ import dis
 import functools
 import sys
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from types import CodeType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import home
-from raft_lab.base.values import Value
 
 LOADS_OF_CONSTANTS = ("LOAD_CONST", "LOAD_COMMON_CONSTANT")  # Python 3.15 uses the second for None and ""
 
@@ -30,7 +30,8 @@ class Binding(NamedTuple):
     value: Any
 
 
-class StudentCode(Value):
+@dataclass(frozen=True, eq=False)  # as the key of a cache, it stands for one examination
+class StudentCode:
     """The code that can run when a function or the methods of a class are called.
 
     Attributes:
@@ -55,6 +56,11 @@ class StudentCode(Value):
         """The names that the code looks up on an object or a module, or imports from one."""
         lookups = ("LOAD_ATTR", "IMPORT_FROM")
         return frozenset(found.argval for found in _instructions(self.codes) if found.opname in lookups)
+
+    @functools.cached_property
+    def may_print(self) -> bool:
+        """Whether the code names one of the usual ways to print."""
+        return not self.names.isdisjoint({"print", "pprint", "pp", "stdout", "stderr"})
 
     def is_current(self) -> bool:
         """Return whether all names still have the same values."""

@@ -24,7 +24,8 @@ from weakref import WeakValueDictionary
 
 import raft_lab
 from raft_lab.base.authorship import home
-from raft_lab.base.errors import FailureKind, HandlerError
+from raft_lab.base.errors import FailureKind, HandlerError, RaftLabError
+from raft_lab.guard.debuggers import call_past_the_debugger
 
 MAX_WORK = 100_000  # loop rounds and calls that a handler may use in one step; a correct one needs a few dozen
 LONG_LOG = 100  # entries
@@ -37,12 +38,13 @@ _DEPTH_CHECKED_EVERY = 50  # loop rounds and calls
 _RECURSION_MARGIN = 100
 """A handler is stopped this many calls before the recursion limit. Otherwise, one that catches RecursionError and
 calls itself again would need hours to use up its budget."""
+_GENERATED = "<string>"  # the file of the methods that `dataclass` generates, but also of `exec` and `python -c`
 _UNCOUNTED_PATHS = (
     *(sysconfig.get_path(name) for name in ("stdlib", "platstdlib")),
     str(Path(contextlib.__file__).parent),  # in Pyodide, the standard library is a zip file in another place
     *raft_lab.__path__,
     "<frozen ",
-    "<string>",  # methods that `dataclass` generated
+    _GENERATED,
 )
 
 
@@ -123,6 +125,7 @@ def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: A
 
     Raises:
         HandlerError: the call used up the budget.
+        RaftLabError: other tools have taken all IDs of `sys.monitoring`, so nothing could stop the call.
     """
     _count_package(home(definition).partition(".")[0])
     outer_budget = _budget.left  # calls can be nested
@@ -168,7 +171,7 @@ def is_students_file(file: str) -> bool:
 
 
 _events = sys.monitoring.events
-_FREE_TOOL_IDS = (4, 3)  # Python reserves the others for debuggers, coverage tools, profilers and optimizers
+_TOOL_IDS = (4, 3, 5, 2, 1, 0)  # those that are meant for optimizers, profilers, coverage and debuggers come last
 
 _IDLE_REPORTS = 500
 """Monitoring stops after this many calls and loop rounds in a row outside handlers. They take about as long
@@ -179,6 +182,7 @@ class _Monitor:
     """Has Python report calls and loop rounds, but only while handlers run. Reports slow down a user's code.
 
     Attributes:
+        tool: our ID in `sys.monitoring`, or None before the first handler.
         running: how many handlers are running now, in all threads.
         idle_reports: how many reports have come from outside handlers since the last one began.
         watched: the functions whose loop rounds are reported.
@@ -186,35 +190,43 @@ class _Monitor:
     """
 
     def __init__(self) -> None:
+        self.tool: int | None = None
         self.running = 0
         self.idle_reports = 0
         self.watched: WeakValueDictionary[int, CodeType] = WeakValueDictionary()  # equal code may exist twice
         self.lock = threading.RLock()
 
-    def begin_handler(self, tool: int) -> None:
+    def has_tool(self) -> bool:
+        """Return whether we have an ID. Another tool can take it away at any time."""
+        return self.tool is not None and sys.monitoring.get_tool(self.tool) == __name__
+
+    def begin_handler(self) -> None:
         with self.lock:
             self.idle_reports = 0
-            if not sys.monitoring.get_events(tool):
-                sys.monitoring.set_events(tool, _events.PY_START | _events.PY_RESUME)
+            if self.tool is None or not self.has_tool():
+                self.tool = _new_tool()
+            if not sys.monitoring.get_events(self.tool):
+                sys.monitoring.set_events(self.tool, _events.PY_START | _events.PY_RESUME)
             self.running += 1
 
     def end_handler(self) -> None:
         with self.lock:
             self.running -= 1
 
-    def watch_loops(self, tool: int, code: CodeType) -> None:
-        self.watched[id(code)] = code
-        sys.monitoring.set_local_events(tool, code, _events.JUMP)
+    def watch_loops(self, code: CodeType) -> None:
+        if self.tool is not None and not sys.monitoring.get_local_events(self.tool, code):
+            self.watched[id(code)] = code
+            sys.monitoring.set_local_events(self.tool, code, _events.JUMP)
 
     def stop(self) -> None:
         with self.lock:
             self.idle_reports = 0
-            if self.running or (tool := _tool()) is None:
+            if self.running or self.tool is None or not self.has_tool():
                 return
-            sys.monitoring.set_events(tool, 0)
+            sys.monitoring.set_events(self.tool, 0)
             while self.watched:
                 _, code = self.watched.popitem()
-                sys.monitoring.set_local_events(tool, code, 0)
+                sys.monitoring.set_local_events(self.tool, code, 0)
 
     def renew_lock(self) -> None:
         """A thread that had the lock during a fork does not exist in the child."""
@@ -222,6 +234,9 @@ class _Monitor:
 
 
 _monitor = _Monitor()
+atexit.register(_monitor.stop)
+if hasattr(os, "register_at_fork"):  # Windows and browsers cannot fork
+    os.register_at_fork(after_in_child=_monitor.renew_lock)
 
 
 def _charge(code: CodeType, *offsets: int) -> None:
@@ -240,37 +255,53 @@ def _on_jump(code: CodeType, offset: int, destination: int) -> None:
 
 def _on_start(code: CodeType, offset: int) -> Any:
     """Count a call of a student's function or a generator's next turn, and have its jumps reported from now on."""
-    if not is_students_file(code.co_filename):
+    if not _is_counted(code):
         return sys.monitoring.DISABLE
     if _budget.left is not None:
-        tool = _tool()
-        if tool is not None and not sys.monitoring.get_local_events(tool, code):
-            _monitor.watch_loops(tool, code)
+        _monitor.watch_loops(code)
     _charge(code, offset)
     return None
 
 
-@functools.cache
-def _tool() -> int | None:
-    """Return our tool ID in `sys.monitoring`, or None if other tools have taken all IDs."""
-    number = next((number for number in _FREE_TOOL_IDS if sys.monitoring.get_tool(number) is None), None)
-    if number is not None:
-        sys.monitoring.use_tool_id(number, __name__)
-        sys.monitoring.register_callback(number, _events.JUMP, _on_jump)
-        sys.monitoring.register_callback(number, _events.PY_START, _on_start)
-        sys.monitoring.register_callback(number, _events.PY_RESUME, _on_start)
-        atexit.register(sys.monitoring.set_events, number, 0)
-        if hasattr(os, "register_at_fork"):  # Windows and browsers cannot fork
-            os.register_at_fork(after_in_child=_monitor.renew_lock)
+def _is_counted(code: CodeType) -> bool:
+    if code.co_filename == _GENERATED:
+        return not code.co_name.startswith("__")
+    return is_students_file(code.co_filename)
+
+
+def _probe(reports: list[bool]) -> list[bool]:
+    """Return the list. If Python reports that, `_on_probe` adds an item to it."""
+    return reports
+
+
+def _on_probe(_code: CodeType, _offset: int, reports: list[bool]) -> None:
+    reports.append(True)
+
+
+def _new_tool() -> int:
+    """Take a free ID in `sys.monitoring`, and return it."""
+    number = next((number for number in _TOOL_IDS if sys.monitoring.get_tool(number) is None), None)
+    if number is None:
+        others = ", ".join(str(sys.monitoring.get_tool(number)) for number in sorted(_TOOL_IDS))
+        raise RaftLabError(
+            f"the lab needs an ID of sys.monitoring to stop endless loops, but all are taken by {others}. "
+            "Turn one of these tools off"
+        )
+    sys.monitoring.use_tool_id(number, __name__)
+    sys.monitoring.register_callback(number, _events.JUMP, _on_jump)
+    sys.monitoring.register_callback(number, _events.PY_START, _on_start)
+    sys.monitoring.register_callback(number, _events.PY_RESUME, _on_start)
+    sys.monitoring.register_callback(number, _events.PY_RETURN, _on_probe)
+    sys.monitoring.set_local_events(number, _probe.__code__, _events.PY_RETURN)
     return number
 
 
 def _counted(call: Callable[..., Any], *arguments: Any) -> Any:
     """Make a call, and count its work."""
-    if (tool := _tool()) is None:
-        return call(*arguments)
-    _monitor.begin_handler(tool)
+    _monitor.begin_handler()
     try:
-        return call(*arguments)
+        if _probe([]):
+            return call(*arguments)
+        return call_past_the_debugger(call, *arguments)
     finally:
         _monitor.end_handler()

@@ -4,6 +4,7 @@ The engine only says when the guard is asked. The folder `raft_lab/guard` does t
 """
 
 import functools
+from collections.abc import Callable
 from importlib import import_module
 from typing import Any, NoReturn, Protocol
 
@@ -21,6 +22,9 @@ class Guard(Protocol):
 
     def step(self, cls: type[Core], state: State, event: Event, now: int) -> Outcome:
         """Do what `Core.step` does, but limit the work, and check the results."""
+
+    def limited(self, cls: type[Core], where: str, call: Callable[..., Any], *arguments: Any) -> Any:
+        """Call methods of a class outside a step, and stop them if they do not end."""
 
     def refuse_result(self, server: Core, handler: str, returned: object) -> NoReturn:
         """Refuse a handler that has returned something, such as the reply that it should have sent."""

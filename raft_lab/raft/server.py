@@ -74,6 +74,13 @@ class Server(Clients):
         Args:
             state: the server's state.
         """
+        if is_all_ours(cls):  # type: ignore[arg-type]
+            return cls._running_timers(state)
+        running: tuple[str, ...] = guard().limited(cls, state.id, cls._running_timers, state)
+        return running
+
+    @classmethod
+    def _running_timers(cls, state: State) -> tuple[str, ...]:
         server = cls(state)
         role = state.role
         wanted = []

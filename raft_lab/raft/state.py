@@ -6,7 +6,7 @@ from typing import Any, Self
 from raft_lab.base.errors import unclear_truth
 from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.shared_map import shares_maps
-from raft_lab.base.usage_warnings import check_comparisons, warn
+from raft_lab.base.usage_warnings import check_comparisons
 from raft_lab.base.values import LATER_BUT_HASHED, NEVER, FrozenMap, ShownValue, Value
 from raft_lab.raft.log import Command, Log
 from raft_lab.raft.machine import Machine
@@ -169,20 +169,29 @@ class Leader(ShownValue):
 
 
 Role = Follower | PreCandidate | Candidate | Leader
+ROLES: tuple[type[Role], ...] = (Follower, PreCandidate, Candidate, Leader)
 
 
-def _warn_about_comparing(_role: object, other: object) -> None:
-    """Explain `role == "leader"` and `role == Leader`, which are never true."""
-    for role in (Follower, PreCandidate, Candidate, Leader):
-        if other is role or (isinstance(other, str) and other.lower() == role.__name__.lower()):
-            warn(
-                f"A role never equals a name or a class. Write isinstance(….role, {role.__name__}) instead, "
-                f"after `from {__name__} import {role.__name__}`."
-            )
+def role_meant_by(other: object) -> type[Role] | None:
+    """Return the role that a class or a name such as "pre-candidate" stands for, or None."""
+    name = "".join(filter(str.isalpha, other)).lower() if isinstance(other, str) else ""
+    return next((role for role in ROLES if other is role or name == role.__name__.lower()), None)
 
 
-for _role in (Follower, PreCandidate, Candidate, Leader):
-    check_comparisons(_role, (str, type), _warn_about_comparing)
+def how_to_test_for(code: str, *roles: type[Role]) -> str:
+    """Return a sentence that says how to ask whether the role in this piece of code is one of these."""
+    names = [role.__name__ for role in roles or (Leader,)]
+    return f"Ask `isinstance({code}, {' | '.join(names)})`, after `from raft_lab import {', '.join(names)}`."
+
+
+def _refuse_comparing(_role: object, other: object) -> None:
+    """Refuse `role == "leader"` and `role == Leader`, which would be false even for a leader."""
+    if meant := role_meant_by(other):
+        raise TypeError(f"a role never equals a name or a class. {how_to_test_for('….role', meant)}")
+
+
+for _role in ROLES:
+    check_comparisons(_role, (str, type), _refuse_comparing)
 
 
 class Disk(ShownValue):

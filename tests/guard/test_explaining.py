@@ -116,7 +116,7 @@ def test_a_suggestion_says_what_to_write(lines, suggestion):
         ("return self.voted_for == None or m.src", "Write `self.voted_for == m.src`."),
         ("return m.term == 3 and self.voted_for is None or self.voted_for == m.src", "put brackets around"),
         ("return self.voted_for != None or self.voted_for != m.src", "is always true"),
-        ("return self.role == Candidate", "`isinstance(self.role, Candidate)`"),
+        ("return m == Candidate", "`isinstance(m, Candidate)`"),
         ("return self.log.entry(1) == m.term", "(an Entry) with `m.term` (the number 3). They can never be equal."),
         ("return self.configuration.old is None", "`not self.configuration.old`"),
         ("return self.configuration.old != None", "write `self.configuration.old`."),
@@ -129,7 +129,6 @@ def test_a_suggestion_says_what_to_write(lines, suggestion):
         ("return any(self.log.term == index for index in (1, 2))", "is a method"),
     ],
 )
-@pytest.mark.filterwarnings("ignore:A role never equals")
 def test_a_slip_that_raises_no_error_is_named(lines, slip):
     assert slip in slips_in(lines)[0]
 

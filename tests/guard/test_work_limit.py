@@ -2,12 +2,13 @@
 
 import functools
 import itertools
+import subprocess
 import sys
 import threading
 
 import pytest
 
-from raft_lab import Cluster, HandlerError, Server
+from raft_lab import Cluster, HandlerError, Server, with_rules
 from raft_lab.guard.work_limit import limited
 
 
@@ -302,3 +303,66 @@ def test_other_code_cannot_turn_off_the_limit_of_a_handler_in_another_thread():
 
     assert errors == ["step_limit"]
     assert not is_watched(fibonacci)
+
+
+@pytest.mark.parametrize("method", ["may_campaign", "writes_at_once", "waits_for_disk"])
+def test_a_method_that_runs_before_or_after_the_handler_is_stopped_too(method):
+    server = type("Mine", (with_rules(Server, "slow disk"),), {method: lambda self, *_: count_for_ever()})
+    with pytest.raises(HandlerError, match="count_for_ever on S1"):
+        Cluster(3, server=server).timeout("S1")
+
+
+ENDLESS = """
+import sys
+from raft_lab import Cluster, RaftLabError, Server
+
+class Mine(Server):
+    def on_election_timeout(self):
+        while self.id == "S1":
+            pass
+        super().on_election_timeout()
+
+def attempt():
+    try:
+        Cluster(3, server=Mine).timeout("S1")
+    except RaftLabError as error:
+        print("Result:", error)
+"""
+
+
+def output_of(code, typed=""):
+    """Run code in a new Python, where it has no file, and where no tool has an ID yet."""
+    command = [sys.executable, "-c", ENDLESS + code]
+    return subprocess.run(command, input=typed, capture_output=True, encoding="utf-8", timeout=60, check=True).stdout
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("taken", [(), (3, 4), (1, 2, 3, 4, 5)])
+def test_an_endless_handler_stops_with_whichever_id_other_tools_have_left(taken):
+    output = output_of(f"for number in {taken}: sys.monitoring.use_tool_id(number, 'other')\nattempt()")
+    assert "Result: Mine takes too long" in output
+
+
+@pytest.mark.slow
+def test_an_endless_handler_stops_after_another_tool_has_taken_our_id_away():
+    theft = "sys.monitoring.free_tool_id(4); sys.monitoring.use_tool_id(4, 'other')"
+    assert output_of(f"attempt(); {theft}; attempt()").count("Result: Mine takes too long") == 2
+
+
+@pytest.mark.slow
+def test_without_a_free_id_no_handler_runs_and_the_error_names_the_other_tools():
+    output = output_of("for number in range(6): sys.monitoring.use_tool_id(number, f'tool {number}')\nattempt()")
+    assert "all are taken by tool 0, tool 1" in output
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("start", ["breakpoint()", "import pdb; pdb.Pdb().set_trace()"])
+def test_an_endless_handler_stops_at_a_debuggers_prompt_and_the_debugger_goes_on(start):
+    typed = ["attempt()", "print('Term:', Cluster(3, server=Mine).timeout('S2').world.servers['S2'].current_term)"]
+    typed += ["until 99", "continue"]
+
+    output = output_of(f"{start}\nprint('The end')", "\n".join(typed))
+
+    assert "Result: Mine takes too long" in output
+    assert "Term: 1" in output
+    assert output.index("The end") < output.rindex("(Pdb)")

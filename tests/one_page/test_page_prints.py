@@ -11,9 +11,9 @@ import pytest
 from one_page.written_pages import on_message, page_with
 from raft_lab import Cluster, as_server
 from raft_lab.guard import printing
-from raft_lab.guard.printing import PAUSE_S, REST_OF_A_PAGE, SHOWN_OF_A_PAGE, printing_to, silence
+from raft_lab.guard.printing import PAUSE_S, REST_OF_STEPS, SHOWN_OF_STEPS, printing_to, silence
 
-SHORTENED = "got one\n" * SHOWN_OF_A_PAGE + REST_OF_A_PAGE
+SHORTENED = "got one\n" * SHOWN_OF_STEPS + REST_OF_STEPS
 
 
 @pytest.fixture(autouse=True)
@@ -41,7 +41,7 @@ def test_a_long_run_shows_its_first_lines_and_the_cells_own_prints(capsys):
 @pytest.mark.parametrize("line", ["print('x' * 3000, end='')", "import sys; sys.stderr.write('x\\n')"])
 def test_other_ways_to_print_are_limited_too(line, capsys):
     talkative(line).run(1000)
-    assert "".join(capsys.readouterr()).splitlines(keepends=True)[SHOWN_OF_A_PAGE:] == [REST_OF_A_PAGE]
+    assert "".join(capsys.readouterr()).splitlines(keepends=True)[SHOWN_OF_STEPS:] == [REST_OF_STEPS]
 
 
 @pytest.mark.parametrize("change", [{"execution_count": 2}, {"seconds": PAUSE_S}])
@@ -71,5 +71,5 @@ def test_checks_and_hidden_rehearsals_do_not_use_up_the_lines(capsys):
     with redirect_stdout(io.StringIO()):
         cluster.run(1000)
     cluster.run(1000)
-    assert checked.getvalue().count("got one") > SHOWN_OF_A_PAGE
+    assert checked.getvalue().count("got one") > SHOWN_OF_STEPS
     assert capsys.readouterr().out == SHORTENED

@@ -6,7 +6,6 @@ import pytest
 from raft_lab import (
     ActionRefused,
     Cluster,
-    Leader,
     RaftLabError,
     RequestVote,
     Server,
@@ -134,8 +133,6 @@ WARNED = {
     "a word for a number": (lambda c: Cluster("three"), "only one server, which is called 'three'"),
     "ms for µs": (lambda c: Cluster(3, timing=Timing(heartbeat_us=50)), "write heartbeat_ms=50"),
     "a command without effect": (lambda c: c.propose("set x=1"), "does nothing to their data"),
-    "a role's name": (lambda c: c["S1"].role == "leader", r"isinstance\(…\.role, Leader\)"),
-    "a role's class": (lambda c: c["S1"].role != Leader, r"isinstance\(…\.role, Leader\)"),
 }
 
 

@@ -26,6 +26,7 @@ from raft_lab.check.fuzz.mixes import USUAL_COMMANDS, Mix
 from raft_lab.check.fuzz.report import Finding, FuzzReport
 from raft_lab.check.fuzz.variants import is_changed_raft
 from raft_lab.check.own_commands import check_commands
+from raft_lab.guard.printing import searching
 from raft_lab.raft import Server, base
 
 __all__ = ["AHEAD", "TASK", "Finding", "FuzzReport", "fuzz"]
@@ -34,6 +35,7 @@ _NO_RUNS = FuzzReport(runs=0, actions=0, seen=FrozenMap(), missing=())
 
 
 @guides_arguments("fuzz")
+@searching()
 def fuzz(
     server: type[Server] = Server,
     seeds: int | Iterable[int] = DEFAULT_SEEDS,

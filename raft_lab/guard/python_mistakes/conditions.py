@@ -8,9 +8,7 @@ from typing import Any
 from raft_lab.base.values import Value
 from raft_lab.guard.reading import UNKNOWN, Line, in_words, is_method, is_plain, quoted
 from raft_lab.raft.log import Log
-from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate
 
-_ROLES = (Follower, PreCandidate, Candidate, Leader)
 _CONSTANTS = ("True", "False", "None")
 _FAMILIES = (int | float, str, bytes, tuple, list, set | frozenset, dict, Log, Value, type)
 """Values of two different families are never equal."""
@@ -165,8 +163,6 @@ def _never_equal(left: ast.expr, one: Any, right: ast.expr, other: Any) -> str:
     if isinstance(one, Value) and isinstance(other, type):
         test = f"isinstance({ast.unparse(left)}, {other.__name__})"
         return f"{quoted(left)} is an object, so it never equals the class {other.__name__}. Ask `{test}`."
-    if isinstance(one, _ROLES) and isinstance(other, str):
-        return f"A role is not text, so it never equals {quoted(right)}. Ask `isinstance(self.role, {other.title()})`."
     return f"This line compares {_side(left, one)} with {_side(right, other)}. They can never be equal."
 
 

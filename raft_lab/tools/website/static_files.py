@@ -26,7 +26,7 @@ def minified(path: Path) -> bytes:
     module = _without_parts_for_notebooks(bundle(path))
     try:
         import minify
-    except ModuleNotFoundError:  # it has no wheel for Apple silicon
+    except ModuleNotFoundError:  # we install it only on Linux
         return module.encode()
     return str(minify.string("application/javascript", module)).encode()
 

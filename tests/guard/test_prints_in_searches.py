@@ -1,0 +1,47 @@
+"""A leftover `print` shows its first lines in a search, and all of them in a cluster."""
+
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from raft_lab import Cluster, Server, explore, fuzz
+from raft_lab.guard import printing
+from raft_lab.guard.printing import REST_OF_STEPS, SHOWN_OF_STEPS
+
+pytestmark = pytest.mark.slow
+
+LINE = "starts an election\n"
+
+
+class Talks(Server):
+    def on_election_timeout(self):
+        print(LINE, end="")
+        super().on_election_timeout()
+
+
+@pytest.fixture(autouse=True)
+def _one_cell(monkeypatch):
+    """Begin a new count, and never take a busy machine for a pause."""
+    monkeypatch.setattr(printing, "_this_thread", printing._ThisThread())
+    monkeypatch.setattr(printing, "PAUSE_S", float("inf"))
+
+
+def test_fuzz_shows_only_the_first_lines(capsys):
+    fuzz(Talks, seeds=[1, 2, 3], progress=False)
+    assert capsys.readouterr().out == LINE * SHOWN_OF_STEPS + REST_OF_STEPS
+
+
+def test_so_does_each_worker_of_an_executor(capsys):
+    with ThreadPoolExecutor(1) as executor:
+        fuzz(Talks, seeds=list(range(10)), executor=executor, progress=False)
+    assert capsys.readouterr().out.count(LINE) <= 2 * SHOWN_OF_STEPS
+
+
+def test_after_explore_a_cluster_prints_everything_again(capsys):
+    explore(Cluster(3, server=Talks), states=2000)
+    assert capsys.readouterr().out == LINE * SHOWN_OF_STEPS + REST_OF_STEPS
+
+    cluster = Cluster(3, server=Talks)
+    for _ in range(50):
+        cluster.timeout("S1")
+    assert capsys.readouterr().out == LINE * 50
