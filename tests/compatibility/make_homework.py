@@ -3,6 +3,7 @@
 import shutil
 import sys
 import tempfile
+import zipfile
 from pathlib import Path
 
 import nbformat
@@ -52,8 +53,10 @@ def assign_and_grade(home: Path) -> Path:
     command(home, "assign", "hw", "--title", "Raft", "--lessons", ",".join(LESSONS), "--roster", "class.csv")
     for student in STUDENTS:
         work_through(home / "hw" / "students", student, home / "submissions" / student)
-    shutil.make_archive(str(home / "submissions"), "tar", home / "submissions")
-    command(home, "grade", "hw", "submissions.tar", "--workers", "1")
+    with zipfile.ZipFile(home / "submissions.zip", "w") as archive:  # uncompressed, it packs far better
+        for file in sorted(home.glob("submissions/*/*.ipynb")):
+            archive.write(file, file.relative_to(home / "submissions"))
+    command(home, "grade", "hw", "submissions.zip", "--workers", "1")
     return home / "hw"
 
 

@@ -26,6 +26,7 @@ RELEASES = (
     "0a8dc8af",
     "69739038",
     "4ce3ec86",
+    "0eb9f62ac",
 )
 """The oldest comes first."""
 

@@ -9,6 +9,7 @@ import pytest
 from compatibility.coursework import command, mark_written, rows_in
 from compatibility.releases import release, releases_since
 from raft_lab.cli import main
+from raft_lab.course.declarations.graded import GRADED
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
@@ -78,6 +79,19 @@ def test_a_marked_table_keeps_its_points_and_comments_and_takes_more(version, tm
     mark_written(folder, "Dan", "1")
     command(tmp_path, "grade", "hw", "--workers", "1")
     assert column(folder / "grades.csv", "points") == {"Ada": "6", "Ben": "5.5", "Cleo": "5", "Dan": "4"}
+
+
+@pytest.mark.parametrize("version", releases_since("0eb9f62ac"))
+def test_a_homework_of_five_lessons_gives_the_same_points_for_each_task(version, tmp_path):
+    saved = release(version) / "saved" / "homework"
+    folder = shutil.copytree(saved, tmp_path / "hw")
+
+    command(tmp_path, "grade", "hw", "--workers", "1")
+
+    tasks = [name for name in rows_in(saved / "grades.csv")[0] if name in GRADED]
+    assert len(tasks) == 21
+    for name in (*tasks, "points", "max_points"):
+        assert column(folder / "grades.csv", name) == column(saved / "grades.csv", name), name
 
 
 @pytest.mark.parametrize(("encoding", "class_list"), [("cp1252", "class.csv"), ("utf-16", "../shared.csv")])

@@ -17,7 +17,7 @@ SETTINGS_FILE = "assignment.toml"
 CLASS_LIST = "class.csv"
 THIS_VERSION = ".".join(__version__.split(".")[:2])
 """The part of raft_lab's version that an assignment depends on, such as 1.2."""
-VERSIONS_WITH_THESE_TASKS = ("1.1", "1.2", "1.3", "1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "2.0", THIS_VERSION)
+VERSIONS_WITH_THESE_TASKS = ("1.1", "1.2", "1.3", "1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "2.0", "2.1", THIS_VERSION)
 """An assignment from any of these opens unchanged, because its tasks still exist, and have the same points."""
 
 _DEFAULT_LEVELS = (1, 2, 3, 4)
