@@ -1,4 +1,4 @@
-"""Divide the nightly tests into jobs by folder. On two cores, all jobs together may take 75 minutes.
+"""Divide the nightly tests into jobs by subject. On two cores, all jobs together may take two hours.
 
     pytest --job grading
 
@@ -16,8 +16,12 @@ TESTS = Path(__file__).parent
 JOBS = {
     "check": ("check", "bugs", "compare", "search"),
     "course": ("course", "lessons"),
-    "grading": ("grading", "programs"),
-    "browser": ("browser", "journeys", "view", "website"),
+    "grading": ("grading",),
+    "programs": ("programs",),
+    "logs-and-leases": ("replay", "lease"),
+    "served": ("serve",),
+    "site": ("website",),
+    "browser": ("browser", "journeys", "view"),
     "others": (".",),
 }
 """A file belongs to the first job that names it, or a folder above it. `.github/workflows/nightly.yml` starts each."""

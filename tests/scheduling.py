@@ -32,7 +32,7 @@ class WholeFiles(LoadFileScheduling):
 
 def pytest_xdist_make_scheduler(config: pytest.Config, log: object) -> LoadScheduling | WholeFiles:
     """Share out single tests if one file may be all or most of the work, as in most nightly jobs."""
-    if _is_single_file(config) or config.getoption("--job", None) not in (None, "browser"):
+    if _is_single_file(config) or config.getoption("--job", None) not in (None, "served", "site", "browser"):
         return LoadScheduling(config, log)
     return WholeFiles(config, log)
 

@@ -2,7 +2,8 @@
 
 A test is quick unless it has a mark from `NOT_QUICK`. `pytest --suite quick` and `pytest --suite rest` together run
 exactly the tests of plain `pytest`, which are those of CI. Tests with the mark `nightly` need the option `--nightly`.
-The mark `at_night(N)` limits a function's nightly cases, unless the option `--every-case` is given.
+`kept_in_ci.py` says which other tests get that mark. The mark `at_night(N)` limits a function's nightly cases,
+unless the option `--every-case` is given.
 
 `--core` keeps only the tests that work without raft_lab/tools: those in `CORE_FOLDERS` that lack the mark `tools`.
 A test with that mark imports its tool inside the function, so that its file can be collected without the tools.
@@ -20,6 +21,8 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import pytest
+
+from kept_in_ci import VARIANTS, is_left_to_the_night, is_protected
 
 NOT_QUICK = ("browser", "external", "slow")
 MARKS_OF_FIXTURES = {"chromium_path": "browser", "live_site": "external", "go_compiler": "external"}
@@ -87,29 +90,51 @@ def pytest_choose_samples(config: pytest.Config, items: list[pytest.Item]) -> No
     """Let CI run N cases of a test with the mark `sample(N)`. Let the night run N others, if it has `at_night(N)`."""
     for case in _beyond_the_sample("sample", (item for item in items if suite_of(item) != "nightly")):
         case.add_marker("nightly")
-    _mark_repetitions(items)
     if not config.getoption("--every-case"):
         surplus = set(_beyond_the_sample("at_night", (item for item in items if suite_of(item) == "nightly")))
         config.hook.pytest_deselected(items=list(surplus))
         items[:] = [item for item in items if item not in surplus]
+    for test in _not_kept_in_ci([item for item in items if suite_of(item) == "rest"]):  # `at_night` drops none of these
+        test.add_marker("nightly")
+    _mark_repetitions(items)
+
+
+def _not_kept_in_ci(slower_tests: list[pytest.Item]) -> Iterator[pytest.Item]:
+    """Yield the details of side subjects, and all but one size, theme and seed of each other test."""
+    variants = defaultdict(list)
+    for test in slower_tests:
+        name = test.nodeid.removeprefix("tests/")
+        if is_left_to_the_night(name):
+            yield test
+        elif not is_protected(name) and not _parameters_of(test).keys().isdisjoint(VARIANTS):
+            others = [repr(value) for parameter, value in _parameters_of(test).items() if parameter not in VARIANTS]
+            variants[_function_of(test), *others].append(test)
+    for of_one_case in variants.values():
+        yield from sorted(of_one_case, key=_lot)[1:]
+
+
+def _parameters_of(case: pytest.Item) -> dict[str, object]:
+    return case.callspec.params if hasattr(case, "callspec") else {}
+
+
+def _lot(case: pytest.Item) -> bytes:
+    """Return a hash of the case's name. It spreads the chosen cases evenly, and a new case displaces at most one."""
+    return hashlib.sha256(case.name.encode()).digest()
 
 
 def _beyond_the_sample(mark: str, items: Iterable[pytest.Item]) -> Iterator[pytest.Item]:
-    """Yield all but N cases of each test with this mark. With `per`, each value of that parameter keeps N cases.
-
-    The cases are chosen by a hash of their names. So they are spread evenly, and a new case displaces at most one.
-    """
+    """Yield all but N cases of each test with this mark. With `per`, each value of that parameter keeps N cases."""
     cases = defaultdict(list)
     for item in items:
         if sample := item.get_closest_marker(mark):
             cases[_function_of(item), _group_of(item, sample), sample.args[0]].append(item)
     for (_, _, size), of_one_test in cases.items():
-        yield from sorted(of_one_test, key=lambda case: hashlib.sha256(case.name.encode()).digest())[size:]
+        yield from sorted(of_one_test, key=_lot)[size:]
 
 
 def _group_of(case: pytest.Item, sample: pytest.Mark) -> object:
     """Return the case's value of the parameter that `per` names. A wrong mark could silently take tests out of CI."""
-    values = case.callspec.params if hasattr(case, "callspec") else {}
+    values = _parameters_of(case)
     match sample.args, sample.kwargs.get("per"):
         case [int(size)], per if size >= 0 and set(sample.kwargs) <= {"per"} and per in (None, *values):
             return values.get(per)
@@ -155,7 +180,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
         lines.append("The quick suite leaves out slower tests, and those that need a browser or another program.")
         lines.append("To run them, add `--suite all` to your command.")
     elif not config.getoption("--nightly"):
-        lines.append("Tests with the mark `nightly`, and most cases of a `sample`, run only with `--nightly`.")
+        lines.append("Nightly tests run only with `--nightly`. tests/README.md says which those are.")
     elif not config.getoption("--every-case"):
         lines.append("The mark `at_night` leaves out some cases. To run them, add `--every-case`.")
     if lines:

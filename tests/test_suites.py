@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from kept_in_ci import PROTECTED, SIDE_SUBJECTS, is_left_to_the_night
 from nightly_jobs import JOBS, TESTS, job_of
 
 pytestmark = pytest.mark.slow
@@ -90,6 +91,43 @@ def test_the_night_can_take_a_second_sample_and_an_option_runs_every_case(run):
     test = SAMPLED.format(count=20).replace("(3)", "(3)\n@pytest.mark.at_night(4)")
     run(test, "--nightly").assert_outcomes(passed=7)
     run(test, "--every-case").assert_outcomes(passed=20)
+
+
+def test_ci_runs_one_theme_and_seed_of_each_slow_case_and_the_night_all_others(run):
+    test = """
+        import pytest
+
+        @pytest.mark.slow
+        @pytest.mark.at_night(1)
+        @pytest.mark.parametrize("theme", ["light", "dark"])
+        @pytest.mark.parametrize("seed", range(3))
+        @pytest.mark.parametrize("task", "ab")
+        def test_it(theme, seed, task): ...
+    """
+    assert sorted(line.partition("[")[2][0] for line in run(test).outlines if "PASSED" in line) == ["a", "b"]
+    run(test, "-m", "nightly").assert_outcomes(passed=10)
+
+
+@pytest.mark.parametrize(
+    ("test", "is_nightly"),
+    [
+        ("replay/test_times.py::test_it", True),
+        ("replay/test_masking.py::test_it", False),
+        ("grading/test_quiz_on_paper.py::test_it", True),
+        ("grading/test_sandbox.py::test_it", False),
+        ("programs/test_levels.py::test_a_correct_program_passes[1]", False),
+        ("sim/test_tape.py::test_it", False),
+    ],
+)
+def test_of_a_side_subject_ci_keeps_a_whole_use_and_what_is_protected(test, is_nightly):
+    assert is_left_to_the_night(test) == is_nightly
+
+
+def test_the_tests_that_ci_must_keep_still_exist():
+    for name in (*PROTECTED, *(name for subject in SIDE_SUBJECTS.values() for name in subject.whole_use)):
+        path, _, function = name.partition("::")
+        assert (TESTS / path).exists()
+        assert not function or f"def {function}(" in (TESTS / path).read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize("arguments", ["None", '3, per="nmuber"'])

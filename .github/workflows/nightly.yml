@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix: # tests/nightly_jobs.py says what each job runs
-        job: [check, course, grading, browser, others]
+        job: [check, course, grading, programs, logs-and-leases, served, site, browser, others]
     runs-on: ubuntu-24.04 # it has etcd 3.4, with which the tests compare our store
     timeout-minutes: 90
     steps:
