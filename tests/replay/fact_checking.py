@@ -298,7 +298,7 @@ def _check_time(printed: str | None, line: Line) -> None:
 
 def _is_quotation_of(line: Line, words: str) -> bool:
     """Return whether these are the line's words, with every cut marked. Fields of JSON may be left out or moved."""
-    pieces = words.split("…")
+    pieces = re.split("…|MASKED", words)
     if not line.fields:
         return re.search(".*".join(re.escape(_plain(piece)) for piece in pieces) + "$", _plain(line.text)) is not None
     field = "|".join(map(re.escape, line.fields))

@@ -12,14 +12,14 @@ from raft_lab.base.words import names, printable
 from raft_lab.kube.election.elector import BadConfig
 from raft_lab.kube.election.settings import Settings
 from raft_lab.kube.pasted.documents import Pasted
-from raft_lab.kube.pasted.objects import HOW_TO_PRINT, MAX_TEXT_CHARS, PastedLock, locks_among, locks_in, parts_in
+from raft_lab.kube.pasted.objects import HOW_TO_PRINT, MAX_TEXT_CHARS, PastedLock, locks_among, locks_in
 from raft_lab.kube.pasted.texts import is_text
 from raft_lab.kube.records import BadRecord
 from raft_lab.tools.lease.configuration import configuration_in, logged_in, names_config_file, sets_recovery
 from raft_lab.tools.lease.durations import NAMES, listed_in, seconds_of, written
 from raft_lab.tools.lease.guesses import completed
 from raft_lab.tools.lease.pod_logs import ElectorLog, Numbered, about_throttling, split_by_pod
-from raft_lab.tools.lease.texts import PASTED, beginning_of, texts_in
+from raft_lab.tools.lease.texts import PASTED, beginning_of, parts_without_secrets, texts_in
 from raft_lab.tools.replay.files.logs import Log
 from raft_lab.tools.replay.observation import ReplayError
 from raft_lab.tools.replay.readers.lease_lines import LeaseLineKind, lease_line, writer_of
@@ -197,7 +197,7 @@ class Sources:
         if not lines:
             has_recovery = sets_recovery(whole)
             self.has_recovery |= has_recovery
-            return self._read_parts(log.name, parts_in(whole)) or has_recovery
+            return self._read_parts(log.name, parts_without_secrets(whole)) or has_recovery
 
         if named and has_config_file:
             self.remarks.append(f"The durations in {log.name} are not used, because its --config file may set others.")
@@ -210,7 +210,7 @@ class Sources:
         self._read_log(ElectorLog(log.name, lines, has_lines_of_etcd, leases), log)
         if re.search(r"holderIdentity|Holder Identity", whole):  # a Lease was pasted beside the log
             with suppress(BadRecord):  # or the log only quotes one
-                self.locks += locks_among(parts_in(whole))
+                self.locks += locks_among(parts_without_secrets(whole))
         return True
 
     def _read_parts(self, name: str, parts: Pasted) -> bool:

@@ -13,6 +13,7 @@ from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.account.transcript import Transcript
 from raft_lab.tools.replay.account.verdict import Verdict, worst
 from raft_lab.tools.replay.files.finding import logs_in
+from raft_lab.tools.replay.masking import masked
 from raft_lab.tools.replay.observation import NOBODY, Observation, ReplayError, ReportedState
 from raft_lab.tools.replay.readers.reading import harmless_warnings, read_logs
 from raft_lab.tools.replay.report.citing import Citer
@@ -39,8 +40,8 @@ def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]], encoding
     while a file is unread or a warning is unexplained, the report gives no all-clear.
 
     The report says who led when. For etcd and the other products, it also quotes the lines that matter, and explains
-    their words in general. It does not conclude what caused an incident. Passwords and tokens are replaced as the logs
-    are read, as in `password=MASKED_1`.
+    their words in general. It does not conclude what caused an incident. A word that may be a password or a token
+    is replaced, as in `password=MASKED`.
 
     The clocks of the servers may differ. Messages and elections that appear in several files show by how much. If the
     logs contain several tests, you get one that broke a rule, or else one that failed, or else the last of those with
@@ -240,7 +241,7 @@ def _check_lines(about_servers: list[Observation]) -> None:
         return  # other words in this field, such as "stopped", do no harm then
     for line in about_servers:
         if role := line.reported.unknown_role:
-            raise ReplayError(f"{line.source}: the role is {role[:40]!r}; write leader, candidate or follower")
+            raise ReplayError(f"{line.source}: the role is {masked(role[:40])!r}; write leader, candidate or follower")
 
 
 def _match_votes_to_names(about_servers: list[Observation]) -> None:

@@ -3,9 +3,11 @@
 import json
 import re
 from collections.abc import Mapping
+from functools import lru_cache
 from itertools import islice
 
 from raft_lab.tools.replay.account.levels import COLOUR, LEVEL_WORD, error_in
+from raft_lab.tools.replay.masking import masked
 from raft_lab.tools.replay.members import is_member_id
 
 MAX_QUOTE_CHARS = 280
@@ -57,6 +59,8 @@ _DURATION = re.compile(
 _DURATION_PART = re.compile(r"(\d+(?:\.\d+)?)(h|ms|m|s|[µu]s|ns)")
 _SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 1e-3, "µs": 1e-6, "us": 1e-6, "ns": 1e-9}
 
+_masked = lru_cache(maxsize=1000)(masked)  # most lines repeat the message and some fields of an earlier one
+
 
 def message_in(fields: Mapping[str, object]) -> str:
     """Return the message of a line of JSON, or '' if it has none."""
@@ -76,7 +80,10 @@ def split_header(text: str) -> tuple[str, str]:
 
 
 def with_fields(message: str, fields: Mapping[str, object]) -> str:
-    """Return a message followed by its fields, as `name=value`. The error comes last, where no cut reaches it."""
+    """Return a message followed by its fields, as `name=value`. The error comes last, where no cut reaches it.
+
+    All quotations pass here, so this is where their secrets are masked.
+    """
     error = error_in(fields)
     quoted = {name: value for name, value in fields.items() if _is_quoted(name)}
     if "@timestamp" not in fields and "ts" not in fields:
@@ -88,7 +95,7 @@ def with_fields(message: str, fields: Mapping[str, object]) -> str:
     details += (_field(name, value, _MAX_SEARCHED_CHARS) for name, value in errors.items())
     if any(name in fields for name in _CUT_FIELDS) or len(fields.keys() & _MESSAGE_FIELDS) > 1:
         details.append("…")
-    return " ".join(shortened(" ".join((message, *details)), _MAX_SEARCHED_CHARS).split())
+    return " ".join(shortened(" ".join((_masked(message), *details)), _MAX_SEARCHED_CHARS).split())
 
 
 def _is_quoted(name: str) -> bool:
@@ -97,7 +104,9 @@ def _is_quoted(name: str) -> bool:
 
 
 def _field(name: str, value: object, max_chars: int) -> str:
-    text = shortened(value if isinstance(value, str) else compact(value), max_chars)
+    written = shortened(value if isinstance(value, str) else compact(value), _MAX_SEARCHED_CHARS)
+    text = shortened(_masked(written, field=name), max_chars)
+    name = _masked(name[:_MAX_NAME_CHARS])
     return f'{name}="{text}"' if isinstance(value, str) and " " in text else f"{name}={text}"
 
 

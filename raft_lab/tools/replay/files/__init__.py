@@ -8,7 +8,6 @@
 3. `texts.py` decodes and keeps the text, and notes its damaged lines.
 4. `copies.py`, `rotation.py` and `names.py` compare the files with each other.
 5. `indented_json.py` and `cut_off_lines.py` prepare the lines for the readers.
-6. `masking.py` replaces their passwords and tokens.
 
 A step that cannot go on raises an `Obstacle`, which becomes an `Unread` for that file alone.
 """

@@ -12,7 +12,6 @@ from raft_lab.tools.replay.files.cut_off_lines import without_cut_off_numbers
 from raft_lab.tools.replay.files.folders import files_under
 from raft_lab.tools.replay.files.indented_json import with_json_joined
 from raft_lab.tools.replay.files.logs import Log, RawLine, Unread, plain_lines
-from raft_lab.tools.replay.files.masking import Masks
 from raft_lab.tools.replay.files.names import numbered, short_names
 from raft_lab.tools.replay.files.obstacles import Gap
 from raft_lab.tools.replay.files.rotation import series_in
@@ -40,11 +39,10 @@ def logs_in(arguments: Iterable[object], encoding: str = "utf-8") -> tuple[list[
     names = short_names(item.place for item in found)
 
     logs = []
-    masks = Masks()
     uses: Counter[str] = Counter()
     for series in series_in([text for text in texts if text not in copies]):
         log_names = [numbered(names[text.place], uses) for text in series]
-        logs += [log_of(name, log_names[-1], text.lines, masks) for name, text in zip(log_names, series, strict=True)]
+        logs += [log_of(name, log_names[-1], text.lines) for name, text in zip(log_names, series, strict=True)]
 
     unread = [Unread(names[gap.place], gap.reason, gap.advice, gap.is_harmless) for gap in gaps]
     for copy, original in copies.items():
@@ -69,10 +67,9 @@ def _read_all(paths: list[Path], encoding: str) -> list[Text | Gap]:
     return list(dict.fromkeys(unpacker.found))
 
 
-def log_of(name: str, series: str, lines: Callable[[], Iterator[RawLine]], masks: Masks) -> Log:
+def log_of(name: str, series: str, lines: Callable[[], Iterator[RawLine]]) -> Log:
     """Return the log with these raw lines. A text means the same wherever it comes from, so all texts pass here."""
-    joined, unjoined = partial(_prepared, lines), partial(plain_lines, lines)
-    return Log(name, series, partial(masks.in_lines, joined), partial(masks.in_lines, unjoined))
+    return Log(name, series, partial(_prepared, lines), partial(plain_lines, lines))
 
 
 def _prepared(lines: Callable[[], Iterator[RawLine]]) -> Iterator[RawLine]:

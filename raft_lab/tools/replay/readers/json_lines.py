@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.words import printable
 from raft_lab.raft import Command, Entry, Noop
+from raft_lab.tools.replay.masking import NumberedMasks
 from raft_lab.tools.replay.observation import (
     NOBODY,
     LogExtent,
@@ -41,6 +42,7 @@ _STOP_EVENTS = ("crash", "crashes", "crashed", "kill", "killed", "stop", "stoppe
 _COMMAND_FIELDS = ("command", "cmd", "value", "data", "op")
 _IDENTIFIES_REQUEST = re.compile(r"(?i)id$|seq|serial")
 _MAX_COMMAND_CHARS = 1000
+_MAX_CACHED_LOGS = 100
 
 
 def fields_of(data: dict[str, Any]) -> dict[str, Any]:
@@ -77,7 +79,9 @@ def letters_of(name: str) -> str:
     return re.sub(r"[^a-z]", "", name.lower())
 
 
-def read_fields(fields: dict[str, Any], source: Source, time_us: int | None) -> Observation | None:
+def read_fields(
+    fields: dict[str, Any], source: Source, time_us: int | None, entry_reader: "EntryReader"
+) -> Observation | None:
     """Return what a line says, or None if it says nothing about a Raft server. The fields come from `fields_of`."""
     server = server_name(fields.get("server"))
     event = str(fields.get("event", "")).strip().lower()
@@ -97,7 +101,7 @@ def read_fields(fields: dict[str, Any], source: Source, time_us: int | None) -> 
         role=role,
         unknown_role=None if role else _as_word(fields.get("role")),
         vote=_vote(fields),
-        log=_logged_entries(server, fields),
+        log=_logged_entries(server, fields, entry_reader),
         commit_index=number_in(fields.get("commit")),
         last_applied=number_in(fields.get("applied")),
         members=members,
@@ -191,14 +195,14 @@ def _message_id(written: object) -> MessageId:
 # --- Log entries ---
 
 
-def _logged_entries(server: str, fields: dict[str, Any]) -> LoggedEntries | None:
+def _logged_entries(server: str, fields: dict[str, Any], entry_reader: "EntryReader") -> LoggedEntries | None:
     """Return the entries that a line shows: the whole log in "log", or its changed end in "entries"."""
     written = fields.get("log", fields.get("entries"))
     if not isinstance(written, list):
         return None
     stated_index = number_in(fields.get("first"))  # of the first entry that is written; None if the line does not say
     keeps_earlier = "log" not in fields and "first" in fields
-    entries, has_terms = _read_entries(server, written)
+    entries, has_terms = entry_reader.read(server, written)
     begins_with_dummy = has_terms and bool(entries) and entries[0].term == 0
     if begins_with_dummy:  # it is at index 0, or at the end of a snapshot
         dummy_index = stated_index or 0
@@ -212,40 +216,46 @@ class _CachedLog(NamedTuple):
     entries: list[Entry]
 
 
-_LAST_LOGS: dict[str, _CachedLog] = {}
-"""The last log that each server wrote. Most lines repeat it or append to it, so this saves a lot of time."""
-_MAX_CACHED_LOGS = 100
+class EntryReader:
+    """Reads the log entries in files that are replayed together, so that equal secrets in them get equal masks."""
 
+    def __init__(self) -> None:
+        self._masks = NumberedMasks()
+        # Most lines repeat their server's last log or append to it, so remembering that saves a lot of time.
+        self._last_logs: dict[str, _CachedLog] = {}
 
-def _read_entries(server: str, written: list[Any]) -> tuple[list[Entry], bool]:
-    """Return the entries, and whether they have terms. The first one needs no term, because it may be a dummy."""
-    last = _LAST_LOGS.get(server, _CachedLog([], []))
-    if written == last.written:
-        return last.entries, True  # only logs with terms are cached
-    extends_last = written[: len(last.written)] == last.written
-    known = last.entries if extends_last else []
-    entries = known + [_entry(entry) for entry in written[len(known) :]]
+    def read(self, server: str, written: list[Any]) -> tuple[list[Entry], bool]:
+        """Return the entries, and whether they have terms. The first one needs no term, because it may be a dummy."""
+        last = self._last_logs.get(server, _CachedLog([], []))
+        if written == last.written:
+            return last.entries, True  # only logs with terms are cached
+        extends_last = written[: len(last.written)] == last.written
+        known = last.entries if extends_last else []
+        entries = known + [self._entry(entry) for entry in written[len(known) :]]
 
-    first_to_check = max(1, len(known))  # skip the first entry, and those that were checked before
-    has_terms = all(entry.term != 0 for entry in entries[first_to_check:])
-    if has_terms:
-        _cache_log(server, _CachedLog(written, entries))
-    return entries, has_terms
+        first_to_check = max(1, len(known))  # skip the first entry, and those that were checked before
+        has_terms = all(entry.term != 0 for entry in entries[first_to_check:])
+        if has_terms:
+            if len(self._last_logs) >= _MAX_CACHED_LOGS:
+                self._last_logs.clear()
+            self._last_logs[server] = _CachedLog(written, entries)
+        return entries, has_terms
 
+    def _entry(self, written: object) -> Entry:
+        """Return a log entry that is written as an object, as [term, command], or as its term alone.
 
-def _cache_log(server: str, log: _CachedLog) -> None:
-    if len(_LAST_LOGS) >= _MAX_CACHED_LOGS:
-        _LAST_LOGS.clear()
-    _LAST_LOGS[server] = log
+        If it has no term, it gets term 0.
+        """
+        term, command = _term_and_command(written)
+        return Entry(number_in(term) or 0, self._command(command))
 
-
-def _entry(written: object) -> Entry:
-    """Return a log entry that is written as an object, as [term, command], or as its term alone.
-
-    If it has no term, it gets term 0.
-    """
-    term, command = _term_and_command(written)
-    return Entry(number_in(term) or 0, _command(command))
+    def _command(self, written: object) -> Command | Noop:
+        if written is None:
+            return Noop()
+        if isinstance(written, dict):  # show what the command does first, and then the numbers that identify it
+            keys = sorted(written, key=lambda key: _IDENTIFIES_REQUEST.search(key) is not None)
+            written = " ".join(self._masks.in_value(key, str(written[key])[:_MAX_COMMAND_CHARS]) for key in keys)
+        return Command(printable(self._masks.in_text(str(written)[:_MAX_COMMAND_CHARS])))
 
 
 def _term_and_command(written: object) -> tuple[object, object]:
@@ -259,13 +269,3 @@ def _term_and_command(written: object) -> tuple[object, object]:
         case [term]:
             return term, None
     return written, None
-
-
-def _command(written: object) -> Command | Noop:
-    if written is None:
-        return Noop()
-    if isinstance(written, dict):  # show what the command does first, and then the numbers that identify the request
-        action = [value for key, value in written.items() if not _IDENTIFIES_REQUEST.search(key)]
-        numbers = [value for key, value in written.items() if _IDENTIFIES_REQUEST.search(key)]
-        written = " ".join(map(str, action + numbers))
-    return Command(printable(str(written)[:_MAX_COMMAND_CHARS]))

@@ -14,7 +14,7 @@ from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.files.logs import Log
 from raft_lab.tools.replay.observation import LogLine, Observation, Source
 from raft_lab.tools.replay.readers import etcd_log, hashicorp_log
-from raft_lab.tools.replay.readers.json_lines import fields_of, read_fields, read_trace
+from raft_lab.tools.replay.readers.json_lines import EntryReader, fields_of, read_fields, read_trace
 from raft_lab.tools.replay.readers.symptom_patterns import PROGRAM_ERROR
 from raft_lab.tools.replay.readers.wrappers import Part, parts_of, without_prefixes
 from raft_lab.tools.replay.sorting.own_logs import own_logs
@@ -66,8 +66,9 @@ def read_logs(files: Iterable[Log], ledger: Ledger | None = None) -> list[list[O
     """Return what the lines of the files say: a list for each clock, in the order in which they were written."""
     by_file: dict[str, list[Observation]] = defaultdict(list)
     by_reader: dict[Reader, list[LogLine]] = {reader: [] for reader in READERS}
+    entry_reader = EntryReader()
     for file in files:
-        for result in _read_file(file, ledger or Ledger()):
+        for result in _read_file(file, ledger or Ledger(), entry_reader):
             if isinstance(result, Observation):
                 by_file[file.series].append(result)
             else:
@@ -91,7 +92,7 @@ def _is_bare_crash(line: Observation) -> bool:
     return line.symptoms.keys() == {SymptomKind.ERROR} and line.written is not None and not line.written.fields
 
 
-def _read_file(file: Log, ledger: Ledger) -> Iterator[Observation | _Accepted]:
+def _read_file(file: Log, ledger: Ledger, entry_reader: EntryReader) -> Iterator[Observation | _Accepted]:
     streams = Streams(file.series)
     account = FileAccount(file, ledger)
     for number, text in file.lines():
@@ -101,7 +102,7 @@ def _read_file(file: Log, ledger: Ledger) -> Iterator[Observation | _Accepted]:
             continue
         parts = parts_of(text)
         try:
-            results = _read_parts(parts, source, stream)
+            results = _read_parts(parts, source, stream, entry_reader)
         except _DamagedError:
             account.add_damaged(source)
             continue
@@ -122,25 +123,27 @@ def _outcome_of(results: list[Observation | _Accepted]) -> LineOutcome:
 
 
 def _read_parts(
-    parts: Sequence[Part], source: Source, stream: str, wrapper_time_us: int | None = None
+    parts: Sequence[Part], source: Source, stream: str, entry_reader: EntryReader, wrapper_time_us: int | None = None
 ) -> list[Observation | _Accepted]:
     """Return what a line says. If it was wrapped in another line, `wrapper_time_us` is the time of that line."""
     results: list[Observation | _Accepted] = []
     for part in parts:
         if part.data:
-            results += _read_object(part, source, stream, wrapper_time_us)
+            results += _read_object(part, source, stream, entry_reader, wrapper_time_us)
         else:
-            results += _read_text(part, source, stream, wrapper_time_us)
+            results += _read_text(part, source, stream, entry_reader, wrapper_time_us)
     return results
 
 
-def _read_text(part: Part, source: Source, stream: str, wrapper_time_us: int | None) -> list[Observation | _Accepted]:
+def _read_text(
+    part: Part, source: Source, stream: str, entry_reader: EntryReader, wrapper_time_us: int | None
+) -> list[Observation | _Accepted]:
     text = part.text
     if marker := marker_in(text):
         return [Observation("", source, None, test_marker=marker)]
     time_us = time_of(text)
     if part.inner:
-        return _read_wrapped_line(part, source, stream, wrapper_time_us if time_us is None else time_us)
+        return _read_wrapped_line(part, source, stream, entry_reader, wrapper_time_us if time_us is None else time_us)
     bare = without_prefixes(text)
     if bare != text and PROGRAM_ERROR.match(bare):  # readers look for a panic at the beginning of a line
         text = bare
@@ -148,7 +151,9 @@ def _read_text(part: Part, source: Source, stream: str, wrapper_time_us: int | N
     return [accepted] if accepted else []
 
 
-def _read_object(part: Part, source: Source, stream: str, wrapper_time_us: int | None) -> list[Observation | _Accepted]:
+def _read_object(
+    part: Part, source: Source, stream: str, entry_reader: EntryReader, wrapper_time_us: int | None
+) -> list[Observation | _Accepted]:
     """Return what a JSON object says."""
     data = part.data
     event = data.get("event")
@@ -161,20 +166,24 @@ def _read_object(part: Part, source: Source, stream: str, wrapper_time_us: int |
     fields = fields_of(data)
     text_before_json = part.text[: part.text.find("{")]
     time_us = time_of(fields.get("time", text_before_json))
-    if results := _read_wrapped_line(part, source, stream, wrapper_time_us if time_us is None else time_us):
+    if results := _read_wrapped_line(
+        part, source, stream, entry_reader, wrapper_time_us if time_us is None else time_us
+    ):
         return results
     if message := str(data.get("msg", data.get("@message", ""))):  # as etcd and Consul name it
         accepted = _offer_to_readers(LogLine(message, data, source, time_us, stream), wrapper_time_us)
         if accepted:
             return [accepted]
-    observation = read_fields(fields, source, time_us)
+    observation = read_fields(fields, source, time_us, entry_reader)
     return [observation] if observation else []
 
 
 def _read_wrapped_line(
-    wrapper: Part, source: Source, stream: str, time_us: int | None
+    wrapper: Part, source: Source, stream: str, entry_reader: EntryReader, time_us: int | None
 ) -> list[Observation | _Accepted]:
-    return _read_parts(wrapper.inner, source, f"{stream} {wrapper.writer}", time_us) if wrapper.inner else []
+    return (
+        _read_parts(wrapper.inner, source, f"{stream} {wrapper.writer}", entry_reader, time_us) if wrapper.inner else []
+    )
 
 
 def _offer_to_readers(line: LogLine, wrapper_time_us: int | None) -> _Accepted | None:

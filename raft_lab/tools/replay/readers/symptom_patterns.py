@@ -6,7 +6,7 @@ from typing import NamedTuple
 from raft_lab.tools.replay.account.complaints import searchable
 from raft_lab.tools.replay.members import MEMBER_ID
 from raft_lab.tools.replay.observation import Clue, LogLine
-from raft_lab.tools.replay.readers.json_lines import fields_of, read_fields
+from raft_lab.tools.replay.readers.json_lines import EntryReader, fields_of, read_fields
 from raft_lab.tools.replay.symptoms import SymptomKind
 
 PROGRAM_ERROR = re.compile(
@@ -226,4 +226,4 @@ def _searchable_text(line: LogLine) -> str:
 
 def _is_from_own_program(line: LogLine) -> bool:
     """Return whether a line describes a server of the user's own Raft. Its message may sound like one of etcd's."""
-    return bool(line.fields) and read_fields(fields_of(line.fields), line.source, None) is not None
+    return bool(line.fields) and read_fields(fields_of(line.fields), line.source, None, EntryReader()) is not None

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from raft_lab.base.words import counted, names
+from raft_lab.tools.replay.masking import masked
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.trouble.collecting import MANY_ELECTIONS
 from raft_lab.tools.replay.trouble.lost_majority import lost_majority
@@ -50,7 +51,8 @@ def _errors(lines: Sequence[Observation]) -> Iterator[str]:
     by_number = sorted(lines, key=lambda line: line.source.line)
     last_about_raft = {line.source.file: line.source.line for line in by_number if line.reported}
     for error, line in first_errors(lines).items():
-        sentence = error if error.endswith((".", "?", "!")) else f"{error}."
+        words = masked(error)
+        sentence = words if words.endswith((".", "?", "!")) else f"{words}."
         if line.source.line > last_about_raft.get(line.source.file, 0):
             yield f"! {line.source}: {sentence} After that, we recognize no line about Raft in this file."
         else:
