@@ -39,6 +39,11 @@ def add_command(commands: Commands) -> None:
     etcd = protocols.add_parser("etcd", help="serve etcd's API (gRPC and HTTP), for etcdctl and other clients")
     _add_common_arguments(etcd, default_port=2379, port_help="the first server's port (default: %(default)s; 0: any)")
     etcd.add_argument("--data-dir", type=Path, metavar="FOLDER", help="store all data here (default: in memory)")
+    etcd.add_argument(
+        "--accept-lost-writes",
+        action="store_true",
+        help="start from a data folder that may have lost its latest changes",
+    )
 
     kubernetes = protocols.add_parser("kubernetes", help="serve the Kubernetes API, for kubectl and other clients")
     _add_common_arguments(kubernetes, default_port=0, port_help="the port (default: any)")
@@ -99,7 +104,7 @@ def _serve_etcd(options: argparse.Namespace) -> None:
     with contextlib.ExitStack() as stack:
         journal = None
         if options.data_dir is not None:
-            journal = stack.enter_context(Journal(options.data_dir))
+            journal = stack.enter_context(Journal(options.data_dir, accept_lost_writes=options.accept_lost_writes))
             cluster = journal.open(cluster)  # this can take long, so Ctrl-C still interrupts it
             if len(cluster.servers) != options.servers:
                 say(f"This continues the cluster of {len(cluster.servers)} servers in {options.data_dir}.")

@@ -256,7 +256,9 @@ def test_a_copy_without_the_latest_changes_is_refused(tmp_path):
         with pytest.raises(JournalError, match="-wal is missing"):
             Journal(copy)
 
-    (copy / f"{FILE}-wal").touch()  # as the message advises
+    with Served(copy, "--accept-lost-writes") as served:  # as the message advises
+        served.ask("KV/Put", key=b"x", value=b"2")
+        served.process.kill()
     with Journal(copy) as journal:
         assert journal.open(Cluster(3, server=KVServer)).servers == ("S1",)
 

@@ -5,12 +5,7 @@ hears about the changes. Entries with the same index and term are identical (Log
 stored once for all logs that contain it. A removed server keeps only its term, vote and name, which is not reused.
 
 SQLite appends changes to a second file, the WAL. It moves them to the main file at a checkpoint, and when it closes.
-While we run, the main file alone is marked as incomplete, and the WAL takes that mark back. So a copy that lacks its
-WAL is noticed, and any program that closes the database properly leaves one unmarked file.
-
-SQLite notices no damage inside a value, so we keep a checksum. If the WAL is damaged, SQLite silently drops everything
-from there on, and the rest has a correct checksum. So while we run, a third file says how many writes were finished.
-It is changed after each write, and so is never ahead of the database, even after a crash.
+It notices no damage inside a value, so we keep a checksum. `lost_writes.py` notices when the end of the WAL is lost.
 """
 
 import contextlib
@@ -23,6 +18,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from raft_lab import Cluster, Entry, Log, RaftLabError, Snapshot
+from raft_lab.base.errors import TraceError
+from raft_lab.base.files import write_whole
 from raft_lab.base.values import FrozenMap
 from raft_lab.base.words import names
 from raft_lab.raft.state import Disk, State
@@ -30,12 +27,12 @@ from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.saved.values import decode, encode
 from raft_lab.sim.world import World
 from raft_lab.tools.serve import checksum
+from raft_lab.tools.serve.lost_writes import LostWrites, Mark
 
 FILE = "raft-lab.sqlite3"
 VERSION = 2
 _VERSION_WITHOUT_CHECKSUM = 1
 SNAPSHOT_EVERY = 10_000  # log entries between snapshots. A snapshot contains the whole store, so it should be rare.
-_WRITES_PER_CHECKPOINT = 200  # about as often as SQLite would make one
 
 # about      the version of this format, the cluster's time, and the number of writes
 # servers    `place` is the server's place in the order of all servers. `snapshot` is the last index in its snapshot, or
@@ -75,52 +72,50 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
     Args:
         folder: the folder for the file. It is created if necessary. Only you may read the file. The folder becomes
             private, too, unless it is the current one or has other files.
+        accept_lost_writes: whether to open a folder that may have lost its latest changes, and go on without them.
 
     Attributes:
         path: the file.
         peers: the members' peer URLs that clients have set.
 
     Raises:
-        JournalError: the file cannot be opened, it or its `-wal` file is lost, or another process is using it.
+        JournalError: the file cannot be opened, is lost, may have lost its latest changes, or is in use.
     """
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, *, accept_lost_writes: bool = False) -> None:
         self.path = Path(folder) / FILE
         self.peers: dict[str, tuple[str, ...]] = {}
         self._saved: dict[str, Disk | None] = {}  # what the file has for each server; None if the server was removed
-        self._writes = 0  # by this process
-        self._earlier_writes = 0
-        self._count_file = Path(f"{self.path}-count")
-        wal = Path(f"{self.path}-wal")
+        self._writes = 0  # that are finished and counted, also by earlier processes
+        self._is_marked = False
         try:
             _create_privately(self.path)
-            has_wal = wal.exists()
+            has_wal = Path(f"{self.path}-wal").exists()
             self._db = sqlite3.connect(self.path, isolation_level=None, check_same_thread=False, timeout=0.2)
-        except (OSError, sqlite3.Error) as error:
+        except (OSError, sqlite3.Error, TraceError) as error:
             raise JournalError(f"{self.path} cannot be opened: {error}") from None
-        with self._as_journal_errors():
+        with contextlib.ExitStack() as on_error, self._as_journal_errors():
+            on_error.callback(self._db.close)
+            self._db.setconfig(sqlite3.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, has_wal)  # a refused folder stays as it is
             self._db.execute("PRAGMA locking_mode = EXCLUSIVE")
             self._db.execute("PRAGMA journal_mode = WAL")
             self._db.execute("PRAGMA synchronous = FULL")
             self._db.execute("PRAGMA fullfsync = ON")  # otherwise macOS may leave data in the disk's cache
-            self._db.execute("PRAGMA wal_autocheckpoint = 0")
+            self._db.executescript("BEGIN IMMEDIATE; COMMIT;")  # from now on, we have the lock
+            self._lost_writes = LostWrites(self.path, *self._db.execute("PRAGMA user_version").fetchone())
+            if not accept_lost_writes:
+                self._refuse_lost_writes()
             self._db.executescript(f"BEGIN IMMEDIATE;{_TABLES}COMMIT;")
             checksum.keep_up_to_date(self._db, _CHECKED_TABLES)
-            (is_incomplete,) = self._db.execute("PRAGMA user_version").fetchone()
-        if is_incomplete and not has_wal:
-            self._db.close()
-            raise JournalError(
-                f"{wal} is missing, and has the latest changes. Copy it, too. "
-                "To start without these changes, create an empty file of that name"
-            )
-        self._identities = {path: _identity(path) for path in (self.path, wal)}
+            on_error.pop_all()
+        self._identities = {path: _identity(path) for path in (self.path, self._lost_writes.wal)}
 
     def __exit__(self, *_: object) -> None:
-        with contextlib.suppress(sqlite3.Error):
-            self._db.execute("PRAGMA user_version = 0")  # a checkpoint may have failed halfway
         if self._saved:  # otherwise, the file is from an earlier process, and has not been checked
-            with contextlib.suppress(OSError):
-                self._count_file.unlink()
+            with contextlib.suppress(sqlite3.Error, OSError):
+                self._db.executescript(f"PRAGMA user_version = {Mark.NONE}; PRAGMA wal_checkpoint(TRUNCATE);")
+                self._lost_writes.count_file.unlink()
+                self._db.setconfig(sqlite3.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, False)
         self._db.close()
 
     def open(self, fresh: Cluster) -> Cluster:
@@ -138,7 +133,8 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
             version = about.get("version", VERSION)
             if version not in (VERSION, _VERSION_WITHOUT_CHECKSUM):
                 raise JournalError(f"{self.path} comes from another version of raft_lab ({version!r})")
-            self._check_for_damage(about)
+            if damage := self._damage(about):
+                raise JournalError(f"{self.path} is damaged: {damage}")
             if not about:
                 self.write(fresh.world, now_us=0)
                 return fresh
@@ -146,8 +142,7 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
                 world = self._load(fresh)
             except (KeyError, TypeError, ValueError) as error:
                 raise JournalError(f"{self.path} is damaged: {error}") from None
-            self._earlier_writes = about.get("writes", 0)
-            self._note_count(self._earlier_writes)
+            self._note_count(about.get("writes", 0))
             if version == _VERSION_WITHOUT_CHECKSUM:
                 self._add_checksum()
         origin = f"cluster = ...  # as saved in {self.path.parent}"
@@ -156,12 +151,17 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
 
     # --- Noticing damage ---
 
-    def _check_for_damage(self, about: Mapping[str, Any]) -> None:
-        """Refuse a file that is not as it was written, and leave it and its WAL as they are."""
-        if damage := self._damage(about):
-            self._db.setconfig(sqlite3.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE)
-            self._db.close()
-            raise JournalError(f"{self.path} is damaged: {damage}")
+    def _refuse_lost_writes(self) -> None:
+        has_tables = self._db.execute("SELECT 1 FROM sqlite_schema WHERE name = 'about'").fetchall()
+        about = dict(self._db.execute("SELECT name, value FROM about")) if has_tables else {}
+        writes, version = about.get("writes", 0), about.get("version", VERSION)
+        if not isinstance(writes, int):
+            raise JournalError(f"{self.path} is damaged: its number of writes is {writes!r:.40}")
+        if doubt := self._lost_writes.doubt(writes, is_counted=version == VERSION):
+            raise JournalError(
+                f"{self.path}: {doubt}. Use a copy of the whole folder. To start without these changes, "
+                "add --accept-lost-writes once, or accept_lost_writes=True in Python"
+            )
 
     def _damage(self, about: Mapping[str, Any]) -> str:
         """Return what is wrong with the file, or ''."""
@@ -172,8 +172,6 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
         is_old = stored is None and about.get("version") == _VERSION_WITHOUT_CHECKSUM
         if not is_old and (stored or 0) != checksum.computed(self._db, _CHECKED_TABLES):
             return f"its data does not match its checksum. {advice}"
-        if self._count_file.exists() and int.from_bytes(self._count_file.read_bytes()) > about.get("writes", 0):
-            return f"its latest changes are lost. To start without them, delete {self._count_file}"
         return ""
 
     def _add_checksum(self) -> None:
@@ -184,13 +182,11 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
             self._db.execute("INSERT INTO checksum VALUES (?)", (checksum.computed(self._db, _CHECKED_TABLES),))
 
     def _note_count(self, writes: int) -> None:
-        """Note outside the database how many writes it has. Overwrite the number in place, since that is quick."""
         try:
-            self._count_file.touch(0o600)
-            with self._count_file.open("r+b") as file:
-                file.write(writes.to_bytes(8))
+            self._lost_writes.note_count(writes)
         except OSError as error:
-            raise JournalError(f"{self._count_file} cannot be written: {error}") from None
+            raise JournalError(f"{self._lost_writes.count_file} cannot be written: {error}") from None
+        self._writes = writes
 
     # --- Writing ---
 
@@ -208,6 +204,7 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
         """
         if not self._saved:  # nothing was loaded or written yet
             self._check_is_empty()
+            self._note_count(0)
         new_disks = {
             name: disk for name, disk in _disks_in(world) if name not in self._saved or self._saved[name] != disk
         }
@@ -216,22 +213,22 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
             return
 
         with self._as_journal_errors(), self._db:  # the connection commits at the end, or rolls back after an error
-            if self._writes % _WRITES_PER_CHECKPOINT == 0:
-                self._db.executescript("PRAGMA user_version = 1; PRAGMA wal_checkpoint; PRAGMA user_version = 0;")
-            self._writes += 1
             self._db.execute("BEGIN IMMEDIATE")
             if not self._saved:
                 self._db.execute("INSERT INTO checksum VALUES (0)")
             self._write_servers(new_disks, world)
             peer_rows = [(name, json.dumps(urls)) for name, urls in new_peers.items()]
             self._db.executemany("INSERT OR REPLACE INTO peers VALUES (?, ?)", peer_rows)
-            writes = self._earlier_writes + self._writes
-            about_rows = [("version", VERSION), ("now_us", now_us), ("writes", writes)]
+            about_rows = [("version", VERSION), ("now_us", now_us), ("writes", self._writes + 1)]
             self._db.executemany("INSERT OR REPLACE INTO about VALUES (?, ?)", about_rows)
         self._check_files_exist()
         self._saved.update(new_disks)
         self.peers.update(new_peers)
-        self._note_count(writes)
+        self._note_count(self._writes + 1)
+        if not self._is_marked:  # only now, so that a marked file never has the count 0, as a wiped one has
+            with self._as_journal_errors():
+                self._db.executescript(f"PRAGMA user_version = {Mark.NEEDS_COUNT}; PRAGMA wal_checkpoint;")
+            self._is_marked = True
 
     def _check_is_empty(self) -> None:
         """Refuse to write to a file with a saved cluster that was not opened, since this would mix two clusters."""
@@ -342,7 +339,7 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
             yield
         except UnicodeDecodeError:  # SQLite's message quotes a damaged definition of a table
             raise JournalError(f"{self.path} is damaged: its tables cannot be read") from None
-        except sqlite3.Error as error:
+        except (sqlite3.Error, OSError) as error:
             reason = "another process is using it" if "locked" in str(error) else str(error)
             raise JournalError(f"{self.path}: {reason}") from None
 
@@ -353,7 +350,9 @@ def _create_privately(file: Path) -> None:
     folder.mkdir(0o700, parents=True, exist_ok=True)
     ours = {path for path in folder.iterdir() if path.name in (FILE, f"{FILE}-wal", f"{FILE}-shm", f"{FILE}-count")}
     if not ours:
-        file.touch(0o600)
+        with contextlib.closing(sqlite3.connect(":memory:")) as new:  # a kill must not leave an empty file
+            new.executescript(_TABLES)
+            write_whole(file, new.serialize(), is_private=True)
         ours = {file}
     elif not file.exists() or file.stat().st_size == 0:  # SQLite would begin a new database, and delete the WAL
         raise JournalError(
