@@ -11,6 +11,7 @@ from raft_lab.sim.actions.requests import MAX_SERVERS, misnamed
 from raft_lab.sim.arguments import shown
 from raft_lab.sim.given_logs.layout import logs_among
 from raft_lab.sim.given_logs.rows import HOW, Row, read_row, row_of
+from raft_lab.sim.given_logs.spreadsheets import without_semicolons_and_quotes
 from raft_lab.sim.given_logs.terms import Terms
 
 MAX_ENTRIES = 10_000  # in all logs together
@@ -80,7 +81,7 @@ def read_logs(written: WrittenLogs, *, is_strict: bool = True) -> GivenLogs:
 
 
 def _logs_in_text(written: str, *, is_strict: bool) -> list[Row]:
-    text = _without_outer_list(re.sub(_LATEX, "", _plain(written)))
+    text = _without_outer_list(re.sub(_LATEX, "", without_semicolons_and_quotes(_plain(written))))
     lines = [_split(line) for line in text.splitlines() if line.strip()]
     texts = [row for line in lines for row in line]
     without_rules = [row for row in texts if not _RULE.fullmatch(row)]
