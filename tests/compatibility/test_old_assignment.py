@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import zipfile
 from pathlib import Path
 
 import pytest
@@ -10,6 +11,9 @@ from compatibility.coursework import command, mark_written, rows_in
 from compatibility.releases import release, releases_since
 from raft_lab.cli import main
 from raft_lab.course.declarations.graded import GRADED
+from raft_lab.tools.grading.assignment.commands.old_folders import convert_old_files
+from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION
+from raft_lab.tools.grading.classroom.class_list import ClassList
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
@@ -115,6 +119,47 @@ def test_guessed_encodings_and_repaired_settings_are_converted_once(encoding, cl
     (folder / "class.csv").write_bytes(original)
     assert main(["grade", str(folder)]) != 0
     assert "class.csv is not in UTF-8" in capsys.readouterr().err
+
+
+def with_notebooks_in_utf_16(folder: Path) -> None:
+    for file in folder.glob("downloads/*/*.ipynb"):
+        file.write_bytes(file.read_text(encoding="utf-8").encode("utf-16"))
+    for file in folder.glob("downloads/*/*.zip"):
+        with zipfile.ZipFile(file) as archive:
+            members = [(member, archive.read(member)) for member in archive.infolist()]
+        with zipfile.ZipFile(file, "w") as archive:
+            for member, content in members:
+                archive.writestr(member, content.decode().encode("utf-16"))
+
+
+def test_stored_notebooks_in_another_encoding_keep_their_points_but_wait_in_a_new_assignment(tmp_path):
+    folder = shutil.copytree(SAVED, tmp_path / "hw1")
+    with_notebooks_in_utf_16(folder)
+    edit(folder / "assignment.toml", '"class.csv"', "“class.csv”")  # so the folder is converted, too
+
+    command(tmp_path, "grade", "hw1", "--workers", "1")
+    assert column(folder / "grades.csv", "points") == column(SAVED / "grades.csv", "points")
+
+    edit(folder / "assignment.toml", 'version = "2.1"', f'version = "{THIS_VERSION}"')
+    main(["grade", str(folder), "--workers", "1"])
+    waiting = [row for row in rows_in(folder / "waiting.csv") if "not text in UTF-8" in str(row)]
+    assert {"Ada", "Cleo", "Dan"} <= {row["student"] for row in waiting}
+
+
+@pytest.mark.parametrize("class_list", ["class.csv", "../shared.csv"])
+def test_a_stored_class_list_with_garbled_letters_keeps_the_restored_names(class_list, tmp_path):
+    folder = shutil.copytree(SAVED, tmp_path / "hw1")
+    edit(folder / "assignment.toml", '"class.csv"', f'"{class_list}"')
+    original = (folder / "class.csv").read_bytes() + "ZoÃ«\n".encode()
+    (folder / "class.csv").unlink()
+    (folder / class_list).write_bytes(original)
+
+    assert convert_old_files(folder, encoding="")
+    assert not convert_old_files(folder, encoding="")
+
+    assert list(ClassList(folder / "class.csv").people) == ["Ada", "Ben", "Cleo", "Dan", "Zoë"]
+    assert (folder / ".saved/garbled" / Path(class_list).name).read_bytes() == original
+    assert class_list == "class.csv" or (folder / class_list).read_bytes() == original
 
 
 def test_a_quiz_of_1_0_gets_its_settings_and_keeps_its_grades(tmp_path, capsys):

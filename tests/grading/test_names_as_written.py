@@ -72,6 +72,24 @@ def test_an_encoding_that_does_not_fit_is_refused(encoding, said):
     assert said in outcome.text
 
 
+@pytest.mark.parametrize("table", ["Name\nAda NÃºÃ±ez", "Name,Email\nAda,nÃº@uni.edu", "Name,Ãœbung 1\nAda,3"])
+def test_garbled_letters_are_refused_with_their_cause(table):
+    write_list(table)
+    outcome = raft_lab(*GRADE)
+    assert outcome.exit_code
+    assert "UTF-8 as Windows-1252" in outcome.text
+
+
+def test_a_table_of_grades_in_utf_16_is_kept_and_its_encoding_is_named():
+    write_list("Name\nAda")
+    succeed(*GRADE)
+    table = Path("hw1/grades.csv")
+    saved = table.read_text(encoding="utf-8-sig").encode("utf-16")
+    table.write_bytes(saved)
+    assert "grades.csv (it is not in UTF-8)" in raft_lab("grade", "hw1").text
+    assert table.read_bytes() == saved
+
+
 def test_a_nul_is_dropped():
     write_list("Name,ID\nAda\0 Ames,40102")
     succeed(*GRADE)

@@ -135,7 +135,7 @@ def test_a_late_student_is_added_and_a_lost_sheet_comes_back_unchanged(quiz, tmp
         ("Name,ID,Login\nZoë Ng,40102,zng", "Login,ID,Name\nzng,40102,Zoë Ng"),
         ("Name,School ID\nZoë Ng,9", "Name,School ID\nBo Li,9\nZoë Ng,9"),
         ("Name\nZoë Ng", unicodedata.normalize("NFD", 'Name\r\nBo Li\r\n"NG,  Zoë"')),
-        ("Name\nZoë Ng", "Last name,First name\nNg,ZoÃ«"),
+        ("Name\nZoë Ng", "Last name,First name\nNg,Zoë"),
     ],
 )
 def test_a_students_puzzles_do_not_depend_on_the_form_of_the_list_or_on_other_rows(first, second, tmp_path):

@@ -328,7 +328,7 @@ def test_canvass_id_decides_if_the_name_differs(tmp_path: Path, submission: str,
 def test_a_number_from_another_system_needs_a_name_that_fits(
     tmp_path: Path, submission: str, students: list[str]
 ) -> None:
-    people = roster(tmp_path, "Name,ID,Email\nKate Miller,12,km@uni.edu\nBo Li,13,\nAda NÃºÃ±ez,40102,\n")
+    people = roster(tmp_path, "Name,ID,Email\nKate Miller,12,km@uni.edu\nBo Li,13,\nAda Núñez,40102,\n")
     assert people.students_called(submission) == students
 
 

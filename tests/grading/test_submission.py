@@ -75,7 +75,7 @@ def test_outputs_make_no_difference(tmp_path):
         (EMPTY.replace("[]", "\n<<<<<<< HEAD\n[]\n=======\n[]\n>>>>>>> main\n"), "a merge conflict, <<<<<<< (line 2)"),
         ("%PDF-1.7", "it is a PDF; hand in the notebook itself (.ipynb)"),
         ("<!DOCTYPE html><p>Please log in", "it is a web page without code"),
-        (b"\xff\xfe\x00", "it is not valid JSON"),
+        (b"\xff\xfe\x00", "it is not text in UTF-8"),
         ("9" * 10_000, "not a valid Jupyter notebook"),
     ],
     ids=[
@@ -167,8 +167,6 @@ FORMS = {
     "homework.ipynb.txt": SAVED.encode(),
     "homework.ipynb.json": SAVED.encode(),
     "bom.ipynb": TEXT.encode("utf-8-sig"),
-    "utf-16.ipynb": TEXT.encode("utf-16"),
-    "cp1252.ipynb": TEXT.encode("cp1252"),
     "nbconvert.py": SCRIPT.encode(),
     "jupytext.py": PERCENT.encode(),
     "homework.html": PAGE.encode(),
@@ -190,6 +188,16 @@ def test_homework_is_read_in_every_common_form(tmp_path, name, data, place):
     (read,) = only.notebooks
     assert read.trouble == ""
     assert [cell.source for cell in read.cells if cell.source.strip("#! /\n")][-2:] == ["import re", CODE]
+
+
+@pytest.mark.parametrize("name", ["homework.ipynb", "homework.ipynb.txt", "other.json"])
+@pytest.mark.parametrize("encoding", ["utf-16", "utf-16-le", "cp1252"])
+def test_another_encoding_is_named_even_beside_a_readable_notebook(tmp_path, name, encoding):
+    (tmp_path / "alice").mkdir()
+    (tmp_path / "alice" / name).write_bytes(TEXT.encode(encoding))
+    (tmp_path / "alice" / "other.ipynb").write_bytes(SAVED.encode())
+    (alice,) = submissions(tmp_path)
+    assert [file.name for file in alice.notebooks if "not text in UTF-8" in file.trouble] == [name]
 
 
 OLD = {"nbformat": 3, "worksheets": [{"cells": [{"cell_type": "code", "input": [CODE], "language": "python"}]}]}

@@ -10,7 +10,8 @@ from unicodedata import normalize
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.classroom.name_order import given_name_first
-from raft_lab.tools.grading.classroom.tables import number, read_table, restored_id, restored_text, unescaped
+from raft_lab.tools.grading.classroom.tables import number, read_table, restored_id, unescaped
+from raft_lab.tools.grading.earlier_readings import restored_text
 from raft_lab.tools.grading.submissions.names import plain
 
 Row = list[str]
@@ -120,13 +121,13 @@ class ClassList:
         groups: the labels of each group's members, by the group's name in lower case.
 
     Raises:
-        RaftLabError: the file is no table, lists no students, has damaged numbers, has two indistinguishable rows,
-            or gives two students the same ID.
+        RaftLabError: the file is no table, lists no students, has damaged numbers or letters, has two
+            indistinguishable rows, or gives two students the same ID.
     """
 
     def __init__(self, path: Path, table: list[Row] | None = None, encoding: str = "") -> None:
         self._path = path
-        table = table or read_table(path, _weight_in_header, encoding)
+        table = table or cells_of_class_list(path, encoding)
         self.table = [[_CONTROL_CHARACTER.sub("", cell).strip() for cell in row] for row in table]
         self.header, *rows = self.table
         self.titles = [normalize("NFKC", title).casefold() for title in self.header]
@@ -141,6 +142,7 @@ class ClassList:
         self.id_columns = [
             column for column, title in enumerate(self.header) if _IDS.fullmatch(title) and column not in with_points
         ]
+        self._refuse_garbled_letters(rows)
         rows = [row for row in map(self._with_restored_ids, rows) if self._is_student(row)]
         self.id_columns = [column for column in self.id_columns if self._tells_students_apart(column, rows)]
         rows_by_person = self._rows_by_person(rows)
@@ -164,13 +166,23 @@ class ClassList:
         """
         columns = [column for column in self.id_columns if _OWN_IDS.fullmatch(self.header[column])]
         columns.sort(key=lambda column: plain(self.header[column]))
-        cells = (normalize("NFKC", restored_text(self.rows[student][column])) for column in columns)
+        cells = (normalize("NFKC", self.rows[student][column]) for column in columns)
         return [comparable_id(cell) for cell in cells if _is_an_id(cell)]
 
     def is_unknown_to_platform(self, student: str) -> bool:
         """Return whether a student's row lacks the platform's number, as one that was kept from another list does."""
         title = NUMBER_COLUMNS.get(self.platform)
         return title is not None and not self.by_title(self.rows[student])[title]
+
+    def _refuse_garbled_letters(self, rows: list[Row]) -> None:
+        """Check the cells that match students to their files, and points to their column."""
+        columns = (*self.name_columns, *self.id_columns)
+        for cell in (*self.header, *(row[column] for row in rows for column in columns)):
+            if restored_text(cell) != cell:
+                raise RaftLabError(
+                    f"{self._path}: {cell!r} has garbled letters, because a program has read UTF-8 as Windows-1252. "
+                    "Export the list again, and do not save it with a spreadsheet. Or correct these letters"
+                )
 
     def _with_restored_ids(self, row: Row) -> Row:
         return [restored_id(cell) if column in self.id_columns else cell for column, cell in enumerate(row)]
@@ -189,7 +201,7 @@ class ClassList:
         return Person(given_name_first(name), ids)
 
     def _name_as_listed(self, row: Row) -> str:
-        name = " ".join(restored_text(unescaped(row[column])) for column in self.name_columns)
+        name = " ".join(unescaped(row[column]) for column in self.name_columns)
         return " ".join(name.split())
 
     def _tells_students_apart(self, column: int, rows: list[Row]) -> bool:
@@ -290,6 +302,11 @@ def _canvas_assignments(header: Row, rows: list[Row]) -> list[CanvasAssignment]:
         for column, title in enumerate(header)
         if (found := _CANVAS_ASSIGNMENT.fullmatch(title))
     ]
+
+
+def cells_of_class_list(path: Path, encoding: str = "") -> list[Row]:
+    """Return a class list's header and its rows, as they are written."""
+    return read_table(path, _weight_in_header, encoding)
 
 
 def _weight_in_header(cell: str) -> int:

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from raft_lab.tools.grading.classroom.class_list import Row
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import as_csv, in_utf_8, is_utf_8
+from raft_lab.tools.grading.earlier_readings import misread_name
 
 
 class NewerList(NamedTuple):
@@ -60,7 +61,7 @@ def _same_students(old: Roster, new: Roster) -> dict[str, str]:
 
 def _misread_students(old: Roster, new: Roster, encoding: str) -> dict[str, str]:
     """Pair the students whose names differ only because version 1 has read the older list as Windows-1252."""
-    misread = {student.encode(encoding, "replace").decode("cp1252", "replace"): student for student in new.rows}
+    misread = {misread_name(student, encoding): student for student in new.rows}
     return {student: misread[student] for student in old.rows if student in misread}
 
 

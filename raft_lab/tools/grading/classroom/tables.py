@@ -206,11 +206,3 @@ def restored_id(text: str) -> str:
     if with_separators := re.fullmatch(r"(\d{1,3}(?:[,.'’\s]\d{3})+)(?:[.,]00?)?", text):
         return re.sub(r"\D", "", with_separators[1])
     return text
-
-
-def restored_text(text: str) -> str:
-    """Return a text as it was before a spreadsheet mistook UTF-8 for Windows-1252: NÃºÃ±ez is Núñez."""
-    try:
-        return text.encode("cp1252").decode("utf-8")
-    except UnicodeError:
-        return text

@@ -11,7 +11,7 @@ from unicodedata import normalize
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.tools.grading.classroom.class_list import CanvasAssignment, ClassList, Platform
-from raft_lab.tools.grading.classroom.tables import number, restored_text
+from raft_lab.tools.grading.classroom.tables import number
 
 _TITLE = "the title in assignment.toml"
 
@@ -106,7 +106,7 @@ def _assignments_called(title: str, assignments: list[CanvasAssignment]) -> list
 
 def _words(title: str) -> list[str]:
     """Return a title's words and numbers. They are the same for "hw1" and "Homework #01", but not for "HW 1.1"."""
-    text = normalize("NFKC", restored_text(title)).casefold()
+    text = normalize("NFKC", title).casefold()
     words = re.findall(r"\d+|[^\W\d_]+", text)
     return ["homework" if word == "hw" else re.sub(r"^0+(?=\d)", "", word) for word in words]
 

@@ -54,7 +54,7 @@ class CachedReader:
     def read(self, student: str, files: Sequence[File]) -> Read:
         """Return what is in a student's files. Which files these are may change with the class list."""
         places = [file.path.name if isinstance(file.path, Zipped) else str(file.path) for file in files]
-        names_and_times = [(file.name, file.time) for file in files]
+        names_and_times = [(file.name, file.time, file.is_for_old_assignment) for file in files]
         key = hashlib.sha256(ascii((student, places, names_and_times)).encode()).hexdigest()
         if key in self._known:
             return self._known[key]

@@ -40,11 +40,13 @@ class File(NamedTuple):
         name: its path within the submission.
         path: where it can be read.
         time: when it came, as `time_of` returns it.
+        is_for_old_assignment: whether its assignment is from a version that guessed the encodings of files.
     """
 
     name: str
     path: Path | Zipped
     time: str = ""
+    is_for_old_assignment: bool = False
 
 
 class _Guess(NamedTuple):

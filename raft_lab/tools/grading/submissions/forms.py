@@ -4,7 +4,6 @@ Notebooks are read as plain JSON, because `nbformat` repairs them and may change
 needed to find answers, even in a renamed file or after a cell was moved.
 """
 
-import codecs
 import html
 import io
 import json
@@ -20,6 +19,7 @@ from raft_lab.base.files import Unreadable
 from raft_lab.base.values import Value
 from raft_lab.course.copies.notebook_files import is_still
 from raft_lab.course.exercises.record import Record, records_in
+from raft_lab.tools.grading.classroom.tables import is_utf_8
 from raft_lab.tools.grading.submissions.progress import PROGRESS_CELL, progress_in, widgets_in
 from raft_lab.tools.grading.submissions.written_cells import (
     above_the_questions,
@@ -30,6 +30,7 @@ from raft_lab.tools.grading.submissions.written_cells import (
 )
 
 MAX_CODE_CHARS = 400_000  # of all code in a notebook; a lesson has about ten thousand
+NOT_UTF_8 = 'it is not text in UTF-8; open it in an editor, and choose "UTF-8" when you save it'
 MADE_BY_ASSIGN = "# Made by `raft-lab assign`. Keep this file beside the notebook, and do not change it."
 """The first line of each module that students get."""
 
@@ -80,7 +81,7 @@ def stem_of(name: str) -> str:
 def code_cells(name: str, data: bytes) -> tuple[Cell, ...]:
     """Return the code cells of a file. If there are none that can be read, raise an `Unreadable`."""
     _refuse_other_formats(name, data)
-    text = as_version_1_read_it(data)
+    text = _text_of(data)
     is_page = re.match(r"\s*<[!a-zA-Z]", text)
     try:
         if name.lower().endswith(".py"):
@@ -101,19 +102,17 @@ def code_cells(name: str, data: bytes) -> tuple[Cell, ...]:
 def text_cells(data: bytes) -> tuple[Cell, ...]:
     """Return a notebook's Markdown and raw cells in which a line starts a function or class. Other files have none."""
     try:
-        cells = map(_mapping, _all_cells(_read_json(as_version_1_read_it(data))))
+        cells = map(_mapping, _all_cells(_read_json(_text_of(data))))
         texts = [_source_of(cell)[:_MAX_TEXT_CHARS] for cell in cells if cell.get("cell_type") != "code"]
     except (Unreadable, ValueError, TypeError, KeyError, RecursionError):
         return ()
     return tuple(Cell((), text) for text in texts if _DEFINITION.search(text))
 
 
-def as_version_1_read_it(data: bytes) -> str:
-    """Return a stored file's text. Downloads are kept byte for byte, and old submissions must keep their points."""
-    try:
-        return io.TextIOWrapper(io.BytesIO(data), json.detect_encoding(data)).read()  # UTF-8, UTF-16 or UTF-32
-    except UnicodeError:
-        return io.TextIOWrapper(io.BytesIO(data.removeprefix(codecs.BOM_UTF8)), "cp1252", errors="replace").read()
+def _text_of(data: bytes) -> str:
+    if not is_utf_8(data):
+        raise Unreadable(NOT_UTF_8)
+    return io.TextIOWrapper(io.BytesIO(data), "utf-8-sig").read()
 
 
 def _refuse_other_formats(name: str, data: bytes) -> None:

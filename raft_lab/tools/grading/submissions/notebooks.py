@@ -8,10 +8,21 @@ from pathlib import Path
 
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import Value
+from raft_lab.tools.grading.classroom.tables import is_utf_8
+from raft_lab.tools.grading.earlier_readings import guessed_text
 from raft_lab.tools.grading.submissions.archives import NamedBytes, unpacked
 from raft_lab.tools.grading.submissions.downloads import Zipped
 from raft_lab.tools.grading.submissions.folders import File
-from raft_lab.tools.grading.submissions.forms import CONFLICT, DOCUMENT, MADE_BY_ASSIGN, READ, Cell, code_cells, stem_of
+from raft_lab.tools.grading.submissions.forms import (
+    CONFLICT,
+    DOCUMENT,
+    MADE_BY_ASSIGN,
+    NOT_UTF_8,
+    READ,
+    Cell,
+    code_cells,
+    stem_of,
+)
 from raft_lab.tools.grading.submissions.names import students_named_in
 from raft_lab.tools.grading.submissions.progress import PROGRESS_CELL, Progress, progress_from, shifts_in
 
@@ -85,7 +96,7 @@ class Notebook(Value):
 
 def read_notebook(path: Path, name: str = "") -> Notebook:
     """Read the code of one notebook, or record why that fails. The `name` replaces that of the file."""
-    return next(_notebooks_in(name or path.name, path))
+    return next(_notebooks_in(File(name or path.name, path)))
 
 
 def read_notebooks(files: Sequence[File]) -> list[Notebook]:
@@ -111,7 +122,7 @@ def _only_homework(notebooks: list[Notebook]) -> list[Notebook]:
 
 def _is_a_note(file: Notebook) -> bool:
     """Return whether this is a .txt file with plain text, and not a renamed notebook."""
-    return _ends_with(file.name, ".txt") and not file.cells
+    return _ends_with(file.name, ".txt") and not file.cells and file.trouble != NOT_UTF_8
 
 
 def _was_handed_out(file: Notebook) -> bool:
@@ -123,14 +134,14 @@ def _is_an_extra(file: Notebook, readable_stems: set[str]) -> bool:
     """Return whether an unreadable file only accompanies the readable ones, as a printed copy or a plot does."""
     if file.cells or not readable_stems:
         return False
-    if _ends_with(file.name, ".ipynb"):  # a damaged notebook is always reported
+    if _ends_with(file.name, ".ipynb") or file.trouble == NOT_UTF_8:  # these may have better answers
         return False
     return stem_of(file.name) in readable_stems or _MAY_BE_AN_EXTRA.search(file.name) is not None
 
 
 def _notebooks_in_all(files: Sequence[File]) -> Iterator[Notebook]:
     for file in _likely_homework(files):
-        for notebook in _notebooks_in(file.name, file.path):
+        for notebook in _notebooks_in(file):
             yield replace(notebook, handed_in=file.time)
 
 
@@ -143,15 +154,22 @@ def _likely_homework[AnyFile: (File, NamedBytes)](files: Sequence[AnyFile]) -> l
     return sorted(likely or files, key=lambda file: (".ipynb" not in file.name.lower(), file.name))
 
 
-def _notebooks_in(name: str, path: Path | Zipped) -> Iterator[Notebook]:
+def _notebooks_in(file: File) -> Iterator[Notebook]:
     """Read a file, or everything in an archive."""
     try:
-        contents = _contents(name, path)
+        contents = _contents(file.name, file.path)
     except (Unreadable, OSError) as error:
-        yield Notebook.from_error(name, error)
+        yield Notebook.from_error(file.name, error)
         return
-    for file in contents:
-        yield _parsed(file)
+    for content in contents:
+        yield _parsed(as_read_for(file, content))
+
+
+def as_read_for(file: File, content: NamedBytes) -> NamedBytes:
+    """Return a part of a file. In an old assignment, its encoding is guessed as before, so it keeps its points."""
+    if not file.is_for_old_assignment or is_utf_8(content.data):
+        return content
+    return NamedBytes(content.name, guessed_text(content.data).encode(errors="replace"))
 
 
 def _contents(name: str, path: Path | Zipped) -> list[NamedBytes]:

@@ -13,7 +13,7 @@ from raft_lab.tools.grading.submissions.archives import CHECKPOINTS, NamedBytes,
 from raft_lab.tools.grading.submissions.downloads import Zipped
 from raft_lab.tools.grading.submissions.folders import File
 from raft_lab.tools.grading.submissions.forms import READ, Cell, code_cells, text_cells
-from raft_lab.tools.grading.submissions.notebooks import MAX_NOTEBOOKS, Notebook, refuse_unreadable
+from raft_lab.tools.grading.submissions.notebooks import MAX_NOTEBOOKS, Notebook, as_read_for, refuse_unreadable
 
 _PLAIN_TEXT = (".txt", ".md")
 _BACKUP = ".bak"
@@ -42,7 +42,8 @@ def _skipped_in(file: File) -> Iterator[Notebook]:
     with suppress(Unreadable, OSError, RaftLabError):
         if READ.search(file.name) or file.name.lower().endswith((*_PLAIN_TEXT, _BACKUP)):
             refuse_unreadable(file.path)
-            for content in unpacked(file.name, file.path.read_bytes(), with_checkpoints=True):
+            for stored in unpacked(file.name, file.path.read_bytes(), with_checkpoints=True):
+                content = as_read_for(file, stored)
                 if cells := _cells_of(content):
                     yield Notebook(content.name, cells, handed_in=file.time)
                 elif cells := text_cells(content.data):
@@ -71,7 +72,7 @@ def _checkpoints_of(notebook: File, own_paths: set[PurePosixPath]) -> Iterator[F
     for name, source in sorted(checkpoints.items()):
         original = name.replace("-checkpoint.", ".")
         if original == path.name or not (is_shared or original in neighbors):
-            yield File(str(PurePosixPath(notebook.name).parent / CHECKPOINTS / name), source, notebook.time)
+            yield notebook._replace(name=str(PurePosixPath(notebook.name).parent / CHECKPOINTS / name), path=source)
 
 
 def _files_in(folder: PurePosixPath, beside: File) -> dict[str, Path | Zipped]:

@@ -27,7 +27,13 @@ def facts_of_upload(upload: Path, settings: Settings, course: Course, folder: Pa
         settings, class_list="", group_work=False, deadline=None, late=None, extensions=FrozenMap(), corrections=()
     )
     work = hand_ins(
-        [Download(upload, ME)], course, settings.assigned(course), settings.program, roster=None, stamps=settings.stamps
+        [Download(upload, ME)],
+        course,
+        settings.assigned(course),
+        settings.program,
+        roster=None,
+        stamps=settings.stamps,
+        version=settings.version,
     )
     return Facts(anonymous, course, work, folder)
 

@@ -229,7 +229,17 @@ class Assignment:
             raise RaftLabError(f"{folder} has no submissions yet. Name their zip file or folder, as in: {command}")
         tasks = settings.assigned(self.course)
         cache = folder / SAVED / "read"
-        work = hand_ins(downloads, self.course, tasks, settings.program, roster, cache, settings.stamps, settings.times)
+        work = hand_ins(
+            downloads,
+            self.course,
+            tasks,
+            settings.program,
+            roster,
+            cache,
+            settings.stamps,
+            settings.times,
+            settings.version,
+        )
         if work.without_worksheet and self._new_class_list and not new_downloads:  # the list may have their times
             return self.facts(work.without_worksheet)
         facts = Facts(settings, self.course, work, folder)

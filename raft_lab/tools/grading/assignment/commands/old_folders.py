@@ -1,12 +1,14 @@
 """Convert what earlier versions have stored in a folder, and today's readers would refuse.
 
-Version 1 guessed the encoding of each file, and repaired typing errors in assignment.toml. This module makes the same
-guesses once, so that the names and settings stay those behind the last grades.
+Version 1 guessed the encoding of each file, and repaired typing errors in assignment.toml. Versions up to 2.1 repaired
+garbled names. This module makes the same guesses once, so that the names and settings stay those behind the last
+grades.
 """
 
 import re
 import tomllib
 from collections.abc import Iterable
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -19,18 +21,18 @@ from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.assignment.received.downloads import DOWNLOADS
 from raft_lab.tools.grading.assignment.settings.settings import (
     SETTINGS_FILE,
-    THIS_VERSION,
     VERSIONS_WITH_THESE_TASKS,
     Settings,
     free_name_for_class_list,
 )
 from raft_lab.tools.grading.assignment.settings.settings_file import MAX_SETTINGS_BYTES, has_settings, read_text
 from raft_lab.tools.grading.assignment.settings.settings_text import with_setting
-from raft_lab.tools.grading.classroom.tables import in_utf_8, is_utf_8
+from raft_lab.tools.grading.classroom.class_list import cells_of_class_list
+from raft_lab.tools.grading.classroom.tables import as_csv, in_utf_8, is_utf_8
+from raft_lab.tools.grading.earlier_readings import LAST_VERSION_WITH_GUESSES, guessed_text, made_guesses, restored_text
 from raft_lab.tools.grading.quiz.owners import SHEETS
 from raft_lab.tools.grading.quiz.secret import FILE_NAME, read_secret
 from raft_lab.tools.grading.register import Course
-from raft_lab.tools.grading.submissions.forms import as_version_1_read_it
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.written.table import WRITTEN
 
@@ -74,10 +76,15 @@ def converted_settings(folder: Path) -> str:
 
 
 def convert_old_files(folder: Path, encoding: str) -> list[str]:
-    """If a folder of version 1 needs it, convert all its files together, and give it today's version. Return remarks.
+    """Convert the files of an earlier version's folder, if that is needed. Return remarks.
 
     If the instructor names an `encoding`, it applies to the class list, and written.csv is left to its reader.
     """
+    return [*_convert_version_1(folder, encoding), *_restore_garbled_names(folder, encoding)]
+
+
+def _convert_version_1(folder: Path, encoding: str) -> list[str]:
+    """Convert all files of a folder of version 1 together, and raise its version, so that this happens only once."""
     if not (text := _settings_of_version_1(folder)):
         return []
     file = folder / SETTINGS_FILE
@@ -87,7 +94,7 @@ def convert_old_files(folder: Path, encoding: str) -> list[str]:
     if _is_within(tasks, folder):
         stored.append(tasks)
     old = [path for path in stored if path.is_file() and not is_utf_8(path.read_bytes())]
-    if not old and text == as_version_1_read_it(file.read_bytes()):
+    if not old and text == guessed_text(file.read_bytes()):
         return []
 
     refuse_part_of_assignment(folder)
@@ -104,8 +111,8 @@ def convert_old_files(folder: Path, encoding: str) -> list[str]:
             if path == class_list and encoding:
                 transaction.write(target, in_utf_8(path, encoding))
             elif path != file:
-                transaction.write(target, as_version_1_read_it(path.read_bytes()).encode("utf-8-sig"))
-        transaction.write(file, with_setting(text, "version", THIS_VERSION))
+                transaction.write(target, guessed_text(path.read_bytes()).encode("utf-8-sig"))
+        transaction.write(file, with_setting(text, "version", LAST_VERSION_WITH_GUESSES))
         transaction.commit()
     return [
         *transaction.remarks,
@@ -114,12 +121,51 @@ def convert_old_files(folder: Path, encoding: str) -> list[str]:
     ]
 
 
+def _restore_garbled_names(folder: Path, encoding: str) -> list[str]:
+    """Write the names that the last grades had into the stored class lists, if these have them garbled."""
+    text = read_text(folder) if has_settings(folder) else ""
+    values = _values_in(text) or {}
+    if not made_guesses(str(values.get("version"))):
+        return []
+    class_list = folder / str(values.get("class_list", ""))
+    stored = [class_list, *folder.glob(f"{DOWNLOADS}/*/worksheet-*.csv")]
+    restored = {path: content for path in stored if path.is_file() and (content := _restored_list(path, encoding))}
+    if not restored:
+        return []
+
+    refuse_part_of_assignment(folder)
+    originals = folder / SAVED / "garbled"
+    with Transaction(folder / SAVED, home=folder) as transaction:
+        for path, content in restored.items():
+            transaction.watch(path)
+            transaction.copy(path, originals / path.name)
+            target = path
+            if not _is_within(path, folder):  # others may share it
+                target = folder / free_name_for_class_list(path, folder)
+                transaction.watch(folder / SETTINGS_FILE)
+                transaction.write(folder / SETTINGS_FILE, with_setting(text, "class_list", target.name))
+            transaction.write(target, content)
+        transaction.commit()
+    files = ", ".join(path.name for path in restored)
+    return [*transaction.remarks, f"Garbled letters were restored in {files}. The originals are in {originals}."]
+
+
+def _restored_list(path: Path, encoding: str) -> bytes:
+    """Return a class list without its garbled letters, or nothing if it has none."""
+    with suppress(RaftLabError):  # its reader will say what is wrong with it
+        table = [[cell.strip() for cell in row] for row in cells_of_class_list(path, encoding)]
+        restored = [list(map(restored_text, row)) for row in table]
+        if restored != table:
+            return as_csv(restored, formulas=True).encode("utf-8-sig")
+    return b""
+
+
 def _settings_of_version_1(folder: Path) -> str:
     """Return the settings as version 1 has read them, or '' if they are not from that version."""
     file = folder / SETTINGS_FILE
     if not file.is_file() or file.stat().st_size > MAX_SETTINGS_BYTES:
         return ""
-    text = as_version_1_read_it(file.read_bytes())
+    text = guessed_text(file.read_bytes())
     if _values_in(text) is None:
         text = "\n".join(map(_repaired, text.split("\n")))
     version = ".".join(str((_values_in(text) or {}).get("version")).split(".")[:2])

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.file_kinds import OWN_PAGE
+from raft_lab.tools.grading.classroom.tables import is_utf_8
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.outdated import has_a_broken_seal
 
@@ -28,16 +29,21 @@ def refuse_foreign_files(files: Iterable[Path], saved: Path) -> None:
     Raises:
         RaftLabError: a file is the instructor's own.
     """
-    if foreign := [str(file) for file in files if file.is_file() and not _is_ours(file, saved)]:
+    if foreign := [_with_cause(file) for file in files if file.is_file() and not _is_ours(file, saved)]:
         raise RaftLabError(
             f"Grading would replace these files, which raft-lab did not write in this form: "
             f"{listed(foreign, _MAX_FILES_NAMED)}. Rename or move them, and run the command again."
         )
 
 
+def _with_cause(file: Path) -> str:
+    is_unreadable = file.suffix != ".zip" and not is_utf_8(file.read_bytes())
+    return f"{file} (it is not in UTF-8)" if is_unreadable else str(file)
+
+
 def _is_ours(file: Path, saved: Path) -> bool:
     data = file.read_bytes()
-    text = data.decode("utf-8-sig", errors="replace").replace("\0", "")  # a spreadsheet may have saved it as UTF-16
+    text = data.decode("utf-8-sig", errors="replace")
     if not text.strip():
         return True
     if file.parent != saved.parent:  # it is a report

@@ -23,8 +23,10 @@ from raft_lab.tools.grading.assignment.received.arrivals import (
     with_entered_time,
 )
 from raft_lab.tools.grading.assignment.received.downloads import Download
+from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import as_csv
+from raft_lab.tools.grading.earlier_readings import made_guesses
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.register import OURS, SHIFTS, Course
 from raft_lab.tools.grading.result_keys import grader_version
@@ -96,6 +98,7 @@ def hand_ins(
     cache: Path | None = None,
     stamps: Collection[str] = (),
     times: Mapping[str, datetime] = FrozenMap(),
+    version: str = THIS_VERSION,
 ) -> HandIns:
     """Read all downloads. Their order does not matter.
 
@@ -108,6 +111,7 @@ def hand_ins(
         cache: a folder in which to remember what was read.
         stamps: those of this assignment. A notebook that has only others is set aside.
         times: the setting of that name.
+        version: the version of raft_lab that the assignment was made with.
 
     Raises:
         RaftLabError: a download cannot be read or names no student, or a new one belongs to another assignment.
@@ -119,7 +123,7 @@ def hand_ins(
     without_worksheet = []
     for download in sorted(downloads, key=lambda download: download.name):
         with download.naming_errors():
-            contents = _read(download, course, programs, roster, cache)
+            contents = _read(download, course, programs, roster, cache, version)
         if download.new_from:
             _refuse_other_homework(download.new_from, contents.submissions, course, exercises, programs)
             _refuse_other_class(download.new_from, contents.submissions, roster)
@@ -177,7 +181,7 @@ def _for_this_assignment(
 
 
 def _read(
-    download: Download, course: Course, programs: Sequence[str], roster: Roster | None, cache: Path | None
+    download: Download, course: Course, programs: Sequence[str], roster: Roster | None, cache: Path | None, version: str
 ) -> _Contents:
     remarks = []
     if download.student:
@@ -196,7 +200,7 @@ def _read(
     skipped = [Skipped(download.name, download.student, *file) for file in left_out]
     submissions = []
     for student, files in sorted(students.items()):
-        read = reader.read(student, files)
+        read = reader.read(student, [file._replace(is_for_old_assignment=made_guesses(version)) for file in files])
         submissions.append(_with_dated_complaints(read.submission, files))
         skipped += [Skipped(download.name, student, *file) for file in read.left_out]
     if not download.student:
