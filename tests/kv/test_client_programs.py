@@ -527,22 +527,24 @@ def test_pods_carry_out_their_own_instructions_and_repeat_them_after_going_back(
 # When the beginning of a run is deleted
 
 
-def test_without_the_beginning_programs_are_lost_but_clients_and_watches_go_on():
+def test_without_the_beginning_programs_and_watches_wait_at_their_step():
     store = KV(cluster := quiet_cluster(1))
     clients = Clients(cluster)
     watch = store.watch("x")
     store.put("x", "1")
     start = cluster.now
-    clients.start(doing(Pause(5000)))
+    process = clients.start(doing(Pause(5000)))
     cluster.run(1)
     cluster.run(1)
     delete_steps_before(cluster, start)
+    present = cluster.now
 
     cluster.back()
 
-    assert (clients.processes, clients.watches, clients.heard) == ([], [watch], cluster.now)
-    assert store.put("x", "2").revision == 3  # in its old session, this would count as a copy of the first command
-    assert len(cluster["S1"].machine.sessions) == 2
+    assert (clients.processes, clients.watches, clients.heard) == ([process], [watch], present)
+    cluster.forward()
+    assert store.put("x", "2").revision == 3
+    assert len(watch) == 2
     with pytest.raises(ActionRefused, match="beginning of this run was deleted"):
         store.history()
 
@@ -591,7 +593,7 @@ def test_a_call_with_an_unknown_outcome_is_forgotten_as_soon_as_any_step_is_dele
     assert len(clients.asked) == kept
 
 
-def test_watches_from_before_the_new_beginning_are_not_restarted(cluster, clients):
+def test_watches_from_before_the_new_beginning_are_kept(cluster, clients):
     watches = [clients.watch(WatchCreate(key)) for key in "abc"]  # steps 1, 2 and 3
     cluster.run(1)
     delete_steps_before(cluster, cluster.tape[2])
@@ -599,4 +601,4 @@ def test_watches_from_before_the_new_beginning_are_not_restarted(cluster, client
 
     cluster.back()
 
-    assert clients.watches == watches[1:]
+    assert clients.watches == watches

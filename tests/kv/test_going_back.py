@@ -156,16 +156,6 @@ def test_a_run_that_is_saved_with_its_clients_goes_on_with_them(tmp_path: Path) 
         assert KV(opened).get("x").kvs[0].value == b"2"
 
 
-def test_after_the_beginning_was_deleted_clients_begin_anew(clients: Clients) -> None:
-    cluster = clients.cluster
-    store = KV(cluster)
-    store.put("x", "1")
-    cluster.let_go(300)
-    cluster.back(200)
-    store.put("x", "2")
-    assert store.get("x").kvs[0].value == b"2"
-
-
 @pytest.mark.tools
 def test_writes_of_others_stay_in_the_history_after_going_back() -> None:
     from raft_lab.tools.serve.live import Live

@@ -32,6 +32,7 @@ class Clients(Replaying):
     A cluster has only one such object, so `Clients(cluster)` always returns the same one.
 
     If the cluster goes back, its clients do, too: their programs start again, and get the same responses as before.
+    That needs the run's beginning; see `Cluster.let_go`.
 
     Args:
         cluster: a cluster of `KVServer`s.
@@ -376,7 +377,9 @@ class Clients(Replaying):
         self.sent = {step_id: call for step_id, call in self.sent.items() if step_id > start.id}
         self._users_watches.let_go(start)
         self._users_processes = {
-            step_id: process for step_id, process in self._users_processes.items() if step_id >= start.id
+            step_id: process
+            for step_id, process in self._users_processes.items()
+            if process in self.processes or max(step_id, process._last_step or 0) >= start.id
         }
         self._steps_before_requests = {step_id for step_id in self._steps_before_requests if step_id >= start.id}
 

@@ -9,6 +9,9 @@ This needs three rules:
 - A handle changes nothing by itself. It calls `instruct`, and it looks up its state in the clients.
 - An instruction checks its arguments before it changes anything, because a refused one is not recorded.
 - The clients hear a step completely or not at all, even if the user interrupts them; see `_completely`.
+
+After `let_go`, the tape lacks the beginning, so nothing can be repeated. If no client is busy, either now or at the
+other step, they all begin anew there. Otherwise they stay at their step, and the cluster takes no new one elsewhere.
 """
 
 from collections.abc import Callable
@@ -26,6 +29,7 @@ from raft_lab.kv.clients.users_watches import UsersWatches
 from raft_lab.sim import ActionRefused, Cluster, Step
 from raft_lab.sim.actions import Arguments, Instruct
 from raft_lab.sim.saved.class_table import load_class
+from raft_lab.sim.saved.programs import UnsavedProgram
 
 
 class Replaying(Processes):
@@ -41,21 +45,28 @@ class Replaying(Processes):
         self._users_processes: dict[int, Process] = {}
         self._newest_step_id = 0  # of all steps that the clients have ever heard of
         self._inherited_steps = len(cluster.tape)  # in a copy, the user has seen their errors in the original
+        self._session_suffix = ""  # it is not empty once the clients have begun anew, without the run's beginning
         self.start_over(cluster.tape.start)
+        if not is_true_beginning(self.heard):
+            self._begin_anew()
 
     def start_over(self, heard: Step) -> None:
         """Forget what all clients have done, and begin after the step `heard`."""
         super().start_over(heard)
         for caller in self.callers.values():
-            if is_true_beginning(heard):
-                caller.start_over(caller.name)
-            else:  # the servers may know the old sessions, so the new ones need other names
-                caller.start_over(f"{caller.name} after {len(self.cluster.tape)}")
+            caller.start_over(caller.name)
         for process in self._users_processes.values():
             process.start_over(process.caller, process.program)
         for election in self.elections.values():
             election.start_over()
         self._users_watches.start_over()
+
+    def _begin_anew(self) -> None:
+        """Let idle clients begin at the cluster's present step, without repeating how they got there."""
+        super().start_over(self.cluster.now)
+        self._session_suffix = f" after {len(self.cluster.tape)}"  # the servers may know the old sessions
+        for caller in self.callers.values():
+            caller.start_over(caller.name + self._session_suffix)
 
     # Instructions
 
@@ -114,8 +125,19 @@ class Replaying(Processes):
             result = self._users_watches.begin(step)
         elif isinstance(result, Process):
             result = self._as_users_process(step, result)
+        elif step.action.what == "cancel":
+            self._users_watches.numbered(*step.action.how.by_place)._last_step = step.id
+        elif step.action.what in ("stop", "advance"):
+            self._note_end_by(step, step.action.client)
         self.hear(step)
         return result
+
+    def _note_end_by(self, instruction: Step, name: str) -> None:
+        """If an instruction has ended a client's program, note its step, which did not exist at that moment."""
+        for process in reversed(self._users_processes.values()):
+            if process.name == name and process.done and process._last_step == self.heard.id:
+                process._last_step = instruction.id
+                return
 
     def _as_users_process(self, step: Step, new: Process) -> Process:
         """Let the object that the user got for this step take the place of a new process."""
@@ -129,9 +151,15 @@ class Replaying(Processes):
         """Return the user's process for an instruction. It does nothing until the clients have heard that step."""
         if step_id not in self._users_processes:
             process = Process(NOBODY, one_request(Pause(0)))
-            process._found_by = Replaying._process_of_step, (self, step_id)
+            process._found_by = Replaying._process_in_copy, (self, step_id)
             self._users_processes[step_id] = process
         return self._users_processes[step_id]
+
+    def _process_in_copy(self, step_id: int) -> Process:
+        """Return the counterpart of a user's process, among the clients of a copied cluster."""
+        if self.cluster.tape.first:
+            raise ActionRefused("the beginning of this run was deleted, so its programs cannot be copied")
+        return self._process_of_step(step_id)
 
     def _start_process(
         self, name: str, start: Starter, member: str | None = None, patience: Patience = USUAL
@@ -155,6 +183,8 @@ class Replaying(Processes):
         if name not in self.callers:
             servers = self.cluster.servers
             self.callers[name] = ForwardingCaller(name, member) if member else Caller(name, servers, patience)
+            if self._session_suffix:
+                self.callers[name].start_over(name + self._session_suffix)
         return self.callers[name]
 
     def _processes_of(self, name: str) -> list[Process]:
@@ -177,6 +207,18 @@ class Replaying(Processes):
         """Return whether there are pods, or a user's program that has not ended."""
         return bool(self.elections) or any(self._belongs_to_user(process.caller) for process in self.processes)
 
+    def _programs_without_beginning(self) -> list[UnsavedProgram]:
+        """Return the programs that run at some step of a tape whose beginning was deleted. None can be repeated."""
+        first, what = self.cluster.tape.first, "the clients or pods whose beginning was deleted"
+        if self._have_work():
+            return [UnsavedProgram(what, first)]
+        programs = (
+            UnsavedProgram(what, step_id, process._last_step).after_deleting_before(first)
+            for step_id, process in self._users_processes.items()
+            if step_id >= first or process._last_step is not None  # otherwise, its branch was deleted
+        )
+        return list(filter(None, programs))
+
     # Following the cluster
 
     def hear(self, step: Step) -> None:
@@ -193,28 +235,45 @@ class Replaying(Processes):
     def _catch_up_or_refuse(self) -> None:
         """Go to the cluster's present step, or raise an error that says why that is impossible."""
         self.catch_up()
-        if self.heard is not self.cluster.now:
-            why = "the beginning of this run was deleted, so pods and other clients cannot go back"
-            raise ActionRefused(f"{why}: go to step {self.heard.id} first")
+        if refusal := self._refusal():
+            raise ActionRefused(refusal)
+
+    def _refusal(self) -> str | None:
+        """Return why the cluster must take no step from its present one, or None."""
+        if self.heard is self.cluster.now or self._steps_to_hear() is not None or self._can_begin_here():
+            return None
+        why = "the beginning of this run was deleted, so pods and other clients cannot go back"
+        return f"{why}: go to step {self.heard.id} first"
+
+    def _steps_to_hear(self) -> list[Step] | None:
+        """Return the steps that lead to the present one, or None if the clients cannot simply go on."""
+        steps = _steps_between(self.heard, self.cluster.now)
+        if steps and self._session_suffix and any(isinstance(step.action, Instruct) for step in steps):
+            return None  # these programs had other sessions
+        return steps
+
+    def _can_begin_here(self) -> bool:
+        """Return whether the clients can start over, and get to the present step without losing anything."""
+        if is_true_beginning(self.cluster.tape.start):
+            return True
+        programs = [*self._programs_without_beginning(), *self._users_watches.as_programs()]
+        has_step = self.cluster._path.has
+        return not (self._users_watches.are_open() or any(program.runs_after(has_step) for program in programs))
 
     def _go_to_present(self) -> None:
-        new_steps = _steps_between(self.heard, self.cluster.now)
-        if new_steps is None:  # the cluster has gone back, or to another branch
-            self._repeat_run()
-        else:
+        new_steps = self._steps_to_hear()
+        if new_steps is not None:
             self._hear_steps(new_steps)
+        elif is_true_beginning(self.cluster.tape.start):  # the cluster has gone back, or to another branch
+            self._repeat_run()
+        elif self._can_begin_here():
+            self._begin_anew()
 
     def _repeat_run(self) -> None:
         """Start over, and repeat all that the clients did up to the present step."""
         start, *steps = self.cluster.now.path()
-        if is_true_beginning(start):
-            self.start_over(start)
-            self._hear_steps(steps)
-        elif not self.elections:  # without the beginning, programs cannot repeat what they did, so they are lost
-            self.start_over(start)
-            self.heard = self.cluster.now
-            self._users_watches.adopt_all()
-        # Pods are not given up like that. All clients stay as they are, until the cluster comes back to their step.
+        self.start_over(start)
+        self._hear_steps(steps)
 
     def _hear_steps(self, steps: list[Step]) -> None:
         """Let the clients hear these steps, and repeat the instructions among them."""

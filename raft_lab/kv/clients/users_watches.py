@@ -12,6 +12,7 @@ from raft_lab.kv.clients.watch import BaseWatch, Watch
 from raft_lab.sim import ActionRefused, Cluster, Step
 from raft_lab.sim.actions import Arguments, Instruct
 from raft_lab.sim.saved.class_table import load_class
+from raft_lab.sim.saved.programs import UnsavedProgram
 
 if TYPE_CHECKING:
     from raft_lab.kv.clients.replaying import Replaying
@@ -30,6 +31,7 @@ class RecordedWatch(Watch):
         self._has_one_member = bool(step.action.how.by_name.get("only_there") and self._wanted_server)
         self._owner = owner
         self._step_id = step.id
+        self._last_step: int | None = None  # that of the instruction that has canceled it
         self._was_canceled = False  # on any branch
         self._is_abandoned = False
 
@@ -38,8 +40,8 @@ class RecordedWatch(Watch):
         self._owner.cancel(self)
 
     def __reduce__(self) -> tuple[Any, ...]:
-        if self._step_id <= self._owner.clients.cluster.tape.first:
-            raise ActionRefused("the step at which this watch began was deleted, so it cannot be copied")
+        if self._owner.clients.cluster.tape.first:
+            raise ActionRefused("the beginning of this run was deleted, so its watches cannot be copied")
         return _watch_in, (self._owner.clients.cluster, self._step_id, self._was_canceled)
 
 
@@ -109,10 +111,19 @@ class UsersWatches:
                 if step_id < tape.first or not _leads_to(step, tape[step_id]):
                     self._adopt(step_id)
 
-    def adopt_all(self) -> None:
-        """Start all watches here, because the run has lost its beginning, and cannot repeat their past."""
-        for step_id in list(self._ahead):
-            self._adopt(step_id)
+    def are_open(self) -> bool:
+        """Return whether a user's watch is running, or will begin further on."""
+        return not all(watch.ended for watch in (*self._begun, *self._by_step.values()))
+
+    def as_programs(self) -> list[UnsavedProgram]:
+        """Return from which step to which each watch has run, on a tape whose beginning was deleted."""
+        first = self.clients.cluster.tape.first
+        programs = (
+            UnsavedProgram("a watch", watch._step_id, watch._last_step).after_deleting_before(first)
+            for watch in (*self._begun, *self._by_step.values())
+            if not watch._is_abandoned
+        )
+        return list(filter(None, programs))
 
     def _adopt(self, step_id: int) -> None:
         watch = self._ahead.pop(step_id)
@@ -122,7 +133,7 @@ class UsersWatches:
             self._connect(watch)
 
     def let_go(self, start: Step) -> None:
-        """Forget the steps before `start`. Their watches go on, but do not start again after going back."""
+        """Forget the steps before `start`. Their watches go on."""
         self._by_step = {step_id: watch for step_id, watch in self._by_step.items() if step_id >= start.id}
 
     def _connect(self, watch: RecordedWatch) -> None:

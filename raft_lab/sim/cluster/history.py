@@ -207,9 +207,14 @@ class TimeTravel(Simulation):
         The present step always stays, and the handles of earlier requests keep their statuses and results.
         `violations` keeps the first violation of each invariant, and `modified` stays as it was. The run can still be
         saved, but no longer shared. `check_linearizable` gives no verdict on it, and the tables of its past refuse.
+
+        Clients and pods can no longer go back. While one runs, such as a `keep_alive` or a watch, you can look at other
+        steps, but new ones are refused there. That also applies to the steps at which one was running.
         """
         with self.lock:
             oldest_needed = min(len(self.tape) - keep, self.now.id)
+            if self.clients is not None:  # they may be waiting on another branch
+                oldest_needed = min(oldest_needed, self.clients.heard.id)
             start = oldest_needed // _BLOCK * _BLOCK  # the first step of its block
             if start <= self.tape.first:  # there is no whole block to delete yet
                 return False
@@ -219,6 +224,8 @@ class TimeTravel(Simulation):
                 return self.tape.let_go(self.tape[start], self.now)
             finally:
                 if self.tape.first == start:
+                    programs = (program.after_deleting_before(start) for program in self._unsaved_programs)
+                    self._unsaved_programs = tuple(filter(None, programs))
                     self.origin = f"cluster = …  # the steps before step {start} were deleted"
 
 

@@ -60,7 +60,13 @@ class Driver(Protocol):
 
 
 class Clients(Protocol):
-    """Clients that live in the cluster's own time."""
+    """Clients that live in the cluster's own time.
+
+    Attributes:
+        heard: the last step that they know of.
+    """
+
+    heard: Step
 
     @property
     def watches(self) -> Iterable[Any]:
@@ -72,8 +78,11 @@ class Clients(Protocol):
     def _end_of(self, instruction: Step) -> int | None:
         """Return the step at which the program of an instruction was last seen to end, or None."""
 
-    def _have_work(self) -> bool:
-        """Return whether there are pods, or a program that has not ended."""
+    def _programs_without_beginning(self) -> list[UnsavedProgram]:
+        """Return the programs that run at some step of a tape whose beginning was deleted."""
+
+    def _refusal(self) -> str | None:
+        """Return why the cluster must take no step from its present one, or None."""
 
 
 class Simulation:
@@ -408,6 +417,8 @@ class Simulation:
             return "this run was recorded elsewhere: you can look at every step, but you cannot add new ones"
         if action.verb in traits.unsupported_verbs:
             return f"this program does not support {action.verb}; see lessons/manual/write-your-own-raft.md"
+        if self.tape.first and self.clients is not None and (refusal := self.clients._refusal()):
+            return refusal
         if refusal := action.refusal(world):
             return refusal
         if is_lease_read(action):
@@ -450,9 +461,8 @@ class Simulation:
 
     def _programs_that_stay_behind(self) -> tuple[UnsavedProgram, ...]:
         """Return the programs that neither a copy nor a file can start again, whatever their code is."""
-        if self.tape.first and self.clients is not None and self.clients._have_work():
-            lost = UnsavedProgram("the clients or pods whose beginning was deleted", self.tape.first)
-            return (*self._unsaved_programs, lost)
+        if self.tape.first and self.clients is not None:
+            return (*self._unsaved_programs, *self.clients._programs_without_beginning())
         return self._unsaved_programs
 
     def _check_time_travel(self, step: Step) -> None:

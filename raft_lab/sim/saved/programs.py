@@ -30,6 +30,12 @@ class UnsavedProgram(Value):
         """Return whether it runs at the end of a run. `has_step` says whether that run passes through a step."""
         return has_step(self.first_step) and not (self.last_step is not None and has_step(self.last_step))
 
+    def after_deleting_before(self, number: int) -> "UnsavedProgram | None":
+        """Return the program on a tape that now begins with this step, or None if it has ended by then."""
+        if self.last_step is not None and self.last_step <= number:
+            return None
+        return UnsavedProgram(self.what, max(self.first_step, number), self.last_step)
+
     def __str__(self) -> str:
         return f"This run has only the past steps of {self.what}, which cannot go on."
 
