@@ -7,6 +7,7 @@ note goes when the member has applied that entry, or one of a later term. Raft's
 
 from dataclasses import replace
 
+from raft_lab.base.values import is_same
 from raft_lab.raft import Outcome, State
 from raft_lab.raft.state import REBUILDS_UP_TO
 
@@ -29,7 +30,7 @@ def continue_rebuilding(before: State, outcome: Outcome) -> Outcome:
     if is_rebuilt(before):
         return outcome
     after = _with_goal(outcome.state, before.extra[REBUILDS_UP_TO])
-    return replace(outcome, state=before if after == before else after)
+    return replace(outcome, state=before if is_same(after, before) else after)
 
 
 def _with_goal(state: State, goal: tuple[int, int]) -> State:

@@ -4,12 +4,44 @@ Nothing less can show that a step is still valid. A user may have changed a meth
 or an item in one, so the lab does not look for such changes. It takes the step again, and compares.
 """
 
+from typing import Any
+
 from raft_lab.base.values import is_same
-from raft_lab.raft import Applied, Outcome
+from raft_lab.raft import Applied, Outcome, State
 from raft_lab.sim.actions import Action
 from raft_lab.sim.saved.values import is_own
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
+
+
+class ExactKey(tuple[Any, ...]):
+    """A key for a cache of what a user's code does. Unlike a tuple, it tells apart all that such code can.
+
+    Two equal states can have a dict in two orders, or 1 in place of True, and a handler may then act differently.
+    """
+
+    __slots__ = ()
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, tuple) and are_the_same(self, other)
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    __hash__ = tuple.__hash__
+
+
+def are_the_same(ones: tuple[Any, ...], others: tuple[Any, ...]) -> bool:
+    """Return whether each of some states, events or other values can replace its counterpart."""
+    return len(ones) == len(others) and all(map(_can_replace, ones, others))
+
+
+def _can_replace(one: Any, other: Any) -> bool:
+    if one is other:
+        return True
+    if not is_same(one, other):
+        return False
+    return not isinstance(one, State) or is_same(one.log.snapshot, other.log.snapshot)  # `is_same` skips a `Log`
 
 
 def outcome_of(action: Action, done: Transition) -> Outcome | None:

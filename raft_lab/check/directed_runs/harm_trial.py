@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Self
+from typing import Any, Self
 
 from raft_lab.base.errors import TOO_MUCH_WORK
 from raft_lab.base.values import FrozenMap
@@ -37,6 +37,7 @@ from raft_lab.sim.actions import (
     Timeout,
     WriteDisk,
 )
+from raft_lab.sim.same_outcome import ExactKey
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.violations import broken_by
 
@@ -306,7 +307,7 @@ class HarmTrial(Trial):
         return action.refusal(self.world) is None
 
     def _outcome(self, state: State, action: Action) -> Outcome:
-        key = (state, action, self.now_us)
+        key: Any = ExactKey((state, action, self.now_us))
         outcome = self.taken.get(key)
         if outcome is None:
             outcome = self.taken[key] = self._new_outcome(state, action)

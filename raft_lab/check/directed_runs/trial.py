@@ -10,9 +10,10 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Sequence
 from copy import copy
 from dataclasses import replace
-from typing import Self
+from typing import Any, Self
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.base.values import is_same
 from raft_lab.check.directed_runs.ledger import Ledger
 from raft_lab.check.directed_runs.promises.every_step import mistakes_in
 from raft_lab.check.directed_runs.promises.mistake import Mistake
@@ -22,6 +23,7 @@ from raft_lab.raft import Command, Event, Message, Outcome, Server, State
 from raft_lab.raft.messages import ANSWERS, RequestVote
 from raft_lab.raft.state import Receive
 from raft_lab.sim.actions import Action, Crash, Deliver, Heartbeat, OnServer, Propose, Restart, Timeout
+from raft_lab.sim.same_outcome import ExactKey
 from raft_lab.sim.start import first_world
 
 _CUSTOMERS = ("Ben", "Cleo")
@@ -155,12 +157,13 @@ class Trial:
         return not isinstance(action, Timeout if self[action.actor].is_leader else Heartbeat)
 
     def _outcome(self, state: State, action: Action) -> Outcome:
-        outcome = self.outcomes.get((state, action))
+        key: Any = ExactKey((state, action))
+        outcome = self.outcomes.get(key)
         if outcome is None:
             server = self.world.behaviour
             is_crash = isinstance(action, Crash)
             outcome = Outcome(server.crashed(state)) if is_crash else server.step(state, event_of(action), 0)
-            self.outcomes[state, action] = outcome
+            self.outcomes[key] = outcome
         return outcome
 
     def timeout(self, *names: str) -> Self:
@@ -293,7 +296,7 @@ class Trial:
             has_applied = all(self[name].last_applied >= log.last_index for name in group)
             if has_copied and (has_applied or not must_apply):
                 return self
-            if self.world.servers == servers_before:  # every further round would be the same
+            if is_same(self.world.servers, servers_before):  # every further round would be the same
                 break
         if is_owed:
             self._stall(first, leader, followers)

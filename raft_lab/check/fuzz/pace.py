@@ -18,6 +18,7 @@ from raft_lab.raft import Outcome, Server
 from raft_lab.raft.state import Rejected
 from raft_lab.sim import World
 from raft_lab.sim.actions import Compact, Propose, Read, Reconfigure, TransferLeadership
+from raft_lab.sim.invariants.promised import without_users_invariants
 from raft_lab.sim.switches.switching import with_rules
 from raft_lab.sim.traits import ServerTraits
 
@@ -56,6 +57,7 @@ def worst_delay(plan: Plan) -> Delay | None:
     return max(delays, key=lambda delay: delay.ms / delay.usual_ms, default=None)
 
 
+@without_users_invariants()
 def _delay(directed_run: Performance, raft: type[Server], tries: int) -> Delay | None:
     usual_run = directed_run._replace(server=raft)
     # mypy takes a tuple with a class in it for unhashable.

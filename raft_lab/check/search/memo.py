@@ -1,11 +1,14 @@
 """Remember the steps of a class of servers, so that a handler runs only once for each different state and event."""
 
+from typing import Any
+
 from raft_lab.base.errors import ImpureHandler
-from raft_lab.base.own_data import key_order
 from raft_lab.guard.checks import mistake
 from raft_lab.guard.explaining import explained
 from raft_lab.raft import Event, Outcome, Server, State, base
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
+from raft_lab.sim.cluster.checking import runs_only_our_code
+from raft_lab.sim.same_outcome import ExactKey
 from raft_lab.sim.shop.server import Shop
 
 
@@ -19,6 +22,7 @@ class MemoizedServer:
         behaviour: the class whose steps are remembered.
         outcomes: the outcome of each state and event so far.
         trusted: whether the class is `Server` or `Shop`, possibly with rules switched on or off.
+        runs_users_code: whether it may depend on more than `==` compares, such as the order of a dict.
         calls: how many times a handler has run.
     """
 
@@ -27,21 +31,20 @@ class MemoizedServer:
         self.behaviour = behaviour
         self.initial = behaviour.initial
         self.outcomes: dict[tuple[State, Event], Outcome] = {}
-        self._orders: dict[tuple[State, Event], object] = {}  # the `key_order` of the own fields behind each outcome
         self.trusted = base(behaviour) in (Server, Shop)
+        self.runs_users_code = not (isinstance(behaviour, type) and runs_only_our_code(behaviour))
         self.calls = 0
 
     def step(self, state: State, event: Event, now: int = 0) -> Outcome:
         """Return the outcome of a step. A student's class makes each new step twice, to show that it is pure."""
-        outcome = self.outcomes.get((state, event))
-        if state.extra and self._orders.get((state, event)) != (order := key_order(state.extra)):
-            self._orders[state, event], outcome = order, None
+        key: Any = ExactKey((state, event)) if self.runs_users_code else (state, event)
+        outcome = self.outcomes.get(key)
         if outcome is None:
             outcome = self.behaviour.step(state, event, now)
             self.calls += 1
             if not self.trusted:
                 self._repeat(state, event, outcome)
-            self.outcomes[state, event] = outcome
+            self.outcomes[key] = outcome
         return outcome
 
     def recheck(self, limit: int = 2_000) -> None:

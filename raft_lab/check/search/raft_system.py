@@ -20,8 +20,7 @@ from dataclasses import replace
 from functools import cache, partial
 from typing import Any, NamedTuple
 
-from raft_lab.base.own_data import key_order
-from raft_lab.base.values import FrozenMap, Value
+from raft_lab.base.values import FrozenMap, Value, is_same
 from raft_lab.check.search.memo import MemoizedServer
 from raft_lab.check.search.moves import Bounds, Moves
 from raft_lab.check.search.renaming import permuter
@@ -31,6 +30,7 @@ from raft_lab.raft.state import Candidate, Leader, PreCandidate, Rejected, State
 from raft_lab.sim.actions import Action, Deliver, Drop, Duplicate
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.invariants.registry import INVARIANTS, Change, Invariant
+from raft_lab.sim.same_outcome import ExactKey
 from raft_lab.sim.violations import by_scope
 from raft_lab.sim.world import Transition, World
 
@@ -44,17 +44,24 @@ class Local(Value):
         state: its Raft state.
         crashed: whether it is down.
         votes: its own part of `Ghosts.votes`.
-        order: the `key_order` of its own fields, which `==` would ignore.
     """
 
     state: State
     crashed: bool
     votes: FrozenMap[tuple[str, int], str]
-    order: tuple[Hashable, ...] = ()
 
-    def __post_init__(self) -> None:
-        if self.state.extra:
-            object.__setattr__(self, "order", key_order(self.state.extra))
+
+class _ExactlyInterned(Interned[Any]):
+    """Gives equal servers or messages different numbers if a user's code can tell them apart."""
+
+    def __getitem__(self, value: Any) -> int:
+        if isinstance(value, Ghosts | Bounds):  # no handler sees them
+            return super().__getitem__(value)
+        key = ExactKey((value.state, value.crashed, value.votes) if isinstance(value, Local) else (value,))
+        number = self.setdefault(key, len(self.seen))
+        if number == len(self.seen):
+            self.seen.append(value)
+        return number
 
 
 class PendingCheck(NamedTuple):
@@ -108,8 +115,10 @@ class RaftSystem:
         self.options = Moves(bounds, self.behaviour, start)
         self.hit = self.options.hit
         self.doing: Action | None = None
-        self.locals: Interned[Any] = Interned()
-        self.messages: Interned[Message] = Interned()
+        # Renaming changes the order of a leader's followers. It is refused for a class with fields or data of its own.
+        table = _ExactlyInterned if self.behaviour.runs_users_code and len(orders) == 1 else Interned
+        self.locals: Interned[Any] = table()
+        self.messages: Interned[Message] = table()
 
         self._scopes = by_scope(invariants)  # the invariants by what they look at; see `Scope`
         self._renamer: Callable[[Renaming], Callable[[Any], Any]] = cache(partial(permuter, self.names))
@@ -193,7 +202,7 @@ class RaftSystem:
         after = done.world
         old = local.state
         new = after.servers[old.id]
-        if isinstance(done.reply, Rejected) and not done.sent and new == old:  # not `is`: see `MemoizedServer`
+        if isinstance(done.reply, Rejected) and not done.sent and is_same(new, old):  # not `is`: see `MemoizedServer`
             return None
 
         # The server's own votes go into its local state, and the ghosts keep those that they had.

@@ -23,6 +23,7 @@ from raft_lab.kv.clients.process import Pause, ReadClock, Until, Within
 from raft_lab.kv.clients.starters import WatchNumber
 from raft_lab.kv.protocol import requests
 from raft_lab.raft import log, machine, membership, messages, state
+from raft_lab.sim.same_outcome import ExactKey
 from raft_lab.sim.saved import values
 
 
@@ -120,7 +121,7 @@ def pack(value: Any) -> Any:
     if _INSTRUCTIONS.get(kind.__name__) is kind:
         return {"instruction": kind.__name__, "fields": [pack(getattr(value, name)) for name in kind.__match_args__]}
     if _KNOWN.get(kind.__name__) is kind or kind in values._PLAIN:
-        return {"ours": values.encode(value), "kind": kind.__name__}
+        return {"ours": values.encode_in_order(value), "kind": kind.__name__}
     for container in _STAND_INS:
         if isinstance(value, container):
             return {"items": pack(container(value)), "original": _pack_opaque(value)}
@@ -216,13 +217,14 @@ def write(value: Any) -> Any:
     """Return a part of a step's outcome as JSON. `sim/saved/outcomes.py` calls this for each part that changed."""
     if type(value) is FrozenMap:  # the fields that the answer's class declares, which can contain anything
         return pack(value)
-    return _written(value)
+    return _written(ExactKey((value,)))
 
 
 @functools.lru_cache(maxsize=20_000)
-def _written(value: Any) -> str:
+def _written(key: ExactKey) -> str:
+    (value,) = key
     try:
-        return dumps(values.encode(value))
+        return dumps(values.encode_in_order(value))
     except TraceError as error:
         raise HandlerError(str(error)) from None
 

@@ -14,6 +14,7 @@ from typing import Any, Literal, NamedTuple, TypedDict
 
 from raft_lab.base.errors import TOO_MUCH_WORK, FailureKind
 from raft_lab.raft import Event, Server, State
+from raft_lab.sim.same_outcome import are_the_same
 from raft_lab.sim.shop.server import as_shop
 from raft_lab.sim.switches.switching import switched
 
@@ -82,6 +83,16 @@ class StepInput(NamedTuple):
     event: Event
     now: int
     variant: Variant | None = None
+
+    def __eq__(self, other: object) -> bool:
+        """Tell equal steps apart if an answer can, for example by the order of a dict."""
+        return isinstance(other, StepInput) and are_the_same(self, other)
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    def __hash__(self) -> int:
+        return tuple.__hash__(self)
 
 
 class Failure(TypedDict):

@@ -1,7 +1,9 @@
 """Choose the invariants for a class of servers, from its attribute `promises`. See `raft/relatives/promises.py`."""
 
 import difflib
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from dataclasses import replace
 from functools import cache
 from typing import NamedTuple
@@ -86,6 +88,22 @@ def known_names(names: str | Iterable[str], *others: str) -> frozenset[str]:
     return frozenset(chosen)
 
 
+_are_users_left_out = ContextVar("are_users_left_out", default=False)
+
+
+@contextmanager
+def without_users_invariants() -> Iterator[None]:
+    """Leave out the users' invariants, in runs that a check makes only to prepare itself, or to compare with Raft.
+
+    Such an invariant may read a field that only the user's own class has.
+    """
+    token = _are_users_left_out.set(True)
+    try:
+        yield
+    finally:
+        _are_users_left_out.reset(token)
+
+
 def promised_by(behaviour: Behaviour, also: Collection[str] = ()) -> list[Invariant]:
     """Return the invariants that are checked for a class: those that it promises, those of users, and a shop's.
 
@@ -93,11 +111,13 @@ def promised_by(behaviour: Behaviour, also: Collection[str] = ()) -> list[Invari
         behaviour: the class.
         also: the names that a search asks for. The invariants of consensus among them are added for any class.
     """
-    return _chosen(_choice_for(behaviour, also), INVARIANTS)
+    return _chosen(_choice_for(behaviour, also), RAFT_INVARIANTS if _are_users_left_out.get() else INVARIANTS)
 
 
 def promised_by_scope(behaviour: Behaviour, also: Collection[str] = ()) -> ByScope:
     """Return the same as `promised_by`, but by scope, and quickly."""
+    if _are_users_left_out.get():
+        return _standard_by_scope(_choice_for(behaviour, also))
     if _cached_invariants != INVARIANTS:  # users may change the list at any time
         _cached_invariants[:] = INVARIANTS
         _chosen_by_scope.cache_clear()

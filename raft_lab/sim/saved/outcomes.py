@@ -13,6 +13,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any, get_type_hints
 
+from raft_lab.base.values import is_same
 from raft_lab.raft import Entry, Log, Message, Snapshot
 from raft_lab.raft.state import Answer, Disk, Outcome, State
 
@@ -47,7 +48,7 @@ def pack_changes(before: State, after: State, write: Write) -> dict[str, Any]:
     changes: dict[str, Any] = {}
     for name in _PLAIN_FIELDS:
         old, new = getattr(before, name), getattr(after, name)
-        if old is not new and (type(old) is not type(new) or old != new):  # 1 equals True, but is not the same
+        if not is_same(old, new):
             changes[name] = write(new)
     if after.log != before.log:
         changes["log"] = _pack_log(before.log, after.log, write)

@@ -12,6 +12,7 @@ from raft_lab.check.search.search import Search, Stop
 from raft_lab.check.search.system import Bag
 from raft_lab.raft import AppendEntries, Server, state as raft
 from raft_lab.sim import ActionRefused, Cluster, World, scenarios
+from raft_lab.sim.invariants.promised import without_users_invariants
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.switches.switching import with_rules
 
@@ -100,7 +101,9 @@ def reached(server: type[Server]) -> Iterator[Situation]:
     """Yield the situations that servers of this class get into. They are always the same, the nearest ones first."""
     for start, limits in _STARTS:
         with suppress(ActionRefused, HandlerError):  # a wrong class may not get to this starting point
-            system = _search_from(start(server).world, limits)
+            with without_users_invariants():
+                world = start(server).world
+            system = _search_from(world, limits)
             yield from _steps_made_in(system)
             for state in _running_states_in(system):
                 yield from (Situation(state, event) for event in _other_events(state))

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import cast
 
+from raft_lab.base.values import is_same
 from raft_lab.base.words import counted, names
 from raft_lab.check.compare.departures import differing_steps
 from raft_lab.check.compare.wording import log_in_words, role_in_words
@@ -125,7 +126,7 @@ def _until_settled(run: Counterexample, waiting: list[Action], healthy: frozense
     for action in waiting[:PATIENCE]:
         before = stepper.world
         done = stepper.perform(action)
-        has_effect = bool(done.sent) or done.world.servers != before.servers
+        has_effect = bool(done.sent) or not is_same(done.world.servers, before.servers)
         if (action.actor in healthy and has_effect) or isinstance(action, act.Stall):
             actions.append(action)
         if any(_outline(before.servers[name]) != _outline(stepper.world.servers[name]) for name in healthy):
@@ -148,7 +149,7 @@ def _until_it_differs(run: Counterexample, waiting: list[Action], settling: list
         return []
     needed: list[Action] = []
     for step in reversed(later[: later.index(wrong) + 1]):
-        has_effect = step.parent is not None and step.world.servers != step.parent.world.servers
+        has_effect = step.parent is not None and not is_same(step.world.servers, step.parent.world.servers)
         is_cause = any(act.Deliver(message) in needed for message in step.transition.sent)
         if step.action and (step is wrong or has_effect or is_cause or isinstance(step.action, act.Stall)):
             needed.insert(0, step.action)
