@@ -5,15 +5,19 @@ the same order. What could not come back as it was is refused.
 
 Each step does both, so they must be quick for large data. A stored value shares its unchanged parts with the one before
 it. A collection that has no list, set or dict inside is *flat*: Python copies it without looking at its items.
+
+No loop in Python may visit every item of a large collection. So the items of one class are copied or compared together,
+with `map`, and then all of their own items together, level by level. Only what has changed is stored one by one.
 """
 
 import builtins
+import re
+from bisect import bisect_right
 from collections import Counter, OrderedDict, defaultdict
 from collections.abc import (
     Callable,
     Collection,
     Container,
-    Hashable,
     Iterable,
     Iterator,
     Mapping,
@@ -26,13 +30,14 @@ from collections.abc import (
 from dataclasses import fields, is_dataclass
 from enum import Enum
 from functools import partial
-from itertools import compress, count
-from operator import is_, is_not
+from itertools import accumulate, chain, compress, count, islice, repeat
+from operator import is_, is_not, ne
 from types import FunctionType, MethodType, ModuleType
 from typing import Any
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError
+from raft_lab.base.shared_map import MAX_SHARED_CHANGES
 from raft_lab.base.values import ABSENT, FrozenDict, FrozenList, FrozenMap, FrozenSet, freeze, is_same
 
 frozendict: Any = getattr(builtins, "frozendict", FrozenMap)  # Python 3.15 has added it
@@ -52,6 +57,11 @@ _USUAL_FACTORIES = (bool, int, float, str, bytes, tuple, list, set, frozenset, d
 _COLLECTIONS = (Mapping, MappingView, MutableSequence, MutableSet)
 _CONSTANTS = (int, float, str, bytes, Enum, BaseException, type, FunctionType, ModuleType, partial)
 """These have attributes, or their subclasses have. But programs treat them as constants."""
+_STORED_AS: dict[type, type] = {list: FrozenList, dict: FrozenMap, set: FrozenSet, tuple: tuple}
+_CHANGEABLE = (list, set, dict)
+_WITH_PARTS = (*_CHANGEABLE, tuple, frozendict)
+_TRUE_BYTE = re.compile(b"\x01")
+_FEW = 16  # so few items are quicker to handle one by one
 _ADVICE = (
     "Use numbers, strings, tuples, frozen dataclasses, lists, sets, dicts, Counter, defaultdict or OrderedDict instead"
 )
@@ -102,7 +112,7 @@ def _check_constants(items: Collection[Any], known: Container[Any] = ()) -> None
 
 def _stored_set(value: Set[Any], old: object) -> FrozenSet[Any]:
     before: FrozenSet[Any] = old if type(old) is FrozenSet else FrozenSet()
-    if before is old and set(map(id, before)) == set(map(id, value)):
+    if before is old and len(before) == len(value) and set(map(id, before)) == set(map(id, value)):
         return before
     _check_constants(value, before)
     return FrozenSet(value)
@@ -110,29 +120,112 @@ def _stored_set(value: Set[Any], old: object) -> FrozenSet[Any]:
 
 def _stored_list(value: Sequence[Any], old: object) -> FrozenList[Any]:
     before: FrozenList[Any] = old if type(old) is FrozenList else FrozenList()
-    kept = count_identical(before, value) if before.is_flat else 0
-    rest = value[kept:]
-    items = [stored(item, before[place] if place < len(before) else ABSENT) for place, item in enumerate(rest, kept)]
-    if before is old and len(before) == len(value) and all(map(is_, before[kept:], items)):
+    items = list(before[: len(value)])
+    items += repeat(ABSENT, len(value) - len(items))
+    changes = _stored_changes(value, items)
+    if before is old and len(before) == len(value) and not changes:
         return before
-    result = FrozenList(before[:kept] + tuple(items))
-    result.is_flat = all(map(is_, items, rest))
+    for place, item in changes.items():
+        items[place] = item
+    result = FrozenList(items)
+    result.is_flat = _are_flat(changes.values() if before.is_flat else items)
     return result
 
 
 def _stored_dict(value: Mapping[Any, Any], old: object) -> FrozenMap[Any, Any]:
     before = old if isinstance(old, FrozenMap) else FrozenMap()
-    items = {
-        key: item if type(item) in _ATOMS else stored(item, before.get(key, ABSENT)) for key, item in value.items()
-    }
-    _check_constants(value, before)
-    form = _form_of(value)
-    has_same_items = len(before) == len(items) and all(map(is_, before.values(), items.values()))
-    if before is old and has_same_items and all(map(is_, before, items)) and is_same(getattr(old, "form", ()), form):
+    keys, values, form = list(value), list(value.values()), _form_of(value)
+    keeps_all_keys = len(before) <= len(keys) and all(map(is_, before, keys))
+    if keeps_all_keys:
+        olds = [*before.values(), *repeat(ABSENT, len(keys) - len(before))]
+    else:
+        olds = list(map(before.get, keys, repeat(ABSENT)))
+    changes = _stored_changes(values, olds)
+    _check_constants(keys[len(before) :] if keeps_all_keys else keys, before)
+    extends_old = before is old and keeps_all_keys and is_same(getattr(old, "form", ()), form)
+    if extends_old and not changes:
         return before
-    result = FrozenDict(items, form) if form else FrozenMap(items)
-    result._is_flat = all(map(is_, items.values(), value.values()))
+    if extends_old and not form and len(changes) <= MAX_SHARED_CHANGES:
+        result = before
+        for place, item in changes.items():
+            result = result.with_item(keys[place], item)
+    else:
+        items = dict(before) if keeps_all_keys else dict(zip(keys, olds, strict=True))
+        items.update({keys[place]: item for place, item in changes.items()})
+        result = FrozenDict(items, form) if form else FrozenMap(items)
+    result._is_flat = _are_flat(changes.values() if is_flat(before) else result.values())
     return result
+
+
+def is_flat(items: FrozenMap[Any, Any]) -> bool:
+    """Return whether a stored dict is flat. One from a file or from a `ChangeLog` does not know that at first."""
+    if not hasattr(items, "_is_flat"):
+        items._is_flat = _are_flat(items.values())
+    return items._is_flat
+
+
+def _are_flat(items: Collection[Any]) -> bool:
+    """Return whether there is no list, set or dict in these stored values."""
+    if not _has_collections(items):
+        return True
+    for item in items:
+        if isinstance(item, FrozenList | FrozenSet | FrozenMap) or (isinstance(item, tuple) and not _are_flat(item)):
+            return False
+    return True
+
+
+def _stored_changes(values: Sequence[Any], olds: Sequence[Any]) -> dict[int, Any]:
+    """Store each value that differs from the old one in its place. Return them by their places, in ascending order."""
+    changes = {}
+    for place in _places_that_may_differ(values, olds):
+        item = stored(values[place], olds[place])
+        if item is not olds[place]:
+            changes[place] = item
+    return changes
+
+
+def _places_that_may_differ(values: Sequence[Any], olds: Sequence[Any]) -> list[int]:
+    """Return places in ascending order. In all others, the value is just what `thawed` makes of the old one."""
+    are_other_objects = bytes(map(is_not, values, olds))  # bytes are much quicker to search than a list
+    if are_other_objects.count(1) <= _FEW:
+        return [match.start() for match in _TRUE_BYTE.finditer(are_other_objects)]
+    kinds = list(map(type, values))
+    suspects: list[int] = []
+    for kind in set(compress(kinds, are_other_objects)):
+        are_chosen = list(map(is_, kinds, repeat(kind)))
+        if kind not in _STORED_AS:
+            suspects += compress(compress(count(), are_chosen), compress(are_other_objects, are_chosen))
+            continue
+        places = list(compress(count(), are_chosen))
+        found = _collections_that_may_differ(kind, list(compress(values, are_chosen)), list(compress(olds, are_chosen)))
+        suspects += (places[number] for number in found)
+    return sorted(suspects)
+
+
+def _collections_that_may_differ(kind: type, values: list[Any], olds: list[Any]) -> set[int]:
+    """Do the same as `_places_that_may_differ`, for collections of one class. This uses the two lists up."""
+    suspects: set[int] = set()
+
+    def set_aside(differences: Iterable[object]) -> None:
+        for place in list(compress(count(), differences)):
+            suspects.add(place)
+            values[place] = olds[place] = kind()
+
+    set_aside(map(is_not, map(type, olds), repeat(_STORED_AS[kind])))
+    lengths = list(map(len, values))
+    set_aside(map(ne, lengths, map(len, olds)))
+    # Now their items line up. If an equal set has another order, it is only suspected in vain.
+    inner = _places_that_may_differ(_all_items(values), _all_items(olds))
+    if kind is dict:
+        inner += _places_that_may_differ(_all_items(map(dict.values, values)), _all_items(map(dict.values, olds)))
+    if inner:
+        ends = list(accumulate(map(len, values)))
+        suspects.update(bisect_right(ends, place) for place in inner)
+    return suspects
+
+
+def _all_items(collections: Iterable[Iterable[Any]]) -> list[Any]:
+    return list(chain.from_iterable(collections))
 
 
 def _form_of(value: Mapping[Any, Any]) -> tuple[Any, ...]:
@@ -153,13 +246,60 @@ def _default_of(factory: Callable[[], Any]) -> Any:
     variables = [cell.cell_contents for cell in getattr(factory, "__closure__", None) or ()]
     are_constants = all(type(one) in (*_ATOMS, tuple, frozenset) or callable(one) for one in variables)
     sees_changes = isinstance(factory, MethodType) or not are_constants
-    default = stored(factory())
-    if sees_changes or not is_same(default, stored(factory())):
+    one, other = factory(), factory()
+    default = stored(one)
+    if sees_changes or not is_same(default, stored(other)):
         raise CannotBeKept(
             "a server can keep a defaultdict only if its default is always the same, as in defaultdict(list) or "
             "defaultdict(lambda: 1). Use a dict and its method setdefault instead"
         )
+    refuse_shared_parts({"a defaultdict's default": one, "its next default": other})
     return default
+
+
+def refuse_shared_parts(values: Mapping[str, Any]) -> None:
+    """Refuse values, given by their names, that have one list, set or dict in two places. `thawed` would make two.
+
+    Raises:
+        HandlerError: there is such a part.
+    """
+    ids: set[int] = set()
+    level = list(values.values())
+    while kinds := {kind for kind in set(map(type, level)) - _ATOMS if issubclass(kind, _WITH_PARTS)}:
+        next_level: list[Any] = []
+        for kind in kinds:
+            parts = list(compress(level, map(is_, map(type, level), repeat(kind))))
+            if _is_changeable(kind):
+                expected = len(ids) + len(parts)
+                ids.update(map(id, parts))
+                if len(ids) < expected:
+                    _name_shared_part(values.items(), {})
+            if issubclass(kind, Mapping):
+                next_level += chain.from_iterable(map(kind.values, parts))
+            elif not issubclass(kind, set):
+                next_level += chain.from_iterable(parts)
+        level = next_level
+
+
+def _is_changeable(kind: type) -> bool:
+    return issubclass(kind, _CHANGEABLE) and not issubclass(kind, FrozenMap)
+
+
+def _name_shared_part(values: Iterable[tuple[str, Any]], names: dict[int, str]) -> None:
+    """Raise the error for the first part that occurs again. `names` has those so far, by their ids."""
+    for name, value in values:
+        if id(value) in names:
+            kind = next(kind.__name__ for kind in _CHANGEABLE if isinstance(value, kind))
+            raise CannotBeKept(
+                f"{names[id(value)]:.100} and {name:.100} are the same {kind}, but a server cannot keep one {kind} in "
+                f"two places. Give each place its own {kind}, with .copy() or with a comprehension such as "
+                "{key: [] for key in keys}"
+            )
+        if isinstance(value, Mapping | list | tuple):
+            items = value.items() if isinstance(value, Mapping) else enumerate(value)
+            _name_shared_part(((f"{name}[{key!r}]", item) for key, item in items), names)
+        if _is_changeable(type(value)):
+            names[id(value)] = name
 
 
 def _can_change(value: Any) -> bool:
@@ -177,7 +317,7 @@ def thawed(value: Any) -> Any:
     """Undo `stored`. The result has its own lists, sets and dicts, which the user's code may change."""
     kind = type(value)
     if kind is FrozenList:
-        return list(value if value.is_flat else map(thawed, value))
+        return list(value if value.is_flat else _all_thawed(value))
     if kind is FrozenSet:
         return set(value)
     if kind is FrozenMap:
@@ -195,9 +335,40 @@ def thawed(value: Any) -> Any:
 
 
 def _thawed_items(items: FrozenMap[Any, Any]) -> dict[Any, Any]:
-    if getattr(items, "_is_flat", False) or not _has_collections(items.values()):
-        return dict(items)
-    return {key: thawed(item) for key, item in items.items()}
+    result = dict(items)
+    if not is_flat(items):
+        result.update(zip(items, _all_thawed(items.values()), strict=True))
+    return result
+
+
+def _all_thawed(items: Collection[Any]) -> Iterable[Any]:
+    """Thaw each of these items. If that would change none of them, this may return the collection itself."""
+    if len(items) <= _FEW:
+        return map(thawed, items)
+    kinds = set(map(type, items))
+    if not any(issubclass(kind, (tuple, FrozenMap, FrozenSet)) for kind in kinds):
+        return items
+    if len(kinds) == 1:
+        return _thawed_together(kinds.pop(), items)
+    kind_of_each = list(map(type, items))
+    copies = {kind: iter(_all_thawed(list(compress(items, map(is_, kind_of_each, repeat(kind)))))) for kind in kinds}
+    return map(next, map(copies.__getitem__, kind_of_each))
+
+
+def _thawed_together(kind: type, collections: Collection[Any]) -> Iterable[Any]:
+    """Thaw many collections of one class."""
+    if kind is FrozenSet:
+        return map(set, collections)
+    if kind is FrozenDict:
+        return map(thawed, collections)
+    inner = _all_items(map(dict.values, collections) if kind is FrozenMap else collections)
+    copies = _all_thawed(inner)
+    if kind is FrozenMap:
+        return map(dict, collections if copies is inner else map(zip, collections, repeat(iter(copies))))
+    if kind is FrozenList:
+        parts = collections if copies is inner else map(islice, repeat(iter(copies)), map(len, collections))
+        return map(list, parts)
+    return collections if copies is inner else map(thawed, collections)
 
 
 def _has_collections(items: Iterable[object]) -> bool:
@@ -227,17 +398,7 @@ def special_dict(items: Mapping[Any, Any], form: object) -> FrozenDict[Any, Any]
     return FrozenDict(items, form)
 
 
-def count_identical(one: Sequence[object], other: Sequence[object]) -> int:
+def count_identical(one: Collection[object], other: Collection[object]) -> int:
     """Return how many items at the beginning of both are the very same objects."""
     places_that_differ = compress(count(), map(is_not, one, other))
     return next(places_that_differ, min(len(one), len(other)))
-
-
-def key_order(value: Any) -> tuple[Hashable, ...]:
-    """Return the keys of all dicts in a stored value, in order. Code can see that order, but `==` ignores it."""
-    if isinstance(value, FrozenMap):
-        inner = () if getattr(value, "_is_flat", False) else value.values()
-        return (*value, *(key for item in inner for key in key_order(item)))
-    if isinstance(value, tuple):
-        return tuple(key for item in value for key in key_order(item))
-    return ()

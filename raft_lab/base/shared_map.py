@@ -7,16 +7,17 @@ Code that runs at every step can avoid that copy: it reads `_stored_NAME`, and c
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Hashable, Iterator, Mapping
 from dataclasses import fields
-from operator import attrgetter
+from itertools import compress, filterfalse, repeat
+from operator import attrgetter, is_not
 from typing import Any
 
 from raft_lab.base.change_log import ChangeLog, TagsOf
 from raft_lab.base.quick_methods import use_quick_methods
 from raft_lab.base.values import ABSENT, MAX_COPIED_ITEMS, FrozenMap, is_same
 
-_MAX_SHARED_CHANGES = 8  # each of them costs one temporary copy
+MAX_SHARED_CHANGES = 8  # each of them costs one temporary copy
 
 
 class SharedMap[K, V](Mapping[K, V]):
@@ -126,8 +127,10 @@ def sharing_items(old: Any, new: Any) -> Any:
     """Return `new`. If both are large maps that differ in few items, return an equal map that stores only these."""
     if new is old or type(old) is not FrozenMap or type(new) is not FrozenMap or len(old) <= MAX_COPIED_ITEMS:
         return new
-    changed, removed = changed_keys(old, new), old.keys() - new.keys()
-    if len(changed) + len(removed) > _MAX_SHARED_CHANGES:
+    if _shared_form(new) is not None:
+        return new
+    changed, removed = changed_keys(old, new), list(filterfalse(new.__contains__, old))
+    if len(changed) + len(removed) > MAX_SHARED_CHANGES:
         return new
     shared = old
     for key in removed:
@@ -139,11 +142,17 @@ def sharing_items(old: Any, new: Any) -> Any:
 
 def changed_keys[K, V](old: Mapping[K, V], new: Mapping[K, V]) -> list[K]:
     """Return the keys that `new` has gained, or that have another object as their value than in `old`."""
-    candidates: Iterable[K] = new
     before, after = _shared_form(old), _shared_form(new)
-    if before is not None and after is not None and before._log is after._log:
-        candidates = dict.fromkeys(after._log.keys_between(before._version, after._version))
+    if before is None or after is None or before._log is not after._log:
+        return list(compress(new, map(is_not, new.values(), map(old.get, new, repeat(ABSENT)))))
+    candidates = dict.fromkeys(after._log.keys_between(before._version, after._version))
     return [key for key in candidates if key in new and new[key] is not old.get(key, ABSENT)]
+
+
+def is_same_version(one: Any, other: Any) -> bool:
+    """Return whether two values are large maps that are stored as the same version. Then one can replace the other."""
+    first, second = _shared_form(one), _shared_form(other)
+    return first is not None and second is not None and (first._log, first._version) == (second._log, second._version)
 
 
 def count_tagged[K, V](items: Mapping[K, V], tags_of: TagsOf, tag: Hashable) -> int:

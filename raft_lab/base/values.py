@@ -328,6 +328,8 @@ def _have_same_types(one: Any, other: Any) -> bool:
         other_objects = compress(zip(one, other, strict=False), map(is_not, one, other))  # long lists share most items
         return all(_have_same_types(*pair) for pair in other_objects)
     if isinstance(one, frozenset | set):
+        if {*map(type, one), *map(type, other)} in ({str}, {int}):
+            return True
         return sorted(map(repr, one)) == sorted(map(repr, other))
     if isinstance(one, dict):
         has_same_form = kind is not FrozenDict or is_same(one.form, other.form)  # type: ignore[attr-defined]

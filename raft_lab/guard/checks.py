@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError
-from raft_lab.base.own_data import stored
+from raft_lab.base.own_data import refuse_shared_parts, stored
 from raft_lab.base.values import NEVER, freeze
 from raft_lab.guard.spelling import closest
 from raft_lab.raft.clients import Clients
@@ -88,6 +88,21 @@ def check_declaration(cls: type[Core]) -> None:
                 f"{cls.__name__} declares {name!r}, but every server already has a {name}: choose another name"
             )
         stored(first_value)  # raises if a server cannot keep it
+    refuse_shared_parts(_first_values(cls))
+
+
+def _first_values(cls: type[Core]) -> dict[str, Any]:
+    """Return the first values of the fields and the data that a class declares or inherits, by their names in code."""
+    values = {"first_data": getattr(cls, "first_data", None)}
+    for base in reversed(cls.__mro__):
+        for kind in ("durable", "volatile"):
+            values |= {f"self.{name}": value for name, value in vars(base).get(kind, {}).items()}
+    return values
+
+
+def own_fields(server: Core) -> dict[str, Any]:
+    """Return the values of the fields that a server's class declares, by their names in code."""
+    return {f"self.{name}": vars(server).get(name) for name in (*server.durable, *server.volatile)}
 
 
 def _takes_self(method: object) -> bool:
@@ -104,6 +119,8 @@ def check_results(server: Core, name_before: str) -> None:
     for message in server._outbox:
         _check_message(server, message)
     freeze(server.role)  # raises if a part of it is not a value
+    if server.durable or server.volatile:
+        refuse_shared_parts(own_fields(server))
 
 
 def _explain_undeclared(cls: type[Core], field: str) -> str:

@@ -28,6 +28,32 @@ class Diary(Server):
         data["notes"].append(op)
         return data, len(data["notes"])
 
+class Table(Server):
+    def apply(self, data, op):
+        data[op] = 1
+        return data, "OK"
+
+class Lists(Server):
+    def apply(self, data, op):
+        data.setdefault(op, []).append(1)
+        return data, "OK"
+
+class Records(Server):
+    first_data = dict(orders=[])
+
+    def apply(self, data, op):
+        data["orders"].append(dict(name=op, seats=2))
+        return data, "OK"
+
+class Members(Server):
+    first_data = dict(members=set())
+
+    def apply(self, data, op):
+        data["members"].add(op)
+        return data, "OK"
+
+PROGRAMS = (Diary, Table, Lists, Records, Members)
+
 def run(count):
     asked = []
     {setup}
@@ -54,11 +80,11 @@ with tempfile.TemporaryDirectory() as folder:
     cluster, asked = run(3)  # imports modules, and fills caches
     ask(asked)
     cluster.save(file)
-    Cluster.load(file, Diary)
+    Cluster.load(file, *PROGRAMS)
     cluster, asked = measured(run, {count})
     measured(ask, asked)
     measured(cluster.save, file)
-    assert not measured(lambda file: Cluster.load(file, Diary), file).differs
+    assert not measured(lambda file: Cluster.load(file, *PROGRAMS), file).differs
     print(os.path.getsize(file) / 1e6)
 """
 ELECT = "cluster.run_until(leader=True)"
@@ -73,6 +99,12 @@ class Run(NamedTuple):
     work: str
     end: str = "pass"
     answer: str = ""
+
+
+def own_program(server: str) -> Run:
+    """Return a run in which each command adds to the data of a user's own `apply`."""
+    setup = f"cluster = Cluster(3, seed=seed, server={server}); {ELECT}"
+    return Run(150, setup, "cluster.propose(f'note {n}'); cluster.run(25)")
 
 
 RUNS = {
@@ -98,6 +130,10 @@ RUNS = {
     "list": Run(
         100, f"cluster = Cluster(3, seed=seed, server=Diary); {ELECT}", "cluster.propose(f'note {n}'); cluster.run(50)"
     ),
+    "dict": own_program("Table"),
+    "lists": own_program("Lists"),
+    "records": own_program("Records"),
+    "set": own_program("Members"),
     "servers": Run(3, "cluster = Cluster(min(count, 25), seed=seed)", "pass", end="cluster.run(2000)"),  # 3 and 25
     "store": Run(40, STORE, "store.put(f'k{n}', 'v'); store.get(f'k{n // 2}')"),
     "pods": Run(25, "pods = Electors(3, seed=seed); cluster = pods.cluster", "pods.run(seconds=1)"),

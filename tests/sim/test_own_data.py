@@ -1,6 +1,7 @@
 """A user's fields and data keep their types and their order from step to step, and in files. Or they are refused."""
 
 import builtins
+import copy
 import itertools
 import pickle
 import random
@@ -181,6 +182,124 @@ def test_what_could_not_come_back_is_refused_in_the_step_that_stores_it(make):
         cluster.propose("go")
 
 
+SHARED = {
+    "one list under two keys": lambda: dict.fromkeys("ab", []),  # noqa: RUF024  that is the mistake
+    "one list in three rows": lambda: [[0]] * 3,
+    "one set in two tuples": lambda: [(shared := set(),), Pair("x", shared)],
+    "one dict at two depths": lambda: [shared := {}, Counter(a=[shared])],
+    "one list in a FrozenMap": lambda: FrozenMap(a=(shared := []), b=shared),
+    "a default that is always one list": lambda: defaultdict(lambda shared=[]: shared),
+}
+
+
+@pytest.mark.parametrize("make", SHARED.values(), ids=SHARED)
+def test_one_list_in_two_places_is_refused(make):
+    class InAField(Server):
+        volatile = {"kept": None}
+
+        def on_election_timeout(self):
+            self.kept = make()
+
+    class InTheData(Server):
+        def apply(self, data, op):
+            return {"kept": make()}, None
+
+    with pytest.raises(HandlerError, match="in two places"):
+        Cluster(1, server=InAField).timeout("S1")
+    cluster = Cluster(1, server=InTheData)
+    cluster.timeout("S1")
+    with pytest.raises(HandlerError, match="in two places"):
+        cluster.propose("go")
+    for declaration in ("durable", "volatile", "first_data"):
+        with pytest.raises(HandlerError, match="in two places"):
+            Cluster(1, server=type("Declared", (InTheData,), {declaration: {"kept": make()}}))
+
+
+def test_two_fields_and_the_data_cannot_share_a_list():
+    class Sharing(Server):
+        durable = {"all": []}
+        volatile = {"mine": []}
+
+        def on_heartbeat_timeout(self):
+            self.mine = self.all
+
+        def apply(self, data, op):
+            return {"all": self.all}, None
+
+    cluster = Cluster(1, server=Sharing)
+    cluster.timeout("S1")
+    with pytest.raises(HandlerError, match=r"self\.all and self\.mine are the same list"):
+        cluster.heartbeat("S1")
+    with pytest.raises(HandlerError, match=r"data\['all'\] and self\.all are the same list"):
+        cluster.propose("go")
+    with pytest.raises(HandlerError, match="in two places"):
+        type("Heir", (Sharing,), {"volatile": {"other": Sharing.durable["all"]}})
+
+
+def test_a_page_keeps_one_list_in_two_places():
+    class Mine(Raft):
+        def __init__(self, *arguments):
+            super().__init__(*arguments)
+            self.rows = [[]] * 2
+            self.first = self.rows[0]
+
+        def on_election_timeout(self):
+            self.first.append(1)
+            self.current_term = len(self.rows[1])
+
+    cluster = Cluster(3, server=as_server(Mine))
+    cluster.timeout("S1"), cluster.timeout("S1")
+    assert cluster["S1"].current_term == 2
+
+
+USES_OF_LARGE_DATA = {
+    "an item": lambda data: data[1].append(2),
+    "get": lambda data: data.get(1).append(2),
+    "setdefault": lambda data: data.setdefault(1, []).append(2),
+    "pop": lambda data: data.pop(1).append(2),
+    "popitem": lambda data: data.popitem()[1].append(2),
+    "values": lambda data: [row.append(2) for row in data.values()],
+    "items": lambda data: [row.append(key) for key, row in data.items()],
+    "dict": lambda data: dict(data)[1].append(2),
+    "stars": lambda data: {**data}[1].append(2),
+    "copy": lambda data: data.copy()[1].append(2),
+    "deepcopy": lambda data: copy.deepcopy(data)[1].append(2),
+    "left union": lambda data: (data | {})[1].append(2),
+    "right union": lambda data: ({} | data)[1].append(2),
+    "a move": lambda data: data.update(moved=data.pop(1)),
+}
+
+
+@pytest.mark.parametrize("use", USES_OF_LARGE_DATA.values(), ids=USES_OF_LARGE_DATA)
+def test_large_data_behaves_as_in_plain_python(use):
+    expected = {key: [1] for key in range(70)}
+
+    class Large(Server):
+        first_data = copy.deepcopy(expected)
+
+        def apply(self, data, op):
+            use(data)
+
+    cluster = Cluster(1, server=Large)
+    cluster.timeout("S1")
+    cluster.propose("go")
+    use(expected)
+    assert described(thawed(cluster["S1"].machine.data)) == described(expected)
+
+
+def test_large_data_cannot_share_a_list_either():
+    class Large(Server):
+        first_data = {key: [] for key in range(70)}
+
+        def apply(self, data, op):
+            data["twin"] = data[1]
+
+    cluster = Cluster(1, server=Large)
+    cluster.timeout("S1")
+    with pytest.raises(HandlerError, match="in two places"):
+        cluster.propose("go")
+
+
 def test_a_search_tells_states_apart_that_differ_only_in_an_order():
     class Rotating(Server):
         volatile = {"turns": {"a": 1, "b": 1, "c": 1}}
@@ -236,3 +355,20 @@ def test_any_value_comes_back_from_a_step_a_file_and_the_grader_whatever_was_the
     for again in (new, from_a_file, from_the_grader):
         assert described(thawed(again)["x"]) == described(value)
     assert is_same(old, new) == (described(before) == described(value))
+
+
+@pytest.mark.slow
+@settings(max_examples=200, derandomize=True, deadline=None, database=None)
+@given(st.lists(VALUES, min_size=1, max_size=3), VALUES, st.integers(0, 59))
+def test_one_change_among_many_collections_is_found(examples, value, place):
+    def fresh(example):
+        return thawed(stored(example))
+
+    rows = [fresh(examples[number % len(examples)]) for number in range(60)]
+    old = stored(rows)
+    assert described(thawed(old)) == described(rows)
+    rows = thawed(old)
+    rows[place] = value
+    new = stored(rows, old)
+    assert described(thawed(new)) == described(rows)
+    assert described(thawed(patched(old, patch_between(old, new, Encoder())))) == described(rows)

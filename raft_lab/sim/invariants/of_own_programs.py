@@ -69,7 +69,7 @@ def _when_repeated(change: Change, world: World) -> _Drifts:
 
 def _differ(one: object, other: object) -> bool:
     """Return whether two values are unequal, and also look different. NaN does not even equal itself."""
-    return one != other and repr(one) != repr(other)
+    return one is not other and one != other and repr(one) != repr(other)
 
 
 def _difference(one: State, other: State) -> str:

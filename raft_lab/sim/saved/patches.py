@@ -6,10 +6,12 @@
 {"without": […], "with": [[key, patch], …]}     a dict. A key that is in both moves to the end.
 """
 
+from itertools import chain, compress, filterfalse, repeat
+from operator import is_not
 from typing import Any
 
 from raft_lab.base.own_data import count_identical
-from raft_lab.base.shared_map import sharing_items
+from raft_lab.base.shared_map import MAX_SHARED_CHANGES, sharing_items
 from raft_lab.base.values import ABSENT, FrozenDict, FrozenList, FrozenMap, FrozenSet, is_same
 from raft_lab.sim.saved.own_values import Encoder
 from raft_lab.sim.saved.values import decode
@@ -32,17 +34,22 @@ def patch_between(old: Any, new: Any, own: Encoder) -> dict[str, Any]:
 def _patch_of_dict(old: FrozenMap[Any, Any], new: FrozenMap[Any, Any], own: Encoder) -> dict[str, Any]:
     kept = _kept_in_order(old, new)
     changes = []
-    for key, item in new.items():
-        before = kept.get(key, ABSENT)
-        if before is not item and not is_same(before, item):
+    are_other_objects = map(is_not, new.values(), chain(kept.values(), repeat(ABSENT)))
+    for key in compress(new, are_other_objects):
+        before, item = kept.get(key, ABSENT), new[key]
+        if not is_same(before, item):
             changes.append([own(key), patch_between(before, item, own)])
-    return {"without": [own(key) for key in old if key not in kept], "with": changes}
+    removed = () if kept is old else filterfalse(kept.__contains__, old)
+    return {"without": [own(key) for key in removed], "with": changes}
 
 
 def _kept_in_order(old: FrozenMap[Any, Any], new: FrozenMap[Any, Any]) -> dict[Any, Any]:
     """Return the old items of the keys with which `new` begins, as long as these are in their old order."""
     if is_same(tuple(old), tuple(new)[: len(old)]):  # as usual
         return old
+    remaining = tuple(filter(new.__contains__, old))
+    if is_same(remaining, tuple(new)[: len(remaining)]):  # none has moved
+        return dict(zip(remaining, map(old.__getitem__, remaining), strict=True))
     kept = {}
     later_keys = iter(old)
     for key in new:
@@ -62,11 +69,20 @@ def patched(old: Any, patch: Any) -> Any:
         case {"without": removed, "add": added}:
             return FrozenSet(old - decode(removed, frozenset[Any]) | decode(added, frozenset[Any]))
         case {"without": removed, "with": changes}:
-            items = dict(old)
-            for key in decode(removed, tuple[Any, ...]):
-                del items[key]
-            for encoded_key, change in changes:
-                key = decode(encoded_key, Any)
-                items[key] = patched(items.get(key, ABSENT), change)
-            return FrozenDict(items, old.form) if type(old) is FrozenDict else sharing_items(old, FrozenMap(items))
+            return _patched_dict(old, decode(removed, tuple[Any, ...]), changes)
     raise ValueError(f"{patch!r:.200} is no change of a value")
+
+
+def _patched_dict(old: Any, removed: tuple[Any, ...], changes: list[Any]) -> Any:
+    if type(old) is FrozenMap and not removed and len(changes) <= MAX_SHARED_CHANGES:  # as usual
+        for encoded_key, change in changes:
+            key = decode(encoded_key, Any)
+            old = old.with_item(key, patched(old.get(key, ABSENT), change))
+        return old
+    items = dict(old)
+    for key in removed:
+        del items[key]
+    for encoded_key, change in changes:
+        key = decode(encoded_key, Any)
+        items[key] = patched(items.get(key, ABSENT), change)
+    return FrozenDict(items, old.form) if type(old) is FrozenDict else sharing_items(old, FrozenMap(items))
