@@ -12,6 +12,7 @@ from raft_lab.course.copies.notebook_files import source_of
 from raft_lab.course.copies.shipped import shipped_code
 from raft_lab.course.copies.working_copy import WorkingCopy
 from raft_lab.course.progress.outline import stops
+from raft_lab.view.lab.encoding.frames import frame
 
 pytestmark = pytest.mark.slow
 
@@ -43,6 +44,15 @@ def test_an_earlier_copy_gets_the_signposts_and_free_play(tmp_path):
     assert [name for name in (*SIGNPOSTS, FREE_PLAY) if not (tmp_path / "copy" / name).is_file()] == []
 
 
+@pytest.mark.parametrize(
+    ("cell", "name"), [("free-lab", "cluster"), ("free-split-lab", "split"), ("free-rule-lab", "broken")]
+)
+def test_each_lab_of_free_play_is_a_shop_with_customers(cell, name):
+    shown = frame(made_by(cell)[name].now)
+    assert "shop" in shown
+    assert shown["clients"]["Ben"]["is_customer"]
+
+
 def test_the_third_crash_is_one_too_many():
     cluster = made_by("free-lab")["cluster"]
     for has_new_leader in (True, True, False):
@@ -51,25 +61,27 @@ def test_the_third_crash_is_one_too_many():
         assert bool(cluster.leader) == has_new_leader
 
 
-def test_the_leader_that_is_cut_off_loses_its_command():
+def test_the_leader_that_is_cut_off_loses_bens_order():
     split = made_by("free-split-lab")["split"]
     old = split.leader
-    split.propose("lost")
+    split.propose("buy 14 Ben")
     split.run(2000)
     assert split.leader != old
-    assert "lost" in [getattr(entry.value, "op", "") for _, entry in split[old].log]
+    assert "buy 14 Ben" in [getattr(entry.value, "op", "") for _, entry in split[old].log]
     split.heal()
     split.run(2000)
-    assert "lost" not in [getattr(entry.value, "op", "") for _, entry in split[old].log]
+    assert "buy 14 Ben" not in [getattr(entry.value, "op", "") for _, entry in split[old].log]
 
 
-def test_without_the_rule_the_recipe_loses_a_committed_command():
+def test_without_the_rule_the_recipe_sells_a_seat_twice():
     broken = made_by("free-rule-lab")["broken"]
     follower = "S1" if broken.leader != "S1" else "S2"
     broken.crash(follower)
-    broken.propose("sale")
+    broken.propose("buy 14 Ben")
     broken.run(500)
     broken.restart(follower)
     broken.timeout(follower)
     broken.run(500)
-    assert broken.violations
+    broken.propose("buy 14 Cleo")
+    broken.run(500)
+    assert "One Ticket per Seat" in [violation.invariant for _, violation in broken.violations]
