@@ -80,10 +80,11 @@ class Timed(Shown):
                 return
         raise AssertionError("the widget does not come to rest")
 
-    def wait(self, ms: int) -> None:
-        """Let some time pass, for a run that does not end by itself."""
-        for _ in range(ms // _TICK_MS):
-            self._exchange("wait", _BUSY, _TICK_MS, _PAINT_EVERY_MS)
+    def wait(self, ms: int, paint_every_ms: int = _PAINT_EVERY_MS) -> None:
+        """Let some time pass, for a run that does not end by itself. A busy browser paints less often."""
+        tick_ms = max(_TICK_MS, paint_every_ms)
+        for _ in range(ms // tick_ms):
+            self._exchange("wait", _BUSY, tick_ms, paint_every_ms)
 
     def stays(self) -> list[Stay]:
         """Return all texts so far, in the order in which they appeared."""

@@ -1,4 +1,4 @@
-"""No text of a Raft lab goes away by itself before it can be read."""
+"""No text of a Raft lab goes away by itself before it can be read, and none lags behind the picture."""
 
 from collections.abc import Iterator
 
@@ -7,6 +7,7 @@ import pytest
 from browser.driver import Browser, Page
 from raft_lab import Cluster
 from raft_lab.course.scenes import replication
+from raft_lab.view.lab.encoding.marks import marks
 from raft_lab.view.lab.widget import Lab
 from view.gallery import first_of_each_kind, widgets_of
 from view.pace import Stay, Timed, page_with_stopped_clock
@@ -18,6 +19,16 @@ LEADS_ON = """
     .rl-tour:not([data-ended]) .rl-strip-button:visible,
     .rl-main:not([aria-disabled]):text-matches("^(Next|Find out|Check|Back to the lab)$"):visible
 """
+WITH_LATE_TIMERS = """(lateMs) => {
+  window.punctualTimeout ??= setTimeout;
+  window.setTimeout = (call, ms = 0) => punctualTimeout(call, ms + lateMs);
+}"""
+NOTE_LAST_HEADLINES = """(root) => {
+  window.lastHeadlines = {};
+  const note = () => lastHeadlines[root.dataset.step] = root.querySelector(".rl-headline").textContent;
+  new MutationObserver(note).observe(root, { subtree: true, childList: true, characterData: true, attributes: true });
+}"""
+WORDS_OF_MARKS = {"election": "starts an election", "leader": "becomes the leader", "commit": "commits"}
 
 
 @pytest.fixture(scope="module")
@@ -82,6 +93,36 @@ def test_play_shows_only_headlines_and_the_whole_caption_once_it_stops(stopped_p
 
     assert reason.text_content() != ""
     assert any("election" in stay.text and stay.ms for stay in timed.stays())
+    assert timed.too_fast() == []
+
+
+@pytest.mark.parametrize(
+    ("speed", "late_ms", "paint_every_ms"),
+    [(1, 600, 125), (1, 1000, 1000), (8, 0, 125)],
+    ids=["late timers", "dropped frames", "high speed"],
+)
+def test_the_caption_of_play_keeps_up_with_the_picture(
+    stopped_page: Page, speed: float, late_ms: int, paint_every_ms: int
+) -> None:
+    cluster = Cluster(3, seed=4)
+    cluster.run(500)
+    cluster.crash(cluster.leader)
+    crash = cluster.now.id
+    timed = Timed(stopped_page, cluster.lab(show="ring", speed=speed))
+    timed.root.evaluate(NOTE_LAST_HEADLINES)
+    stopped_page.evaluate(WITH_LATE_TIMERS, late_ms)
+
+    timed.root.press(" ")
+    timed.wait(20_000 // speed + 4000, paint_every_ms)
+
+    stopped_page.evaluate("() => { window.setTimeout = punctualTimeout; }")
+    headlines = stopped_page.evaluate("lastHeadlines")
+    played = [step for step in cluster.now.path() if step.id > crash]
+    news = [(step.id, mark) for step in played for mark in marks(step) if mark in WORDS_OF_MARKS]
+    assert [mark for _, mark in news] == list(WORDS_OF_MARKS)
+    for step, mark in news:
+        first_seen = min(int(seen) for seen in headlines if int(seen) >= step)
+        assert WORDS_OF_MARKS[mark] in headlines[str(first_seen)], headlines
     assert timed.too_fast() == []
 
 

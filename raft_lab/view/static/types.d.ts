@@ -445,6 +445,7 @@ type News =
   | "steps" // the tape has changed
   | "play" // playing has started or stopped
   | "glide" // time has passed between two steps
+  | "due" // the time of the step on screen is over, so all of it must be painted now
   | "notice" // the notice has changed
   | "requests" // we have begun or stopped waiting for the kernel
   | "repaint"; // the same step looks different now

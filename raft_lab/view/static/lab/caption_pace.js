@@ -1,10 +1,14 @@
 /**
  * Keep captions from flashing by. While a run plays, the band tells the news, and each headline stays until the next one.
  * Other steps get their headline only if they stay on screen long enough to read it.
+ *
+ * Play tells news at once, and its picture waits for the reader. A live cluster cannot wait, so there the latest news
+ * does. News is looked up on the tape, because a lab does not paint every step.
  */
 
 import { readingMs } from "../common/reading.js";
-import { isNews } from "../run/key_steps.js";
+import { withNames } from "../common/short_names.js";
+import { isNews, wordsOf } from "../run/key_steps.js";
 import { NO_STEP } from "../run/tape.js";
 
 /** @typedef {import("../frame/caption.js").CaptionTexts} CaptionTexts */
@@ -26,6 +30,8 @@ export class CaptionPace {
   #missedNews;
   /** The headline that the reader was reading when the run stopped by itself, and the step at which it stopped. */
   #interrupted = SILENCE;
+  /** The step of the latest painting. */
+  #paintedStep = NO_STEP;
   #wasRunning = false;
   #timer = 0;
 
@@ -63,6 +69,7 @@ export class CaptionPace {
     else if (isRunning) this.#followRun(stepId, texts);
     else this.#rest(stepId, texts);
     this.#wasRunning = isRunning;
+    this.#paintedStep = stepId;
     const { headline, reason } = this.#shown;
     const note = this.#interrupted.headline ? `Before that: ${this.#interrupted.headline}` : texts.note;
     return { ...texts, headline, reason, note, isLoud: texts.isLoud && headline === texts.headline };
@@ -81,7 +88,10 @@ export class CaptionPace {
     const words = { stepId, headline };
     const isShown = stepId === this.#shown.stepId && headline === this.#shown.headline;
     if (!isShown && (isLoud || isNews(tape.step(stepId)))) this.#missedNews = words;
-    if (!isShown && this.#unreadMs <= 0) {
+    else this.#missedNews = this.#unpaintedNewsBefore(stepId) ?? this.#missedNews;
+    if (playing && this.#missedNews) {
+      this.#show(this.#missedNews);
+    } else if (!isShown && this.#unreadMs <= 0) {
       const hasTimeToRead = playing && player.stayMs() >= readingMs(headline);
       if (this.#missedNews) this.#show(this.#missedNews);
       else if (hasTimeToRead) this.#show(words);
@@ -90,7 +100,22 @@ export class CaptionPace {
     }
     if (this.#unreadMs <= 0) return;
     this.#timer = setTimeout(this.onRead, Math.ceil(this.#unreadMs));
-    player.awaitReader(this.#unreadMs + readingMs(this.#missedNews?.headline ?? ""));
+    player.awaitReader(this.#unreadMs);
+  }
+
+  /**
+   * Return the latest news among the steps that were skipped on the way to this one.
+   * @param {number} stepId
+   * @returns {StepWords | undefined}
+   */
+  #unpaintedNewsBefore(stepId) {
+    const { tape } = this.session;
+    if (this.#paintedStep === NO_STEP) return undefined;
+    for (let id = tape.step(stepId).parent; id > this.#paintedStep && tape.has(id); id = tape.step(id).parent) {
+      const step = tape.step(id);
+      if (isNews(step)) return { stepId: id, headline: withNames(tape.frame(id).servers, wordsOf(step).headline) };
+    }
+    return undefined;
   }
 
   get #showsNews() {

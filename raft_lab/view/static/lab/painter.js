@@ -59,6 +59,9 @@ export class Painter {
       case "glide":
         if (!this.#unfolding.isMessageArriving) this.lab.clusterPicture.glide(session.player.timeUs());
         break;
+      case "due":
+        this.#unfolding.finish(); // in a busy browser, its timers can be late
+        break;
       case "notice":
         this.lab.widgetFrame.showNotice(session.notice);
         break;

@@ -76,11 +76,11 @@ export class Player {
   }
 
   /**
-   * Bring no more news until the reader has had time for the last. At a higher speed, the reader gets less.
+   * Bring no more news until the reader has had time for the last. A higher speed shortens only the time in between.
    * @param {number} unreadMs
    */
   awaitReader(unreadMs) {
-    this.#readyAtMs = performance.now() + unreadMs / Math.max(1, this.session.speed);
+    this.#readyAtMs = performance.now() + unreadMs;
   }
 
   /** Return how long the current step stays on screen. */
@@ -129,7 +129,10 @@ export class Player {
     if (session.atTip && session.isKernelSilent) return session.pause();
 
     const overdueMs = nowMs - this.#shownSinceMs - this.stayMs();
-    if (overdueMs >= 0 && !this.#waitsForReader(nowMs)) this.#advance();
+    if (overdueMs >= 0 && this.#shownStep === session.cursor) {
+      session.notify("due"); // this can bring a headline, for which the reader needs time
+      if (!this.#waitsForReader(nowMs)) this.#advance();
+    }
     // The cursor has moved either just now, or since the last tick because the kernel has answered.
     if (this.#shownStep !== session.cursor) {
       this.#shownStep = session.cursor;
