@@ -61,3 +61,18 @@ def test_escape_leaves_a_widget_for_its_cell(open_notebook):
         notebook.page.keyboard.press("Escape")
 
         expect(cell).to_be_focused()
+
+
+def test_a_click_on_the_prompt_gives_the_keys_back_to_the_notebook(open_notebook):
+    notebook = open_notebook("from raft_lab.course.scenes import kubernetes\nkubernetes.the_whole_stack()")
+    cell = notebook.cell("cell-0")
+    prompt = cell.locator(".jp-InputPrompt")
+    first_run = prompt.inner_text()
+    cell.get_by_role("button", name="More").click()
+
+    prompt.click()
+
+    expect(cell).to_be_focused()
+    notebook.page.keyboard.press("Control+Enter")
+    expect(prompt).not_to_have_text(first_run)
+    notebook.await_idle()

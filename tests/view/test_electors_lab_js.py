@@ -368,7 +368,7 @@ def test_a_refusal_stays_until_something_else_is_asked_for(lab: LabPage) -> None
     lab.button("Next leader").click()
     lab.kernel_says(type="refused", text="pod-a leads and renews its lease")
     picture.told()
-    assert lab.text(".rl-alert") == "pod-a leads and renews its lease"
+    assert lab.text(".rl-alert") == "pod-a leads and renews its lease."
     lab.button("Run 1 s").click()
     assert lab.text(".rl-alert") == ""
 

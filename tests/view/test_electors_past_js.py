@@ -103,7 +103,7 @@ def test_a_refusal_leaves_the_user_at_the_time_on_screen(lab: LabPage) -> None:
     lab.button("More").click()
     lab.page.get_by_role("spinbutton").first.fill("900")
     picture.press(picture.pod("pod-a").get_by_role("button", name="Pause"))
-    assert lab.text(".rl-alert").startswith("a pause cannot last 900 s")
+    assert lab.text(".rl-alert").startswith("A pause cannot last 900 s")
     assert lab.page.locator(".rl-electors").get_attribute("data-shown") == before
 
 

@@ -125,6 +125,17 @@ def test_a_command_without_a_leader_gets_a_reason(laptop: Page) -> None:
     expect(shown.root.get_by_role("alert")).to_contain_text("There is no leader")
 
 
+@pytest.mark.parametrize(("seat", "beginning"), [("14", "There is no leader"), ("two words", "A seat")])
+def test_an_order_is_refused_in_whole_sentences(laptop: Page, seat: str, beginning: str) -> None:
+    shown = Shown(laptop, Cluster(3, server=Shop).lab())
+    shown.root.get_by_label("Seat", exact=True).fill(seat)
+
+    shown.press("Order", exact=True)
+
+    assert shown.text(".rl-alert").startswith(beginning)
+    assert shown.text(".rl-alert").endswith(".")
+
+
 # --- Play ---
 
 

@@ -80,7 +80,10 @@ def _seller(world: World) -> str:
     sellers = [state for state in running if role_of(state, world) in ("leader", "primary", "copy")]
     if not sellers:
         voters = "a majority" if quorums_in(world).are_majorities else "a quorum"
-        raise ActionRefused(f"there is no leader to order from now: {voters} must elect one first. Or choose a server")
+        raise ActionRefused(
+            f"There is no leader to sell a ticket. Let the cluster run until {voters} has elected one, "
+            "or click a server to order there."
+        )
     return max(sellers, key=lambda state: state.current_term).id
 
 

@@ -1,5 +1,12 @@
 import assert from "node:assert/strict";
-import { clockText, collapseRepeats, counted, listed, shortened } from "../../../raft_lab/view/static/common/words.js";
+import {
+  asSentence,
+  clockText,
+  collapseRepeats,
+  counted,
+  listed,
+  shortened,
+} from "../../../raft_lab/view/static/common/words.js";
 
 Deno.test("the clock changes to seconds at ten seconds", () => {
   assert.deepEqual([0, 152_500, 9_999_900, 10_000_000].map(clockText), ["0.0 ms", "152.5 ms", "9999.9 ms", "10.00 s"]);
@@ -26,4 +33,11 @@ Deno.test("the ellipsis counts towards a text's length", () => {
 Deno.test("each series of repeats is counted by itself", () => {
   const texts = ["step", "step", "crash", "crash", "step"];
   assert.deepEqual(collapseRepeats(texts, "step", (count) => `${count} x`), ["2 x", "crash", "crash", "1 x"]);
+});
+
+Deno.test("a refusal becomes a sentence, but names and code stay as they are", () => {
+  assert.equal(asSentence("a pause cannot last 900 s"), "A pause cannot last 900 s.");
+  assert.equal(asSentence("pod-a is still running"), "pod-a is still running.");
+  const unchanged = ["", "etcd has no leader.", "on_timeout failed:\n  self.term += 1", "Did you mean S1?"];
+  assert.deepEqual(unchanged.map(asSentence), unchanged);
 });

@@ -96,6 +96,20 @@ export function leaveWithEscape(root) {
 }
 
 /**
+ * Let a click on a cell's prompt move the focus from a widget to that cell, so that the notebook gets the keys again.
+ * JupyterLab leaves the focus where it is, if that is anywhere in the cell.
+ * @param {HTMLElement} root
+ * @param {AbortSignal} signal ends this
+ */
+export function leaveWithPrompt(root, signal) {
+  addEventListener("mousedown", ({ target }) => {
+    const cell = target instanceof Element && target.closest(".jp-InputPrompt")?.closest(".jp-Cell");
+    const isLeaving = cell instanceof HTMLElement && cell.contains(root) && root.contains(document.activeElement);
+    if (isLeaving) cell.focus({ preventScroll: true });
+  }, { capture: true, signal });
+}
+
+/**
  * Let the key that a button shows press that button, wherever the focus is in the notebook, unless the reader is typing.
  * Shift+Enter leaves the focus on the next cell, which the notebook would change with that key.
  * @param {HTMLElement} root a button in it names its key in `aria-keyshortcuts`

@@ -3,6 +3,7 @@
 import { US_PER_MS, US_PER_SECOND } from "./numbers.js";
 
 const SHOWN_IN_SECONDS_FROM_US = 10 * US_PER_SECOND;
+const BEGINS_WITH_A_WORD = /^(?!etcd|kubectl)[a-z]+,? /;
 
 /**
  * Format a time of the cluster: "152.5 ms" or "12.25 s".
@@ -38,6 +39,16 @@ export function counted(count, singular, plural = `${singular}s`) {
 export function listed(names) {
   if (names.length < 2) return names.join("");
   return `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
+}
+
+/**
+ * Give an error of Python a capital letter and a full stop. Code, and names such as "pod-a", keep their spelling.
+ * @param {string} text
+ */
+export function asSentence(text) {
+  const begun = BEGINS_WITH_A_WORD.test(text) ? text[0].toUpperCase() + text.slice(1) : text;
+  const isComplete = text === "" || text.includes("\n") || /[.!?…]$/.test(text);
+  return isComplete ? begun : `${begun}.`;
 }
 
 /**

@@ -17,9 +17,11 @@ import {
   handleShortcuts,
   keepFromNotebook,
   leaveWithEscape,
+  leaveWithPrompt,
   leaveWithShiftEnter,
 } from "../common/keyboard.js";
 import { followTheme } from "../common/theme.js";
+import { asSentence } from "../common/words.js";
 import { fitAside, isAbove } from "./aside.js";
 import { buttonPart, runCellOf } from "./buttons.js";
 import { Caption } from "./caption.js";
@@ -122,7 +124,7 @@ export class WidgetFrame {
     const isRefusal = kind === "refused";
     const runCell = () => runCellOf(this.root);
     fill(this.notice)`
-      <div class="rl-alert" role="alert">${isRefusal && text}</div>
+      <div class="rl-alert" role="alert">${isRefusal && asSentence(text)}</div>
       <p class="rl-silent" role="status">${!isRefusal && text}</p>
       ${kind === "gone" && markup`<div class="rl-run-again">${buttonPart("Run this cell", runCell)}</div>`}`;
   }
@@ -240,6 +242,7 @@ export class WidgetFrame {
     }
     if (this.options.parent) return;
     leaveWithEscape(root);
+    leaveWithPrompt(root, this.#closing.signal);
     claimShownKeys(root, this.#closing.signal);
   }
 }

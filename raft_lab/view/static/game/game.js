@@ -5,6 +5,7 @@ import { fill, make, markup, setData, setVisible } from "../common/dom.js";
 import { isDisconnected } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
 import { prefersReducedMotion } from "../common/theme.js";
+import { asSentence } from "../common/words.js";
 import { leastCaptionHeight } from "../frame/caption.js";
 import { WidgetFrame } from "../frame/frame.js";
 import { KernelLink, NO_MESSAGE } from "../frame/kernel_link.js";
@@ -176,7 +177,7 @@ class Game {
     this.state = state;
     this.#remote.follow(state);
     this.#captionSize.height = 0;
-    this.#remark = state.refusal;
+    this.#remark = asSentence(state.refusal);
     this.#sharing = undefined;
     setVisible(this.frame.more, false);
     this.#showsStrip = false;
