@@ -148,6 +148,40 @@ def test_a_link_to_a_heading_wins_over_the_place_where_the_reader_stopped(page, 
     page.get_by_role("link", name="Go on").click()
     expect(page.get_by_role("heading", name="Far down")).to_be_in_viewport()
 
+    Notebook(page, jupyter, jupyter.root / "half-done.ipynb")  # opened again, without the link
+    expect(page.locator(".jp-Cell.jp-mod-active")).to_have_attribute("data-windowed-list-index", "1")
+
+
+HOLD_IDLE_WORK = """() => {
+  const [usual, held] = [requestIdleCallback, []];
+  window.requestIdleCallback = (work) => held.push(work);
+  window.becomeIdle = () => {
+    window.requestIdleCallback = usual;
+    held.forEach((work) => usual(work));
+  };
+}"""
+
+
+def test_a_busy_browser_reopens_a_lesson_where_the_reader_stopped(page, jupyter):
+    Notebook(page, jupyter, write_notebook(jupyter.scratch, "pass"))
+    page.set_viewport_size(LAPTOP)
+    cells = [f"cell_{number} = 0" + "\npass" * 20 for number in range(1, 12)]
+    with editing(write_notebook(jupyter.root / "half-done.ipynb", IMPORTS, *cells)) as lesson:
+        lesson["metadata"]["raft_lab_place"] = "cell-10"
+    page.evaluate(HOLD_IDLE_WORK)
+
+    page.evaluate("void jupyterapp.commands.execute('docmanager:open', { path: 'half-done.ipynb' })")
+
+    place = page.get_by_text("cell_10 = 0")
+    try:
+        expect(place).to_be_in_viewport()
+    finally:
+        page.evaluate("becomeIdle()")
+    expect(page.locator(".jp-Cell:visible .cm-line:first-child")).to_have_text(
+        [IMPORTS, *(cell.splitlines()[0] for cell in cells)]
+    )
+    expect(place).to_be_in_viewport()
+
 
 def test_typing_on_does_not_overwrite_what_another_window_has_saved(page, jupyter):
     notebook = Notebook(page, jupyter, write_notebook(jupyter.scratch, IMPORTS))

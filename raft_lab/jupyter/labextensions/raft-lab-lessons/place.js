@@ -11,7 +11,7 @@ const PLACE = "raft_lab_place";
 const GESTURES = ["wheel", "keydown", "pointerdown"];
 /** The id of the cell that was used last, by panel. */
 const places = new WeakMap();
-/** The notebook into which the latest link has led, if that link names a heading. The heading then wins. */
+/** The open notebook into which the latest link has led, if that link names a heading. The heading then wins. */
 let linkedPath = "";
 
 /** Listen to JupyterLab's commands. */
@@ -31,6 +31,9 @@ export async function keepPlace(panel) {
   context.saveState.connect((_sender, stage) => {
     if (stage === "started" && places.has(panel)) context.model.setMetadata(PLACE, places.get(panel));
   });
+  panel.disposed.connect(() => {
+    if (context.path === linkedPath) linkedPath = "";
+  });
   await panel.revealed;
   if (panel.isDisposed) return;
   const index = notebook.widgets.findIndex((cell) => cell.model.id === context.model.getMetadata(PLACE));
@@ -42,7 +45,9 @@ export async function keepPlace(panel) {
 function goTo({ content: notebook, context }, index) {
   const cell = notebook.widgets[index];
   notebook.activeCellIndex = cell.model.executionCount ? index + 1 : index;
-  // The labs above are drawn later, and push the cell down. So follow it until the reader does something.
+  // JupyterLab draws cells from the top, while the browser is idle. A busy one would show the title for a minute.
+  notebook.renderCellOutputs(index);
+  // The cells and labs above are drawn later, and push the cell down. So follow it until the reader does something.
   const sizes = new ResizeObserver(() => {
     if (context.path === linkedPath) return stop();
     const isOnThePage = cell.node.offsetHeight > 0;
