@@ -20,6 +20,10 @@ WORDIEST_TRAPS = {
     "worker": "your own customer’s name",
     "pod": "a short silence",
 }
+TITLES_AT_A_BORDER = """(root) => [...root.querySelectorAll(".rl-entry text:not(.rl-cell-chip)")].filter((text) => {
+  const [words, box] = [text, text.closest(".rl-entry")].map((part) => part.getBoundingClientRect());
+  return words.width > 0 && Math.min(words.left - box.left, box.right - words.right) < 4;
+}).map((text) => text.textContent.trim())"""
 
 
 @pytest.fixture
@@ -187,3 +191,11 @@ def test_the_narrowest_phone_still_shows_what_the_reader_knows(page, name, trap,
     page.set_viewport_size({"width": 290, "height": 660})
     shown = Shown(page, at_trap(name, trap))
     expect(shown.root.locator(".shift-card").get_by_text(fact)).to_be_in_viewport(ratio=1)
+
+
+def test_the_title_of_an_entry_keeps_clear_of_its_border_at_any_width(page):
+    shown = Shown(page, at_trap("read", "no commit in your term"))
+    assert "seat" in shown.text(".shift-log")
+    for width in (998, 960, 940, 700, 530, 390, 320, 290):
+        shown.pretend_size({"width": width, "height": 660})
+        assert shown.read(TITLES_AT_A_BORDER) == [], width

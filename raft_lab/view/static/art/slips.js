@@ -34,15 +34,22 @@ import { BOLD, isWhole, NARROWEST, textPart, textWidth } from "./text.js";
  * @typedef {{isCommitted: boolean, isOnDisk: boolean, hasFailed?: boolean, isUnknown?: boolean,
  *   note?: string}} SlipState
  */
-/** @typedef {{width: number, isLarge: boolean, form?: import("../tabs/log_columns.js").Column["form"]}} SlipShape */
+/**
+ * @typedef {{width: number, isLarge: boolean, form?: import("../tabs/log_columns.js").Column["form"],
+ *   titleRoom?: number}} SlipShape
+ */
 
 /** `upper` and `lower` are the middles of the two lines. `face` is the width of a face. */
 const SLIP_SIZES = {
   compact: { height: 33, padding: 5, textSize: 12, upper: -8, lower: 7.5, chip: 14, face: 28, narrowest: 132 },
   large: { height: 50, padding: 8, textSize: 14, upper: -10, lower: 11, chip: 18, face: 38, narrowest: 160 },
 };
-/** As in slips.css. */
-const CELL_WIDTHS = { tiny: 38, narrow: 52, wide: 94 };
+/** As in slips.css. A title keeps clear of the border even in the narrowest cell that gets its form. */
+const CELL_SHAPES = {
+  tiny: { width: 38, titleRoom: 34 },
+  narrow: { width: 52, titleRoom: 40 },
+  wide: { width: 94, titleRoom: 80 },
+};
 const WIDEST_SLIP = 300;
 /** A slip that is narrower has room only for a sign and its term, as "t2". */
 export const NARROWEST_WITH_WORDS = 56;
@@ -119,9 +126,9 @@ export const entrySlipPart = remembered((entry, state, shape, isWorried = false)
  */
 export function entryCellPart({ term, customer, words }, isCommitted) {
   const entry = { term, customer, kind: "words", text: words || "no-op" };
-  const forms = Object.entries(CELL_WIDTHS).map(([name, width]) => {
+  const forms = Object.entries(CELL_SHAPES).map(([name, shape]) => {
     const form = customer && name === "wide" ? "small" : "slim";
-    const content = contentPart(entry, { width, isLarge: true, form }, "calm");
+    const content = contentPart(entry, { ...shape, isLarge: true, form }, "calm");
     return markup`<svg x="50%" y="50%" data-form=${name}>${content}</svg>`;
   });
   return markup`
@@ -139,7 +146,7 @@ export function contentPart(entry, shape, mood, state) {
     const scale = shape.isLarge ? 1.3 * TINY_FACE_SCALE : TINY_FACE_SCALE;
     const face = customer && placedPart({ x: 0, y: 1, scale }, facePart(customer, mood));
     /** @type {TextStyle} */
-    const style = { colour: SOFT, anchor: "middle", room: shape.width - SPACE };
+    const style = { colour: SOFT, anchor: "middle", room: shape.titleRoom ?? shape.width - SPACE };
     const hasWord = shape.form === "slim" || !state;
     const titles = shortTitlesOf(entry);
     const title = titles.find((words) => isWhole(words, style)) ?? titles[0]; // commands often differ at the end
