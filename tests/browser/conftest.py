@@ -17,8 +17,6 @@ from browser.plain_page import PlainPage
 
 _TALL_WINDOW = {"width": 1400, "height": 1600}
 _LOOPBACK = {"127.0.0.1", "localhost", "::1", None}
-_NO_JUPYTERLITE = "Shared module @jupyterlite/services doesn't exist"
-"""The extra `site` installs JupyterLite's kernel. JupyterLab tries to load it, and fails."""
 _HARMLESS = (
     "Error: widget model not found",  # JupyterLab, when it opens a notebook. The widget then displays itself
     "Could not restore the debugger state",  # JupyterLab, when a notebook is closed before its kernel has answered
@@ -75,7 +73,7 @@ def page(request: pytest.FixtureRequest, jupyter: Jupyter) -> Iterator[Page]:
         page.remove_listener(event, listener)
     jupyter.reset_kernels()
     shutil.rmtree(jupyter.root / "my_raft", ignore_errors=True)
-    assert [trouble for trouble in troubles if _NO_JUPYTERLITE not in trouble] == []
+    assert troubles == []
 
 
 def _errors(said: ConsoleMessage) -> list[str]:

@@ -35,6 +35,10 @@ if answers := sys.modules.get("raft_lab.course.progress.answers"):
 get_ipython().reset()
 """
 _NBGRADER = ("assignment_list", "course_list", "formgrader", "validate_assignment")
+_SERVER_EXTENSIONS = {
+    "raft_lab.cli.without_jupyterlite": True,
+    **{f"nbgrader.server_extensions.{name}": False for name in _NBGRADER},
+}
 _SETTINGS = {
     "settings/@jupyterlab/apputils-extension/notification.jupyterlab-settings": {
         "fetchNews": "false",
@@ -48,7 +52,7 @@ _SETTINGS = {
     # Each start would lose seconds to nbgrader, which students do not have, and to two searches with Node.
     "config/labconfig/page_config.json": {"disabledExtensions": {"@jupyter/nbgrader": True}, "buildCheck": False},
     "config/jupyter_server_config.json": {
-        "ServerApp": {"jpserver_extensions": {f"nbgrader.server_extensions.{name}": False for name in _NBGRADER}},
+        "ServerApp": {"jpserver_extensions": _SERVER_EXTENSIONS},
         "LanguageServerManager": {"autodetect": False},
     },
 }
