@@ -68,6 +68,7 @@ def test_a_click_a_card_and_a_check_need_only_their_packs_and_a_missing_pack_giv
     open_a_cards_lab(page)
     server.refused.remove("python/second")
     bench = check_an_answer(page)
+    expect(bench.outputs).to_contain_text("Compare with our answer")  # Pygments colours it
 
     bench.write(f"import xml.dom\n{GRADED['up-to-date'].solution}")
     bench.run()

@@ -58,7 +58,7 @@ def test_the_wheel_needs_what_any_cell_may_need(tmp_path):
     assert not any("__pycache__" in name for name in names)
     needs = [Requirement(line) for line in email.message_from_string(metadata).get_all("Requires-Dist")]
     in_a_tab = {need.name for need in needs if not need.marker or need.marker.evaluate({"sys_platform": "emscripten"})}
-    libraries = {"lazy-loader", "nbformat", "pandas", "plotly", "pyyaml", "rpds-py", "tqdm"}
+    libraries = {"lazy-loader", "nbformat", "pandas", "plotly", "pygments", "pyyaml", "rpds-py", "tqdm"}
     assert in_a_tab == {"anywidget", "ipython", "ipywidgets", "traitlets", *libraries}
 
 

@@ -1,17 +1,17 @@
 """Show Python code in a card, with its keywords and comments set off."""
 
 import re
+from collections.abc import Iterator
 from html import escape
-from keyword import kwlist
 
 from raft_lab.course.exercises.feedback.card import LINK, SOFT
 
-_TOKEN = re.compile(rf'''(?P<prose>"""[\s\S]*?"""|#.*)|".*?"|'.*?'|\b(?P<keyword>{"|".join(kwlist)})\b''')
+_WORDS_OF_A_LINE = re.compile(r"\S.*")
 
 
 def code_as_html(code: str) -> str:
     """Return the lines of some code as HTML. The element around them chooses the font."""
-    coloured = _TOKEN.sub(_coloured, escape(code, quote=False))
+    coloured = "".join(_coloured_tokens(code))
     return "".join(map(_row, coloured.split("\n")))
 
 
@@ -22,8 +22,22 @@ def _row(line: str) -> str:
     return f'<div style="white-space:pre-wrap;padding-left:{indent}ch;text-indent:-{indent}ch">{line or " "}</div>'
 
 
-def _coloured(token: re.Match[str]) -> str:
-    if token.lastgroup is None:
-        return token[0]
-    style = f"color:{LINK}" if token["keyword"] else f"color:{SOFT};font-style:italic"
-    return re.sub(r"\S.*", rf'<span style="{style}">\g<0></span>', token[0])
+def _coloured_tokens(code: str) -> Iterator[str]:
+    """Yield each token as HTML. The formatters of Pygments cannot write colours that follow the notebook's theme."""
+    # The site fetches a pack of modules at its first import, and most cards show no code.
+    from pygments.lexers.python import PythonLexer
+    from pygments.token import Comment, Keyword, Operator, String, is_token_subtype
+
+    for kind, text in PythonLexer(stripnl=False, ensurenl=False).get_tokens(code):
+        html = escape(text, quote=False)
+        if is_token_subtype(kind, Keyword) or is_token_subtype(kind, Operator.Word):
+            yield _styled(html, f"color:{LINK}")
+        elif is_token_subtype(kind, Comment) or is_token_subtype(kind, String.Doc):
+            yield _styled(html, f"color:{SOFT};font-style:italic")
+        else:
+            yield html
+
+
+def _styled(html: str, style: str) -> str:
+    """Give each line its own element, and leave out its indentation, which `_row` measures."""
+    return _WORDS_OF_A_LINE.sub(rf'<span style="{style}">\g<0></span>', html)

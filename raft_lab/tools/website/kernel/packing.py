@@ -221,6 +221,7 @@ def make_packs() -> dict[str, bytes]:
     workbench = _take(files, [path for path in ours if _pack_of(path) == "workbench"])
     first[generated_code.SAVED] = generated_code.saved()
     advanced |= _take(files, _paths_of(_loaded_with(USED_BY_ADVANCED), libraries))
+    _load_pygments()
     # The modules that are named here count even if their import fails.
     used_later = _loaded_with([*map(_module_in, ours), *USED_BY_CHECKS]) | {*USED_BY_CHECKS, *TRIED_IN_VAIN}
     second = _take(files, [*ours, *_paths_of(used_later, libraries)])
@@ -238,6 +239,13 @@ def make_packs() -> dict[str, bytes]:
     packs["workbench"] |= sources
     packed = {name: lzma.compress(marshal.dumps(pack), filters=[_LZMA]) for name, pack in packs.items()}
     return {"boot": _boot_zip(encodings, packed.pop("first")), **packed}
+
+
+def _load_pygments() -> None:
+    """Colour some code, so that the second pack gets all of Pygments that this needs."""
+    from raft_lab.course.exercises.feedback.coloured_code import code_as_html  # it must not be in the first pack
+
+    code_as_html("pass")
 
 
 def _pack_of(path: str) -> str:

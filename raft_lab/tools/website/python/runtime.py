@@ -11,7 +11,9 @@ from pathlib import Path
 
 from raft_lab.tools.website.errors import CannotPublish
 
-_PACKAGES = ("raft_lab", "lazy_loader", "traitlets", "tqdm", "yaml")  # all of them work without compiled modules
+_PACKAGES = ("raft_lab", "lazy_loader", "pygments", "traitlets", "tqdm", "yaml")  # none needs a compiled module
+_OF_PYGMENTS = ("*.py", "filters/*.py", "lexers/_mapping.py", "lexers/**/__init__.py", "lexers/**/python.py")
+"""A page colours only Python. The other languages would add almost a megabyte."""
 _LEFT_OUT = {"__pycache__", "_lessons", "jupyter", "templates"}
 _SUFFIXES_LEFT_OUT = (".js", ".ts", ".md", ".png", ".proto", ".so", ".pyd")  # the page itself loads the scripts
 _LINES_OF_A_FAILURE = 15
@@ -55,6 +57,8 @@ def _package_files() -> dict[str, bytes]:
 def _is_needed(path: Path) -> bool:
     if not _LEFT_OUT.isdisjoint(path.parts) or path.suffix in _SUFFIXES_LEFT_OUT:
         return False
+    if path.is_relative_to("pygments"):
+        return any(path.full_match(f"pygments/{pattern}") for pattern in _OF_PYGMENTS)
     if path.is_relative_to("raft_lab/tools/website"):  # the rest of that folder builds the site
         return path.parent.name == "kernel" or path.stem == "__init__"
     is_our_style_sheet = path.is_relative_to("raft_lab") and "static" in path.parts and path.suffix == ".css"
