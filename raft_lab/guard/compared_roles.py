@@ -10,9 +10,10 @@ import functools
 import inspect
 import linecache
 from collections.abc import Iterator
+from dataclasses import dataclass
 from itertools import pairwise
 from types import FunctionType, ModuleType
-from typing import Any, NamedTuple
+from typing import Any
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.guard.explaining import place_in
@@ -23,10 +24,11 @@ from raft_lab.raft.state import ROLES, how_to_test_for, role_meant_by
 _COLLECTIONS = (tuple, list, set, frozenset, dict)
 
 
-class _Call(NamedTuple):
+@dataclass(frozen=True)
+class _Call:
     """A function, with the parameters in which it gets the server, and those in which it gets the server's role."""
 
-    function: FunctionType
+    function: Any  # a `FunctionType`, which the type checker would take for a method
     servers: frozenset[str]
     roles: frozenset[str]
 

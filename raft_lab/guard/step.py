@@ -41,7 +41,7 @@ def step(cls: type[Core], state: State, event: Event, now: int) -> Outcome:
     """Do what `Core.step` does, but limit the work, and turn every error into a `HandlerError` that explains it."""
     try:
         code = student_code(cls)
-        refuse_compared_roles(cls, code)
+        refuse_compared_roles(cls, code)  # type: ignore[arg-type]
         if code.may_print and is_searching():
             with few_prints():
                 return _explained_step(cls, code, state, event, now)
