@@ -57,7 +57,8 @@ def begun(task: str, notebook: Notebook, course: Course = OURS) -> bool:
     own_code = "\n".join(cells - original.cells)
     own_code = re.sub(rf"\b{exercise}\.check\({answer}\b", "", own_code)  # checking the draft again is no answer
     own_code = own_code.replace(f"{exercise}.play(", "")  # nor is opening a puzzle's lab
-    return re.search(rf"\b({exercise}|{answer})\b", own_code) is not None
+    # Another task's answer may use an attribute of the same name, such as `pod.may_take_over`.
+    return re.search(rf"\b({exercise}|(?<!\.){answer})\b", own_code) is not None
 
 
 def is_the_draft(task: str, source: str, course: Course = OURS) -> bool:
