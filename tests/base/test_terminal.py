@@ -83,7 +83,7 @@ def test_on_windows_the_path_of_a_program_has_quotes_only_if_it_needs_them(monke
     ]
 
 
-@pytest.mark.parametrize(("extra", "package"), [("serve", "grpcio"), ("site", "pygments"), ("cluster", "distributed")])
+@pytest.mark.parametrize(("extra", "package"), [("serve", "grpcio"), ("site", "nbclient"), ("cluster", "distributed")])
 def test_the_hint_for_an_extra_names_its_packages_and_not_ours(extra: str, package: str) -> None:
     packages = terminal.pip_install(f"raft_lab[{extra}]").replace(sys.executable, "")
     assert f'"{package}>=' in packages

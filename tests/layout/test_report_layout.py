@@ -53,7 +53,8 @@ def test_the_card_shows_markup_in_a_log_as_text(tmp_path):
         "2024/02/01 09:00:02 [ERR] agent: the proxy answered <h1>Bad Gateway</h1>\n"
     )
     card = replay(tmp_path)._repr_html_()
-    assert "&lt;h1&gt;Bad Gateway" in card
+    assert "answered &lt;h1&gt;Bad " in card
+    assert "<h1>" not in card
     assert "a&amp;b.log" in card
     assert "a&b.log" not in card
 

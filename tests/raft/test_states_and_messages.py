@@ -1,6 +1,5 @@
 """The values that handlers work with: their defaults, their conversions and their derived fields."""
 
-import warnings
 from dataclasses import replace
 
 import pytest
@@ -146,16 +145,15 @@ def test_the_reply_of_an_outcome_is_the_answer_that_accepts_or_rejects(reply):
 
 
 @pytest.mark.parametrize("role", [Follower, PreCandidate, Candidate, Leader])
-def test_comparing_a_role_with_a_class_or_its_name_warns(role):
+def test_comparing_a_role_with_a_class_or_its_name_is_an_error(role):
     for other in (role, role.__name__, role.__name__.lower()):
-        with pytest.warns(UserWarning, match=rf"isinstance\(….role, {role.__name__}\)"):
+        with pytest.raises(TypeError, match=rf"isinstance\(….role, {role.__name__}\)"):
             assert role() != other
 
 
 @pytest.mark.parametrize("other", ["S1", "a", int, b"leader"])
-def test_comparing_a_role_with_anything_else_does_not_warn(other):
-    with warnings.catch_warnings(action="error"):
-        assert Follower() != other
+def test_comparing_a_role_with_anything_else_is_allowed(other):
+    assert Follower() != other
 
 
 @pytest.mark.parametrize(

@@ -376,8 +376,10 @@ def test_several_digits_are_one_term_only_if_something_shows_that():
 
 
 def test_separators_on_several_lines_are_refused_if_they_may_separate_entries():
-    assert refusal_of("1;1\n2;2").startswith("the separators in '1;1' ")
-    for written in ("1;1\n1\n1", "1 1;1\n1;1", "-;[]\n1;1", "S1: 1; S2: 1\nS3: 1; S4: 1"):
+    assert refusal_of("1/1\n2/2").startswith("the separators in '1/1' ")
+    assert names_in("1;1\n2;2") == "S1,S2"  # a table, as a spreadsheet saves it
+    assert refusal_of("1;1\n1\n1").startswith("the semicolons in '1;1' ")
+    for written in ("1/1\n1\n1", "1 1;1\n1;1", "-;[]\n1;1", "S1: 1; S2: 1\nS3: 1; S4: 1"):
         assert names_in(written) == "S1,S2,S3,S4"
     assert names_in("Ann: 1 / Bob:   1") == "Ann,Bob"
     assert [row.text for row in read_logs(" 1 / 1\n 1").rows.values()] == ["1", "1", " 1"]
