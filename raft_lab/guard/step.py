@@ -42,7 +42,7 @@ def step(cls: type[Core], state: State, event: Event, now: int) -> Outcome:
     try:
         code = student_code(cls)
         refuse_compared_roles(cls, code)  # type: ignore[arg-type]
-        if code.may_print and is_searching():
+        if is_searching() and not code.opens_a_debugger:  # the limit would also hide the debugger's answers
             with few_prints():
                 return _explained_step(cls, code, state, event, now)
         return _explained_step(cls, code, state, event, now)

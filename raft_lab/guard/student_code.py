@@ -58,9 +58,9 @@ class StudentCode:
         return frozenset(found.argval for found in _instructions(self.codes) if found.opname in lookups)
 
     @functools.cached_property
-    def may_print(self) -> bool:
-        """Whether the code names one of the usual ways to print."""
-        return not self.names.isdisjoint({"print", "pprint", "pp", "stdout", "stderr"})
+    def opens_a_debugger(self) -> bool:
+        """Whether the code names one of the usual ways to stop at a debugger's prompt."""
+        return not self.names.isdisjoint({"breakpoint", "set_trace"})
 
     def is_current(self) -> bool:
         """Return whether all names still have the same values."""

@@ -1,6 +1,8 @@
 """A leftover `print` shows its first lines in a search, and all of them in a cluster."""
 
+import sys
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
 import pytest
 
@@ -45,3 +47,27 @@ def test_after_explore_a_cluster_prints_everything_again(capsys):
     for _ in range(50):
         cluster.timeout("S1")
     assert capsys.readouterr().out == LINE * 50
+
+
+def test_a_print_under_another_name_is_limited_too(capsys):
+    say = partial(print, LINE, end="")
+
+    class Says(Server):
+        def on_election_timeout(self):
+            say()
+            super().on_election_timeout()
+
+    explore(Cluster(3, server=Says), depth=3)
+    assert capsys.readouterr().out == LINE * SHOWN_OF_STEPS + REST_OF_STEPS
+
+
+def test_a_debugger_in_a_search_keeps_its_output(capsys, monkeypatch):
+    monkeypatch.setattr(sys, "breakpointhook", partial(print, "(Pdb)"))
+
+    class Stops(Talks):
+        def on_election_timeout(self):
+            breakpoint()
+            super().on_election_timeout()
+
+    explore(Cluster(3, server=Stops), depth=3)
+    assert capsys.readouterr().out.count("(Pdb)") > SHOWN_OF_STEPS
