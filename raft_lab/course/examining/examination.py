@@ -141,8 +141,8 @@ def examine(logs: WrittenLogs, *, down: Iterable[str] = (), leaders: Mapping[int
 
     You can paste a table with one row for each server: its name, and then its terms. Spaces, tabs, commas,
     semicolons, `|` or `&` separate the cells. Borders, the quotes of CSV, dashes after the last entry, and a row of
-    indexes from 1 on are fine. Headings, gaps and other indexes are refused. So is a row whose name is unlike the
-    others.
+    indexes from 1 on are fine. So are blank rows, if each log has a name. Headings, gaps and other indexes are
+    refused. So is a row whose name is unlike the others.
 
     A log may have remarks in brackets. `(down)` or `(crashed)` is the same as `down`, and `(leader of term 3)` is the
     same as `leaders`. `(leader)` means that the server has won the highest term in the logs, or else the next one.

@@ -11,7 +11,7 @@ from raft_lab.sim.actions.requests import MAX_SERVERS, misnamed
 from raft_lab.sim.arguments import shown
 from raft_lab.sim.given_logs.layout import logs_among
 from raft_lab.sim.given_logs.rows import HOW, Row, read_row, row_of
-from raft_lab.sim.given_logs.spreadsheets import without_semicolons_and_quotes
+from raft_lab.sim.given_logs.spreadsheets import without_blank_rows, without_semicolons_and_quotes
 from raft_lab.sim.given_logs.terms import Terms
 
 MAX_ENTRIES = 10_000  # in all logs together
@@ -81,7 +81,8 @@ def read_logs(written: WrittenLogs, *, is_strict: bool = True) -> GivenLogs:
 
 
 def _logs_in_text(written: str, *, is_strict: bool) -> list[Row]:
-    text = _without_outer_list(re.sub(_LATEX, "", without_semicolons_and_quotes(_plain(written))))
+    text, blank_rows = without_blank_rows(_plain(written))
+    text = _without_outer_list(re.sub(_LATEX, "", without_semicolons_and_quotes(text)))
     lines = [_split(line) for line in text.splitlines() if line.strip()]
     texts = [row for line in lines for row in line]
     without_rules = [row for row in texts if not _RULE.fullmatch(row)]
@@ -91,7 +92,13 @@ def _logs_in_text(written: str, *, is_strict: bool) -> list[Row]:
         _check_remarks(rows)
     if sum(len(line) > 1 for line in lines) > 1 and all(len(row.cells) == 1 and not row.name for row in rows):
         raise ValueError(f"the separators in {shown(text.strip().splitlines()[0])} may separate entries or logs. {HOW}")
-    return logs_among(rows, has_lines=len(lines) > 1, has_rules=len(rows) < len(texts))
+    logs = logs_among(rows, has_lines=len(lines) > 1, has_rules=len(rows) < len(texts))
+    if blank_rows and not all(row.name for row in logs):
+        raise ValueError(
+            f"the blank row {shown(blank_rows[0])} may be a server without entries. "
+            'For an empty log, write "-". Otherwise, delete the row'
+        )
+    return logs
 
 
 def _logs_in_collection(written: object, *, is_strict: bool) -> list[Row]:

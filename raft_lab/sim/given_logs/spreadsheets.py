@@ -19,6 +19,22 @@ _NAME_AS_CELL = re.compile(
 )
 _ONE_TERM_PER_CELL = re.compile(r'(?: *"?(?:\d+|[-?])?"? *(?:;|$))+')
 _QUOTED_CELL = re.compile(r'(?:^|[,;\t]) *"[^"]*" *(?:[,;\t]|$)')
+_REMARK = re.compile(r"\([^()]*\)")
+_EMPTY_CELLS = re.compile(r'\s*[,;"][\s,;"]*')
+
+
+def without_blank_rows(text: str) -> tuple[str, list[str]]:
+    """Return a text without the rows that have only empty cells, such as ",,,". Also return these rows."""
+    lines = text.splitlines()
+    filled = [place for place, line in enumerate(lines) if line.strip()]
+    has_tabs = any("\t" in line.strip() for line in lines)  # otherwise, tabs only indent the text
+    between_tabbed_rows = range(filled[0], filled[-1]) if has_tabs else range(0)
+    kept: list[str] = []
+    blank: list[str] = []
+    for place, line in enumerate(lines):
+        has_only_tabs = place in between_tabbed_rows and line.isspace() and "\t" in line
+        (blank if has_only_tabs or _EMPTY_CELLS.fullmatch(line) else kept).append(line)
+    return "\n".join(kept), blank
 
 
 def without_semicolons_and_quotes(text: str) -> str:
@@ -36,7 +52,8 @@ def _are_cells_separated_by_semicolons(rows: list[str]) -> bool:
     if any(map(_NAME_AS_CELL.match, rows)):
         return True
     with_several = [row for row in rows if ";" in row.rstrip(";")]
-    if len(rows) < 2 or not with_several or not all(map(_ONE_TERM_PER_CELL.fullmatch, rows)):
+    has_single_terms = all(_ONE_TERM_PER_CELL.fullmatch(_REMARK.sub("", row)) for row in rows)
+    if len(rows) < 2 or not with_several or not has_single_terms:
         return False
     if len({row.count(";") for row in rows}) > 1:
         raise ValueError(
