@@ -93,6 +93,14 @@ PLACES = [
     "sqlplus ops/{}@db",
     "the api key is {}",
     "Cookie: session={}",
+    "session_id={}",
+    'invalid value "{}" for flag -password',
+    "{} is not a valid token",
+    "password: /{}",
+    "CONFIG SET requirepass {}",
+    "masterauth {}",
+    "rootpw {}",
+    "client-key-data: {}",
     "https://shop.example.com/back?a=1&code={}",
 ]
 
@@ -327,4 +335,10 @@ def test_a_crash_and_a_command_with_fields_show_no_secrets(tmp_path):
 def test_damaged_yaml_is_quoted_without_its_secrets(damaged):
     with pytest.raises(BadRecord) as refusal:
         lease_report(f"kind: Lease\nspec:\n  holderIdentity: a\n{damaged}")
+    assert "swordfish" not in str(refusal.value)
+
+
+def test_a_stray_item_beside_a_lease_is_not_quoted():
+    with pytest.raises(BadRecord, match="not a Kubernetes object") as refusal:
+        lease_report('[{"kind": "Lease", "spec": {"holderIdentity": "a"}}, "password=swordfish"]')
     assert "swordfish" not in str(refusal.value)

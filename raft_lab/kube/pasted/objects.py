@@ -121,7 +121,8 @@ def _items(document: Any) -> list[Any]:
 
 def _lock_in(item: object) -> PastedLock | None:
     if not isinstance(item, Mapping):
-        raise BadRecord(f"{item!r:.100} is not a Kubernetes object")
+        what = "an item of the list" if isinstance(item, str | list) else f"{item!r:.100}"  # text may be a secret
+        raise BadRecord(f"{what} is not a Kubernetes object")
     metadata = _part(item, "metadata")
     name = str(metadata.get("name") or "")
     if name and metadata.get("namespace"):

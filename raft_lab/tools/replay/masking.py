@@ -32,6 +32,7 @@ _WARNINGS, _BEFORE_NAMES, _KNOWN_FIELDS, _COMMON = (
     for name in ("warnings", "before_names", "known_fields", "common")
 )
 _IN_WARNINGS = re.compile("|".join(_LISTS["in_warnings"].split()))
+_ENDS_OF_WARNINGS = tuple(_LISTS["ends_of_warnings"].split())
 _VOCABULARY = _WARNINGS | _BEFORE_NAMES | _KNOWN_FIELDS | _COMMON
 
 _TIME = r"(?:\d{4}-\d\d-\d\dT)?\d\d?:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:?\d\d)?"
@@ -76,6 +77,7 @@ _PLAIN_PIECE = re.compile(
 )
 _MAX_STEM_CHARS = 5  # of a word that is not in our lists and ends with digits: "infra2" is a name, "hunter2" may not be
 _END_OF_A_POD = re.compile(r"(?:-[bcdfghj-np-tv-xz24-9]{5,10}){1,2}$")  # Kubernetes adds these letters to a name
+_WORDS_BEFORE_WARNING = 6  # that may be the secret which it names
 _MAX_WORD_CHARS = 160
 _MAX_ACRONYM_CHARS = 12
 _MAX_CACHED_WORDS = 10_000
@@ -91,7 +93,7 @@ def masked(text: str, field: str = "", mask_for: Callable[[str], str] = lambda _
     """
     hidden: list[tuple[int, int]] = []
     follows_mask = False
-    for word, trust in _words_with_trust(text, field):
+    for word, trust in _with_less_trust_before_warnings(list(_words_with_trust(text, field))):
         start, end = word.span()
         gap = text[hidden[-1][1] : start] if follows_mask else ""
         is_attached = follows_mask and re.search(r'[\s"@<]', gap) is None  # so it may be the rest of a secret
@@ -146,7 +148,8 @@ def _words_with_trust(text: str, field: str) -> Iterator[tuple[re.Match[str], _T
         if _warns_of_more(previous, gap) and not previous_gap.endswith("/"):  # a file or a lock may be called "token"
             text_limit = min(text_limit, _Trust.COMMON)
 
-        is_in_path = gap.endswith(" /") or (is_in_path and gap == "/")
+        begins_path = gap.endswith(" /") and text.startswith("/", word.end())  # a password may begin with "/", too
+        is_in_path = begins_path or (is_in_path and gap == "/")
         is_name = gap.endswith("://") or (_last_part_of(previous or field) in _BEFORE_NAMES and "/" not in gap)
         trust = min(_Trust.NAMES if is_name else _Trust.PLAIN, text_limit, value_limit)
         if _is_login(word, gap):
@@ -155,6 +158,18 @@ def _words_with_trust(text: str, field: str) -> Iterator[tuple[re.Match[str], _T
             trust = _Trust.PLAIN
         yield word, trust
         previous, previous_end, previous_gap = word[0], word.end(), gap
+
+
+def _with_less_trust_before_warnings(words: list[tuple[re.Match[str], _Trust]]) -> list[tuple[re.Match[str], _Trust]]:
+    """Lower the trust where a secret may come before its name, as in `invalid value "swordfish" for flag -password`."""
+    result = []
+    words_in_reach = 0
+    for word, trust in reversed(words):
+        is_in_path = word.string.endswith("/", 0, word.start())
+        may_be_meant = words_in_reach > 0 and trust is _Trust.PLAIN and not is_in_path
+        result.append((word, _Trust.COMMON if may_be_meant else trust))
+        words_in_reach = _WORDS_BEFORE_WARNING if _warns(word[0]) and not is_in_path else words_in_reach - 1
+    return result[::-1]
 
 
 def _limit_after(previous: str, gap: str, word: re.Match[str]) -> _Trust:
@@ -196,7 +211,7 @@ def _is_login(word: re.Match[str], gap: str) -> bool:
 
 def _warns_of_more(word: str, gap: str) -> bool:
     """Return whether a secret may come anywhere after this word. In etcd's requests, `key:` only names a key."""
-    is_key = word.lower().endswith(("key", "keys")) and not _ASSIGNMENT.fullmatch(gap)
+    is_key = word.lower().endswith(("key", "keys", "key-data")) and not _ASSIGNMENT.fullmatch(gap)
     return is_key or _warns(word)
 
 
@@ -204,7 +219,8 @@ def _warns_of_more(word: str, gap: str) -> bool:
 def _warns(word: str) -> bool:
     if word.lower().replace("_", "-").endswith("initial-cluster-token"):  # it only tells clusters of etcd apart
         return False
-    return bool(_IN_WARNINGS.search(word.lower())) or not _WARNINGS.isdisjoint(_parts_of(word))
+    has_such_part = any(part in _WARNINGS or part.endswith(_ENDS_OF_WARNINGS) for part in _parts_of(word))
+    return has_such_part or bool(_IN_WARNINGS.search(word.lower()))
 
 
 @lru_cache(maxsize=_MAX_CACHED_WORDS)
