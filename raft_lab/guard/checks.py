@@ -31,7 +31,10 @@ FIELD_TYPES: dict[str, tuple[type, ...]] = {  # the fields of a server that hand
     "machine": (Machine,),
     "role": (Follower, PreCandidate, Candidate, Leader),
 }
-_OTHER_FIELDS = ("id", "now", "_on_disk", "_waiting", "_released", "_outbox", "_timer_reset", "_answers", "_is_rebuilt")
+_OTHER_FIELDS = (
+    *("id", "now", "_on_disk", "_waiting", "_released", "_outbox", "_answers", "_is_rebuilt"),
+    *("_timer_reset", "_quorum_timer_reset"),
+)
 FIELDS = frozenset({*FIELD_TYPES, *_OTHER_FIELDS})  # all attributes that a server has while it handles an event
 
 

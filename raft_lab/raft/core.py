@@ -12,9 +12,17 @@ from raft_lab.base.authorship import is_ours
 from raft_lab.base.own_data import stored, thawed
 from raft_lab.base.values import FrozenMap, is_same
 from raft_lab.raft.log import Command, Log
+from raft_lab.raft.machine import Machine
 from raft_lab.raft.membership import Configuration
-from raft_lab.raft.messages import AppendEntriesReply, InstallSnapshotReply, Message, RequestVote, RequestVoteReply
-from raft_lab.raft.state import Answer, Disk, Event, Follower, Outcome, State
+from raft_lab.raft.messages import (
+    AppendEntries,
+    AppendEntriesReply,
+    InstallSnapshotReply,
+    Message,
+    RequestVote,
+    RequestVoteReply,
+)
+from raft_lab.raft.state import Answer, Disk, Event, Follower, Leader, Outcome, PendingRead, State
 
 
 class Core:
@@ -23,6 +31,8 @@ class Core:
     durable: ClassVar[Mapping[str, Any]] = {}
     volatile: ClassVar[Mapping[str, Any]] = {}
     """Fields that a subclass adds, with their initial values. Only the durable ones survive a crash."""
+
+    _quorum_timer_reset = False
 
     # One step: thaw, handle, freeze
 
@@ -110,7 +120,9 @@ class Core:
         after = State(*fields, self.machine, self.role, disk, waiting, extra)
         # An unchanged state stays the same object, so that callers can compare states quickly, with `is`.
         is_unchanged = after == before and (extra is before.extra or is_same(extra, before.extra))
-        return Outcome(before if is_unchanged else after, sent, self._timer_reset, tuple(self._answers))
+        stays_leader = isinstance(self.role, Leader) and isinstance(before.role, Leader)
+        timer_reset = self._quorum_timer_reset if stays_leader else self._timer_reset
+        return Outcome(before if is_unchanged else after, sent, timer_reset, tuple(self._answers))
 
     # What handlers can use
 
@@ -129,10 +141,6 @@ class Core:
         """The leader that a follower knows, to redirect clients. None on a leader, unlike `State.leader_id`."""
         return self.role.leader_id if isinstance(self.role, Follower) else None
 
-    def has_quorum(self, servers: Collection[str]) -> bool:
-        """Return whether `servers` contain a quorum: a majority, or two majorities in a joint configuration (6)."""
-        return self.configuration.has_quorum(servers)
-
     def quorum_min(self, value: Callable[[str], int]) -> int:
         """Return the largest n for which `value(server) >= n` on a quorum. Commits, reads and leases depend on it."""
         return self.configuration.quorum_min(value)
@@ -145,10 +153,16 @@ class Core:
         """
         self._outbox.append(message)
 
+    def _take_back[Kind: Message](self, kind: type[Kind]) -> list[Kind]:
+        """Take this step's messages of one kind out of the outbox, so that a layer can complete them."""
+        taken: list[Kind] = [m for m in self._outbox if isinstance(m, kind)]
+        self._outbox[:] = [m for m in self._outbox if not isinstance(m, kind)]
+        return taken
+
     def reset_election_timer(self) -> None:
         """Restart the election timer: after a leader's message or a granted vote, and before a pre-vote or an election.
 
-        A leader has no election timer. On a leader, this restarts the timer for `on_quorum_timeout`.
+        A leader has no election timer, so this does nothing while a server stays leader.
         """
         self._timer_reset = True
 
@@ -162,12 +176,22 @@ class Core:
 
     # Methods that later files define, and earlier files call
 
-    _handle: Callable[[Event], None]  # server.py
-    replicate: Callable[[], None]  # replication.py
+    has_quorum: Callable[[Collection[str]], bool]  # beyond_figure_2.py
+    acknowledge: Callable[..., None]  # replication.py
+    match_index: Callable[[str], int]
+    replicate_new_entry: Callable[[], None]
+    _numbered: Callable[[AppendEntries], AppendEntries]
     hand_over_when_ready: Callable[[], None]  # leadership.py
-    after_commit: Callable[[], None]  # reconfiguration.py
-    apply_command: Callable[[Command], Any]  # clients.py
-    answer_reads: Callable[[], None]  # clients.py
+    append_configuration: Callable[[Configuration], None]  # reconfiguration.py
+    hand_over_and_go: Callable[[], None]
+    has_committed_in_its_term: Callable[[], bool]
+    acked_round: Callable[[str], int]  # clients.py
+    apply_command: Callable[[Command], Any]
+    remember: Callable[[Machine, Command, Any], Machine]
+    _let_follower_answer: Callable[[PendingRead], None]
+    _reached: Callable[[PendingRead], int]
+    _run_program: Callable[[Any, Any], tuple[Any, Any]]
+    _handle: Callable[[Event], None]  # server.py
 
     # The disk
 

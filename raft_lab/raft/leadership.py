@@ -1,4 +1,4 @@
-"""Stable leadership: pre-vote, leader stickiness, check-quorum, and transfer (dissertation 3.10, 4.2.3, 6.2, 9.6).
+"""A layer for stable leadership: pre-vote, stickiness, check-quorum and transfer (dissertation 3.10, 4.2.3, 6.2, 9.6).
 
 These rules are not needed for the safety of elections and the log. They keep the cluster available. Leases need
 stickiness to be safe. Stickiness needs check-quorum: a leader that has lost its quorum must step down, or its last
@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from raft_lab.raft.messages import Message, PreVote, PreVoteReply, RequestVote, TimeoutNow
 from raft_lab.raft.snapshots import Snapshots
-from raft_lab.raft.state import Accepted, Follower, Leader, PreCandidate, Rejected, TransferLeadership
+from raft_lab.raft.state import Accepted, ClientRequest, Follower, Leader, PreCandidate, Rejected, TransferLeadership
 
 
 class Leadership(Snapshots):
@@ -75,6 +75,12 @@ class Leadership(Snapshots):
 
     # Disruptive servers (section 6; dissertation 4.2.3 and 6.2)
 
+    def follow(self, leader: str) -> None:
+        """Become a follower of the current term's leader (5.2). With stickiness, ignore candidates for a while."""
+        super().follow(leader)
+        if self.is_sticky() and isinstance(self.role, Follower):
+            self.role = Follower(self.role.leader_id, in_touch=True)
+
     def follows_a_live_leader(self) -> bool:
         """Return whether this server leads or is in touch with a leader. Always False without stickiness (4.2.3)."""
         if not self.is_sticky():
@@ -87,6 +93,7 @@ class Leadership(Snapshots):
 
     def on_restart(self) -> None:
         """With stickiness, ignore candidates at first: a leader's lease may rely on an answer from before the crash."""
+        super().on_restart()
         if self.is_sticky():
             self.role = Follower(in_touch=True)
 
@@ -126,9 +133,16 @@ class Leadership(Snapshots):
             self.answer(Rejected(self.id, f"{self.id} is handing over leadership to {self.role.transferee}"))
         else:
             self.role = replace(self.role, transferee=to)
-            self.reset_election_timer()  # on a leader, this is the timer for `on_quorum_timeout`
+            self._quorum_timer_reset = True  # the transfer gets a whole election timeout
             self.answer(Accepted(self.log.last_index, self.current_term))
             self.hand_over_when_ready()
+
+    def on_client_request(self, request: ClientRequest) -> None:
+        """Leaders: append the command of the `request`, except during a transfer. Others: name the leader (3.10, 8)."""
+        if isinstance(self.role, Leader) and self.role.transferee is not None:
+            self.answer(Rejected(self.role.transferee, f"{self.id} is handing over leadership"))
+        else:
+            super().on_client_request(request)
 
     def hand_over_when_ready(self) -> None:
         """Leaders: tell the successor to start an election once it has the whole log (dissertation 3.10)."""

@@ -1,4 +1,4 @@
-"""Cluster membership changes: joint consensus, and one server at a time (section 6; dissertation, chapter 4)."""
+"""A layer for changes of members: how they begin, learners, and single servers (section 6; dissertation 4)."""
 
 from dataclasses import replace
 
@@ -101,15 +101,16 @@ class Reconfiguration(Leadership):
         return known
 
     def note_match(self, peer: str, match_index: int) -> None:
-        """Leaders: when `peer` has stored the log up to `match_index`, also count its catch-up rounds (4.2.1).
+        """Leaders: when `peer` has stored the log up to `match_index`, also count its catch-up rounds (4.2.1)."""
+        self._count_round(peer, match_index)
+        super().note_match(peer, match_index)
 
-        A learner finishes a round when it has the entry at `round_end`. The next round ends with the next new entry.
-        """
+    def _count_round(self, peer: str, match_index: int) -> None:
+        """A learner finishes a round when it has the entry at `round_end`. The next ends with the next new entry."""
         assert isinstance(self.role, Leader)
         known = self.role.progress[peer]
         if peer in self.configuration.learners and max(known.match_index, match_index) >= known.round_end:
             self.note_progress(peer, replace(known, rounds=known.rounds + 1, round_end=self.log.last_index + 1))
-        super().note_match(peer, match_index)
 
     def append_configuration(self, configuration: Configuration) -> None:
         """Append a configuration. It takes effect at once, before it is committed (4.1)."""
@@ -125,17 +126,6 @@ class Reconfiguration(Leadership):
             may_ask = {"", *self.peers}  # "" stands for the leader's own clients
             reads = tuple(read for read in self.role.reads if read.follower in may_ask)
             self.role = replace(self.role, progress=progress, reads=reads)
-
-    def after_commit(self) -> None:
-        """Leaders: after C_old,new, append C_new. After C_new, step down if it gives this server no vote (4.2.2)."""
-        if not isinstance(self.role, Leader) or self.log.configuration_index > self.commit_index:
-            return
-        latest = self.configuration
-        if latest.is_joint:  # even if an earlier leader began this change, which would otherwise never end
-            self.append_configuration(Configuration(latest.voters, learners=latest.learners))
-            self.replicate()
-        elif not latest.is_voter(self.id):
-            self.hand_over_and_go()
 
     def hand_over_and_go(self) -> None:
         """Leaders without a vote: announce the commit, ask the most up-to-date voter to take over, and step down."""

@@ -444,8 +444,8 @@ class Outcome(ShownValue):
     Attributes:
         state: the server's state after the step.
         messages: the messages to send.
-        timer_reset: whether the environment must restart the timers for `ElectionTimeout`, `Silence` and
-            `QuorumTimeout`.
+        timer_reset: whether the environment must restart the timers for `ElectionTimeout` and `Silence`, or a leader's
+            timer for `QuorumTimeout`.
         answers: the answers to clients and administrators.
     """
 
