@@ -59,12 +59,12 @@ from .lessons.replication.tasks import (
     SEND_ENTRIES as SEND_ENTRIES,
 )
 from .missing_cells import needs as needs
+from .own_raft.milestones import my_lab as my_lab
+from .own_raft.servers import borrow as borrow, my_shop as my_shop
+from .own_raft.stack import my_etcd as my_etcd
 from .practising import practice as practice
 from .progress.answers import my_answer as my_answer
-from .progress.growing import my_shop as my_shop
 from .progress.map import course_map as course_map
-from .progress.milestones import my_lab as my_lab
-from .progress.stack import my_etcd as my_etcd
 from .questions import Option as Option, Question as Question, ask as ask, question as question
 from .quiz.cell import quiz_puzzle as quiz_puzzle
 from .rules import rule as rule, run_of as run_of

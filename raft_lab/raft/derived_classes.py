@@ -5,6 +5,7 @@ from collections.abc import Callable
 from typing import Any
 
 from raft_lab.base.authorship import is_all_ours
+from raft_lab.base.words import names
 from raft_lab.raft.quorums import Quorums
 from raft_lab.raft.server import Server
 from raft_lab.raft.state import OWN_FIELDS
@@ -60,6 +61,8 @@ def derived(
 # Saved pictures contain these words of `modified`, and `view/static/lab/step_caption.js` recognizes the first.
 HANDLERS_OF = "handlers of "
 WITHOUT = "without "
+BORROWING = "with our "
+FAILING = "failing its check in "
 
 
 def modified(server: Any) -> str:
@@ -82,9 +85,17 @@ def modifications(server: Any) -> list[str]:
         parts.append(HANDLERS_OF + own.page.__name__)
     elif _has_other_handlers(own):
         parts.append(HANDLERS_OF + own.__name__)
+    if is_own_raft(own):
+        parts += [FAILING + names(own.failing)] if own.failing else []
+        parts += [BORROWING + names(own.borrowed)] if own.borrowed else []
     if isinstance(server.quorums, Quorums) and not server.quorums.are_majorities:
         parts.append(str(server.quorums))
     return parts + [WITHOUT + name for name in server.rules_off]
+
+
+def is_own_raft(server: Any) -> bool:
+    """Return whether a class runs a student's file inside the engine's layers; see `course/own_raft/layers.py`."""
+    return getattr(server, "_runs_own_raft", False) is True
 
 
 def _has_other_handlers(server: type[Server]) -> bool:
@@ -94,7 +105,7 @@ def _has_other_handlers(server: type[Server]) -> bool:
     if own is Server or (vars(own).get("another_machine") and not is_paxos):
         return False
     parent = own.__mro__[1]
-    names = (name for name in vars(own) if not name.startswith("__"))
-    changed = {name for name in names if getattr(own, name) != getattr(parent, name, None)}
+    attributes = (name for name in vars(own) if not name.startswith("__"))
+    changed = {name for name in attributes if getattr(own, name) != getattr(parent, name, None)}
     only_compacts = changed == {"compact_above"} and len(own.__bases__) == 1
     return not only_compacts or _has_other_handlers(parent)

@@ -119,9 +119,12 @@ class Server(Clients):
 
     # The classes that users write are guarded; see guarding.py.
 
-    def __init_subclass__(cls) -> None:
-        """Raise a `HandlerError` if a student's class declares something that cannot work, such as an `__init__`."""
-        sign(cls, depth=2)  # records which module defines the class, so that `is_ours` can tell
+    def __init_subclass__(cls, depth: int = 2) -> None:
+        """Raise a `HandlerError` if a student's class declares something that cannot work, such as an `__init__`.
+
+        `depth` counts the calls between `sign` and the `class` statement.
+        """
+        sign(cls, depth)  # records which module defines the class, so that `is_ours` can tell
         if not is_ours(cls):
             guard().check_class(cls)
         if _changes_only_the_machine(cls):

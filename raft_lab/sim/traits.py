@@ -6,7 +6,7 @@ from typing import Any, Literal
 
 from raft_lab.base.authorship import is_all_ours, is_ours
 from raft_lab.raft import Configuration, Event, Server, State
-from raft_lab.raft.derived_classes import modified
+from raft_lab.raft.derived_classes import is_own_raft, modified
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS, why_left_out
 from raft_lab.raft.quorums import MAJORITIES, Quorums
 from raft_lab.raft.state import OWN_FIELDS
@@ -67,9 +67,9 @@ class ServerTraits:
         return getattr(self.server, "is_unfinished", False) is True
 
     @property
-    def lent_tasks(self) -> int:
-        """For how many of a student's tasks our code stands in."""
-        return getattr(self.server, "lent_tasks", 0)
+    def is_own_raft(self) -> bool:
+        """Whether it runs a student's file. The class then has the attributes `written`, `borrowed` and `failing`."""
+        return is_own_raft(self.server)
 
     @property
     def known_as(self) -> str:

@@ -4,6 +4,7 @@ import random
 from functools import cache
 
 import pytest
+from raft_lab.course.progress.growing import TASKS, grown, grown_up_to, why_unfit, work_up_to
 
 from course import from_empty
 from course.answer_cells import filled_in, handed_in, source
@@ -12,9 +13,8 @@ from lessons.cells import changed, run_alone, source_of
 from raft_lab import KV, Cluster, RaftLabError, Server, Shop, course, fuzz, with_rules, without
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.own_raft.milestones import milestone_of
 from raft_lab.course.progress import answers as memory
-from raft_lab.course.progress.growing import TASKS, grown, grown_up_to, why_unfit, work_up_to
-from raft_lab.course.progress.milestones import milestone_of
 from raft_lab.course.scenes import election, finale
 from raft_lab.view.lab.encoding.badge import badge_of
 

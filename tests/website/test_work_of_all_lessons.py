@@ -5,15 +5,15 @@ import linecache
 
 import nbformat
 import pytest
+from raft_lab.course.progress.growing import TASKS
 
 import needs
 from browser.driver import expect
 from course.answer_cells import CHALLENGES
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.own_raft.stack import FUNCTIONS
 from raft_lab.course.progress.answers import memory
-from raft_lab.course.progress.growing import TASKS
-from raft_lab.course.progress.stack import FUNCTIONS
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.website.content.cells import cell_on_page
 from raft_lab.tools.website.recording import CANNOT_RUN

@@ -15,8 +15,8 @@ from raft_lab.course.exercises.our_answers import Borrowed, kept_from
 from raft_lab.course.exercises.own_methods import is_empty
 from raft_lab.course.exercises.verdict import Verdict, reminder_to_write, with_remark
 from raft_lab.course.exercises.way_out import with_a_way_out
+from raft_lab.course.own_raft.sections import OF_THE_STACK, section_of
 from raft_lab.course.progress.answers import remember
-from raft_lab.course.progress.stack import function_task
 from raft_lab.guard.printing import FirstLines, printing_to, silence
 from raft_lab.guard.python_mistakes.remarks import remark_on_breakpoints
 
@@ -41,8 +41,10 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
     @functools.wraps(check)
     @seldom_collecting()
     def checked(exercise: Any, *arguments: Any, **options: Any) -> Verdict:
+        section = section_of(exercise)
+
         def judge() -> Verdict:
-            if given and function_task(exercise) and is_empty(given[0]) and given[0].__name__ != "<lambda>":
+            if given and section in OF_THE_STACK and is_empty(given[0]) and given[0].__name__ != "<lambda>":
                 return reminder_to_write([given[0].__name__], "below “# YOUR CODE”")  # one draft has no `pass`
             printed = io.StringIO()
             # A check may call that of its base class, which must record nothing.
@@ -63,6 +65,10 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
         answer, seed = given[0], options.get("seed", 0)
         verdict = _for_a_student(exercise, answer, seed, judge) if is_recording() else judge()
         remember(exercise, answer, verdict)
+        if section and verdict.passed and is_recording():
+            from raft_lab.course.own_raft.passing import after_joining  # a check that fails needs no file
+
+            return after_joining(verdict, section)
         return verdict
 
     return cast(Check, checked)
@@ -80,8 +86,8 @@ def _for_a_student(exercise: Any, answer: Any, seed: int, judge: Callable[[], Ve
         if "breakpoint()" not in verdict.summary:  # the capstone refuses it
             verdict = with_remark(verdict, remark_on_breakpoints(answer))
         verdict = with_a_way_out(verdict, exercise, answer)
-        if function_task(exercise) and (verdict.passed or verdict.is_reminder):
-            from raft_lab.course.progress.milestones import on_the_stack  # other tasks need no cluster
+        if section_of(exercise) in OF_THE_STACK and (verdict.passed or verdict.is_reminder):
+            from raft_lab.course.own_raft.milestones import on_the_stack  # other tasks need no cluster
 
             return on_the_stack(verdict, exercise, answer)
         if hasattr(exercise, "_picture_of") and not (verdict.passed or verdict.is_reminder):

@@ -196,7 +196,6 @@ class Exercise:
         ✗ Mine has no log_is_up_to_date yet. Please write one.
     """
 
-    is_basic = False  # see `BasicExercise`
     walks = 20
     actions = 150
     mix: ClassVar[Mix | None] = WALKING

@@ -101,10 +101,8 @@ class LessonExercise(Exercise):
 class BasicExercise(LessonExercise):
     """An exercise on a handler in which our own server also provides for a cluster of one, or for leader stickiness.
 
-    Figure 2 has neither, so the check leaves them out. When the answer runs in a lab, `seams.py` provides for them.
+    Figure 2 has neither, so the check leaves them out. In a lab, the engine's layers provide for them.
     """
-
-    is_basic = True
 
     def _is_fair(self, situation: Situation) -> bool:
         role = situation.state.role

@@ -88,7 +88,7 @@ class Verdict(Value):
     _cluster: Cluster | None = field(default=None, compare=False, kw_only=True)  # see `feedback/workbench.py`
     _widget: object = field(default=None, compare=False, kw_only=True)  # shown if no workbench can show the run
     _repaired: Cluster | None = field(default=None, compare=False, kw_only=True)  # shown below a milestone's run
-    _milestone: str = field(default="", compare=False, kw_only=True)  # what works now; see `progress/milestones.py`
+    _milestone: str = field(default="", compare=False, kw_only=True)  # what works now; see `own_raft/milestones.py`
     _news: str = field(default="", compare=False, kw_only=True)  # about an edit, or about lines that never ran
 
     def __post_init__(self) -> None:

@@ -1,4 +1,4 @@
-"""What a student has achieved: it is kept beside the notebooks, shown as a map, and run as one Raft.
+"""What a student has achieved: it is kept beside the notebooks, and shown as a map. `own_raft/` runs it.
 
     answers.py         remembers what was checked and what has passed; start here
     folder.py          finds the folder `my_raft`, and says when there is none
@@ -9,8 +9,6 @@
       outcomes.py      reads from it how each trap went, also at the first attempt
       widget.py        is the base class of these three widgets
     outline.py         lists the lessons, with everything that can earn a tick
-    shop.py            combines several answers into one class of servers
-      shared_names.py  keeps their helpers and fields apart
     places.py          links to lessons and exercises
     map.py             finds out what the map of the course says
       map_html.py      draws it, with the styles in `look.py`

@@ -16,8 +16,9 @@ from typing import Any
 
 from raft_lab.base.browser import on_a_page
 from raft_lab.base.errors import RaftLabError, TraceError
+from raft_lab.course.copies.notebook_files import source_of
+from raft_lab.course.copies.shipped import shipped_code
 from raft_lab.course.exercises.allowed import RECORDED
-from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.missing_cells import EarlierCellNeeded
@@ -32,12 +33,14 @@ class Memory:
 
     Attributes:
         latest: the answer that was checked last, by the `id` of its exercise.
+        failing: the `id` of each exercise whose latest answer has failed.
         passed: the answer that passed last, by the key of its item, or by the name of an instructor's own task.
         achievements: everything that was achieved, by its key.
         unsaved: why an achievement could not be saved, by its key.
         wrong_answers: a fingerprint of each wrong answer, by the name of its task and the capstone's stage.
         offered: the names of our methods that a verdict has offered as its answer.
         failing_runs: the run of the latest wrong answer, by its exercise.
+        own_file: the text of `my_raft.py` and its ledger, if no folder is kept; see `own_raft/keeping.py`.
     """
 
     def __init__(self) -> None:
@@ -46,12 +49,14 @@ class Memory:
     def clear(self) -> None:
         """Forget everything, as a restart of the kernel does."""
         self.latest: dict[int, tuple[object, Any]] = {}  # with the exercise, so that its id is not used again
+        self.failing: set[int] = set()
         self.passed: dict[str, Any] = {}
         self.achievements: dict[str, Achievement] = {}
         self.unsaved: dict[str, str] = {}
         self.wrong_answers: dict[str, set[object]] = {}
         self.offered: set[str] = set()
         self.failing_runs: dict[object, Any] = {}
+        self.own_file: tuple[str, dict[str, list[str]]] | None = None
 
 
 memory = Memory()
@@ -66,6 +71,9 @@ def remember(exercise: object, answer: Any, verdict: Verdict) -> None:
         verdict: the result of the check. Code is saved from its `record`.
     """
     memory.latest[id(exercise)] = (exercise, answer)
+    memory.failing.discard(id(exercise))
+    if not verdict.passed:
+        memory.failing.add(id(exercise))
     stages = getattr(verdict, "stages_passed", 0)  # only the capstone has them
     item = outline.item_of(exercise) if verdict.passed or stages else None
     if item and not verdict.passed:
@@ -80,7 +88,8 @@ def remember(exercise: object, answer: Any, verdict: Verdict) -> None:
         notebook = folder.running_notebook()
         _keep(item, Achievement(item.key, line=answer, solved_in=notebook.name if notebook else ""))
     else:
-        _keep(item, Achievement(item.key, module=_module_of(item, verdict.record)))
+        program = verdict.record.program if verdict.record else ""
+        _keep(item, Achievement(item.key, module=program and module_for(item, answer, program)))
 
 
 def stages_passed(capstone: Item) -> int:
@@ -163,7 +172,7 @@ def _achieved_in(notebook: Path, item: Item) -> Achievement | None:
         return Achievement(item.key) if item.task is None and item.key in notebooks.ticks_in(notebook) else None
     if is_puzzle(item):
         return Achievement(item.key, line=record.line, solved_in=notebook.name)
-    return Achievement(item.key, module=_module_of(item, record))
+    return Achievement(item.key, module=_as_module(item, record.program))
 
 
 def is_puzzle(item: Item) -> bool:
@@ -178,12 +187,59 @@ def _statements(program: str) -> list[ast.stmt]:
         return []
 
 
-def _module_of(item: Item, record: Record | None) -> str:
-    """Return a record's program as a module that defines `answer`, or '' if the answer could not be recorded."""
-    statements = _statements(record.program) if record else []
-    if not (record and statements and isinstance(statements[-1], ast.Expr)):
+def module_for(item: Item, answer: Any, program: str = "") -> str:
+    """Return an answer as a module that defines `answer`, in the student's own words if that is possible.
+
+    Args:
+        item: its task.
+        answer: its class or function.
+        program: its record, if a check has already made one.
+
+    Raises:
+        RaftLabError: it cannot be written as code.
+    """
+    from raft_lab.course.records.own_words import in_own_words  # a tick needs none of this
+    from raft_lab.course.records.program import program_of
+    from raft_lab.course.records.sources import CannotRecord
+
+    try:
+        program = program or program_of(answer)
+    except CannotRecord as error:
+        raise RaftLabError(f"Your answer to “{item.title}” cannot be written as code, because {error}.") from None
+    if not (item.task and item.task.is_capstone):  # a page needs more names than its class uses
+        program = in_own_words(answer, program, _comments_of_drafts(item.notebook))
+    return _as_module(item, program)
+
+
+@functools.cache
+def _comments_of_drafts(notebook: str) -> frozenset[str]:
+    cells = [source_of(cell) for name, cell in shipped_code(notebook).items() if name.endswith("-answer")]
+    return frozenset(line.strip() for cell in cells for line in cell.split("\n") if line.lstrip().startswith("#"))
+
+
+def saved_module(item: Item) -> tuple[str, str]:
+    """Return the module of the answer that has passed, and ''. Without one, return '', and why if there was one."""
+    achievement = achieved(item)
+    if achievement is None:
+        return "", ""
+    if isinstance(achievement, Achievement) and achievement.module:
+        return with_new_paths(achievement.module), ""
+    if item.key not in memory.passed:
+        return "", why_missing(item)
+    try:
+        module = module_for(item, memory.passed[item.key])  # outside a notebook, a check makes no record
+    except RaftLabError as error:
+        return "", str(error)
+    memory.achievements[item.key] = Achievement(item.key, module=module)
+    return module, ""
+
+
+def _as_module(item: Item, program: str) -> str:
+    """Return a program as a module that defines `answer`, or '' if it does not end with an expression."""
+    statements = _statements(program)
+    if not (statements and isinstance(statements[-1], ast.Expr)):
         return ""
-    lines = record.program.split("\n")
+    lines = program.split("\n")
     last = statements[-1].lineno - 1
     lines[last] = f"answer = {lines[last]}"
     docstring = f'"""{item.title}. This is my answer from lesson {item.notebook[:2]} of the Raft course."""'

@@ -1,8 +1,10 @@
 """Write and read the files in `my_raft`.
 
-    my_raft/lesson_01_request_vote.py         an answer as a Python module, with a stamp in its first line
+    my_raft/ticks/lesson_01_request_vote.py   an answer as it has passed: a Python module, with a stamp in line 1
     my_raft/ticks/lesson_02_figure_8.json     a tick without code: a solved puzzle with its line, or a goal in a lab
     my_raft/ticks/part_01_shift_voter_….json  a step towards a tick; see `journal.py`
+
+Up to version 2.1, the answers were in `my_raft` itself. They are still read there, and never changed.
 
 Each achievement has its own file, which is replaced in one step. So two kernels never lose each other's work, and an
 interrupted write leaves the earlier file. A checksum tells whether a file is still what passed the check. It notices
@@ -25,17 +27,6 @@ _STAMP = (
 )
 _STAMPED = re.compile(r"# raft_lab answer, format (?P<format>\d{1,6})\b(?:, checksum (?P<checksum>\w+))?")
 _MAX_FILE_BYTES = 2**20  # a recorded answer has at most 100,000 characters
-_README = """\
-# My Raft
-
-Each Python file here is an answer of yours that passed its check. The folder `ticks` has the puzzles that you solved
-and the goals that you reached. The map of the course reads these files, and the finale of lesson 05 runs your code.
-
-To change an answer, edit its cell in the lesson and run it. A file that you edit here no longer counts as passed.
-
-To continue on another computer, copy this folder along with your notebooks.
-To start over, clear the outputs of your notebooks, save them, restart their kernels, and delete this folder.
-"""
 
 
 class Achievement(Value):
@@ -63,12 +54,13 @@ class Unusable(Enum):
 
 def file_of(folder: Path, key: str, *, is_code: bool) -> Path:
     """Return the file for an achievement with or without code."""
-    return folder / f"{key}.py" if is_code else folder / "ticks" / f"{key}.json"
+    return folder / "ticks" / f"{key}.{'py' if is_code else 'json'}"
 
 
 def load(folder: Path, key: str) -> Achievement | Unusable | None:
     """Return the achievement that is saved under `key`, or why its file does not count, or None if there is no file."""
-    return _read(file_of(folder, key, is_code=True), key) or _read(file_of(folder, key, is_code=False), key)
+    files = (file_of(folder, key, is_code=True), folder / f"{key}.py", file_of(folder, key, is_code=False))
+    return next(filter(None, (_read(file, key) for file in files)), None)
 
 
 def ticks_beginning(folder: Path, prefix: str) -> set[str]:
@@ -99,8 +91,6 @@ def save(folder: Path, achievement: Achievement) -> None:
         code_file = file_of(folder, key, is_code=True)
         if saved is Unusable.CHANGED and code_file.exists():
             _set_aside(code_file)
-        if not (folder / "README.md").exists():
-            write_whole(folder / "README.md", _README)
     except OSError as error:
         raise TraceError(f"{file} cannot be written: {error.strerror or error}") from None
     write_whole(file, _as_module(achievement) if is_code else _as_json(achievement))

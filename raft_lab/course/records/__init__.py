@@ -8,6 +8,8 @@ may come from other files. So `check` starts from the answer itself:
       sources.py    for the source code of functions
       classes.py    for the parts of classes
       libraries.py  for the values that can be imported
+    own_words.py    writes the same program with the student's layout and comments, for `my_raft`, with the help of
+      statements.py for the text of each statement
     dry_run.py      lets the grader's own code judge that program, inside the kernel
     old_paths.py    knows where the modules are now that older programs import
 

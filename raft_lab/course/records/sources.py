@@ -24,7 +24,7 @@ def definition_of(function: FunctionType) -> Definition:
     Raises:
         CannotRecord: the source is not known, for example because `exec` has made the function from a string.
     """
-    definition = _find_definition(function.__code__)
+    definition, _ = _find_definition(function.__code__)
     if isinstance(definition, ast.FunctionDef):
         definition.decorator_list = []
     _WithoutAnnotations().visit(definition)
@@ -32,8 +32,14 @@ def definition_of(function: FunctionType) -> Definition:
     return definition
 
 
-def _find_definition(code: CodeType) -> Definition:
-    """Return the `def` or `lambda` from which this code was compiled, or raise `CannotRecord`."""
+def cell_of(function: FunctionType) -> str:
+    """Return the text of the cell or the file that defines a function, or raise `CannotRecord`."""
+    _, source = _find_definition(function.__code__)
+    return source
+
+
+def _find_definition(code: CodeType) -> tuple[Definition, str]:
+    """Return the `def` or `lambda` from which this code was compiled, and the text around it."""
     for source in _sources(code):
         try:
             tree = ast.parse(source)
@@ -41,7 +47,7 @@ def _find_definition(code: CodeType) -> Definition:
             continue
         matches = [node for node in ast.walk(tree) if isinstance(node, Definition) and _is_source_of(node, code)]
         if matches:
-            return matches[-1]  # of lambdas inside each other, the innermost one comes last
+            return matches[-1], source  # of lambdas inside each other, the innermost one comes last
     raise CannotRecord(f"the source code of {code.co_name} cannot be found")
 
 

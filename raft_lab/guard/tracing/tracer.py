@@ -146,7 +146,7 @@ class _Tracer(io.TextIOBase):
         if is_students_file(code.co_filename):
             return True
         owner = code.co_qualname.partition(".")[0]
-        if not self._with_ours or code.co_varnames[:1] != ("self",) or owner in _PLUMBING or owner.endswith("Seam"):
+        if not self._with_ours or code.co_varnames[:1] != ("self",) or owner in _PLUMBING:
             return False
         return owner == "Raft" or issubclass(type(frame.f_locals.get("self")), Core)
 

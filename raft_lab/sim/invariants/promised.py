@@ -11,6 +11,7 @@ from typing import NamedTuple
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS
 from raft_lab.sim.invariants.of_own_programs import PROGRAM_INVARIANTS, RERUN_THE_PROGRAM
+from raft_lab.sim.invariants.of_own_rafts import ONLY_HABITS, for_an_own_raft
 from raft_lab.sim.invariants.of_raft import RAFT_INVARIANTS
 from raft_lab.sim.invariants.of_the_shop import SHOP_INVARIANTS
 from raft_lab.sim.invariants.registry import INVARIANTS, Invariant, Scope
@@ -37,6 +38,7 @@ class _Choice(NamedTuple):
     sells_tickets: bool
     has_majorities: bool
     changes_only_the_program: bool
+    is_own_raft: bool
 
 
 def by_scope(invariants: Collection[Invariant]) -> ByScope:
@@ -132,6 +134,7 @@ def standard_by_scope(behaviour: Behaviour) -> ByScope:
 def not_promised_by(behaviour: Behaviour) -> list[str]:
     """Return the names of Raft's invariants that are not checked for this class."""
     promised = _names(promised_by(behaviour, also=RERUN_THE_PROGRAM))
+    promised |= ONLY_HABITS if ServerTraits(behaviour).is_own_raft else frozenset()  # they promise no safety
     return [invariant.name for invariant in INVARIANTS if invariant.name not in promised]
 
 
@@ -197,6 +200,7 @@ def _choice_for(behaviour: Behaviour, also: Collection[str]) -> _Choice:
         traits.sells_tickets,
         traits.quorums.are_majorities,
         traits.changes_only_the_program,
+        traits.is_own_raft,
     )
 
 
@@ -208,11 +212,14 @@ def _chosen(choice: _Choice, listed: Iterable[Invariant]) -> list[Invariant]:
     if choice.changes_only_the_program:
         promises -= RERUN_THE_PROGRAM - choice.also
         chosen += PROGRAM_INVARIANTS
+    if choice.is_own_raft:
+        promises -= ONLY_HABITS
     for known in listed:
         if is_users_own(known):
             chosen.append(known)
         elif known.name in promises:
-            chosen.append(known if choice.has_majorities else _for_other_quorums(known))
+            stated = known if choice.has_majorities else _for_other_quorums(known)
+            chosen.append(for_an_own_raft(stated) if choice.is_own_raft else stated)
     return [*chosen, *SHOP_INVARIANTS] if choice.sells_tickets else chosen
 
 

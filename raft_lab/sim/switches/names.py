@@ -36,7 +36,7 @@ class ClauseSwitch(Rule):
     only_with: str = ""
 
     def why_not_for(self, server: object) -> str:
-        return why_left_out(server, self.only_with)
+        return why_left_out(server, self.only_with) or super().why_not_for(server)
 
     def __hash__(self) -> int:
         return hash(self.name)

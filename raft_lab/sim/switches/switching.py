@@ -186,10 +186,6 @@ def _subclass(server: type[Server], off: tuple[str, ...], on: tuple[str, ...]) -
     if len(clauses) > 1:  # the order in which they were struck must not matter
         clauses = [switch for switch, _, _ in switches() if isinstance(switch, ClauseSwitch) and switch.name in off]
     _check_can_be_combined([*server.rules_off, *server.rules_on, *off, *on])
-    changed = {method for name in (*off, *on) for method in switch_named(name).methods}
-    for method, ignored in getattr(server, "switches_ignored", {}).items():  # see `course/progress/growing.py`
-        if method not in changed and not changed.isdisjoint(ignored):
-            methods[method] = getattr(Server, method)  # with the student's answer, the switch would have no effect
     # A class that already extends the struck one needs it no second time, and Python would refuse that order.
     struck = [clause.struck for clause in clauses if not issubclass(server, clause.struck)]
     return derived(server.__name__, (*struck, server), {**methods, **marks}, again)

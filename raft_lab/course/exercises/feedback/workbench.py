@@ -9,9 +9,9 @@ from raft_lab.course.exercises.feedback.edits import fate_of, kept, note, replay
 from raft_lab.course.exercises.feedback.reached_lines import Unreached, unreached_in_words
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.exercises.way_out import fingerprint
+from raft_lab.course.own_raft.milestones import with_the_milestone
+from raft_lab.course.own_raft.sections import OF_THE_RAFT, section_of
 from raft_lab.course.progress.answers import memory, passed_answer
-from raft_lab.course.progress.growing import name_of
-from raft_lab.course.progress.milestones import with_the_milestone
 from raft_lab.guard.printing import silence
 
 _STILL_SAVED = "Later tasks still use your earlier answer, which has passed."
@@ -33,29 +33,31 @@ def with_a_workbench(verdict: Verdict, exercise: RunsInACluster, answer: Any, un
         return verdict
     try:
         with silence():
-            if (grown := _on_the_grown_raft(verdict, exercise, answer, unreached)) is not None:
-                return grown
+            verdict = _on_the_own_raft(verdict, exercise, answer, unreached)
+            if verdict._cluster is not None:
+                return verdict
             cluster = exercise._run_for(verdict, answer)
             if cluster is None:
                 return verdict
             if not (verdict.passed or verdict.is_reminder):
                 verdict = _after_a_failure(verdict, exercise, answer, cluster)
-                has_passed_before = name_of(exercise) and passed_answer(exercise)
+                has_passed_before = section_of(exercise) and passed_answer(exercise)
                 return replace(verdict, _news=f"{verdict._news} {_STILL_SAVED}") if has_passed_before else verdict
             if verdict.counterexample:  # the task was to hide a bug
                 return replace(verdict, _cluster=cluster)
             cluster = note(_repaired_run(exercise, answer) or cluster, unreached=frozenset(unreached))
-            return replace(verdict, _cluster=cluster, _news=unreached_in_words(unreached))
+            return replace(verdict, _cluster=cluster, _news=f"{verdict._news} {unreached_in_words(unreached)}".strip())
     except Exception:  # no answer, however odd, may lose its verdict over a picture
         return verdict
 
 
-def _on_the_grown_raft(verdict: Verdict, exercise: Any, answer: Any, unreached: Unreached) -> Verdict | None:
+def _on_the_own_raft(verdict: Verdict, exercise: Any, answer: Any, unreached: Unreached) -> Verdict:
     """Show a right answer or an empty draft among the student's earlier answers, if its task has a milestone."""
-    if not (name_of(exercise) and (verdict.passed or verdict.is_reminder)):
-        return None
-    shown = with_the_milestone(verdict, exercise, answer)
-    if shown is None or shown._cluster is None or not verdict.passed:
+    section = section_of(exercise)
+    if section not in OF_THE_RAFT or not (verdict.passed or verdict.is_reminder):
+        return verdict
+    shown = with_the_milestone(verdict, section, answer)
+    if shown._cluster is None or not shown._milestone:
         return shown
     note(shown._cluster, unreached=frozenset(unreached), subject=exercise.asked)
     news = f"{shown._news} {unreached_in_words(unreached)}"

@@ -27,26 +27,30 @@ class OpeningNight:
         self.cluster = lab.cluster
         self.shop = rehearsal.shop
         self.handlers = rehearsal.handlers
+        self._trouble = rehearsal.trouble
 
     def __repr__(self) -> str:
-        return cast_html.as_text(self.handlers)
+        return cast_html.as_text(self.handlers, self._trouble)
 
     def _ipython_display_(self) -> None:
         from IPython.display import display
 
         display(self.lab)  # type: ignore[no-untyped-call]
-        cast = {"text/html": cast_html.as_html(self.handlers), "text/plain": repr(self)}
+        cast = {"text/html": cast_html.as_html(self.handlers, self._trouble), "text/plain": repr(self)}
         display(cast, raw=True)  # type: ignore[no-untyped-call]
 
 
 def opening_night() -> OpeningNight:
     """Sell tickets with all of your handlers that have passed their checks, while everything goes wrong.
 
-    You decide what to do about a partition, a crash, a lost reply and a failing disk. Raft's own handlers stand in for
-    those that you have not written. This runs the code in your folder `my_raft`.
+    You decide what to do about a partition, a crash, a lost reply and a failing disk. This runs your file
+    my_raft/my_raft.py, which borrows our handlers for the tasks that you have not passed. If the story goes wrong with
+    yours, the lab shows where.
     """
     with contextlib.redirect_stdout(io.StringIO()):  # what handlers print in the rehearsals would only confuse
         rehearsal = rehearse()
+        if rehearsal.trouble:
+            return OpeningNight(rehearsal.cluster.lab(title="Opening night goes wrong"), rehearsal)
         yours = sum(handler.is_yours for handler in rehearsal.handlers)
         task = f"Opening night, with {yours} of your handlers" if yours else "Opening night"
         tour = Tour(task, _moves(rehearsal.handlers), _ending(rehearsal))

@@ -1,7 +1,7 @@
 """What a student's Raft can do for the first time after each task of lesson 05."""
 
 from raft_lab import Cluster
-from raft_lab.course.progress.milestones import Milestone, first_step, sell, with_a_leader
+from raft_lab.course.own_raft.milestones import Milestone, first_step, sell, with_a_leader
 from raft_lab.course.staging.directing import answer_to
 from raft_lab.sim import Step
 

@@ -1,12 +1,11 @@
 """Lesson 03: log compaction, and what must be on disk."""
 
-from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
 from itertools import pairwise
-from typing import Any, cast
+from typing import Any
 
-from raft_lab import Bounds, Cluster, HandlerError, InstallSnapshot, Log, Server, Shop, Snapshot, State
+from raft_lab import Bounds, Cluster, HandlerError, InstallSnapshot, Server, Shop
 from raft_lab.check.compare.differences import Difference, difference
 from raft_lab.check.compare.situations.situation import Crash, Situation, make_state
 from raft_lab.check.compare.situations.topics import Topic
@@ -19,9 +18,7 @@ from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, lea
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, with_remark
 from raft_lab.course.lessons.compaction.challenge import ChunksRun
 from raft_lab.course.lessons.declaration import Lesson
-from raft_lab.guard.checks import FIELD_TYPES
-from raft_lab.guard.explaining import explained
-from raft_lab.guard.work_limit import limited
+from raft_lab.course.own_raft.restarts import VOLATILE, RestartsFromPersist, written_by
 from raft_lab.raft.state import Compact
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.actions import Deliver
@@ -195,51 +192,12 @@ LESSON.exercise("compact", "Take a snapshot", COMPACT, cell="l3-compact-answer",
 # --- What must be on disk ---
 
 
-class Persists(Server):
+class Persists(RestartsFromPersist):
     """A server that loses everything in a crash except what `persist` returns."""
 
     def persist(self) -> dict[str, Any]:
         """Return the fields that are on disk at the end of a step, before any message leaves, with their values."""
         raise HandlerError(f"{type(self).__name__} uses the empty persist of its base class; writing it is your task")
-
-    @classmethod
-    def crashed(cls, state: State) -> State:
-        """Return the state after a restart: the initial one, except for what was written."""
-        written = _written(cls, state)
-        configuration = state.log.configuration_at(state.log.snapshot.last_included_index)
-        empty_log = Log(Snapshot(configuration))
-        on_disk = State(
-            state.id,
-            current_term=written.get("current_term", 0),
-            voted_for=written.get("voted_for"),
-            log=written.get("log", empty_log),
-            extra=state.extra,
-        )
-        restarted = super().crashed(on_disk)
-        if not state.last_applied:  # `initial` passes a bare state, whose machine lacks the data of etcd's members
-            written.pop("machine", None)
-        # Raft resets the volatile fields in a restart. If the student has written them to disk, they survive.
-        return replace(restarted, **{name: written[name] for name in _VOLATILE if name in written})
-
-
-_VOLATILE = ("commit_index", "last_applied", "machine", "role")
-
-
-def _written(cls: type[Persists], state: State) -> dict[str, Any]:
-    """Return what `persist` returns, and check that these are fields of a server."""
-
-    def persist_with_a_limit() -> object:
-        return limited(cls, f"{state.id} while writing to disk", lambda: cls(state).persist())
-
-    written = explained(f"{cls.__name__}.persist failed on {state.id}", persist_with_a_limit)
-    if not isinstance(written, Mapping):
-        raise HandlerError(f"{cls.__name__}.persist must return a dict of names and values, not {written!r:.80}")
-    for name, value in written.items():
-        if name not in FIELD_TYPES:
-            raise HandlerError(f"{cls.__name__}.persist returned {name!r}; the fields are {', '.join(FIELD_TYPES)}")
-        if not isinstance(value, FIELD_TYPES[name]):
-            raise HandlerError(f"{cls.__name__}.persist returned {value!r:.80} for {name}, which has another type")
-    return dict(written)
 
 
 @opened_by_raft
@@ -265,8 +223,8 @@ class _Persist(LessonExercise):
         verdict = super()._judge(answer, seed)
         if not verdict.passed:
             return verdict
-        written = _written(cast("type[Persists]", answer), make_state(0))
-        if written.keys().isdisjoint(_VOLATILE):
+        written = written_by(answer, make_state(0))
+        if written.keys().isdisjoint(VOLATILE):
             return verdict
         remark = "Figure 2 needs only the term, the vote and the log on disk. The check does not object to more."
         return replace(verdict, looked=f"{verdict.looked} {remark}")

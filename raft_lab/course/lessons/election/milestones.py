@@ -4,7 +4,7 @@ from collections.abc import Callable
 from functools import partial
 
 from raft_lab import Cluster, Follower, Shop, State
-from raft_lab.course.progress.milestones import Milestone, first_step, taking_over
+from raft_lab.course.own_raft.milestones import Milestone, first_step, taking_over
 from raft_lab.sim import Step, scenarios
 
 

@@ -1,7 +1,5 @@
 """Lesson 01: Noor attacks the shop's elections, and tries to sell seat 14 twice."""
 
-from typing import Any
-
 from raft_lab import Cluster, Server, Shop
 from raft_lab.course.lessons.election.pictures import restriction, timeouts
 from raft_lab.course.lessons.election.pictures.majorities import two_majorities_picture
@@ -47,12 +45,12 @@ def an_old_leader_asks_for_votes() -> Picture:
 def noors_last_try() -> Lab:
     """Show Noor's attack on five servers that vote with the reader's latest answers. All other code is ours."""
     from raft_lab.course import LOG_IS_UP_TO_DATE, REQUEST_VOTE  # with these, the first lab would wait for the checker
-    from raft_lab.course.progress.growing import grown, written_answer
+    from raft_lab.course.own_raft.sections import BY_TASK
+    from raft_lab.course.own_raft.servers import alone, latest_or_passed
 
-    written = {exercise: written_answer(exercise) for exercise in (REQUEST_VOTE, LOG_IS_UP_TO_DATE)}
-    answers: dict[Any, type[Server]] = {exercise: answer for exercise, answer in written.items() if answer}
-    unwritten = [] if LOG_IS_UP_TO_DATE in answers else ["up-to-date"]
-    cluster = _attack_on_bens_seat(grown(answers, Shop, unwritten))
+    voter, comparison = latest_or_passed(REQUEST_VOTE), latest_or_passed(LOG_IS_UP_TO_DATE)
+    answers = [trial for trial in (voter, comparison) if trial]
+    cluster = _attack_on_bens_seat(alone(answers, unwritten=[] if comparison else [BY_TASK["up-to-date"]]))
     return cluster.lab(show="ring", title=_outcome_of_the_attack(cluster, "Your" if answers else "The"))
 
 

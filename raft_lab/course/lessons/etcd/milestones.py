@@ -3,9 +3,9 @@
 from raft_lab import Cluster
 from raft_lab.course.lessons.etcd.checks.race import Exchange, Increment
 from raft_lab.course.lessons.etcd.pictures.counting import counting_picture
+from raft_lab.course.own_raft.milestones import first_step, with_a_leader
+from raft_lab.course.own_raft.stack import Stack, StackMilestone
 from raft_lab.course.pictures.lanes.programs import Followed
-from raft_lab.course.progress.milestones import first_step, with_a_leader
-from raft_lab.course.progress.stack import Stack, StackMilestone
 from raft_lab.kv import KV, Clients, Put, Range
 from raft_lab.kv.clients.process import Program
 from raft_lab.view.widget import Picture

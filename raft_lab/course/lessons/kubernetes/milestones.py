@@ -3,7 +3,7 @@
 from raft_lab.course.lessons.kubernetes.challenge.elector_chart import chart_of
 from raft_lab.course.lessons.kubernetes.pictures.own_shop import OwnShop, our_elector
 from raft_lab.course.lessons.kubernetes.pictures.turns import Turns
-from raft_lab.course.progress.stack import Stack, StackMilestone
+from raft_lab.course.own_raft.stack import Stack, StackMilestone
 from raft_lab.view.plain_charts import PlainChart
 
 

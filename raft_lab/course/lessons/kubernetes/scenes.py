@@ -7,11 +7,10 @@ from raft_lab.course.lessons.kubernetes.pictures.fence import fence_scene
 from raft_lab.course.lessons.kubernetes.pictures.handover import handover_picture
 from raft_lab.course.lessons.kubernetes.pictures.own_night import MAX_STORY_STEPS, own_night
 from raft_lab.course.lessons.kubernetes.pictures.whole_stack import WholeStack
+from raft_lab.course.own_raft.servers import latest_trial
+from raft_lab.course.own_raft.stack import stack_up_to
 from raft_lab.course.pictures.lanes.scene import lanes_picture
 from raft_lab.course.pictures.stack.film import stack_picture
-from raft_lab.course.progress.answers import passed_answer
-from raft_lab.course.progress.growing import written_answer
-from raft_lab.course.progress.stack import stack_up_to
 from raft_lab.kube import Electors, scenarios
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kv import KVServer
@@ -108,17 +107,13 @@ def your_fence(may_write: MayWrite) -> ElectorsLab:
 def the_whole_stack() -> WholeStack:
     """Follow Ben's ticket through all that you have built, from the printer down to Raft's logs, and then attack it.
 
-    It runs your answers that have passed, and our code for all others. The servers vote with the `log_is_up_to_date`
-    that you checked last, even if it is wrong.
+    It runs your file my_raft/my_raft.py. If the `log_is_up_to_date` that you checked last in this notebook has failed,
+    the servers vote with that one.
     """
     from raft_lab.course import LOG_IS_UP_TO_DATE  # with this, the lesson's first lab would wait for the checker
 
-    stack = stack_up_to(None)
-    if voter := written_answer(LOG_IS_UP_TO_DATE):
-        stack.work.answers[LOG_IS_UP_TO_DATE] = voter
-        if not passed_answer(LOG_IS_UP_TO_DATE):  # ours would have stood in
-            del stack.work.lent[next(item for item in stack.work.lent if item.name == "up-to-date")]
-    return WholeStack(stack)
+    voter = latest_trial(LOG_IS_UP_TO_DATE)
+    return WholeStack(stack_up_to(None)._replace(trials=(voter,) if voter and voter.has_failed else ()))
 
 
 def _pause_before_seat_14(electors: Electors) -> float:

@@ -3,7 +3,7 @@
 from functools import partial
 
 from raft_lab import Cluster, Command, Shop, State
-from raft_lab.course.progress.milestones import Milestone, first_step, sell, taking_over, with_a_leader
+from raft_lab.course.own_raft.milestones import Milestone, first_step, sell, taking_over, with_a_leader
 from raft_lab.course.staging.directing import has_equal_logs
 from raft_lab.sim import Step, scenarios
 

@@ -102,14 +102,22 @@ def progress_is_true(a: State, b: State) -> Reasons:
     """A follower's log matches the leader's up to match_index, which is lower than next_index."""
     for leader, follower in ((a, b), (b, a)):
         progress = progress_of(follower, leader)
-        if progress is None:
-            continue
-        index = progress.match_index
-        if index >= progress.next_index:
+        if progress is not None and (index := progress.match_index) >= progress.next_index:
             yield Reason(
                 f"For {follower.id}, match_index {index} is not below next_index {progress.next_index}.", [follower.id]
             )
-        if index > 0 and not has_on_disk(follower, leader.log, index):
+    yield from false_matches(a, b)
+
+
+def false_matches(a: State, b: State) -> Reasons:
+    """Yield how one of two servers leads, and is wrong about how far the other's log matches its own."""
+    for leader, follower in ((a, b), (b, a)):
+        progress = progress_of(follower, leader)
+        if (
+            progress is not None
+            and (index := progress.match_index) > 0
+            and not has_on_disk(follower, leader.log, index)
+        ):
             yield f"{leader.id} believes that {follower.id}'s log matches its own up to {index}, but it does not."
 
 

@@ -20,7 +20,9 @@ CHECKPOINTS = ".ipynb_checkpoints"  # the folder in which Jupyter keeps a copy o
 ARCHIVE = re.compile(r"\.(zip|tar|tgz|tar\.\w+)$", re.IGNORECASE)
 
 # What the notebooks keep for a student; see `course/progress/saving.py`. A student's program may be in my_raft, too.
-_PROGRESS = re.compile(r"(?:^|/)my_raft/(?:README\.md|lesson_\d\d_\w+\.py|(?:ticks|__pycache__)(?:/.*)?)$")
+_PROGRESS = re.compile(
+    r"(?:^|/)my_raft/(?:README\.md|picture\.svg|(?:test_)?my_raft\.py|lesson_\d\d_\w+\.py|(?:ticks|earlier|__pycache__)(?:/.*)?)$"
+)
 
 # Each file in an archive has one of these marks in its header
 _ZIP_ENTRY = b"PK\1\2"

@@ -40,7 +40,7 @@ EXERCISES = (
     "course/progress/closing.py",
     "course/progress/growing.py",
     "course/progress/map",
-    "course/progress/milestones.py",
+    "course/own_raft/milestones.py",
     "course/progress/seams.py",
     "course/progress/shared_names.py",
     "course/progress/shop.py",

@@ -26,14 +26,22 @@ def badge_of(step: Step) -> str:
     if not is_relative and not traits.is_page and traits.declared_promises is not None:
         return ""  # such servers do not claim to be Raft
     modified = _without_name_of_relative(step) if is_relative else step.modified
+    if traits.is_own_raft:
+        modified = _in_words_for_the_author(modified, traits)
     parts = modified.split(", ")
     if parts[0].startswith(HANDLERS_OF) and is_the_readers(step.world.behaviour):
-        parts[0] = f"{YOUR_CODE} and some of ours" if traits.lent_tasks else YOUR_CODE
-    elif traits.is_unfinished:
-        parts[0] = "an unfinished Raft"
+        parts[0] = YOUR_CODE
     elif parts[0].startswith(HANDLERS_OF) and traits.is_page:
         parts[0] = "Raft on one page"
     return ", ".join(_PLAIN_WORDS.get(part) or _with_name_of_clause(part) for part in parts)
+
+
+def _in_words_for_the_author(modified: str, traits: ServerTraits) -> str:
+    """Return the words for a student's own Raft. Before the first task, it has no code of theirs."""
+    if traits.is_unfinished and not traits.server.written:
+        _, _, others = modified.partition(", ")
+        return ", ".join(filter(None, ["an unfinished Raft", others]))
+    return modified
 
 
 def _with_name_of_clause(part: str) -> str:

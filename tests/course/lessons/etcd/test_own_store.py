@@ -4,17 +4,17 @@ from dataclasses import replace
 from functools import cache
 
 import pytest
+from raft_lab.course.lessons.etcd.checks.own_store import etcd_with
+from raft_lab.course.progress.growing import TASKS
 
 from course.answer_cells import handed_in
 from raft_lab import KV, Cluster, RaftLabError, course
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.course.lessons.etcd.checks.own_store import etcd_with
 from raft_lab.course.lessons.etcd.milestones import MILESTONES
+from raft_lab.course.own_raft.milestones import on_the_stack
+from raft_lab.course.own_raft.stack import stack_up_to
 from raft_lab.course.progress.answers import memory, remember
-from raft_lab.course.progress.growing import TASKS
-from raft_lab.course.progress.milestones import on_the_stack
-from raft_lab.course.progress.stack import stack_up_to
 from raft_lab.kv import DeleteRange, KVServer, Put, mod_revision
 
 pytestmark = pytest.mark.slow

@@ -3,6 +3,7 @@
 import random
 
 import pytest
+from raft_lab.course.progress.growing import TASKS
 
 from course import from_empty
 from course.answer_cells import handed_in
@@ -11,9 +12,8 @@ from raft_lab import RaftLabError
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.kubernetes.milestones import MILESTONES
+from raft_lab.course.own_raft.stack import stack_up_to
 from raft_lab.course.progress.answers import memory, remember
-from raft_lab.course.progress.growing import TASKS
-from raft_lab.course.progress.stack import stack_up_to
 from raft_lab.course.scenes import kubernetes
 
 pytestmark = pytest.mark.slow

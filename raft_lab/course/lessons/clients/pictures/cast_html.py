@@ -14,17 +14,17 @@ _CODE = "font-family:ui-monospace,Menlo,Consolas,monospace;font-size:12px;overfl
 _USUAL_CALLERS = {"log_is_up_to_date": "on_request_vote", "refuse_entries": "on_append_entries"}
 
 
-def as_text(handlers: Sequence[Handler]) -> str:
-    """Return the list as plain text."""
+def as_text(handlers: Sequence[Handler], trouble: str) -> str:
+    """Return the list as plain text. `trouble` says what has gone wrong in the finale, if anything."""
     lines = [f"{'✓' if handler.is_yours else '·'} {handler.name}: {_whose(handler)}" for handler in handlers]
-    return "\n".join([_headline(handlers), *lines, *_remarks(handlers)])
+    return "\n".join([_headline(handlers), *lines, *_remarks(handlers, trouble)])
 
 
-def as_html(handlers: Sequence[Handler]) -> str:
+def as_html(handlers: Sequence[Handler], trouble: str) -> str:
     """Return the list with a column for each lesson."""
     by_lesson = groupby(handlers, key=lambda handler: handler.item.notebook[:2])
     columns = "".join(_column(number, list(group)) for number, group in by_lesson)
-    remarks = "".join(f'<div style="margin-top:8px">{escape(remark)}</div>' for remark in _remarks(handlers))
+    remarks = "".join(f'<div style="margin-top:8px">{escape(remark)}</div>' for remark in _remarks(handlers, trouble))
     return (
         f'<div class="{NO_FORMULAS}" style="{look.FRAME};max-width:none;margin-top:8px;padding:12px 16px">'
         f'<div style="font-size:15px;font-weight:700">{escape(_headline(handlers))}</div>'
@@ -58,15 +58,15 @@ def _column(number: str, handlers: Sequence[Handler]) -> str:
     return f'<div><div style="{look.QUIET}">Lesson {number}</div>{rows}</div>'
 
 
-def _remarks(handlers: Sequence[Handler]) -> list[str]:
-    remarks = []
+def _remarks(handlers: Sequence[Handler], trouble: str) -> list[str]:
+    remarks = [f"The run ends early. {trouble}"] if trouble else []
     if not all(handler.is_yours for handler in handlers):
         afterwards = "come back here" if on_a_page() else "run this cell again"
         remarks.append(f"Handlers without a tick are ours. Click one to write your own, and then {afterwards}.")
     for handler in handlers:
         if handler.trouble:
-            remarks.append(f"Your {handler.name} is left out. {handler.trouble}")
-        elif handler.is_yours and not handler.acts:
+            remarks.append(handler.trouble)
+        elif handler.is_yours and not handler.acts and not trouble:
             remarks.append(_not_called(handler))
     return remarks
 

@@ -1,18 +1,18 @@
 """Play the finale once in advance, to learn which of the student's handlers really run in it."""
 
-import functools
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
-from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.lessons.clients.pictures.opening_night import ACTS
+from raft_lab.course.own_raft import keeping
+from raft_lab.course.own_raft.later_lessons import in_the_way
+from raft_lab.course.own_raft.program import Program
+from raft_lab.course.own_raft.sections import BY_TASK, Section, offer_to_borrow
+from raft_lab.course.own_raft.servers import varied, whole
 from raft_lab.course.progress import outline
-from raft_lab.course.progress.growing import TASKS, grown, work_up_to
 from raft_lab.course.progress.outline import Item
-from raft_lab.course.progress.shop import Answers
-from raft_lab.course.staging.directing import Stuck
 from raft_lab.raft import Server
 from raft_lab.sim import Cluster
 from raft_lab.sim.shop.server import Shop
@@ -28,7 +28,7 @@ class Handler(Value):
         item: its exercise on the map.
         is_yours: whether the finale has the student's answer. Otherwise, it has Raft's own.
         acts: the numbers of the acts in which the student's answer runs, counted from 0.
-        trouble: why an answer that has passed is left out, or ''.
+        trouble: why an answer that has passed is not in the file, or why the story goes wrong with it; or ''.
     """
 
     name: str
@@ -44,79 +44,83 @@ class Rehearsal(NamedTuple):
     Attributes:
         shop: the class of its servers.
         handlers: all handlers that students write, in the order of the lessons.
-        tickets: how many tickets it sells.
+        cluster: the run.
+        trouble: what goes wrong at its end, or ''.
     """
 
     shop: type[Shop]
     handlers: tuple[Handler, ...]
-    tickets: int
+    cluster: Cluster
+    trouble: str
+
+    @property
+    def tickets(self) -> int:
+        """How many tickets it sells."""
+        return len(self.cluster.world.customers.tickets())
 
 
 def rehearse() -> Rehearsal:
-    """Play the story with the answers that have passed. Leave out those with which it goes wrong."""
-    items = outline.handlers()
-    answers, lent = work_up_to(None)
-    troubles = {exercise: lent.get(item, "") for exercise, item in items.items()}
-    try:
-        cluster, acts = _play(answers)
-    except RaftLabError:
-        answers = _answers_that_work(answers, troubles)
-        cluster, acts = _play(answers)
-    handlers = tuple(
-        Handler(exercise.missing[0], item, exercise in answers, acts.get(exercise, ()), troubles[exercise])
-        for exercise, item in items.items()
-        if item.name in TASKS or exercise in answers or troubles[exercise]  # an extra task is never missing
-    )
-    return Rehearsal(grown(answers, Shop), handlers, len(cluster.world.customers.tickets()))
+    """Play the story with the student's file. If it goes wrong, find the sections that are in the way."""
+    file = keeping.own_file()
+    program = file.run()
+    items = {BY_TASK[item.name]: item for item in outline.handlers().values()}
+    own = [section for section in items if program.is_own(section)]
+    acts: dict[Section, set[int]] = {section: set() for section in items}
+    called: set[Section] = set()
 
-
-def _answers_that_work(answers: Answers, troubles: dict[Exercise, str]) -> dict[Exercise, type[Server]]:
-    """Add one answer after another. If the story then goes wrong, leave that one out, and add why to `troubles`."""
-    working: dict[Exercise, type[Server]] = {}
-    for exercise, answer in answers.items():
-        try:
-            _play(working | {exercise: answer})
-        except RaftLabError as error:
-            troubles[exercise] = f"It passed its check, but when it joins this run, this goes wrong: {error}"
-        else:
-            working[exercise] = answer
-    return working
-
-
-def _play(answers: Answers) -> tuple[Cluster, dict[Exercise, tuple[int, ...]]]:
-    """Play all acts. Return the cluster, and the numbers of the acts in which each answer's handler has run.
-
-    Raises:
-        RaftLabError: a handler fails, the story gets stuck, or it breaks a promise.
-    """
-    called: set[Exercise] = set()
-    watched = {
-        exercise: _watched(answer, exercise.missing[0], functools.partial(called.add, exercise))
-        for exercise, answer in answers.items()
-    }
-    cluster = Cluster(SERVERS, server=grown(watched, Shop))
-    acts: dict[Exercise, tuple[int, ...]] = dict.fromkeys(answers, ())
-    for number, act in enumerate(ACTS):
-        for detour in act.detours:
-            fork = cluster.now
-            detour.run(cluster)
-            cluster.goto(fork)
+    def note_calls(act: int | None) -> None:
+        if act is not None:
+            for section in called:
+                acts[section].add(act)
         called.clear()
-        act.run(cluster)
-        for exercise in called:
-            acts[exercise] += (number,)
-    if cluster.violations:
-        _, violation = cluster.violations[0]
-        raise Stuck(str(violation))
-    return cluster, acts
+
+    cluster, trouble = _play(_watched(program, own, called.add), note_calls)
+    troubles = {section: f"Your {section.names[0]} is left out. {why}" for section, why in file.left_out.items()}
+    if trouble:
+        for section in in_the_way(own, lambda borrowed: not _play(varied(Shop, program, borrowed=borrowed))[1]):
+            troubles[section] = f"The night goes wrong with your {section.names[0]}. {offer_to_borrow(section)}"
+    handlers = tuple(
+        Handler(section.names[0], item, section in own, tuple(sorted(acts[section])), troubles.get(section, ""))
+        for section, item in items.items()
+        if not section.is_extra or section in own or section in troubles  # an extra task is never missing
+    )
+    shop = whole(program)
+    return Rehearsal(shop, handlers, _play(shop)[0] if trouble else cluster, trouble)
 
 
-def _watched(answer: type[Server], handler: str, note_call: Callable[[], None]) -> type[Server]:
-    """Return a subclass of an answer that reports each call of its handler."""
+def _play(shop: type[Shop], note_calls: Callable[[int | None], None] = lambda _: None) -> tuple[Cluster, str]:
+    """Play all acts, until a handler fails, the story gets stuck, or it breaks a promise. Also return which, or ''.
 
-    def method(server: Server, *arguments: Any, **options: Any) -> Any:
-        note_call()
-        return getattr(super(subclass, server), handler)(*arguments, **options)
+    `note_calls` gets None before each act, and the act's number after it.
+    """
+    cluster = Cluster(SERVERS, server=shop)
+    for number, act in enumerate(ACTS):
+        try:
+            for detour in act.detours:
+                fork = cluster.now
+                detour.run(cluster)
+                cluster.goto(fork)
+            note_calls(None)
+            act.run(cluster)
+        except RaftLabError as error:
+            return cluster, str(error)
+        note_calls(number)
+        if cluster.violations:
+            step, violation = cluster.violations[0]
+            cluster.goto(step)
+            return cluster, str(violation)
+    return cluster, ""
 
-    subclass = type(answer.__name__, (answer,), {handler: method})
-    return subclass
+
+def _watched(program: Program, sections: Sequence[Section], note_call: Callable[[Section], None]) -> type[Shop]:
+    """Return the file's shop, which reports each call of the first method in these sections."""
+
+    def watching(section: Section) -> Callable[..., Any]:
+        def method(server: Server, *arguments: Any, **options: Any) -> Any:
+            note_call(section)
+            return getattr(super(watcher, server), section.names[0])(*arguments, **options)
+
+        return method
+
+    watcher = type("Watcher", (program.defined("MyRaft"),), {each.names[0]: watching(each) for each in sections})
+    return type("MyShop", (program.defined("MyShop"), watcher), {})

@@ -13,9 +13,9 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import names
 from raft_lab.course.lessons.kubernetes.challenge.own_elector import KEY, Period, Pod, PodsOnEtcd, Ticket
 from raft_lab.course.lessons.kubernetes.challenge.pod import usual_may_take_over
+from raft_lab.course.own_raft.stack import Stack
 from raft_lab.course.pictures.stack.etcd import EtcdLayer
 from raft_lab.course.pictures.stack.frames import SEAT, News, Record, Write
-from raft_lab.course.progress.stack import Stack
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.starting import CALM
 from raft_lab.kube.search import fences

@@ -15,10 +15,10 @@ from raft_lab.base.words import counted, names
 from raft_lab.course.folders import folder_of
 from raft_lab.course.lessons.kubernetes.challenge.own_elector import Ticket
 from raft_lab.course.lessons.kubernetes.pictures.own_shop import OwnShop, Slot
+from raft_lab.course.own_raft.milestones import SEED
+from raft_lab.course.own_raft.sections import BY_TASK, OF_THE_RAFT
+from raft_lab.course.own_raft.stack import Stack
 from raft_lab.course.pictures.stack.frames import News
-from raft_lab.course.progress.growing import TASKS
-from raft_lab.course.progress.milestones import SEED
-from raft_lab.course.progress.stack import Stack
 from raft_lab.guard.printing import silence
 from raft_lab.guard.student_code import student_code
 from raft_lab.sim.switches.switching import without
@@ -35,6 +35,7 @@ _FUNCTIONS = {
 _VERBS = {"running": ("crash", "pause"), "paused": ("crash", "resume"), "crashed": ("restart",), "exited": ("restart",)}
 _COPIES = ("No server has", "Only one server has", "Two servers have", "All three servers have")
 _MOST_FRAMES = 6  # of one move
+_NAMED_METHODS = 2  # beside a layer; more are only counted
 _MOST_CAUSES = 2  # in one caption
 
 
@@ -104,21 +105,24 @@ class WholeStack(Widget):
             self._position = position + 1
 
     def _begin(self, way: str) -> None:
-        server = self._stack.etcd()
-        self.shop = OwnShop(
-            self._stack, without(server, "election restriction") if way == "unrestricted" else server, SEED
-        )
+        if way == "unrestricted":  # the student's own lines would decide this rule
+            server = without(self._stack.etcd(borrowed=[BY_TASK["up-to-date"]]), "election restriction")
+        else:
+            server = self._stack.etcd()
+        self.shop = OwnShop(self._stack, server, SEED)
         self.shop.tell = self._keep
         self._way_name = way
         self._way = folder_of("07").read("whole_stack.toml")["tour" if way == "tour" else "attack"]
         self._position = 0
         total = sum(layer["lines"] for layer in self._layers.values())
         if way == "unrestricted":
-            self._keep(News("Now the voters do not compare logs.", "All other code is the same as before."))
+            reason = "They borrow our log_is_up_to_date, without its rule. All other code is the same as before."
+            self._keep(News("Now the voters do not compare logs.", reason))
+        elif self._stack.trials:
+            reason = "It runs in place of the one in my_raft.py, until you restart the kernel."
+            self._keep(News("Your log_is_up_to_date has failed its check.", reason))
         elif total:
-            self._keep(
-                News(f"You wrote {counted(total, 'line')} of this shop.", "It runs your last answers that passed.")
-            )
+            self._keep(News(f"You wrote {counted(total, 'line')} of this shop.", "It runs your file my_raft.py."))
         else:
             self._keep(News("Our code runs this shop so far.", "Each task that you pass replaces a part of it."))
 
@@ -218,12 +222,14 @@ def _layers_of(stack: Stack) -> dict[str, Json]:
     """Return for each layer how many lines the student has written, and for what our code stands in."""
     layers = {}
     for layer, functions in _FUNCTIONS.items():
-        lent = [name for task, name in functions.items() if task not in stack.own]
+        ours = [name for task, name in functions.items() if task not in stack.own]
         layers[layer] = _layer(
-            [stack.own[task] for task in functions if task in stack.own], f"our {names(lent)}" if lent else ""
+            [stack.own[task] for task in functions if task in stack.own], f"our {names(ours)}" if ours else ""
         )
-    is_partly_ours = any(item.name in TASKS for item in stack.work.lent)
-    layers["raft"] = _layer(stack.work.answers.values(), "the rest is ours" if is_partly_ours else "")
+    program = stack.file.run()
+    borrowed = [name for section in OF_THE_RAFT if not program.is_own(section) for name in section.names]
+    lent = f"our {names(borrowed)}" if len(borrowed) <= _NAMED_METHODS else f"{len(borrowed)} methods of ours"
+    layers["raft"] = _layer([program.defined("MyRaft")], lent if borrowed else "")
     return layers
 
 

@@ -10,6 +10,7 @@ from dataclasses import replace
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.course.own_raft.handlers import BORROWED
 from raft_lab.guard.work_limit import limited
 from raft_lab.kv.protocol.requests import DeleteRange, Event, Put
 from raft_lab.kv.protocol.responses import KeyValue
@@ -20,8 +21,20 @@ from raft_lab.kv.store.writing import Writing
 type ChangeFunction = Callable[[dict[bytes, KeyValue], int, tuple[Put | DeleteRange, ...]], Any]
 
 
-def etcd_with(change: ChangeFunction | None) -> type[KVServer]:
-    """Return members whose store is changed by this function. Without one, every write is lost."""
+class OurStore(KVServer):
+    """Members of etcd with our own store."""
+
+    borrows = ("change",)
+
+
+def store_with(change: ChangeFunction) -> type[KVServer]:
+    """Return members of etcd whose store is changed by a function, as in `class MyEtcd(store_with(change), …)`.
+
+    Args:
+        change: your answer from lesson 06, or `BORROWED` for our own store.
+    """
+    if change is BORROWED:
+        return OurStore
 
     class OwnStore(KVServer):
         def apply(self, data: Any, op: Any) -> tuple[Any, Any]:
@@ -30,12 +43,17 @@ def etcd_with(change: ChangeFunction | None) -> type[KVServer]:
                 return ours, response
             store = data
             for revision in range(data.revision + 1, ours.revision + 1):  # one for each lease that ends
-                store = _changed(store, ours.events(revision), change) if change else store
+                store = _changed(store, ours.events(revision), change)
             for ended in set(store.leases) - set(ours.leases):
                 store = replace(store, leases=store.leases.remove(ended))
             return store, replace(response, revision=store.revision)
 
     return OwnStore
+
+
+def loses_every_write(keys: dict[bytes, KeyValue], revision: int, _ops: object) -> tuple[dict[bytes, KeyValue], int]:
+    """Stand in for a `change` that is not written yet."""
+    return keys, revision
 
 
 def _changed(store: Store, events: Sequence[Event], change: ChangeFunction) -> Store:
