@@ -11,6 +11,7 @@ from typing import Literal
 from raft_lab.base.errors import FailureKind, HandlerError, ImpureHandler, RaftLabError, unclear_truth
 from raft_lab.base.guesses import guides_arguments
 from raft_lab.base.values import Value
+from raft_lab.base.words import names as listed
 from raft_lab.check.compare.differences import Difference, single_step_difference
 from raft_lab.check.compare.purity import impurity, names_servers
 from raft_lab.check.counterexample import Counterexample, Run, as_wrapping_html
@@ -110,6 +111,7 @@ class Report(Value):
     _reads_its_clock: bool = field(default=False, repr=False)  # then higher bounds may not help
     _is_only_raft: bool = field(default=False, repr=False)  # whether a changed class never differed from Raft
     _unreached: tuple[str, ...] = field(default=(), repr=False)  # sentences on what could not happen to such a class
+    _borrowed: tuple[str, ...] = field(default=(), repr=False)  # our methods that a student's file runs
 
     @property
     def states_per_second(self) -> int:
@@ -133,9 +135,11 @@ class Report(Value):
         raise unclear_truth("a report of explore", "Write assert report.is_clear, or test report.found after until=")
 
     def __str__(self) -> str:
-        if self.difference:
-            return f"{self.difference.in_a_report()}\n{self._result()}"
-        return self._result()
+        lines = [self.difference.in_a_report()] if self.difference else []
+        lines.append(self._result())
+        if self._borrowed:
+            lines.append(f"The class borrows our {listed(self._borrowed)}.")
+        return "\n".join(lines)
 
     def _result(self) -> str:
         finding = self.counterexample or self.failure or self.found  # a search ends with at most one of these
@@ -287,6 +291,7 @@ def explore(
         report = replace(report, counterexample=None, found=None, failure=why)
     if single_steps and not (report.counterexample or report.failure or report.found or report.interrupted):
         report = _with_what_is_unreached(report, system)
+    report = replace(report, _borrowed=ServerTraits(world.behaviour).borrowed)
     promises = what_was_checked(world.behaviour, chosen)
     return replace(report, difference=difference, has_goal=until is not None, promises=promises, refused=refused)
 

@@ -27,6 +27,7 @@ from raft_lab.base.usage_warnings import warn
 from raft_lab.guard.checks import advice_on_unsupported
 from raft_lab.guard.student_code import LOADS_OF_CONSTANTS, nested_code, student_code
 from raft_lab.raft.clients import Clients
+from raft_lab.raft.derived_classes import is_own_raft
 from raft_lab.raft.own_messages import handler_of, own_kinds
 
 SIMILAR = 0.8  # from this ratio of `difflib` on, two names resemble each other
@@ -87,7 +88,7 @@ def mistakes_in_overrides(server: type) -> list[str]:
     if is_all_ours(server) or _our_classes(server) == [object]:  # a page from scratch has nothing to override
         return []
     mistakes = misspellings(server) or _unused_methods(server)
-    if not mistakes and not _overrides_anything(server):
+    if not (mistakes or is_own_raft(server) or _overrides_anything(server)):  # a report names what a file borrows
         mistakes = [f"{server.__name__} overrides no method or setting of {_our_classes(server)[0].__name__}."]
     return [*mistakes, *_rules_listed_by_hand(server), *_missing_returns(server)]
 
@@ -134,7 +135,7 @@ def _rules_listed_by_hand(server: type) -> Iterator[str]:
 def _missing_returns(server: type) -> Iterator[str]:
     """Yield a sentence for each override that must return a result, but cannot."""
     for name in sorted(methods_with_results() & _members(_our_classes(server)).keys()):
-        method = getattr(server, name)
+        method = _members(_own_classes(server)).get(name) if is_own_raft(server) else getattr(server, name)
         if isinstance(method, FunctionType) and not is_ours(method) and not can_return_a_value(method.__code__):
             yield f'{server.__name__}.{name} must return a result, but has no "return" with a value.'
 

@@ -12,7 +12,6 @@ from functools import lru_cache
 from itertools import combinations
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from raft_lab.base.authorship import is_ours
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Candidate, Configuration, Log, Server, State
 from raft_lab.raft.log import Snapshot
@@ -77,8 +76,8 @@ def quorums_in(world: World) -> AnyQuorums:
     """
     traits = ServerTraits(world.behaviour)
     server = traits.server
-    method = getattr(server, "has_quorum", Server.has_quorum)
-    if method is Server.has_quorum or is_ours(method) or not issubclass(server, Server):
+    is_rafts = getattr(server, "has_quorum", Server.has_quorum) is Server.has_quorum
+    if is_rafts or not traits.has_written("has_quorum") or not issubclass(server, Server):
         return traits.quorums
     states = world.servers.values()
     latest = _most_in_charge(states)

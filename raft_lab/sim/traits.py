@@ -72,6 +72,19 @@ class ServerTraits:
         return is_own_raft(self.server)
 
     @property
+    def borrowed(self) -> tuple[str, ...]:
+        """For a student's file, the names of the tasks' methods for which ours run."""
+        return self.server.borrowed if self.is_own_raft else ()
+
+    def has_written(self, method: str) -> bool:
+        """Return whether a user's code runs for a method of `Server`. In a student's file, it lies below our layers."""
+        if not is_ours(getattr(self.server, method, getattr(Server, method))):
+            return True
+        classes = self.server.__mro__ if self.is_own_raft else ()
+        in_own_classes = (vars(cls)[method] for cls in classes if method in vars(cls) and not is_ours(cls))
+        return method not in self.borrowed and not all(map(is_ours, in_own_classes))
+
+    @property
     def known_as(self) -> str:
         """The name that a relative of Raft gives itself, or ''."""
         return getattr(self.server, "known_as", "")
@@ -146,7 +159,7 @@ class ServerTraits:
     @property
     def may_rewrite_entries(self) -> bool:
         """Whether a user has written the method `send`, which can blank the entries for a witness."""
-        return not is_ours(getattr(self.server, "send", Server.send))
+        return self.has_written("send")
 
     @property
     def has_standard_commit_rule(self) -> bool:

@@ -76,7 +76,7 @@ class CountsPreVotes(Server):
 def test_stories_also_try_optional_rules(only_directed_runs):
     only_directed_runs(directed.rivals)
     report = fuzz(CountsPreVotes, 1, 10, progress=False)
-    assert str(report).startswith("Not safe: one term has two leaders, in a run with the optional rule “pre-vote”.")
+    assert str(report).startswith("Not safe with an optional rule: one term has two leaders, in a run with “pre-vote”.")
 
 
 def test_a_run_that_begins_late_says_where():

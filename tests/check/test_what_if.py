@@ -274,7 +274,7 @@ def test_a_mistake_that_our_no_op_hides_is_found_without_it(only_directed_runs):
 def test_a_run_keeps_only_the_optional_rules_that_it_needs(only_directed_runs):
     only_directed_runs(restarts.takeover)
     report = fuzz(without(Server, "disk before answer"), progress=False)
-    assert first_line(report) == "Not safe: one term has two leaders, in a run with the optional rule “slow disk”."
+    assert first_line(report) == "Not safe with an optional rule: one term has two leaders, in a run with “slow disk”."
     assert "safe with the no-op" not in str(report)
 
 

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from raft_lab.base.words import counted, inflected, names, with_full_stop
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.severity import Severity
+from raft_lab.check.fuzz.variants import has_an_extension
 from raft_lab.check.harm import HARMS
 from raft_lab.check.own_commands import HOW_TO_REACH_A_HANDLER
 from raft_lab.check.witnesses import REWRITES
@@ -17,6 +18,7 @@ if TYPE_CHECKING:
     from raft_lab.check.fuzz.report import Finding, FuzzReport
 
 NOT_SAFE, GETS_STUCK, SLOWER, NO_HARM, UNDECIDED = "Not safe", "Gets stuck", "Slower", "No harm found", "Undecided"
+NOT_SAFE_WITH_A_RULE = "Not safe with an optional rule"
 
 _STANDSTILLS: dict[ViolationKind | None, str] = {
     ViolationKind.NO_LEADER: "enough servers are running, but they elect no leader",
@@ -27,6 +29,10 @@ _STANDSTILLS: dict[ViolationKind | None, str] = {
     None: "a client never gets its answer",
 }
 _NEEDS_CHECK_QUORUM = "Leader stickiness: check-quorum"  # a clause that users lack without having struck it
+_NEEDS_A_RULE = (
+    "fuzz also tries your code with optional rules that it has not turned on, because an override can leave out what "
+    "Raft's own method does for them. No run did harm without them, but that does not show that the class is safe."
+)
 _NO_OP_TAKEN_AWAY = (
     "A new leader first appends a no-op, which can hide mistakes. "
     "Figure 2 of the Raft paper is safe without that entry, so fuzz also tries your code without it. "
@@ -39,12 +45,17 @@ def verdict_of(report: "FuzzReport") -> str:
     worst = report._worst
     severity = None if worst is None else worst._severity
     if severity is Severity.HARM:
-        return NOT_SAFE
+        return NOT_SAFE_WITH_A_RULE if _all_harm_needs_a_rule(report) else NOT_SAFE
     if severity is Severity.STANDSTILL and not report._rewrites_entries:
         return GETS_STUCK
     if _why_undecided(report):
         return UNDECIDED
     return NO_HARM if report._delay is None else SLOWER
+
+
+def _all_harm_needs_a_rule(report: "FuzzReport") -> bool:
+    harmful = [finding for finding in report.findings if finding._severity is Severity.HARM]
+    return not report._has_plain_harm and all(has_an_extension(finding._added_rules) for finding in harmful)
 
 
 def is_all_clear(report: "FuzzReport") -> bool:
@@ -55,7 +66,9 @@ def is_all_clear(report: "FuzzReport") -> bool:
 def shows_its_run(report: "FuzzReport") -> bool:
     """Return whether the answer tells the report's counterexample."""
     verdict = verdict_of(report)
-    return verdict in (NOT_SAFE, GETS_STUCK) or (verdict == UNDECIDED and _has_telling_run(report))
+    return verdict in (NOT_SAFE, NOT_SAFE_WITH_A_RULE, GETS_STUCK) or (
+        verdict == UNDECIDED and _has_telling_run(report)
+    )
 
 
 def answer_in_words(report: "FuzzReport") -> str:
@@ -76,7 +89,9 @@ def answer_in_words(report: "FuzzReport") -> str:
     caveats = [_NO_OP_TAKEN_AWAY] if worst._lacks_no_op else []
     if verdict == UNDECIDED and worst._severity is Severity.STANDSTILL:
         what += f".\nThe class also gets stuck: {_what_happens(worst)}"
-    lines = [f"{verdict}: {what}{_conditions(worst)}.", *caveats, *report._slips, ""]
+    if verdict == NOT_SAFE_WITH_A_RULE:
+        caveats += _without_the_rule(report)
+    lines = [f"{verdict}: {what}{_conditions(worst, verdict)}.", *caveats, *report._slips, ""]
     lines += _run_in_lines(worst.counterexample) if worst.counterexample else [str(worst)]
     if verdict == GETS_STUCK and _NEEDS_CHECK_QUORUM in report._struck_clauses:
         lines.append("The class has “leader stickiness” without “check-quorum”. That alone can make it get stuck.")
@@ -118,11 +133,21 @@ def _what_happens(finding: "Finding") -> str:
     return HARMS.get(violation.invariant, f"your invariant “{violation.invariant}” is broken")
 
 
-def _conditions(finding: "Finding") -> str:
+def _without_the_rule(report: "FuzzReport") -> list[str]:
+    """Say what is known about the class as it is, if all harm has needed an optional rule."""
+    lines = [_NEEDS_A_RULE]
+    others = [finding for finding in report.findings if finding._severity not in (Severity.HARM, Severity.HABIT)]
+    if other := min(others, key=lambda finding: finding._severity or 0, default=None):
+        lines.append(f"Something else goes wrong, too{_conditions(other)}. {other.violation}")
+    return lines
+
+
+def _conditions(finding: "Finding", verdict: str = "") -> str:
     """Return the end of a sentence about what the run has changed in the class, or ''."""
     conditions = []
     if rules := [f"“{rule}”" for rule in finding._added_rules]:
-        conditions.append(f"with the optional {inflected(len(rules), 'rule')} {names(rules)}")
+        kind = "" if verdict == NOT_SAFE_WITH_A_RULE else f"the optional {inflected(len(rules), 'rule')} "
+        conditions.append(f"with {kind}{names(rules)}")
     if finding._lacks_no_op:
         conditions.append("without the no-op")
     return f", in a run {', and '.join(conditions)}" if conditions else ""
@@ -166,6 +191,8 @@ def _tried(report: "FuzzReport", verdict: str) -> str:
     if report.runs or not parts:
         parts.append(counted(report.runs, "random run"))
     tried = f"Tried {names(parts)}{report._scope}"
+    if report._borrowed:
+        tried = f"The class borrows our {names(report._borrowed)}.\n{tried}"
     if report.interrupted:
         return f"{tried}, before the interruption."
     if verdict == GETS_STUCK:

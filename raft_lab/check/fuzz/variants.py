@@ -1,12 +1,16 @@
 """The variants of a class that runs use: with optional rules, or without its no-op."""
 
 import functools
+from collections.abc import Iterable
 from typing import Any
 
 from raft_lab.raft import Server, base
 from raft_lab.sim.switches.names import struck_in
 from raft_lab.sim.switches.switching import without
 from raft_lab.sim.traits import ServerTraits
+
+_WITHIN_FIGURE_2 = ("one entry a message", "back up a whole term")
+"""These rules only make a choice that Figure 2 leaves open. So harm that needs them is harm in plain Raft."""
 
 
 def is_changed_raft(server: object) -> bool:
@@ -40,6 +44,11 @@ def lacks_no_op_of(variant: object, server: type[Server]) -> bool:
     if traits.is_page:
         return base(traits.server) is not base(server)
     return "no-op" in traits.rules_off and "no-op" not in server.rules_off
+
+
+def has_an_extension(rules: Iterable[str]) -> bool:
+    """Return whether some of these optional rules go beyond Figure 2, as stickiness and the slow disk do."""
+    return any(rule not in _WITHIN_FIGURE_2 for rule in rules)
 
 
 def added_rules(variant: object, server: type[Server]) -> tuple[str, ...]:
