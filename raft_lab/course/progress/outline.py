@@ -124,7 +124,8 @@ def stop_of(number: str) -> Stop:
     """Return the lesson with a number such as "01". This imports only its own exercises."""
     notebook, table = folder_of(number).notebook, folder_of(number).outline
     by_name = {task.name: task for task in catalog.tasks_of(number)}
-    graded = [_graded(by_name[name]) for name in table.get("order", by_name)]
+    in_order = dict.fromkeys([*table.get("order", ()), *by_name])  # a task that `order` omits comes last
+    graded = [_graded(by_name[name]) for name in in_order]
     parts = tuple(tomllib.loads(MINUTES.read_text(encoding="utf-8"))[notebook])
     return Stop(
         notebook,
