@@ -14,6 +14,11 @@ from raft_lab.one_page import raft
 SMALL = 3  # statements
 WIDER = {ast.Lt: ast.LtE, ast.Gt: ast.GtE}
 NO_RULES = ("initial", "crashed", "step", "timers", "apply")  # they belong to the lab, or to the state machine
+PRIVATE_RULES = ("_count_own_vote", "_count_round", "_follow_commit", "_send_what_follows")  # of the engine's layers
+
+
+def is_a_rule(name):
+    return name in PRIVATE_RULES or not (name.startswith("_") or name in NO_RULES)
 
 
 def changes_of(method):
@@ -48,7 +53,7 @@ def every_change():
     found = {}
     for part in (raft.Raft, *Server.__mro__[1:-1]):
         for method in ast.parse(inspect.getsource(part)).body[0].body:
-            if isinstance(method, ast.FunctionDef) and method.name[0] != "_" and method.name not in NO_RULES:
+            if isinstance(method, ast.FunctionDef) and is_a_rule(method.name):
                 for words, old, new in changes_of(method):
                     name = f"{part.__name__}.{method.name} {words}"
                     found[f"{name}, again" if name in found else name] = (part, method, old, new)
