@@ -83,6 +83,11 @@ def student_code(definition: Any) -> StudentCode:
     return code
 
 
+def forget_examined_code() -> None:
+    """Let `student_code` look again. It notices a changed attribute of a class by itself, but not a new one."""
+    _examine.cache_clear()
+
+
 @functools.lru_cache(maxsize=256)
 def _examine(definition: Any) -> StudentCode:
     functions: list[FunctionType] = []

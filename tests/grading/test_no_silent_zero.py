@@ -146,6 +146,8 @@ LISTED = {  # each with words from its reason
     "renamed": ({OWN: UNCHECKED}, "should define may_write"),
     "renamed beside draft": ({OWN: DRAFT, "a": UNCHECKED}, "fence looks like an answer"),
     "helper in a broken cell": ({"a": f"{HELPER}\nIt works.", OWN: HELPED}, "is_new, which is not defined"),
+    "misspelt, without an output": ({OWN: filled("allowed = tokn >= seen")}, "tokn, which is not defined"),
+    "pass, without an output": ({OWN: filled("pass")}, "allowed, which is not defined"),
     "helper from another file": ({"a": "%run helpers.py", OWN: HELPED}, "is_new, which is not defined"),
     "hides max": ({"a": "max = 14", OWN: RIGHT}, "Python's max"),
     "overwritten helper": ({"a": HELPER, "b": "is_new = is_new(1, 2)", OWN: HELPED}, "cell 2 gives that name"),
@@ -161,9 +163,7 @@ NOT_LISTED = {
     "note": {OWN: f"{RIGHT}\nI worked with Ben."},
     "slip beside draft": {OWN: DRAFT, "a": filled("allowed = (")},
     "breaks outside a loop": {OWN: "def may_write(seen, token):\n    break"},
-    "misspelt": {OWN: filled("allowed = tokn >= seen")},
     "wrong": {OWN: WRONG},
-    "pass": {OWN: filled("pass")},
     "wrong with a star import": {"a": "from math import *", OWN: WRONG},
     "wrong helper": {"a": f"{HELPER} +", "b": HELPER.replace(">=", ">"), OWN: HELPED},
     "wrong in a mess": {"a": "max = 14", "b": "may_write(1,", OWN: filled("return False, max")},
@@ -196,12 +196,15 @@ def test_a_slip_is_listed_only_if_a_tick_contradicts_it_or_the_notebook_never_ra
     def is_listed(*cells):
         return grade_answer(Submission("ada", (Notebook("hw.ipynb", cells),)), TASK.name).needs_a_look()
 
-    assert not is_listed(Cell((OWN,), HELPED))
-    assert is_listed(Cell((OWN,), HELPED, shown="✓ It works."))
+    assert not is_listed(Cell((OWN,), HELPED, failed_with=("is_new",)))
+    assert not is_listed(Cell((OWN,), filled("allowed = tokn >= seen"), failed_with=("tokn",)))
+    assert not is_listed(Cell((OWN,), filled("pass"), failed_with=("allowed",)))
+    assert is_listed(Cell((OWN,), HELPED))  # the helper may be in the student's file
+    assert is_listed(Cell((OWN,), HELPED, shown="✓ It works.", failed_with=("is_new",)))
     assert is_listed(Cell((OWN,), filled("allowed = ("), shown="✓ It works."))
     assert is_listed(Cell((OWN,), f"```python\n{RIGHT}\n```", is_text=True))
     assert is_listed(Cell((), f"{RIGHT}\nIn [2]: the next cell of a script"))
-    assert not grade_answer(submission("request-vote", VOTE.format("helper()")), "request-vote").needs_a_look()
+    assert grade_answer(submission("request-vote", VOTE.format("helper()")), "request-vote").needs_a_look()
 
 
 @pytest.mark.slow

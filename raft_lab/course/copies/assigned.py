@@ -17,6 +17,11 @@ def comes_from_assign(notebook: Json) -> bool:
     return any(map(_is_added_by_assign, notebook["cells"]))
 
 
+def comes_from_nbgrader(notebook: Json) -> bool:
+    """Return whether nbgrader has released a notebook. It gives a checksum to each cell that it grades."""
+    return any("checksum" in cell["metadata"].get("nbgrader", {}) for cell in notebook["cells"])
+
+
 def _is_added_by_assign(cell: Json) -> bool:
     grading = cell["metadata"].get("nbgrader", {})
     if grading.get("grade") or grading.get("locked") or cell.get("id") == HAND_IN_CELL:

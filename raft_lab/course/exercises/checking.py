@@ -13,9 +13,10 @@ from raft_lab.course.exercises.check_modes import awaited, is_recording, may_rec
 from raft_lab.course.exercises.feedback.reached_lines import watching_lines
 from raft_lab.course.exercises.our_answers import Borrowed, kept_from
 from raft_lab.course.exercises.own_methods import is_empty
+from raft_lab.course.exercises.record import note_of_failure
 from raft_lab.course.exercises.verdict import Verdict, reminder_to_write, with_remark
 from raft_lab.course.exercises.way_out import with_a_way_out
-from raft_lab.course.own_raft.sections import OF_THE_STACK, section_of
+from raft_lab.course.own_raft.sections import OF_THE_STACK, Section, section_of
 from raft_lab.course.progress.answers import remember
 from raft_lab.guard.printing import FirstLines, printing_to, silence
 from raft_lab.guard.python_mistakes.remarks import remark_on_breakpoints
@@ -35,7 +36,7 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
     The decorated method remembers the answer for `my_answer` and for the map. In a notebook, it also records an answer
     that earns points in the cell's output; see `raft_lab.course.records`. What the answer prints appears in the
     verdict's `code`. If a wrong answer has none, its first lines are printed instead. In a lesson, the verdict may
-    offer our answer; see `way_out.py`.
+    offer our answer; see `way_out.py`. There, an answer can also use other tasks' helpers; see `own_raft/lending.py`.
     """
 
     @functools.wraps(check)
@@ -63,7 +64,12 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
         if not (given and may_record()):
             return judge()  # without an answer, Python reports the missing argument
         answer, seed = given[0], options.get("seed", 0)
-        verdict = _for_a_student(exercise, answer, seed, judge) if is_recording() else judge()
+        if not is_recording():
+            verdict = judge()
+        elif section:
+            verdict = _with_helpers(answer, section, lambda: _for_a_student(exercise, answer, seed, judge))
+        else:
+            verdict = _for_a_student(exercise, answer, seed, judge)
         remember(exercise, answer, verdict)
         if section and verdict.passed and is_recording():
             from raft_lab.course.own_raft.passing import after_joining  # a check that fails needs no file
@@ -72,6 +78,20 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
         return verdict
 
     return cast(Check, checked)
+
+
+def _with_helpers(answer: Any, section: Section, judge: Callable[[], Verdict]) -> Verdict:
+    """Return the verdict on an answer that may use the helpers of other tasks."""
+    from raft_lab.course.own_raft.lending import lend_helpers, remark_on  # only a notebook has the student's file
+    from raft_lab.course.records.recording import publish_after_the_cell
+
+    helpers = lend_helpers(answer, section)
+    verdict = judge()
+    if verdict.is_reminder:
+        return verdict
+    if not verdict.passed and (used := (*helpers.lent, *helpers.lacking)):
+        publish_after_the_cell({"text/html": note_of_failure(used), "text/plain": ""})
+    return with_remark(verdict, remark_on(helpers, verdict.passed))
 
 
 def _for_a_student(exercise: Any, answer: Any, seed: int, judge: Callable[[], Verdict]) -> Verdict:

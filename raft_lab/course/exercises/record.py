@@ -9,6 +9,7 @@ import base64
 import contextlib
 import json
 import re
+from collections.abc import Iterable
 from dataclasses import field
 
 from raft_lab.base.values import Value
@@ -16,6 +17,8 @@ from raft_lab.base.values import Value
 MAX_CODE_CHARS = 100_000  # the length of the longest program that is recorded; an answer usually has under 2,000
 _ATTRIBUTE = "data-raft-lab-record-1"  # the number is the version of the format
 _RECORD = re.compile(rf"{_ATTRIBUTE}=\W{{1,2}}([\w=-]+)(?:\W{{2,3}}data-share=\W{{1,2}}(0\.\d{{1,4}}))?")
+_FAILED_WITH = "data-raft-lab-failed-with"
+_FAILURE = re.compile(rf"{_FAILED_WITH}=\W{{1,2}}([\w ]+)")
 
 
 class Record(Value):
@@ -57,6 +60,16 @@ def records_in(output: str) -> tuple[Record, ...]:
     """Return the different records in a cell's output, as HTML or as JSON. Leave out those that are damaged."""
     records = (_decoded(text, float(share or 1)) for text, share in dict.fromkeys(_RECORD.findall(output)))
     return tuple(record for record in records if record is not None)
+
+
+def note_of_failure(helpers: Iterable[str]) -> str:
+    """Return an invisible element that says that an answer with these names from outside its notebook has failed."""
+    return f'<span hidden {_FAILED_WITH}="{" ".join(helpers)}"></span>'
+
+
+def failures_in(output: str) -> set[str]:
+    """Return the names in all such notes in a cell's output."""
+    return {name for names in _FAILURE.findall(output) for name in names.split()}
 
 
 def _decoded(text: str, share: float) -> Record | None:

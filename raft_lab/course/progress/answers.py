@@ -41,6 +41,8 @@ class Memory:
         offered: the names of our methods that a verdict has offered as its answer.
         failing_runs: the run of the latest wrong answer, by its exercise.
         own_file: the text of `my_raft.py` and its ledger, if no folder is kept; see `own_raft/keeping.py`.
+        loans: the helpers that answers have got from that file; see `own_raft/lending.py`.
+        lender: the text of that file, if the latest answer has got helpers from it.
     """
 
     def __init__(self) -> None:
@@ -57,6 +59,8 @@ class Memory:
         self.offered: set[str] = set()
         self.failing_runs: dict[object, Any] = {}
         self.own_file: tuple[str, dict[str, list[str]]] | None = None
+        self.loans: list[Any] = []
+        self.lender = ""
 
 
 memory = Memory()
@@ -207,7 +211,7 @@ def module_for(item: Item, answer: Any, program: str = "") -> str:
     except CannotRecord as error:
         raise RaftLabError(f"Your answer to “{item.title}” cannot be written as code, because {error}.") from None
     if not (item.task and item.task.is_capstone):  # a page needs more names than its class uses
-        program = in_own_words(answer, program, _comments_of_drafts(item.notebook))
+        program = in_own_words(answer, program, _comments_of_drafts(item.notebook), memory.lender)
     return _as_module(item, program)
 
 

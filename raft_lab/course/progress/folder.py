@@ -93,12 +93,18 @@ def my_raft(notebook: str) -> Path | None:
     Args:
         notebook: the lesson whose progress is wanted.
     """
-    if _SET_BY_NBGRADER in os.environ:
-        return None
-    home = (notebook and with_lesson(notebook)) or beside_the_notebooks()
-    if home is None or _is_source_for_nbgrader(home):
-        return None
-    return home / NAME
+    home = _home_for(notebook)
+    return None if home is None or is_for_nbgrader(notebook) else home / NAME
+
+
+def is_for_nbgrader(notebook: str) -> bool:
+    """Return whether nbgrader runs a lesson, or this is the instructor's source for it."""
+    home = _home_for(notebook)
+    return _SET_BY_NBGRADER in os.environ or (home is not None and _is_source_for_nbgrader(home))
+
+
+def _home_for(notebook: str) -> Path | None:
+    return (notebook and with_lesson(notebook)) or beside_the_notebooks()
 
 
 def _is_source_for_nbgrader(home: Path) -> bool:

@@ -9,6 +9,7 @@ import contextlib
 from collections.abc import Collection
 from typing import Any
 
+from raft_lab.course.records.classes import own_attributes
 from raft_lab.course.records.program import program_of, run_program
 from raft_lab.course.records.sources import CannotRecord, cell_of
 from raft_lab.course.records.statements import Statement, members_of, statements_in, variables_in
@@ -16,23 +17,25 @@ from raft_lab.guard.printing import silence
 from raft_lab.guard.student_code import student_code
 
 
-def in_own_words(answer: Any, program: str, our_comments: Collection[str]) -> str:
+def in_own_words(answer: Any, program: str, our_comments: Collection[str], lender: str = "") -> str:
     """Return a program for an answer. It is the student's text if that means the same, and otherwise `program`.
 
     Args:
         answer: the class or the function.
         program: its record.
         our_comments: the comments of the task's draft, without their indentation. They are left out.
+        lender: the text of the student's file, if the answer has got helpers from it.
     """
     with contextlib.suppress(Exception), silence():  # no answer, however odd, may lose its pass over its comments
-        text = _from_cells(answer, program, our_comments)
+        text = _from_cells(answer, program, our_comments, lender)
         if program_of(run_program(text)) == program:
             return text
     return program
 
 
-def _from_cells(answer: Any, program: str, our_comments: Collection[str]) -> str:
-    typed = [statement for cell in _cells_of(answer) for statement in statements_in(_without(our_comments, cell))]
+def _from_cells(answer: Any, program: str, our_comments: Collection[str], lender: str) -> str:
+    cells = dict.fromkeys(filter(None, [lender, *_cells_of(answer)]))
+    typed = [statement for cell in cells for statement in statements_in(_without(our_comments, cell))]
     *recorded, last = statements_in(program)
     wanted = variables_in(last.node)
     # The text can need more names than its record, as in `LIMIT = 15 * SECOND`, or in an annotation.
@@ -42,7 +45,8 @@ def _from_cells(answer: Any, program: str, our_comments: Collection[str]) -> str
         *recorded, _ = statements_in(program_of(answer, more))
     needed = _needed(wanted, recorded, typed)
     imports = "\n".join(statement.text for statement in needed if statement.is_import)
-    others = [_with_later_members(statement, program) for statement in needed if not statement.is_import]
+    lent = _lent_members(answer, lender)
+    others = [_with_later_members(each, program, lent) for each in needed if not (each.is_import or _sets(each, lent))]
     return "\n\n\n".join(filter(None, [imports, *others, last.text])) + "\n"
 
 
@@ -81,12 +85,34 @@ def _changed_by(node: ast.stmt) -> str:
     return min(names, key=lambda name: (name.lineno, name.col_offset), default=ast.Name("")).id
 
 
-def _with_later_members(statement: Statement, program: str) -> str:
+def _lent_members(answer: Any, lender: str) -> dict[str, list[Statement]]:
+    """Return the members of the file's classes that the answer has, too, under the name of the answer's class."""
+    if not (lender and isinstance(answer, type)):
+        return {}
+    classes = (node for node, _ in statements_in(lender) if isinstance(node, ast.ClassDef))
+    members = (member for definition in classes for member in members_of(definition, lender))
+    by_name = {name: member for member in members for name in member.names}
+    return {answer.__name__: [by_name[name] for name in own_attributes(answer) if name in by_name]}
+
+
+def _sets(statement: Statement, lent: dict[str, list[Statement]]) -> bool:
+    """Return whether a statement such as `Mine.limit = 3` only gives a class one of these members."""
+    match statement.node:
+        case ast.Assign([ast.Attribute(ast.Name(owner), name)]):
+            return any(name in member.names for member in lent.get(owner, ()))
+    return False
+
+
+def _with_later_members(statement: Statement, program: str, lent: dict[str, list[Statement]]) -> str:
     """Return a statement's text. A class also gets the methods that it was given after its cell had defined it."""
     if not isinstance(statement.node, ast.ClassDef):
         return statement.text
     typed = {name for node in statement.node.body for name in Statement(node, "").names}
     texts = [statement.text]
+    for member in lent.get(statement.node.name, ()):
+        if typed.isdisjoint(member.names):
+            texts.append(member.text)
+            typed |= member.names
     for recorded in statements_in(program):
         if isinstance(recorded.node, ast.ClassDef) and recorded.names == statement.names:
             members = members_of(recorded.node, program)

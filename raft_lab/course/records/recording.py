@@ -153,12 +153,17 @@ def show_after_the_cell(record: Record) -> None:
 
     The verdict contains it, too, but a cell may print that as text, clear its output, or hide it with %%capture.
     """
+    publish_after_the_cell(_output(record))
+
+
+def publish_after_the_cell(output: dict[str, str]) -> None:
+    """Add an output to the running cell when it has ended."""
     shell = sys.modules["IPython"].get_ipython()
 
     def show(*_: object) -> None:
         if not isinstance(shell.display_pub, CapturingDisplayPublisher):  # %%capture runs a cell inside the cell
             shell.events.unregister("post_run_cell", show)
-            shell.display_pub.publish(_output(record))
+            shell.display_pub.publish(output)
 
     shell.events.register("post_run_cell", show)
 

@@ -100,14 +100,14 @@ def _written(file: str, section: Section, members: list[str], helpers: list[str]
             return _with_fields(layout.with_section(rest, section, "\n\n".join(members), "\n\n\n".join(helpers)))
         return layout.with_section(rest, section, "\n\n\n".join(helpers))
 
-    while dropped := sorted((old.keys() - definitions_in(new_file()).keys()) & _mentions_in(new_file())):
+    while dropped := sorted((old.keys() - definitions_in(new_file()).keys()) & mentions_in(new_file())):
         name = dropped[0]
         text = "\n".join(line for line in old.pop(name).text.split("\n") if not layout.HEADING.fullmatch(line))
         (members if name.is_member else helpers).append(text.strip("\n"))
         notes.append(f"`{name.spelling}` stays in your file, because another task uses it.")
     for name, definition in definitions_in(new_file()).items():
         has_changed = name in old and not old[name].is_like(definition)
-        if has_changed and name.spelling not in section.names and name in _mentions_in(rest):
+        if has_changed and name.spelling not in section.names and name in mentions_in(rest):
             notes.append(f"Another task also uses `{name.spelling}`, and now gets this version.")
     return Joined(new_file(), notes)
 
@@ -138,7 +138,8 @@ def _fields_in(declaration: Statement) -> set[str]:
     return {str(key.value) for key in keys if isinstance(key, ast.Constant)}
 
 
-def _mentions_in(file: str) -> set[Name]:
+def mentions_in(file: str) -> set[Name]:
+    """Return the variables that a text mentions, and the attributes of its servers."""
     tree = layout.parse(file)
     servers = names_for_the_server(tree)
     attributes = (node for node in ast.walk(tree) if isinstance(node, ast.Attribute))

@@ -8,7 +8,7 @@ from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.marks.checking import refused
 from raft_lab.tools.grading.marks.drafts import is_the_draft, names_to_assign, only_imports
 from raft_lab.tools.grading.marks.jobs import CheckAnswer, Checked, FindAnswers, Grading, Searched, Work
-from raft_lab.tools.grading.marks.slips import has_syntax_error, is_slip
+from raft_lab.tools.grading.marks.slips import has_syntax_error, is_slip, lacks_an_attribute, lost_helper
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import MAX_CODE_CHARS, UNTESTED, Doubt, Mark
 from raft_lab.tools.grading.sandbox.excerpt import Found, Located, as_written, bare
@@ -17,6 +17,10 @@ from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 
 _WHILE_LOOP = re.compile(r"^[ \t]*while\b", re.MULTILINE)
+_LOST_HELPER = (
+    "It uses {}, which is not defined. Perhaps a cell was deleted, or it is a helper from another task. "
+    "The student should check the answer again, and hand in the notebook with that output."
+)
 
 
 def answers_in(notebook: Notebook, task: Task, count: int, grading: Grading) -> Work[Found]:
@@ -81,6 +85,9 @@ def _own_mark(checked: Checked, source: str, left_out: str, notebook: Notebook, 
     mark = replace(checked.mark, source=_savable(source[:MAX_CODE_CHARS]))
     if mark.passed or mark.points or mark.doubt:
         return mark
+    helper = lost_helper(mark.exercise, checked.obstacle, notebook)
+    if helper and not left_out and helper not in names_to_assign(mark.exercise, course):
+        return replace(mark, shown=_savable(f"{UNTESTED} {_LOST_HELPER.format(helper)}"), doubt=Doubt.UNTESTED)
     if not left_out and is_slip(checked.obstacle, source, notebook):
         return mark
     if cause := left_out or _obstacle(checked, mark, course):
@@ -95,7 +102,7 @@ def _obstacle(checked: Checked, mark: Mark, course: Course) -> str:
     if checked.reached_step_limit and not _WHILE_LOOP.search(mark.source):
         return OUT_OF_WORK  # a `for` loop usually ends, so the answer may just be slow
     own_mistakes = map(UNDEFINED.format, names_to_assign(mark.exercise, course))
-    return "" if checked.obstacle in own_mistakes else checked.obstacle
+    return "" if checked.obstacle in own_mistakes or lacks_an_attribute(checked.obstacle) else checked.obstacle
 
 
 def _savable(text: str) -> str:

@@ -1,7 +1,8 @@
 """Find what a notebook's saved output shows about an exercise.
 
 Saved output may be out of date or made up, so it earns no points. But if it shows more than the grade, a student
-expects more, and an instructor must look at the answer.
+expects more, and an instructor must look at the answer. A check's record is enough for that. The sign ✓ is
+needed only in the notebooks of earlier versions, which have no records.
 """
 
 import re
@@ -121,8 +122,8 @@ def compared_with_output(mark: Mark, task: Task, notebooks: Sequence[Notebook], 
     # A cell may hide its verdict. It still has a record if the answer earned points.
     records = [record for notebook in notebooks for record in records_of(task, notebook)]
     was_warned = any(record.warning for record in records)
-    has_lost_all_points = bool(records) and not mark.points
-    if was_warned or has_lost_all_points:
+    has_lost_points = any(record.share == 1 or not mark.points for record in records)
+    if was_warned or has_lost_points:
         remark = "The notebook's check gave this answer points, so an instructor should look at it."
         return _flagged(mark, remark, records)
     return mark

@@ -1,12 +1,14 @@
 """Recognize slips in Python that also fail in the student's notebook. Their zeros are final.
 
-`shown.py` still doubts such a zero if the notebook has a ✓ for the task.
+`shown.py` still doubts such a zero if the notebook has a ✓ for the task. And a name that no cell defines may be a
+helper from the student's file, which only a check's record brings to the grader; see `course/own_raft/lending.py`.
 """
 
 import re
 
+from raft_lab.course.own_raft.sections import BY_TASK
 from raft_lab.tools.grading.sandbox.excerpt import Found
-from raft_lab.tools.grading.sandbox.obstacles import NOT_PYTHON, UNDEFINED
+from raft_lab.tools.grading.sandbox.obstacles import NO_ATTRIBUTE, NOT_PYTHON, UNDEFINED
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 
 _FROM_IPYTHON = re.compile(r"In|Out|get_ipython|_+i*\d*")
@@ -21,8 +23,26 @@ def has_syntax_error(found: Found, notebook: Notebook) -> bool:
 
 def is_slip(obstacle: str, source: str, notebook: Notebook) -> bool:
     """Return whether what has stopped the code in `source` is a syntax error, or a name that no cell defines."""
-    undefined = [name for name in set(re.findall(r"\w+", source)) if obstacle == UNDEFINED.format(name)]
-    return obstacle == NOT_PYTHON or any(not _may_be_defined(name, notebook) for name in undefined)
+    undefined = _named_by(obstacle, UNDEFINED)
+    is_undefined = undefined in re.findall(r"\w+", source) and not _may_be_defined(undefined, notebook)
+    return obstacle == NOT_PYTHON or is_undefined
+
+
+def lost_helper(task: str, obstacle: str, notebook: Notebook) -> str:
+    """Return the name that has stopped an answer, if it may be a helper that the notebook's check had; or ''."""
+    name = _named_by(obstacle, UNDEFINED) or _named_by(obstacle, NO_ATTRIBUTE)
+    has_failed_there = any(name in cell.failed_with for cell in notebook.cells)
+    return name if task in BY_TASK and not has_failed_there else ""
+
+
+def lacks_an_attribute(obstacle: str) -> bool:
+    """Return whether a server lacks an attribute. Unless that is a `lost_helper`, it does so in the notebook, too."""
+    return bool(_named_by(obstacle, NO_ATTRIBUTE))
+
+
+def _named_by(obstacle: str, pattern: str) -> str:
+    """Return the name in an obstacle of this kind, or ''."""
+    return next((name for name in re.findall(r"\w+", obstacle) if obstacle == pattern.format(name)), "")
 
 
 def _may_be_defined(name: str, notebook: Notebook) -> bool:

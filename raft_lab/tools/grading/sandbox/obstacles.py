@@ -5,10 +5,12 @@ import traceback
 from collections.abc import Mapping, Sequence
 
 from raft_lab.course.proxies.encoding import CannotBeSent
+from raft_lab.raft import Server
 from raft_lab.tools.grading.sandbox.slicing import Statement
 
 OUT_OF_WORK = "It reached the grader's limit on loop iterations and calls."
 UNDEFINED = "It uses {}, which is not defined. Perhaps a cell was deleted or is not valid Python."
+NO_ATTRIBUTE = "It uses {}, which its class does not have."
 NOT_PYTHON = "It is not valid Python."
 _HIDDEN = "It uses Python's {}, but the notebook gives that name another value."
 _BUILTINS = {name: value for name, value in vars(builtins).items() if not name.startswith("_")}
@@ -43,6 +45,8 @@ def _obstacle(error: BaseException) -> str:
     match error:
         case NameError(name=str(name)) if not isinstance(error, UnboundLocalError):
             return UNDEFINED.format(name)
+        case AttributeError(name=str(name), obj=owner) if _is_a_server(owner):
+            return NO_ATTRIBUTE.format(name)
         case ImportError() | PermissionError() | MemoryError():
             return "It needs a module, a right or more memory than the grader gives it."
         case CannotBeSent():
@@ -50,6 +54,10 @@ def _obstacle(error: BaseException) -> str:
     if hidden := _hidden_builtins(error):
         return _HIDDEN.format(min(hidden))
     return ""
+
+
+def _is_a_server(owner: object) -> bool:
+    return issubclass(owner if isinstance(owner, type) else type(owner), Server)
 
 
 def _hidden_builtins(error: BaseException) -> set[str]:

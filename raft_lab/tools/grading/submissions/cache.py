@@ -102,7 +102,8 @@ def _decoded(content: dict[str, Any]) -> dict[str, Read]:
     cells = []
     for cell in content["cells"]:
         records = tuple(Record(**record) for record in cell["records"])
-        cells.append(Cell(**cell | {"names": tuple(cell["names"]), "records": records}))
+        tuples = {"names": tuple(cell["names"]), "failed_with": tuple(cell["failed_with"]), "records": records}
+        cells.append(Cell(**cell | tuples))
 
     def notebook(saved: dict[str, Any]) -> Notebook:
         own_cells = tuple(cells[number] for number in saved["cells"])

@@ -18,7 +18,7 @@ from typing import Any
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import Value
 from raft_lab.course.copies.notebook_files import is_still
-from raft_lab.course.exercises.record import Record, records_in
+from raft_lab.course.exercises.record import Record, failures_in, records_in
 from raft_lab.tools.grading.classroom.tables import is_utf_8
 from raft_lab.tools.grading.submissions.progress import PROGRESS_CELL, progress_in, widgets_in
 from raft_lab.tools.grading.submissions.written_cells import (
@@ -40,8 +40,12 @@ DOCUMENT = re.compile(r"\.(pdf|docx?|odt|rtf|txt|pages|rar|7z)$", re.IGNORECASE)
 CONFLICT = re.compile(r"^(<{7}|>{7})( |$)", re.MULTILINE)  # the lines that Git writes where two versions differ
 
 _BEFORE_CODE = re.compile(r'\bhl-[\w-]{1,40}">\s{0,40}<pre>')  # in nbconvert's pages; output is preformatted, too
-# Results in a cell's output, which is searched as JSON
+# Results in a cell's output, which is searched as JSON. Today's checks leave a record or a note there, so the two
+# signs are needed only for the notebooks of earlier versions.
 _PASSED = re.compile(r'(?:"|\\n|>|[\[(] ?|[:,] )(✓ [^"<\\]+)')  # at the start of a text, line, element or item
+_FAILED = "✗ "
+_UNDEFINED = re.compile(r"name \S{1,6}?(?<=[';])(\w+)['&]\S{0,5} is not defined")  # Python's own words, perhaps in HTML
+_WORD = re.compile(r"(?<![\w\\])\w{1,80}\b")
 _MAX_RESULT_CHARS = 300
 _MAX_TEXT_CHARS = 5_000  # characters that are read of a text cell, which may contain a whole picture
 _DEFINITION = re.compile(r"^[ \t]*(def|class) \w+[(:]", re.MULTILINE)
@@ -61,6 +65,7 @@ class Cell(Value):
         as_written: a written answer with its pictures. Saved hashes of hand-ins lack it, so the `repr` does, too.
         above: for a written answer, the notebook's words that belong to no question. The answer may be among them.
         is_text: whether it is an answer's cell that has become text, so that the notebook does not run it.
+        failed_with: the names with which its code has failed in the notebook, too, according to its output.
     """
 
     names: tuple[str, ...]
@@ -71,6 +76,7 @@ class Cell(Value):
     as_written: str = field(default="", repr=False)
     above: str = field(default="", repr=False, compare=False)
     is_text: bool = field(default=False, repr=False, compare=False)
+    failed_with: tuple[str, ...] = field(default=(), repr=False)
 
 
 def stem_of(name: str) -> str:
@@ -154,7 +160,7 @@ def _cells_between(parts: list[str]) -> Iterator[Cell]:
         code = html.unescape(re.sub(r"<[^<>]*>", "", highlighted_code)).strip("\n")
         ids = re.findall(r'id="cell-id=([^"]+)"', before_code)
         names = (ids[-1],) if ids else ()
-        yield Cell(names, code, result_shown(code, output), records_in(output))
+        yield Cell(names, code, result_shown(code, output), records_in(output), failed_with=_failed_with(output))
 
 
 def _of_notebook(text: str) -> Iterator[Cell]:
@@ -178,7 +184,8 @@ def _of_notebook(text: str) -> Iterator[Cell]:
         records = records_in(json.dumps(output))
         in_labs = [] if records else list(_successes_in_labs(output, notebook))
         is_text = cell.get("cell_type") != "code"
-        yield Cell(names, code, result_shown(code, [output, *in_labs]), records, answers, is_text=is_text)
+        shown, failed_with = result_shown(code, [output, *in_labs]), _failed_with(output)
+        yield Cell(names, code, shown, records, answers, is_text=is_text, failed_with=failed_with)
     if progress := progress_in(notebook, cells):
         yield Cell(PROGRESS_CELL, progress)
     own = (cell for cell in cells if "raft_lab_ticks" not in _mapping(cell.get("metadata")))  # the site adds that cell
@@ -258,6 +265,15 @@ def result_shown(code: str, output: Any) -> str:
         results = _POINTS.findall(text)
     different_results = dict.fromkeys(map(_as_plain_line, results))
     return "\n".join(different_results)
+
+
+def _failed_with(output: object) -> tuple[str, ...]:
+    """Return the names that a failed check or a `NameError` mentions in a cell's output."""
+    text = json.dumps(output, ensure_ascii=False)
+    names = failures_in(text).union(_UNDEFINED.findall(text))
+    if _FAILED in text and not names:  # an earlier version has no note, but quotes the name that it has missed
+        names = set(_WORD.findall(text.partition(_FAILED)[2][:_MAX_TEXT_CHARS]))
+    return tuple(sorted(names))
 
 
 def _as_plain_line(result: str) -> str:
