@@ -32,7 +32,7 @@ class BreaksItsPromise(Server):
 
 @pytest.mark.parametrize("server", [libraries.OnlyVoterReadsAtOnce, libraries.RestartForgetsLease, BreaksItsPromise])
 def test_a_restart_at_one_moment_gives_a_stale_read(server, answer):
-    assert answer(server, restarts.first_reign).startswith("Not safe: a client reads stale data")
+    assert answer(server, restarts.first_reign).startswith("Not safe with an optional rule: a client reads stale data")
 
 
 @pytest.mark.parametrize(
