@@ -87,7 +87,7 @@ def test_a_withheld_answer_shows_only_its_name_and_its_effects(monkeypatch):
     [*_, block] = browser.ask(do="why", question=question, visited=[])["answer"]["hop"]["code"]["blocks"]
     assert browser.opening["functions"][str(block["function"])] == {
         "name": "on_request_vote",
-        "file": "election.py",
+        "file": "figure_2.py",
         "rows": [],
     }
     assert (block["is_marked"], block["lines"], block["effects"][0]["key"]) == (True, {}, "voted_for")

@@ -22,7 +22,7 @@ ANSWERS = OF_THE_CAPSTONE | frozenset(
         *("log_is_up_to_date", "on_request_vote", "may_vote_for", "on_request_vote_reply", "tally"),
         *("on_append_entries", "store_entries", "log_matches", "conflicts", "known_match"),
         *("refuse_entries", "retry_from", "advance_commit_index", "may_commit"),
-        *("on_compact", "crashed", "on_install_snapshot", "keeps_tail", "has_quorum", "after_commit"),
+        *("on_compact", "persist", "crashed", "on_install_snapshot", "keeps_tail", "has_quorum", "after_commit"),
         *("apply_in_session", "was_applied", "answer_reads", "is_confirmed", "may_take_read_index", "choose"),
     }
 )

@@ -14,9 +14,12 @@ def is_worth_showing(call: Call) -> bool:
     """Return whether a call is the student's, a handler, or does or decides something. Not all of our helpers do."""
     if call.function.is_students or any(visit.changes or visit.actions for visit in call.visits):
         return True
-    if call.caller is None or (call.function.node and call.function.node.decorator_list):
+    caller = call.caller_outside_layers()
+    if call.is_layer or (caller and caller.call.is_layer):
+        return False
+    if caller is None or (call.function.node and call.function.node.decorator_list):
         return call.function.name.startswith("on_")
-    above = call.caller.call.function
+    above = caller.call.function
     is_near_the_top = above.is_students or above.name.startswith("on_")
     return is_near_the_top and any(visit.seen.keys() - {getattr(visit.node, "value", None)} for visit in call.visits)
 

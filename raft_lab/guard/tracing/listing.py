@@ -29,7 +29,7 @@ class CodeLine(NamedTuple):
 
     Attributes:
         number: its number in the cell or file. It is 0 for a whole method of ours whose code is not shown.
-        function: the function that contains it.
+        function: the function that contains it. One of a layer around the handler also names its class.
         text: its code, with the indentation; or '' if Python does not have the source.
         effects: the fields that it changed, and what it asked the host to do.
         values: the values that it read, and after an arrow those that it set or returned; or ''.
@@ -98,29 +98,53 @@ def lines_run(
 
 
 def lines_of(trace: Trace, times: Iterable[str] = ()) -> Lines:
-    """Return each line of a trace once. Of our answers to tasks, return only the names and the effects."""
+    """Return each line of a trace once. Of our answers to tasks, return only the names and the effects.
+
+    The engine's layers come last, and only if they have changed something.
+    """
     times = set(times).difference(*(visit.results for visit in trace.visits))  # these may have another unit by now
     hidden = {call for call in trace.calls if is_hidden(call)}
     functions: dict[Function, list[Call]] = defaultdict(list)
     for call in trace.calls:
-        is_inside_hidden = call.caller is not None and call.caller.call in hidden
-        if call.function.is_students or (is_worth_showing(call) and not is_inside_hidden):
+        if _is_listed(call, hidden, trace):
             functions[call.function].append(call)
     found: list[CodeLine] = []
+    of_layers: list[CodeLine] = []
     for function, calls in functions.items():
         if any(call in hidden for call in calls):
-            found.append(_only_effects(function, [visit for call in calls for visit in trace.inside(call)]))
+            own = [_only_effects(function, [visit for call in calls for visit in trace.inside(call)])]
         else:
-            found += _lines_in(function, [visit for call in calls for visit in call.visits], times)
-    lines = Lines(found)
+            own = list(_lines_in(function, [visit for call in calls for visit in call.visits], times))
+        if all(_is_beside_a_handler(call, hidden) for call in calls):
+            of_layers += (line._replace(function=function.code.co_qualname) for line in own)
+        else:
+            found += own
+    lines = Lines([*found, *of_layers])
     lines.obstacle = trace.obstacle
     return lines
 
 
+def _is_listed(call: Call, hidden: Container[Call], trace: Trace) -> bool:
+    if call.function.is_students:
+        return True
+    if call not in hidden:
+        return is_worth_showing(call)
+    if call.caller and call.caller.call in hidden:
+        return False
+    if _is_beside_a_handler(call, hidden):
+        return bool(_effects_of(trace.inside(call)))
+    return is_worth_showing(call.wraps or call)
+
+
+def _is_beside_a_handler(call: Call, hidden: Container[Call]) -> bool:
+    """Return whether a call is a layer's. Around a hidden answer of ours, a hidden layer stands for that answer."""
+    return call.is_layer and not (call in hidden and call.wraps in hidden)
+
+
 def is_hidden(call: Call) -> bool:
     """Return whether text leaves out the lines of a call. It cannot be folded, so it omits what the workbench folds."""
-    ours = [each for each in (call, *(visit.call for visit in call.callers())) if not each.function.is_students]
-    return call in ours and any(one.is_withheld or disclosure_of(one.function.code) != Disclosure.OPEN for one in ours)
+    ours = call.ours_up_to_the_student()
+    return any(one.is_withheld or disclosure_of(one.function.code) != Disclosure.OPEN for one in ours)
 
 
 def _only_effects(function: Function, visits: list[Visit]) -> CodeLine:

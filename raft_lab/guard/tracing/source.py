@@ -12,6 +12,11 @@ from types import CodeType
 from raft_lab.guard.reading import statements_in
 from raft_lab.guard.student_code import nested_code
 from raft_lab.guard.work_limit import is_students_file
+from raft_lab.raft.election import Election
+from raft_lab.raft.server import Server
+
+_LAYERS = frozenset({"Layers", *(cls.__name__ for cls in Server.__mro__ if issubclass(cls, Election))})
+"""The classes around Figure 2's handlers. The first is the course's, which lies only around a student's."""
 
 
 @dataclass(eq=False)
@@ -39,6 +44,11 @@ class Function:
     def is_students(self) -> bool:
         """Whether it comes from a cell, or from a user's file."""
         return is_students_file(self.code.co_filename)
+
+    @property
+    def is_in_a_layer(self) -> bool:
+        """Whether it is a method of one of the engine's layers."""
+        return self.code.co_qualname.partition(".")[0] in _LAYERS and not self.is_students
 
     def text(self, number: int) -> str:
         """Return a line with its indentation, or '' if the source is missing."""

@@ -3,6 +3,7 @@
 import ast
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from itertools import takewhile
 from typing import Any, Literal, NamedTuple
 
 from raft_lab.guard.tracing.source import Function
@@ -70,6 +71,7 @@ class Call:
         variables: the latest value of each parameter and variable.
         arguments: the first value of each parameter, in words.
         visits: its lines, in the order in which they ran.
+        wraps: for a method of a layer, the handler to which it has passed its call on; or None.
     """
 
     function: Function
@@ -78,6 +80,23 @@ class Call:
     variables: dict[str, Seen] = field(default_factory=dict)
     arguments: dict[str, str] = field(default_factory=dict)
     visits: "list[Visit]" = field(default_factory=list)
+    wraps: "Call | None" = None
+
+    @property
+    def is_layer(self) -> bool:
+        """Whether it only works around a handler. A layer's method that passes nothing on is the handler itself."""
+        if not self.function.is_in_a_layer:
+            return False
+        return bool(self.wraps or self.function.name == "send" or (self.caller and self.caller.call.is_layer))
+
+    def caller_outside_layers(self) -> "Visit | None":
+        """Return the line that has called it through its layers, or None for a handler."""
+        return next((visit for visit in self.callers() if visit.call.wraps is not self), None)
+
+    def ours_up_to_the_student(self) -> "list[Call]":
+        """Return this call and its callers, the nearest first, until one is the student's."""
+        calls = (self, *(visit.call for visit in self.callers()))
+        return list(takewhile(lambda call: not call.function.is_students, calls))
 
     def callers(self) -> "Iterator[Visit]":
         """Yield the lines that have led to this call, the nearest first."""
@@ -137,11 +156,12 @@ class Visit:
                 could_leave = isinstance(test.body[-1], ast.Return | ast.Continue | ast.Break)
                 if could_leave or test.lineno < self.number <= (test.end_lineno or 0):
                     found.setdefault(test, earlier)
-        return [*found.values(), *(self.call.caller.guards() if self.call.caller else ())]
+        caller = self.call.caller_outside_layers()
+        return [*found.values(), *(caller.guards() if caller else ())]
 
 
 class Sending(NamedTuple):
-    """A message as the lab has it, the line that sent it, and what was given for each of its fields."""
+    """A message before any layer has added to it, the line that sent it, and what was given for each of its fields."""
 
     message: Any
     visit: Visit
@@ -172,8 +192,11 @@ class Trace:
         return writers[max(writers)] if writers else None
 
     def inside(self, call: Call) -> list[Visit]:
-        """Return the visits of a call, and of all that it calls."""
-        return [each for each in self.visits if any(one.call is call for one in (each, *each.call.callers()))]
+        """Return the visits of a call, and of all that it calls. A layer gets no credit for the student's handler."""
+        visits = [each for each in self.visits if any(one.call is call for one in (each, *each.call.callers()))]
+        if call.function.is_in_a_layer:
+            return [each for each in visits if call in each.call.ours_up_to_the_student()]
+        return visits
 
 
 def net_changes(visits: list[Visit]) -> list[Change]:

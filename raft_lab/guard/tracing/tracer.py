@@ -124,20 +124,37 @@ class _Tracer(io.TextIOBase):
         code, top = frame.f_code, self._stack[-1] if self._stack else None
         if self._is_traced(frame) and (top or self._is_handler(frame)):
             self._enter(frame, top)
+            if top and _is_a_layers_send(self._stack[-1].call):
+                self._note_sending(top, frame)
+                self._note_action(top, "send")
             return self._on_event
         if top is None or top.visit is None:
             return None
         if code.co_name.startswith("<") and is_students_file(code.co_filename):
             return self._on_inner_line
         if code is Core.send.__code__:
-            sent = top.evaluation and top.evaluation.known([None, *getattr(top.evaluation.awaited, "args", ())][-1])
-            self.trace.sendings.append(Sending(frame.f_locals["message"], top.visit, (sent and sent.parts) or {}))
+            self._note_sending(top, frame)
         if frame.f_back is not top.frame:
             return None
+        if code.co_qualname.startswith("Unwritten."):  # it is not traced, but stands for a handler
+            stand_in = Call(function_of(code), top.visit)
+            for layer in _layers_above(stand_in):
+                layer.wraps = layer.wraps or stand_in
         if code.co_name in _ACTIONS:
-            top.visit.actions.append(code.co_name)
+            self._note_action(top, code.co_name)
         frame.f_trace_lines = False
         return self._on_untraced_event
+
+    def _note_sending(self, sender: _Running, send: FrameType) -> None:
+        """Note a message for the line that has sent it, and not again for a layer that passes it on."""
+        if sender.visit and not _is_a_layers_send(sender.call):
+            evaluation = sender.evaluation
+            sent = evaluation and evaluation.known([None, *getattr(evaluation.awaited, "args", ())][-1])
+            self.trace.sendings.append(Sending(send.f_locals["message"], sender.visit, (sent and sent.parts) or {}))
+
+    def _note_action(self, top: _Running, action: str) -> None:
+        if top.visit and not _is_a_layers_send(top.call):
+            top.visit.actions.append(action)
 
     def _is_traced(self, frame: FrameType) -> bool:
         code = frame.f_code
@@ -161,6 +178,7 @@ class _Tracer(io.TextIOBase):
             self._stack.append(self._generators[frame])
             return
         call = Call(function, caller, is_withheld)
+        _tell_its_layers(call)
         names = [name for name in code.co_varnames[: code.co_argcount + code.co_kwonlyargcount] if name in variables]
         first = variables[names[0]] if names else None
         fields = top.fields if top else None
@@ -378,6 +396,24 @@ class _Tracer(io.TextIOBase):
         if self._looks[frame.f_code, frame.f_lineno] <= _MAX_LOOKS:
             with suppress(Exception):  # no object of a student, however odd, may keep the lines from being shown
                 visit.slip = mistake_in(Line(frame, frame.f_lineno))
+
+
+def _tell_its_layers(call: Call) -> None:
+    """Let the layers that have passed on a call of this name know which method has got it."""
+    layers = _layers_above(call)
+    while layers and layers[-1].function.name != call.function.name:
+        layers.pop()
+    for layer in layers:
+        layer.wraps = call
+
+
+def _layers_above(call: Call) -> list[Call]:
+    callers = (visit.call for visit in call.callers())
+    return list(itertools.takewhile(lambda each: each.function.is_in_a_layer, callers))
+
+
+def _is_a_layers_send(call: Call) -> bool:
+    return call.function.name == "send" and call.function.is_in_a_layer
 
 
 def _is_server(thing: object, top: _Running | None) -> bool:

@@ -53,7 +53,7 @@ class Hop:
 
 def shown_for(visit: Visit) -> Visit:
     """Return the line at which a trail stops. In our answer to a task, that stands for its outermost method."""
-    visit = visit.own()
+    visit = visit if visit.call.is_layer else visit.own()
     while visit.call.is_withheld and visit.call.caller and visit.call.caller.call.is_withheld:
         visit = visit.call.caller
     return visit

@@ -1,12 +1,13 @@
 """Follow a value to the line that gave it, also in an earlier step and on another server."""
 
+import ast
 import re
 from collections.abc import Iterator
-from dataclasses import replace
+from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any
 
 from raft_lab.guard.tracing.fields import shown
-from raft_lab.guard.tracing.trace import Change, Seen, Visit
+from raft_lab.guard.tracing.trace import Change, Seen, Trace, Visit
 from raft_lab.raft import Message, State
 from raft_lab.raft.state import OWN_FIELDS, Follower, Leader
 from raft_lab.sim.actions import Crash, Deliver, Wipe
@@ -128,12 +129,34 @@ def why_sent(step: "Step", message: Message, field: str, delivery: "Step | None"
         return Hop(step.path()[0], f"{message.src} had already sent {what}")
     words = f"{message.src} sent {what}"
     for earlier, _ in steps_of(sender, message.src):  # with a slow disk, it has waited since an earlier step
-        for sending in reversed(trace_of(earlier).sendings):
-            if sending.message == message:
-                return Hop(earlier, words, shown_for(_computing(sending.visit, sending.parts.get(field))))
+        if visit := _line_behind(message, field, trace_of(earlier)):
+            return Hop(earlier, words, shown_for(visit))
         if message not in getattr(earlier.parent and earlier.parent.world.servers[message.src], "waiting", ()):
             break
     return Hop(sender, words)
+
+
+def _line_behind(message: Message, field: str, trace: Trace) -> Visit | None:
+    """Return the line that gave a message's field its value: that of the sender, or of a layer that changed it."""
+    for sending in reversed(trace.sendings):
+        if sending.message == message:
+            return _computing(sending.visit, sending.parts.get(field))
+    names = [each.name for each in fields(message)]
+    for sending in reversed(trace.sendings):
+        if type(sending.message) is type(message) and sending.message.dst == message.dst:
+            later = (visit for visit in trace.visits[sending.visit.index :] if visit.call.is_layer)
+            setters = {name: visit for visit in reversed(list(later)) for name in _keywords_in(visit)}
+            changed = {name for name in names if getattr(sending.message, name) != getattr(message, name)}
+            if changed <= setters.keys():
+                return setters[field] if field in changed else _computing(sending.visit, sending.parts.get(field))
+    return None
+
+
+def _keywords_in(visit: Visit) -> list[str | None]:
+    """Return the fields that a simple statement names, as in `replace(message, entries=…)`."""
+    is_simple = isinstance(visit.node, ast.Assign | ast.Expr | ast.Return)
+    nodes = ast.walk(visit.node) if visit.node and is_simple else ()
+    return [node.arg for node in nodes if isinstance(node, ast.keyword)]
 
 
 def _computing(sending: Visit, given: Seen | None) -> Visit:

@@ -3,7 +3,7 @@
 import ast
 import functools
 import itertools
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from raft_lab.guard.reading import blocks_of
@@ -45,13 +45,21 @@ def _kept_in(step: "Step", name: str, key: str, through_calls: bool) -> Hop | No
     field, _, peer = key.removesuffix("]").partition("[")
     trace = trace_of(step)
     for visit in reversed(trace.visits):
-        if visit.node and field in _assigned_by(visit.node) and _is_about(visit, peer):
+        if visit.node and field in _assigned_by(visit.node) and _is_about(visit, peer) and not visit.call.is_layer:
             return Hop(step, f"{name} left `{key}` as it was", shown_for(visit), _field=(name, key))
-    for visit in trace.visits:
-        for line in skipped_by(visit):
-            if _reaches(line, trace, _assigned_by, field) if through_calls else field in _assigned_by(line):
-                return _kept_from(step, visit, line.lineno, f"{name}’s `{key}` stayed", (name, key))
+    for visit, line in _skipped_lines(trace.visits):
+        if _reaches(line, trace, _assigned_by, field) if through_calls else field in _assigned_by(line):
+            return _kept_from(step, visit, line.lineno, f"{name}’s `{key}` stayed", (name, key))
     return None
+
+
+def _skipped_lines(visits: Iterable[Visit]) -> Iterator[tuple[Visit, ast.stmt]]:
+    """Yield each condition with each line that it kept from running. Those of layers explain least, and come last."""
+    for visit in sorted(visits, key=lambda visit: visit.call.is_layer):
+        wrapped = visit.call.wraps
+        lines = skipped_by(visit)
+        if not (wrapped and any(wrapped.function.name in _called_by(line) for line in lines)):  # it ran another way
+            yield from ((visit, line) for line in lines)
 
 
 def _of_each_kind(steps: "Iterator[Step]", peer: str) -> "Iterator[Step]":
@@ -84,12 +92,11 @@ def why_not(step: "Step", function: Function, number: int) -> Hop | None:
 def why_not_called(step: "Step", method: str) -> Hop | None:
     """Return the last condition in a step that kept a method from being called, also through others; or None."""
     trace = trace_of(step)
-    for visit in reversed(trace.visits):
-        for line in skipped_by(visit):
-            if method in _called_by(line) or _reaches(line, trace, _called_by, method):
-                has_run = any(method in each.actions or method == each.call.function.name for each in trace.visits)
-                words = f"one call of `{method}` was left out" if has_run else f"`{method}` was not called"
-                return _kept_from(step, visit, line.lineno, words)
+    for visit, line in _skipped_lines(reversed(trace.visits)):
+        if method in _called_by(line) or _reaches(line, trace, _called_by, method):
+            has_run = any(method in each.actions or method == each.call.function.name for each in trace.visits)
+            words = f"one call of `{method}` was left out" if has_run else f"`{method}` was not called"
+            return _kept_from(step, visit, line.lineno, words)
     return None
 
 
@@ -174,10 +181,18 @@ def _reaches(statement: ast.stmt, trace: Trace, names_in: Callable[[ast.stmt], f
     names = set(_called_by(statement))
     waiting = list(names)
     for name in waiting:  # it grows by what these call
-        code = getattr(getattr(server, name, None), "__code__", None)
-        for inner in function_of(code).statements.values() if code else ():
+        for inner in _statements_of_method(server, name):
             if wanted in names_in(inner):
                 return True
             waiting += _called_by(inner) - names
             names |= _called_by(inner)
     return False
+
+
+def _statements_of_method(server: type, name: str) -> Iterator[ast.stmt]:
+    """Yield the statements of a method, and of those that it overrides and calls, as a layer does."""
+    for cls in server.__mro__:
+        if code := getattr(vars(cls).get(name), "__code__", None):
+            yield from function_of(code).statements.values()
+            if "super" not in code.co_names:
+                return

@@ -9,6 +9,8 @@ from raft_lab.guard.student_code import student_code
 from raft_lab.guard.tracing.source import Function, function_of, last_line_of
 from raft_lab.view.payload import Json
 
+_OF_THE_OWN_FILE = "<my_raft.py "  # see course/own_raft/program.py
+
 
 class FunctionTable:
     """Numbers the functions, so that the browser gets each text only once.
@@ -37,6 +39,8 @@ class FunctionTable:
             file = "" if function.is_students else Path(function.code.co_filename).name
             encoded: Json = {"name": function.name, "file": file}
             encoded["rows"] = [] if is_withheld else self._rows_of(function)
+            if function.code.co_filename.startswith(_OF_THE_OWN_FILE):
+                encoded["is_in_own_file"] = True
             if function.is_students and function.name in self._subject:
                 encoded["is_subject"] = True
             number = self._numbers[key] = zlib.crc32(repr(encoded).encode())

@@ -24,7 +24,7 @@ def encode_code(step: Step, trace: Trace, table: FunctionTable, marked: Visit | 
     """Return a step's event, lines and effects. The marked line shows all that it read, and so do its conditions."""
     lit = [marked, *marked.guards()] if isinstance(marked, Visit) else []
     calls: dict[int, list[Call]] = defaultdict(list)
-    for call in trace.calls:
+    for call in sorted(trace.calls, key=_is_layer):
         is_inside_closed = _is_closed(call) and call.caller is not None and _is_closed(call.caller.call)
         is_lit = any(visit.call is call for visit in lit)
         if not is_inside_closed and (is_lit or _is_worth_a_block(call, trace)):
@@ -51,18 +51,21 @@ def _is_closed(call: Call) -> bool:
     return call.is_withheld or (call.function.node is None and not call.function.is_students)
 
 
+def _is_layer(call: Call) -> bool:
+    """Return whether a call belongs below the handlers. Around a closed handler, a closed layer stands for both."""
+    return call.is_layer and not (_is_closed(call) and call.wraps and _is_closed(call.wraps))
+
+
 def _is_worth_a_block(call: Call, trace: Trace) -> bool:
     if _is_closed(call):
         has_effects = any(visit.changes or visit.actions for visit in trace.inside(call))
-        return has_effects or call.function.name.startswith("on_")
+        return has_effects or (call.function.name.startswith("on_") and not _is_layer(call))
     return is_worth_showing(call)
 
 
 def _is_folded(call: Call) -> bool:
     """Return whether a call is a part of our answer to a task that the reader has not solved yet."""
-    functions = [call.function, *(visit.call.function for visit in call.callers())]
-    ours = (each for each in functions if not each.is_students)
-    return not call.function.is_students and any(disclosure_of(each.code) is Disclosure.FOLDED for each in ours)
+    return any(disclosure_of(each.function.code) is Disclosure.FOLDED for each in call.ours_up_to_the_student())
 
 
 # --- Blocks ---
@@ -70,10 +73,11 @@ def _block(calls: list[Call], trace: Trace, lit: Sequence[Visit], is_marked_whol
     """Encode the most telling of a function's calls."""
     visits = [visit for call in calls for visit in call.visits]
     call = _most_telling(visits, lit).call if visits else calls[-1]
+    layer = {"is_layer": True} if _is_layer(call) else {}
     if _is_closed(call):
         inside = [visit for each in calls for visit in trace.inside(each)]
         is_marked = bool(lit) and lit[0] in inside and _is_closed(lit[0].call)
-        return {"effects": _changes_in(inside), "lines": {}, "ran": [], "is_marked": is_marked}
+        return {"effects": _changes_in(inside), "lines": {}, "ran": [], "is_marked": is_marked, **layer}
     by_line: dict[int, list[Visit]] = defaultdict(list)
     for visit in call.visits:
         by_line[visit.number].append(visit)
@@ -93,6 +97,7 @@ def _block(calls: list[Call], trace: Trace, lit: Sequence[Visit], is_marked_whol
         "unread": list(_unread_parameters(call)),
         "is_marked": is_marked_whole or (bool(lit) and lit[0].call is call),
         "is_folded": _is_folded(call),
+        **layer,
     }
 
 

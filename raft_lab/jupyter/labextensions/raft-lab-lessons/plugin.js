@@ -10,6 +10,7 @@
  *     notice.js           says that a lesson has a new version, or is not trusted
  *     talk.js             lets a lecturer show the code that readers are asked to change
  *     editing.js          puts the cursor into the line that a workbench names, in any notebook
+ *     own_file.js         opens my_raft.py at a section or a line
  *
  * Otherwise, it leaves other notebooks alone. It sends no code to a kernel before the reader runs a cell.
  */
@@ -18,6 +19,7 @@ import { importWhatIsMissing, noteBatch, runWhatIsMissing } from "./any_cell_fir
 import { editLine } from "./editing.js";
 import { cellAround, isLesson } from "./lesson.js";
 import { noticesOfServer, showNotices } from "./notice.js";
+import { followLink, openOwnFile } from "./own_file.js";
 import { addFilesButton, arrangeForPhone, followPhone } from "./phone.js";
 import { keepPlace, noteLink, notePlace } from "./place.js";
 import { guardAgainstOverwriting, saveIfChanged, saveOneAtATime, saveSuccess, showsSuccess } from "./saving.js";
@@ -76,6 +78,14 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
       const panel = notebooks.find(({ node }) => node.contains(event.target));
       if (panel) editLine(panel.content, event);
     });
+    addEventListener("raft-lab-edit-file", ({ target, detail }) => {
+      const panel = notebooks.find(({ node }) => node.contains(target));
+      if (panel) detail.hasOpened = openOwnFile(app, panel, detail.placeIn);
+    });
+    addEventListener("click", (event) => {
+      const panel = notebooks.find(({ node }) => node.contains(event.target));
+      if (panel) followLink(app, panel, event);
+    }, { capture: true });
     commands.commandExecuted.connect(noteLink);
     followPhone(app);
     notebooks.forEach((panel) => onOpened(panel, app));

@@ -10,6 +10,7 @@ import { BenchPicture } from "./picture.js";
 
 const NEEDS_PYTHON = "*This needs a running Python,* and here is only a recording. You can still go through its steps.";
 const NO_CELL = "*No cell on this page has that line.* If you have changed the cell, run it again.";
+const IN_THE_FILE = "*That line comes from your file my_raft.py.* Change it there, or check a new answer to its task.";
 
 export class Bench {
   /** @type {Trail | undefined} */
@@ -280,6 +281,6 @@ export class Bench {
    * @param {number} line
    */
   async openInCell(source, line) {
-    if (!await editLine(this.lab.root, source, line)) this.#say(NO_CELL);
+    if (!await editLine(this.lab.root, source, line)) this.#say(source.is_in_own_file ? IN_THE_FILE : NO_CELL);
   }
 }

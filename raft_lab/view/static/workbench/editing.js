@@ -1,16 +1,23 @@
 /**
- * Put the cursor into a line of the student's cell. The workbench has no editor, so it asks the page with the event
- * "raft-lab-edit". Our extension of JupyterLab and the site's editors listen to that.
+ * Put the cursor into a line of the student's cell or file. The workbench has no editor, so it asks the page with the
+ * event "raft-lab-edit". Our extension of JupyterLab and the site's editors listen to that. Only JupyterLab can open
+ * my_raft.py, for which there is the event "raft-lab-edit-file".
  */
 
 /**
  * @param {HTMLElement} root
  * @param {CodeFunction} source
  * @param {number} line
- * @returns {Promise<boolean>} whether a cell has that line
+ * @returns {Promise<boolean>} whether the file or a cell has that line
  */
 export async function editLine(root, source, line) {
   if (document.fullscreenElement) await document.exitFullscreen();
+  if (source.is_in_own_file) {
+    /** @type {{placeIn: (file: string) => unknown, hasOpened?: Promise<boolean>}} */
+    const detail = { placeIn: (file) => placeIn(file, source, line, true) };
+    root.dispatchEvent(new CustomEvent("raft-lab-edit-file", { bubbles: true, detail }));
+    if (await detail.hasOpened) return true;
+  }
   // The first cell that matches takes the event. So try the whole function first: another cell may have a part of it.
   return [true, false].some((needsAllLines) => {
     const detail = { placeIn: (/** @type {string} */ cell) => placeIn(cell, source, line, needsAllLines) };

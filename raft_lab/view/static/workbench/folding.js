@@ -81,6 +81,9 @@ function foldsInOrder(listings) {
     const hasNothingToTell = !block?.effects.length && !block?.is_marked && highestRank(listing) < IMPORTANCE.guard;
     return source.file && hasNothingToTell && !isHandler(listing) && !kept.includes(listing);
   });
+  // Without a layer that has changed a value, the student's lines would not add up to the step's outcome.
+  const isSpare = (/** @type {Listing} */ { source, block }) =>
+    source.file && !(block?.is_layer && block.effects.length);
   /** @type {(chosen: Listing[], how: "close" | "omit") => Fold[]} */
   const whole = (chosen, how) => chosen.map((listing) => ({ listing, how }));
   /** @type {(chosen: Listing[], importance: number) => Fold[]} */
@@ -96,7 +99,7 @@ function foldsInOrder(listings) {
     ...below(open, IMPORTANCE.decides),
     ...whole(others, "close"),
     ...below(marked, IMPORTANCE.guard),
-    ...whole(listings.filter((listing) => listing.source.file && !kept.includes(listing)), "omit"),
+    ...whole(listings.filter((listing) => isSpare(listing) && !kept.includes(listing)), "omit"),
     ...below(open, IMPORTANCE.marked),
   ];
 }

@@ -91,11 +91,13 @@ function headPart(listing, { setOpen, bench, columns }) {
   const effects = (isOpen ? [] : block?.effects ?? []).map((change) => `${change.key} ${change.old} → ${change.new}`);
   const room = columns - name.length - (file ? TAG_LENGTH : 0);
   const isMarked = Boolean(block?.is_marked) && !(isOpen && markedLineOf(block));
-  const about = block?.is_folded && !isOpen ? "spoiler: it solves a task" : rows.length ? file : "";
+  const spoiler = block?.is_layer ? "spoiler: it is close to a task" : "spoiler: it solves a task";
+  const about = block?.is_folded && !isOpen ? spoiler : rows.length ? file : "";
+  const owner = block?.is_layer ? "Raft’s own layer" : "Raft’s own code";
   const tag = markup`
     <span class="rl-wb-tag">
       ${isOpen && calls > 1 && `call ${call} of ${calls} `}
-      ${(version || file) && markup`<b data-version=${version}>${version ?? "Raft’s own code"}</b>`}
+      ${(version || file) && markup`<b data-version=${version}>${version ?? owner}</b>`}
       <span>${` ${about}`}</span>
     </span>`;
   const unread = (block?.unread ?? []).filter(({ line }) => line === rows[0].number);

@@ -169,7 +169,8 @@ export class Pane {
       const { name, file } = functions[block.function];
       const isLit = Object.values(block.lines).some((line) => line.mark || line.error);
       const isIdle = name === "on_any_message" && !block.effects.length && !block.is_marked;
-      const isOpen = !block.is_folded && (isLit || (!isIdle && (!file || !hasOwnCode || name.startsWith("on_"))));
+      const isMain = !isIdle && !block.is_layer && (!file || !hasOwnCode || name.startsWith("on_"));
+      const isOpen = !block.is_folded && (isLit || isMain);
       const listing = this.#listingOf(block.function, block, isOpen);
       const old = edit?.before.blocks.find((each) => functions[each.function].name === name);
       if (!old || file) return listing;

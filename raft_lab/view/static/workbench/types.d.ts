@@ -1,7 +1,7 @@
 /** The types of the workbench. Fields in snake_case are named in view/workbench/. */
 
 /** A function. It has no rows if its text is withheld or missing. `file` is "" for a student's function. */
-type CodeFunction = { name: string; file: string; rows: CodeRow[]; is_subject?: boolean };
+type CodeFunction = { name: string; file: string; rows: CodeRow[]; is_subject?: boolean; is_in_own_file?: boolean };
 
 /** A line of a function. `statement` is the first line of its statement, or 0 for a line such as `else:`. */
 type CodeRow = { number: number; text: string; statement: number; is_unreached?: boolean };
@@ -46,6 +46,8 @@ interface CodeBlock {
   is_marked?: boolean;
   /** Whether it is our answer to a task, which opens only on request. */
   is_folded?: boolean;
+  /** Whether it only works around the handlers. Such blocks come last, and are closed at first. */
+  is_layer?: boolean;
 }
 
 /** The code of one step. */
