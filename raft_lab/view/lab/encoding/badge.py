@@ -1,7 +1,8 @@
 """The badge in a lab's band, which says how the servers differ from Raft."""
 
 from raft_lab.base.authorship import is_all_ours
-from raft_lab.raft.derived_classes import HANDLERS_OF, WITHOUT
+from raft_lab.base.words import names
+from raft_lab.raft.derived_classes import BORROWING, HANDLERS_OF, WITHOUT
 from raft_lab.sim import Step
 from raft_lab.sim.switches.names import clause_name
 from raft_lab.sim.tape import UNTIL_STEP
@@ -9,6 +10,7 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.relatives import name_of_relative
 
 YOUR_CODE = "your code"
+_MOST_UNCOUNTED = 2  # borrowed methods. A lab may cut off a longer list, so its number comes first.
 
 # Readers meet these faults before they learn the names of the rules that prevent them.
 _PLAIN_WORDS = {
@@ -38,6 +40,11 @@ def badge_of(step: Step) -> str:
 
 def _in_words_for_the_author(modified: str, traits: ServerTraits) -> str:
     """Return the words for a student's own Raft. Before the first task, it has no code of theirs."""
+    borrowed = traits.server.borrowed
+    if len(borrowed) > _MOST_UNCOUNTED:
+        modified = modified.replace(
+            BORROWING + names(borrowed), f"with {len(borrowed)} of our methods: {names(borrowed)}"
+        )
     if traits.is_unfinished and not traits.server.written:
         _, _, others = modified.partition(", ")
         return ", ".join(filter(None, ["an unfinished Raft", others]))
@@ -54,11 +61,11 @@ def _with_name_of_clause(part: str) -> str:
 def _without_name_of_relative(step: Step) -> str:
     """Return how the servers differ from our own version of their algorithm, now and at earlier steps."""
     behaviour = step.world.behaviour
-    names = {ServerTraits(behaviour).known_as, *str(ServerTraits(behaviour).quorums).split(", ")}
+    own_names = {ServerTraits(behaviour).known_as, *str(ServerTraits(behaviour).quorums).split(", ")}
     periods = []
     for period in step.modified.split("; "):
         changes, until, last_step = period.partition(UNTIL_STEP)
-        if others := [change for change in changes.split(", ") if change not in names]:
+        if others := [change for change in changes.split(", ") if change not in own_names]:
             periods.append(", ".join(others) + until + last_step)
     return "; ".join(periods)
 

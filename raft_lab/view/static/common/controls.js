@@ -11,6 +11,26 @@ const EMPHASIS = /(?<![\w)\]*])\*([^\s*](?:[^*]*[^\s*])?)\*(?!\w)/;
 const TERM = /\b([Tt]erm \d+)\b/;
 
 /**
+ * Describe a button, and what it opens above the page. The browser closes that at Escape, or at a click beside it.
+ * @param {string} kind the button's class
+ * @param {string} label
+ * @param {Value} content
+ * @param {string} [title] the button's tooltip
+ */
+export function popoverPart(kind, label, content, title) {
+  /** @param {{currentTarget: HTMLButtonElement}} event */
+  const aim = ({ currentTarget: button }) => { // an id would have to differ between the widgets of a notebook
+    button.popoverTargetElement = button.nextElementSibling;
+  };
+  /** @param {KeyboardEvent} event */
+  const keepKeys = (event) => event.stopPropagation(); // arrows scroll it, and Escape does not leave the widget
+  return markup`
+    <button class=${kind} title=${title} aria-haspopup="dialog" click=${aim}>${label}</button>
+    <span class="rl-popover" popover="auto" role="dialog" aria-label=${label} tabindex="0" autofocus=""
+      keydown=${keepKeys}>${content}</span>`;
+}
+
+/**
  * Describe a drop-down menu.
  * @param {string} label what screen readers call it
  * @param {Iterable<[value: string, name: string]>} options

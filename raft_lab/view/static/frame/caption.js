@@ -4,7 +4,7 @@
  */
 
 import { BOLD, linesOf } from "../art/text.js";
-import { withTermChips } from "../common/controls.js";
+import { popoverPart, withTermChips } from "../common/controls.js";
 import { fill, make, markup, setAttribute, setData } from "../common/dom.js";
 
 /** The sizes of type in pixels, the largest first. Only a disaster may use the first. */
@@ -21,6 +21,7 @@ const SMALLEST_LOUD_TYPE = TYPE_SIZES[2];
 // As in frame.css
 const LINE_HEIGHTS = { headline: 1.2, reason: 1.35 };
 const QUIET_LINE_HEIGHT = 19;
+const LONGEST_PLAIN_BADGE = 56; // characters, which about fit on a phone
 const GAP = 3;
 const PADDING = 4;
 const REMARK_INDENT = 10;
@@ -94,6 +95,17 @@ export class Caption {
         </div>
       </div>`;
   }
+}
+
+/**
+ * Describe a badge of the quiet line. If its words are too many, it is a button that shows them all.
+ * @param {"rl-modified" | "rl-relative"} kind
+ * @param {string} words
+ */
+export function badgePart(kind, words) {
+  if (words.length <= LONGEST_PLAIN_BADGE) return markup`<span class=${kind} title=${words}>${words}</span>`;
+  const beginning = words.slice(0, words.lastIndexOf(" ", LONGEST_PLAIN_BADGE));
+  return popoverPart(kind, `${beginning} …`, words, words);
 }
 
 /**

@@ -265,7 +265,8 @@ export class Painter {
     const innerAlarm = this.lab.story.innerAlarmOf(this.lab.session.tape.frame(this.#shownStep));
     const aside = { hasGoal, verdict, clock, innerAlarm, tellsAStrip: Boolean(this.lab.story.plan) };
     const texts = captionOfStep(this.lab.session, this.#shownStep, this.#alarm, aside);
-    if (this.lab.bench?.code?.own.length && !clock) texts.badges = undefined; // the reader sees whose code runs
+    const isAllTheirs = this.lab.session.tape.frame(this.#shownStep).modified === "your code";
+    if (this.lab.bench?.code?.own.length && isAllTheirs && !clock) texts.badges = undefined; // the lines show that
     this.lab.widgetFrame.caption.show(this.pace.readablePart(this.#shownStep, texts));
     this.lab.narrator.caption = texts;
     this.lab.transport.isAtDisaster = isAnnouncing;

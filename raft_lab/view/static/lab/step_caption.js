@@ -2,6 +2,7 @@
 
 import { markup } from "../common/dom.js";
 import { withNames } from "../common/short_names.js";
+import { badgePart } from "../frame/caption.js";
 import { LONGEST_REASON, reasonBelow, sentencesOf, wordsOf } from "../run/key_steps.js";
 
 /** @typedef {import("../run/key_steps.js").Words} Words */
@@ -75,7 +76,7 @@ function badgesPart(relative, modified, heading) {
   if (!namesRelative && !modified) return undefined;
   return markup`
     ${namesRelative && markup`<span class="rl-relative" title=${relative}>${relative}</span>`}
-    ${modified && markup`<span class="rl-modified" title=${modified}>${labelOf(modified, relative)}</span>`}`;
+    ${modified && badgePart("rl-modified", labelOf(modified, relative))}`;
 }
 
 /**

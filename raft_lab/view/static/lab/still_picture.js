@@ -140,7 +140,8 @@ function captionStrip(root, width) {
   const lines = [];
   let y = PADDING;
   for (const [selector, style] of Object.entries(styles)) {
-    const words = root.querySelector(`.rl-caption ${selector}`)?.textContent ?? "";
+    const element = root.querySelector(`.rl-caption ${selector}`);
+    const words = element?.getAttribute("title") ?? element?.textContent ?? ""; // a badge may show only its beginning
     for (const line of linesOf(words, room, style)) {
       lines.push(textPart({ x: MARGIN, y: y + style.size }, line, { ...style, room }));
       y += Math.round(style.size * LINE_SPACING);

@@ -3,12 +3,13 @@
  * then sums them up.
  */
 
-import { fill, makeSvg, markup, setAttribute, setData } from "../../../../view/static/common/dom.js";
+import { fill, makeSvg, setAttribute, setData } from "../../../../view/static/common/dom.js";
 import { recall } from "../../../../view/static/common/memory.js";
 import { readingMs } from "../../../../view/static/common/reading.js";
 import { initialize } from "../../../../view/static/common/saved_widget.js";
 import { prefersReducedMotion } from "../../../../view/static/common/theme.js";
 import { finishAnimations } from "../../../../view/static/cluster_picture/animations.js";
+import { badgePart } from "../../../../view/static/frame/caption.js";
 import { Autoplay } from "../autoplay.js";
 import { rendererOf } from "../picture.js";
 import { StoryPlayer } from "../player.js";
@@ -131,7 +132,7 @@ class Stack extends StoryPlayer {
     const isDisaster = isSoldTwice(cards);
     setData(this.frame.strip, { moving: this.#isMoving });
     this.showMove(this.#stripNow());
-    const badges = note && markup`<span class="rl-relative">${note}</span>`;
+    const badges = note && badgePart("rl-relative", note);
     this.frame.showDisaster(isDisaster);
     this.frame.caption.show({ ...this.#captionNow(), badges, isLoud: isDisaster });
     const last = this.story.frames.length - 1;
