@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from dataclasses import field, replace
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from raft_lab.base.errors import FailureKind
 from raft_lab.base.values import Value
@@ -27,6 +27,20 @@ WALKS = "random walks"
 def evidence(tried: str) -> str:
     """Return the line below a ✓. `tried` says what the check has tried, such as "12 cases"."""
     return f"Tried {tried}. That is evidence, not proof."
+
+
+class InTheFile(NamedTuple):
+    """What a verdict says about the student's file; see `own_raft/passing.py`.
+
+    Attributes:
+        notes: sentences on what the student may not expect, such as why the answer has not joined the file; or ''.
+        place: HTML with a link to the answer's section, or ''.
+        fold: HTML that shows that section on request, or ''.
+    """
+
+    notes: str = ""
+    place: str = ""
+    fold: str = ""
 
 
 class Verdict(Value):
@@ -90,6 +104,7 @@ class Verdict(Value):
     _repaired: Cluster | None = field(default=None, compare=False, kw_only=True)  # shown below a milestone's run
     _milestone: str = field(default="", compare=False, kw_only=True)  # what works now; see `own_raft/milestones.py`
     _news: str = field(default="", compare=False, kw_only=True)  # about an edit, or about lines that never ran
+    _in_the_file: InTheFile = field(default=InTheFile(), compare=False, kw_only=True)
 
     def __post_init__(self) -> None:
         if self.counterexample is not None:  # a search may have found it, and would give the answer away
@@ -122,6 +137,7 @@ class Verdict(Value):
             progress,
             self._slip_in_words(),
             self.remark,
+            self._in_the_file.notes,
             self.line,
             *mistake,
             self.looked,
@@ -150,7 +166,7 @@ class Verdict(Value):
     def _appendix(self) -> str:
         """Return the HTML that needs the whole width, and so comes after the card and its lab."""
         listing = "" if self._has_a_run() else listing_as_html(self._title_of_code(), self.code)
-        return listing + self._way_out
+        return listing + self._in_the_file.fold + self._way_out
 
     def _content(self) -> str:
         """Return the HTML inside this verdict's card."""

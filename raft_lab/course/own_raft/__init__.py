@@ -14,6 +14,8 @@ Keeping it
     keeping.py      brings each answer that has passed into the file, and loses no edit
     lending.py      gives an answer the helpers that it uses from other tasks
     passing.py      what a verdict says about that
+      excerpts.py   parts of the file as HTML, also for the last scene
+    companions.py   the README, its picture and the test beside the file
 
 Running it
     servers.py      `my_shop`, and the servers that try an answer or end at a task

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from raft_lab.base.browser import IN_BROWSER
+from raft_lab.base.browser import IN_BROWSER, on_a_page
 from raft_lab.base.errors import RaftLabError, TraceError
 from raft_lab.base.files import Unreadable, read_whole, write_whole
 from raft_lab.course.folders import folder_of
@@ -89,6 +89,10 @@ def own_file(just_passed: Section | None = None) -> OwnFile:
     with _editing() as file:
         for section in SECTIONS:
             _bring_in(file, section, section == just_passed)
+    if file.path and file.notes and not on_a_page():
+        from raft_lab.course.own_raft.companions import write_companions  # only a new answer needs a picture
+
+        write_companions(file.path.parent, file.text)
     return file
 
 

@@ -48,7 +48,8 @@ _INLINE_STYLES = {
     "headline": f"{_TEXT};font-size:17px;font-weight:700;line-height:1.3",
     "praise": f"{_TEXT};margin:0;font-weight:700",
     "milestone": f"{_TEXT};margin:0;font-size:17px;font-weight:700;line-height:1.3;color:{LINK}",
-    "small": f"{_TEXT};margin:3px 0 0;font-size:12px;line-height:1.3;color:{SOFT}",
+    "small": f"{_TEXT};margin:3px 0 0;max-width:none;font-size:12px;line-height:1.3;color:{SOFT}",
+    "note": f"{_TEXT};margin:4px 0;padding-left:8px;border-left:3px solid {LINK};font-size:13px;line-height:1.3",
     "text": _TEXT,
     "harm": _TEXT,
     "quiet": f"{_TEXT};font-size:13px;color:{SOFT}",
@@ -126,7 +127,10 @@ def _achievement(verdict: "Verdict") -> list[str]:
         paragraph(escape(verdict.headline), "praise"),
         paragraph(escape(verdict._milestone), "milestone"),
         *remark_of(verdict),
-        paragraph(" ".join([earnings(verdict), marked_up(verdict._news), *small_print]), "small"),
+        *_notes_on_the_file(verdict),
+        paragraph(
+            " ".join([earnings(verdict), verdict._in_the_file.place, marked_up(verdict._news), *small_print]), "small"
+        ),
     ]
 
 
@@ -139,14 +143,15 @@ def stops_with_an_error(verdict: "Verdict") -> bool:
 def _judgement(verdict: "Verdict") -> list[str]:
     # The grader looks for the ✓ and its sentence in saved output, so no element may come between their words.
     parts = [_tag(verdict), *opening(verdict, verdict.summary, is_error=stops_with_an_error(verdict))]
-    parts += remark_of(verdict)
+    parts += [*remark_of(verdict), *_notes_on_the_file(verdict)]
     if verdict.harm and not verdict._line_with_a_slip():  # beside a lab, there is no room for both
         parts.append(paragraph(escape(verdict.harm), "harm"))
     if verdict.difference:
         parts.append(_situation(verdict, verdict.difference))
+    small_print = " ".join(filter(None, [earnings(verdict), verdict._in_the_file.place, marked_up(verdict.looked)]))
     if verdict.picture:
         parts.append(verdict.picture)
-    if verdict.passed and (small_print := f"{earnings(verdict)} {marked_up(verdict.looked)}".strip()):
+    if verdict.passed and small_print:
         parts.append(paragraph(small_print, "quiet"))
     elif verdict.looked and not (verdict.picture or verdict._widget):
         parts.append(paragraph(marked_up(verdict.looked)))
@@ -203,6 +208,11 @@ def remark_of(verdict: "Verdict") -> list[str]:
         return []
     sentences = "".join(paragraph(marked_up(line)) for line in verdict.remark.splitlines())
     return [element("div", "case", paragraph("A remark, which costs no points", "heading") + sentences)]
+
+
+def _notes_on_the_file(verdict: "Verdict") -> list[str]:
+    notes = verdict._in_the_file.notes
+    return [paragraph(f"<b>Your file:</b> {marked_up(notes)}", "note")] if notes else []
 
 
 def _tag(verdict: "Verdict") -> str:

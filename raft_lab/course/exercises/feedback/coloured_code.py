@@ -9,16 +9,19 @@ from raft_lab.course.exercises.feedback.card import LINK, SOFT
 _WORDS_OF_A_LINE = re.compile(r"\S.*")
 
 
-def code_as_html(code: str) -> str:
-    """Return the lines of some code as HTML. The element around them chooses the font."""
-    coloured = "".join(_coloured_tokens(code))
-    return "".join(map(_row, coloured.split("\n")))
+def code_as_html(code: str, first_number: int = 0) -> str:
+    """Return the lines of some code as HTML, numbered if the first has a number. Their parent chooses the font."""
+    lines = "".join(_coloured_tokens(code)).split("\n")
+    return "".join(_row(line, number if first_number else 0) for number, line in enumerate(lines, first_number))
 
 
-def _row(line: str) -> str:
+def _row(line: str, number: int) -> str:
     """Return a line of code. If it is too long, it continues to the right of its indentation."""
     text = line.lstrip(" ")
     indent = len(line) - len(text) + 4
+    if number:
+        margin = f"{number:>3}  "
+        line, indent = f'<span style="color:{SOFT};user-select:none">{margin}</span>{line}', indent + len(margin)
     return f'<div style="white-space:pre-wrap;padding-left:{indent}ch;text-indent:-{indent}ch">{line or " "}</div>'
 
 
