@@ -8,7 +8,7 @@ from browser.driver import expect
 from browser.notebook import Notebook
 from course.answer_cells import solved
 from raft_lab.course.declarations.graded import GRADED
-from raft_lab.course.progress.growing import TASKS
+from raft_lab.course.own_raft.sections import OF_THE_RAFT
 from serve.clusters import wait_until
 from view.fit import await_fit
 
@@ -35,11 +35,11 @@ def test_a_student_plays_the_panel_and_then_kills_the_kernel(open_notebook) -> N
 @pytest.mark.nightly
 def test_kubernetes_also_runs_on_the_raft_of_lessons_01_to_05(open_notebook) -> None:
     needs.program("kube-apiserver")
-    answers = [solved(GRADED[task]) for task in TASKS]
+    answers = [solved(GRADED[section.task]) for section in OF_THE_RAFT]
     start = "from raft_lab import course\nfrom raft_lab.tools import serve\n"
     start += "k8s = serve.real_kubernetes(course.my_etcd())\nk8s"
     notebook = open_notebook("\n".join([*answers, start]))
-    assert notebook.value("k8s.cluster.world.behaviour.lent_tasks") == 0
+    assert notebook.value("list(k8s.cluster.world.behaviour.borrowed)") == ["change"]
     play_real_kubernetes(notebook)
     kill_the_kernel(notebook)
 

@@ -3,15 +3,16 @@
 import random
 
 import pytest
-from raft_lab.course.progress.growing import TASKS
 
 from course import from_empty
 from course.answer_cells import handed_in
-from course.test_growing_raft import mixture
+from course.own_raft.test_growing_raft import mixture
+from course.own_rafts import TASKS
 from raft_lab import RaftLabError
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.kubernetes.milestones import MILESTONES
+from raft_lab.course.own_raft.sections import HANDLERS
 from raft_lab.course.own_raft.stack import stack_up_to
 from raft_lab.course.progress.answers import memory, remember
 from raft_lab.course.scenes import kubernetes
@@ -134,11 +135,28 @@ def test_each_layer_says_whose_code_it_runs():
     layers = kubernetes.the_whole_stack().seen["layers"]
     assert [layer["lines"] for layer in layers.values()] == [3, 2, 0, 0]
     assert "our elector" in layers["pods"]["whose"]
+    assert ["may_write" in layer["html"] for layer in layers.values()] == [True, False, False, False]
+    assert all(name in layers["raft"]["notes"][0] for name in HANDLERS)
 
     pass_everything()
     layers = kubernetes.the_whole_stack().seen["layers"]
     assert layers["raft"]["lines"] > 80
     assert all(layer["whose"].endswith("of yours") for layer in layers.values())
+
+
+def test_a_voter_that_does_not_come_from_the_file_is_named_and_its_lines_are_left_out():
+    pass_everything()
+    scene = kubernetes.the_whole_stack()
+    whole = scene.seen["layers"]["raft"]
+    scene.perform("unrestricted")
+    check_a_voter("return True")
+    with_a_failing_voter = kubernetes.the_whole_stack()
+    assert "failed" in with_a_failing_voter.seen["frames"][-1]["headline"]
+    for raft in (scene.seen["layers"]["raft"], with_a_failing_voter.seen["layers"]["raft"]):
+        [note] = raft["notes"]
+        assert "log_is_up_to_date" in note
+        assert raft["lines"] == whole["lines"] - 1
+        assert ["Whose log is up-to-date" in each["html"] for each in (whole, raft)] == [True, False]
 
 
 def test_a_move_that_is_not_offered_is_refused():

@@ -3,8 +3,7 @@
 The kernel makes each move in an `OwnShop`, and sends a frame for each piece of news. The browser plays those frames.
 """
 
-import linecache
-from collections.abc import Iterable
+from collections.abc import Sequence
 from dataclasses import asdict
 from typing import Any
 
@@ -15,23 +14,19 @@ from raft_lab.base.words import counted, names
 from raft_lab.course.folders import folder_of
 from raft_lab.course.lessons.kubernetes.challenge.own_elector import Ticket
 from raft_lab.course.lessons.kubernetes.pictures.own_shop import OwnShop, Slot
+from raft_lab.course.own_raft.excerpts import count_lines, sections_as_html
 from raft_lab.course.own_raft.milestones import SEED
-from raft_lab.course.own_raft.sections import BY_TASK, OF_THE_RAFT
+from raft_lab.course.own_raft.sections import BY_TASK, HANDLERS, SECTIONS, Section
 from raft_lab.course.own_raft.stack import Stack
 from raft_lab.course.pictures.stack.frames import News
 from raft_lab.guard.printing import silence
-from raft_lab.guard.student_code import student_code
 from raft_lab.sim.switches.switching import without
 from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json, error_text
 from raft_lab.view.request_numbers import RequestNumbers
 from raft_lab.view.widget import Widget
 
-_FUNCTIONS = {
-    "printer": {"may-write": "may_write"},
-    "pods": {"elector": "elector", "may-take-over": "may_take_over"},
-    "store": {"revisions": "change"},
-}
+_FUNCTIONS = {"printer": ("may-write",), "pods": ("elector", "may-take-over"), "store": ("revisions",)}
 _VERBS = {"running": ("crash", "pause"), "paused": ("crash", "resume"), "crashed": ("restart",), "exited": ("restart",)}
 _COPIES = ("No server has", "Only one server has", "Two servers have", "All three servers have")
 _MOST_FRAMES = 6  # of one move
@@ -56,7 +51,6 @@ class WholeStack(Widget):
     def __init__(self, stack: Stack) -> None:
         super().__init__()
         self._stack = stack
-        self._layers = _layers_of(self._stack)
         self._position: int | None = None
         self._numbers = RequestNumbers()
         self.on_msg(self._receive)
@@ -110,6 +104,7 @@ class WholeStack(Widget):
         else:
             server = self._stack.etcd()
         self.shop = OwnShop(self._stack, server, SEED)
+        self._layers = _layers_of(self._stack, server)
         self.shop.tell = self._keep
         self._way_name = way
         self._way = folder_of("07").read("whole_stack.toml")["tour" if way == "tour" else "attack"]
@@ -218,31 +213,33 @@ def _summary(events: list[News]) -> News:
     return News(last.headline, " ".join([*causes, reason]).strip())
 
 
-def _layers_of(stack: Stack) -> dict[str, Json]:
-    """Return for each layer how many lines the student has written, and for what our code stands in."""
-    layers = {}
-    for layer, functions in _FUNCTIONS.items():
-        ours = [name for task, name in functions.items() if task not in stack.own]
-        layers[layer] = _layer(
-            [stack.own[task] for task in functions if task in stack.own], f"our {names(ours)}" if ours else ""
-        )
+def _layers_of(stack: Stack, server: type) -> dict[str, Json]:
+    """Return for each layer the student's lines that run in it, and the names of the methods that do not."""
     program = stack.file.run()
-    borrowed = [name for section in OF_THE_RAFT if not program.is_own(section) for name in section.names]
-    lent = f"our {names(borrowed)}" if len(borrowed) <= _NAMED_METHODS else f"{len(borrowed)} methods of ours"
-    layers["raft"] = _layer([program.defined("MyRaft")], lent if borrowed else "")
+    in_the_raft = [section for section in SECTIONS if section.is_in_class]
+    borrowed: Sequence[str] = getattr(server, "borrowed", HANDLERS)  # without a file, the servers are all ours
+    failing: Sequence[str] = getattr(server, "failing", ())
+    layers = {}
+    for layer, tasks in _FUNCTIONS.items():
+        own = [BY_TASK[task] for task in tasks if task in stack.own]
+        ours = [BY_TASK[task].names[0] for task in tasks if task not in stack.own]
+        layers[layer] = _layer(program.text, own, ours)
+    replaced = {*failing, *(name for name in borrowed if name not in getattr(server, "written", ()))}
+    own = [section for section in in_the_raft if program.is_own(section) and not replaced.issuperset(section.names)]
+    layers["raft"] = _layer(program.text, own, [name for name in borrowed if name in HANDLERS], failing)
     return layers
 
 
-def _layer(answers: Iterable[object], lent: str) -> Json:
-    lines = sum(map(_count_lines, answers))
-    whose = ", ".join(filter(None, [f"{counted(lines, 'line')} of yours", lent]))
-    return {"lines": lines, "whose": whose if lines else "our code stands in"}
-
-
-def _count_lines(answer: object) -> int:
-    """Count the lines in the bodies of an answer's functions, without comments and empty lines."""
-    lines = set()
-    for code in student_code(answer).codes.values():
-        last = max(line or 0 for _, line, _, _ in code.co_positions())
-        lines |= {(code.co_filename, number) for number in range(code.co_firstlineno + 1, last + 1)}
-    return sum(bool(linecache.getline(*line).partition("#")[0].strip()) for line in lines)
+def _layer(text: str, own: Sequence[Section], borrowed: Sequence[str], failing: Sequence[str] = ()) -> Json:
+    lines = count_lines(text, own)
+    whose, notes = [], []
+    if own:
+        whose.append(f"{counted(lines, 'line')} of yours" if lines else "your code")
+    if failing:
+        whose.append("your failing voter")
+        notes.append(f"Your {names(failing)} has failed its check. It runs as you wrote it in its cell.")
+    if borrowed:
+        lent = f"our {names(borrowed)}" if len(borrowed) <= _NAMED_METHODS else f"{len(borrowed)} methods of ours"
+        whose.append(lent if whose else "our code stands in")
+        notes.append(f"This layer borrows our {names(borrowed)}.")
+    return {"lines": lines, "whose": ", ".join(whose), "notes": notes, "html": sections_as_html(text, own)}

@@ -5,7 +5,7 @@ export type Layer = "printer" | "pods" | "store" | "raft";
 export interface WholeStackState {
   /** Those of the latest move. The last one shows the present. */
   frames: Frame[];
-  layers: Record<Layer, { lines: number; whose: string }>;
+  layers: Record<Layer, OwnLines>;
   way: "tour" | "attack" | "unrestricted";
   tag: string;
   steps: { text: string; label: string }[];
@@ -13,6 +13,14 @@ export interface WholeStackState {
   /** How many of the steps are done, or null if the reader has left the way. */
   position: number | null;
   refusal: string;
+}
+
+/** The student's part of a layer. `notes` name what is borrowed, and `html` has the lines, escaped by Python. */
+export interface OwnLines {
+  lines: number;
+  whose: string;
+  notes: string[];
+  html: string;
 }
 
 export interface Frame extends Pick<StackFrame, "headline" | "reason" | "servers" | "record"> {

@@ -4,8 +4,8 @@ import { soldTwicePart } from "../../../../../view/static/art/hall.js";
 import { placedPart } from "../../../../../view/static/art/pen.js";
 import { facePart } from "../../../../../view/static/art/people.js";
 import { ticketPart } from "../../../../../view/static/art/props.js";
-import { emphasised } from "../../../../../view/static/common/controls.js";
-import { fill, markup } from "../../../../../view/static/common/dom.js";
+import { emphasised, popoverPart } from "../../../../../view/static/common/controls.js";
+import { fill, make, markup } from "../../../../../view/static/common/dom.js";
 import { isDisconnected } from "../../../../../view/static/common/model.js";
 import { initialize } from "../../../../../view/static/common/saved_widget.js";
 import { podPart } from "../../../../../view/static/elections/cards.js";
@@ -39,6 +39,8 @@ class WholeStack {
   #place = 0;
   /** The position of the ticket that the reader has chosen to follow. By default, that is the latest. */
   #chosen = -1;
+  /** @type {Map<string, HTMLElement>} the listings of the student's lines, by their HTML */
+  #listings = new Map();
 
   /**
    * @param {HTMLElement} container
@@ -138,15 +140,36 @@ class WholeStack {
    * @param {Value} content
    */
   #layerPart(layer, followed, content) {
-    const { lines, whose } = this.state.layers[layer];
+    const { lines } = this.state.layers[layer];
     return markup`
       <section class="ws-layer" data-layer=${layer} data-own=${lines > 0} aria-label=${TITLES[layer]}>
         <div class="ws-about">
-          <p><strong>${TITLES[layer]}</strong> <span class="ws-whose">${whose}</span></p>
+          <p><strong>${TITLES[layer]}</strong>${" "}${this.#whosePart(layer)}</p>
           <p class="ws-trail">${emphasised(followed ? followed.trail[layer] : ROLES[layer])}</p>
         </div>
         <div class="ws-content">${content}</div>
       </section>`;
+  }
+
+  /**
+   * Describe the button that says whose code a layer runs, and opens the student's lines.
+   * @param {Layer} layer
+   */
+  #whosePart(layer) {
+    const { lines, whose, notes, html } = this.state.layers[layer];
+    const listing = this.#listings.get(html) ?? Object.assign(make("div"), { innerHTML: html });
+    if (lines) this.#listings.set(html, listing);
+    const close = () => {
+      /** @type {HTMLElement} */ (this.frame.picture.querySelector(":popover-open")).hidePopover();
+    };
+    const content = markup`
+      <div class="ws-code-head">
+        <strong>${TITLES[layer]}${lines > 0 && ", in your file my_raft.py"}</strong>
+        ${buttonPart("Close", close)}
+      </div>
+      ${notes.map((note) => markup`<p>${note}</p>`)}
+      ${lines > 0 && listing}`;
+    return popoverPart("ws-whose", whose, content);
   }
 
   /**
