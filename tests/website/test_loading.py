@@ -123,6 +123,15 @@ def test_a_wrong_file_is_refused_with_its_cause_and_changes_nothing(page, notebo
     assert stored(page) == {}
 
 
+@pytest.mark.parametrize("folders", [("my_raft", "my_raft/ticks"), ("my_raft/ticks", "my_raft")])
+def test_an_answer_stays_if_the_file_has_another_under_the_path_of_another_version(page, notebook, folders):
+    paths = [f"{folder}/lesson_07_may_write.py" for folder in folders]
+    for number, path in enumerate(paths):
+        notebook["cells"][0]["metadata"]["raft_lab_files"] = {path: f"answer = {number}"}
+        load(page, notebook, f"work-{number}.ipynb")
+    assert [key.split()[-1] for key in stored(page)] == paths[:1]
+
+
 def test_a_files_text_stays_text_and_it_can_add_only_progress(page, notebook):
     Bench(page, FENCE.cell).field.fill("mine")
     files = {"checks_homework.py": "", "my_raft/../this-lesson.txt": "", "my_raft/lesson_07_fence.py": None}

@@ -5,14 +5,13 @@ import linecache
 
 import nbformat
 import pytest
-from raft_lab.course.progress.growing import TASKS
 
 import needs
 from browser.driver import expect
 from course.answer_cells import CHALLENGES
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.puzzle import RunExercise
-from raft_lab.course.own_raft.stack import FUNCTIONS
+from raft_lab.course.own_raft.sections import SECTIONS
 from raft_lab.course.progress.answers import memory
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.website.content.cells import cell_on_page
@@ -24,7 +23,7 @@ from website.test_essays import broken_links, check_lessons
 pytestmark = pytest.mark.nightly
 
 LESSONS = sorted({task.lesson for task in GRADED.values()})
-WITH_A_MILESTONE = {*TASKS, *FUNCTIONS["06"], *FUNCTIONS["07"]}
+WITH_A_MILESTONE = {section.task for section in SECTIONS if not section.is_extra}
 SEED = 20260901
 
 

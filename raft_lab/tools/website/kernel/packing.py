@@ -38,14 +38,8 @@ EXERCISES = (
     "check/fuzz/",
     "course/exercises/",
     "course/progress/closing.py",
-    "course/progress/growing.py",
     "course/progress/map",
-    "course/own_raft/milestones.py",
-    "course/progress/seams.py",
-    "course/progress/shared_names.py",
-    "course/progress/shop.py",
-    "course/progress/stack.py",
-    "course/progress/unwritten.py",
+    "course/own_raft/",
     "course/staging/directing.py",
     "guard/",
 )
@@ -154,7 +148,7 @@ TRIED_IN_VAIN = ("yaml.cyaml",)
 
 _OURS = f"{PACKAGES}/raft_lab/"
 _SHOWN_TO_READERS = f"{_OURS}one_page/raft.py"  # lesson 14 needs its source
-_TRACED = re.compile(rf"{_OURS}raft/\w+\.py")  # the workbench shows their lines
+_TRACED = re.compile(rf"{_OURS}(raft/\w+|course/own_raft/layers)\.py")  # the workbench shows their lines
 _WITHOUT_DOCSTRINGS = 2  # a level of optimization
 _INTERNAL = (
     "base/",

@@ -6,7 +6,7 @@
 
 import { cellsById, earlierSourceIn, fetchLesson, sourceOf } from "./notebook.js";
 import { recordsIn, worthOf } from "./records.js";
-import { askToKeepWork, readItem, saveFiles, writeItem } from "./store.js";
+import { askToKeepWork, readItem, savedFiles, saveFiles, todaysPath, writeItem } from "./store.js";
 
 /** A lesson that was saved with all its labs has a few megabytes. */
 const MAX_FILE_MB = 30;
@@ -55,9 +55,10 @@ export async function loadWork(file, lesson, places) {
   }
   const newGuesses = guesses.filter(([name]) => !readItem("guess", `${lesson} ${name}`));
   for (const [name, chosen] of newGuesses) writeItem("guess", `${lesson} ${name}`, { chosen });
-  const newFiles = files.filter(([path]) => !readItem("file", path));
+  const present = new Set(Object.keys(savedFiles()).map(todaysPath));
+  const newFiles = files.filter(([path]) => !present.has(todaysPath(path)));
   saveFiles(Object.fromEntries(newFiles));
-  const ticks = newFiles.filter(([path]) => readItem("file", path)).length;
+  const ticks = new Set(newFiles.flatMap(([path]) => readItem("file", path) ? todaysPath(path) : [])).size;
   askToKeepWork();
 
   const conflicts = drafts.filter(({ place, other }) =>

@@ -154,11 +154,20 @@ export function askToKeepWork() {
 }
 
 /**
- * Return the files of the reader's folder `my_raft`, by paths such as "my_raft/lesson_01_tally.py".
+ * Return the files of the reader's folder `my_raft`, by paths such as "my_raft/ticks/lesson_01_tally.py".
  * @returns {Record<string, string>}
  */
 export function savedFiles() {
   return Object.fromEntries([...readItems("file")].map(([path, { text }]) => [path, text]));
+}
+
+/**
+ * Return the path under which Python saves a file today. Up to version 2.1, answers were in `my_raft` itself. Python
+ * still reads them there, unless today's path has a file, too.
+ * @param {string} path
+ */
+export function todaysPath(path) {
+  return path.replace(/^my_raft\/(?=lesson_)/, "my_raft/ticks/");
 }
 
 /**
