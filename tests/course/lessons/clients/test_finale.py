@@ -6,23 +6,11 @@ from course import careful
 from course.answer_cells import handed_in
 from course.right import RIGHT
 from course.student import copy_lessons, new_kernel, solve
-from raft_lab import Candidate, Cluster, RaftLabError, RequestVoteReply, Shop
-from raft_lab.course import (
-    APPEND_ENTRIES,
-    COMPACT,
-    HAS_QUORUM,
-    INSTALL_SNAPSHOT,
-    LOG_IS_UP_TO_DATE,
-    MAY_WRITE,
-    REQUEST_VOTE,
-    TALLY,
-    Verdict,
-    my_shop,
-)
+from raft_lab import Cluster, RaftLabError, RequestVoteReply, Shop
+from raft_lab.course import COMPACT, LOG_IS_UP_TO_DATE, MAY_WRITE, REQUEST_VOTE, TALLY, Verdict, my_shop
 from raft_lab.course.declarations.graded import GRADED, called
 from raft_lab.course.lessons.clients.pictures.opening_night import ACTS
 from raft_lab.course.progress import outline, remember
-from raft_lab.course.progress.shop import combined
 from raft_lab.course.scenes import finale
 
 pytestmark = pytest.mark.slow
@@ -50,8 +38,12 @@ def solve_all():
         remember(exercise, solution(item.name), PASSED)
 
 
+def extends_ours(name, code):
+    return name == "tally" and "super().on_election_timeout()" in code
+
+
 def ways_to_write(name):
-    others = [handed_in(GRADED[name], written) for written in RIGHT.get(name, {}).values()]
+    others = [handed_in(GRADED[name], code) for code in RIGHT.get(name, {}).values() if not extends_ours(name, code)]
     return [*others, *careful.CAREFUL[called(name)]]
 
 
@@ -63,14 +55,6 @@ def played(night):
     assert tickets == {"Dan": "13", "Cleo": "14", "Mia": "15", "Ben": "16"}
     assert night.cluster.violations == []
     return night.lab.options["tour"]["ending"]
-
-
-def sells(shop):
-    cluster = Cluster(3, server=shop)
-    cluster.run_until(leader=True, max_steps=200)
-    cluster.order("Ben", 14)
-    cluster.run(100)
-    return bool(cluster.world.customers.tickets("Ben"))
 
 
 # --- The finale ---
@@ -108,21 +92,14 @@ def test_every_handler_runs_in_the_act_that_gives_it_credit():
     assert "All 18 of your handlers ran." in played(night)
 
 
-def test_the_handlers_run_in_the_lab_itself_and_call_each_other():
-    calls = []
-
-    class Compares(LOG_IS_UP_TO_DATE.base):
-        def log_is_up_to_date(self, last_log_index, last_log_term):
-            calls.append(self.id)
-            return (last_log_term, last_log_index) >= (self.log.last_term, self.log.last_index)
-
-    remember(LOG_IS_UP_TO_DATE, Compares, PASSED)
+def test_the_handlers_run_in_the_lab_itself_and_call_each_other(capsys):
+    compares = f"print('compared on', self.id)\n{GRADED['up-to-date'].solution}"
+    remember(LOG_IS_UP_TO_DATE, handed_in(GRADED["up-to-date"], compares), PASSED)
     remember(REQUEST_VOTE, AsksMyComparison, PASSED)
     night = finale.opening_night()
-    calls.clear()
     night.cluster.timeout("S1")
     night.cluster.deliver("S1", "S2")
-    assert set(calls) == {"S2"}
+    assert capsys.readouterr().out == "compared on S2\n"
 
 
 def test_a_handler_that_is_never_called_gets_no_credit():
@@ -146,6 +123,14 @@ def test_right_answers_that_are_written_differently_work_together(turn):
     played(night)
 
 
+def test_an_answer_that_also_replaces_another_tasks_handler_is_left_out_with_the_reason():
+    code = next(code for code in RIGHT["tally"].values() if extends_ours("tally", code))
+    remember(TALLY, handed_in(GRADED["tally"], code), PASSED)
+    shown = repr(finale.opening_night())
+    assert "Your on_request_vote_reply is left out" in shown
+    assert "also replaces `on_election_timeout`" in shown
+
+
 def test_the_rehearsals_print_nothing(capsys):
     remember(TALLY, careful.TallyWithHabits, PASSED)
     finale.opening_night()
@@ -157,18 +142,14 @@ def test_a_draft_stays_out_of_the_finale():
     assert finale.opening_night().shop is Shop
 
 
-def test_an_answer_that_fails_in_this_run_is_left_out_with_the_reason():
-    class Fails(COMPACT.base):
-        def on_compact(self):
-            return 1 / 0
-
+def test_an_answer_that_fails_in_this_run_ends_it_and_ours_is_offered():
     solve_all()
-    remember(COMPACT, Fails, PASSED)
+    remember(COMPACT, handed_in(GRADED["compact"], "return 1 / 0"), PASSED)
     night = finale.opening_night()
-    assert "17 of the 18 handlers are yours" in repr(night)
-    assert "Your on_compact is left out." in repr(night)
+    assert "All 18 handlers are yours" in repr(night)
     assert "ZeroDivisionError" in repr(night)
-    played(night)
+    assert "The night goes wrong with your on_compact." in repr(night)
+    assert "course.borrow(course.COMPACT)" in repr(night)
 
 
 def test_it_runs_the_answers_of_earlier_days(tmp_path):
@@ -179,7 +160,7 @@ def test_it_runs_the_answers_of_earlier_days(tmp_path):
         assert "Both of your handlers ran." in played(finale.opening_night())
 
 
-# --- One shop of several answers ---
+# --- A shop with one answer ---
 def test_my_shop_runs_the_draft():
     class Refuses(LOG_IS_UP_TO_DATE.base):
         def log_is_up_to_date(self, last_log_index, last_log_term):
@@ -195,70 +176,3 @@ def test_my_shop_runs_the_draft():
 def test_my_shop_takes_only_exercises_about_servers(exercises):
     with pytest.raises(RaftLabError, match="REQUEST_VOTE"):
         my_shop(*exercises)
-
-
-def test_two_answers_may_give_one_name_to_different_helpers_and_fields():
-    class Votes(AsksMyComparison):
-        volatile = {"granted": 0}
-
-        def on_request_vote(self, m):
-            self.granted += self.helper()
-            super().on_request_vote(m)
-
-        def helper(self):
-            return 1
-
-    class Counts(TALLY.base):
-        volatile = {"granted": set()}
-
-        def on_request_vote_reply(self, m):
-            if isinstance(self.role, Candidate) and self.helper(m):
-                self.granted.add(m.src)
-                if self.has_quorum({self.id, *self.granted}):
-                    self.become_leader()
-
-        def helper(self, m):
-            return m.vote_granted and m.term == self.current_term
-
-    assert sells(combined({REQUEST_VOTE: Votes, TALLY: Counts}))
-
-
-def test_an_answer_may_call_a_method_that_another_exercise_hides_or_has_given_a_new_meaning():
-    class Appends(solution("append-entries")):
-        def conflicts(self):
-            raise AssertionError
-
-    class Installs(INSTALL_SNAPSHOT.base):
-        def on_install_snapshot(self, m):
-            return self.log_matches(0, 0), self.conflicts
-
-    shop = combined({APPEND_ENTRIES: Appends, INSTALL_SNAPSHOT: Installs})
-    matches, conflicts = shop(Cluster(3)["S1"]).on_install_snapshot(None)
-    assert matches
-    assert conflicts.__func__ is Shop.conflicts
-
-
-def test_a_handler_belongs_to_its_own_exercise():
-    class Votes(AsksMyComparison):
-        def has_quorum(self, servers):
-            return False
-
-    assert sells(combined({REQUEST_VOTE: Votes, HAS_QUORUM: solution("has-quorum")}))
-
-
-def test_an_answer_may_extend_the_handler_of_another_exercise():
-    class Quorum(solution("has-quorum")):
-        volatile = {"requests": 0}
-
-        def on_request_vote(self, m):
-            self.requests += 1
-            super().on_request_vote(m)
-
-    class Refuses(REQUEST_VOTE.base):
-        def on_request_vote(self, m):
-            pass
-
-    cluster = Cluster(3, server=combined({REQUEST_VOTE: Refuses, HAS_QUORUM: Quorum}))
-    cluster.timeout("S1")
-    cluster.deliver("S1", "S2")
-    assert (cluster["S2"].extra["requests"], cluster["S2"].voted_for) == (1, None)

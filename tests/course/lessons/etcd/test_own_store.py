@@ -1,19 +1,18 @@
 """A student's `change` decides what their etcd stores, and each task of lesson 06 makes something work."""
 
-from dataclasses import replace
 from functools import cache
 
 import pytest
-from raft_lab.course.lessons.etcd.checks.own_store import etcd_with
-from raft_lab.course.progress.growing import TASKS
 
 from course.answer_cells import handed_in
+from course.own_rafts import TASKS
 from raft_lab import KV, Cluster, RaftLabError, course
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.etcd.milestones import MILESTONES
 from raft_lab.course.own_raft.milestones import on_the_stack
 from raft_lab.course.own_raft.stack import stack_up_to
+from raft_lab.course.own_raft.store import store_with
 from raft_lab.course.progress.answers import memory, remember
 from raft_lab.kv import DeleteRange, KVServer, Put, mod_revision
 
@@ -36,14 +35,8 @@ def pass_task(task, answer=None):
     remember(GRADED[task].exercise, answer or solution(task), Verdict(True, "It passed.", points=5))
 
 
-def shouts(keys, revision, ops):
-    keys, revision = solution("revisions")(keys, revision, ops)
-    return {key: replace(kv, value=kv.value.upper()) for key, kv in keys.items()}, revision
-
-
-def never_renumbers(keys, revision, ops):
-    keys, revision = solution("revisions")(keys, revision, ops)
-    return {key: replace(kv, mod_revision=2) for key, kv in keys.items()}, revision
+def solution_with(old, new):
+    return handed_in(GRADED["revisions"], GRADED["revisions"].solution.replace(old, new))
 
 
 def a_busy_day(server):
@@ -65,7 +58,7 @@ def a_busy_day(server):
 
 
 def test_a_right_change_gives_the_same_responses_and_events_as_our_store():
-    responses, events, leases = a_busy_day(etcd_with(solution("revisions")))
+    responses, events, leases = a_busy_day(store_with(solution("revisions")))
 
     assert (responses, events, leases) == a_busy_day(KVServer)
     assert [event.type for event in events].count("DELETE") == 6
@@ -73,7 +66,7 @@ def test_a_right_change_gives_the_same_responses_and_events_as_our_store():
 
 def test_my_etcd_stores_what_the_passed_function_returns():
     ours = KV(Cluster(3, server=course.my_etcd()))
-    pass_task("revisions", shouts)
+    pass_task("revisions", solution_with("op.value", "op.value.upper()"))
     own = KV(Cluster(3, server=course.my_etcd()))
     for store in (ours, own):
         store.put("seat14", "Ben")
@@ -82,14 +75,14 @@ def test_my_etcd_stores_what_the_passed_function_returns():
 
 
 def test_a_function_that_keeps_the_revision_loses_the_write():
-    store = KV(Cluster(3, server=etcd_with(lambda keys, revision, ops: (keys, revision))))
+    store = KV(Cluster(3, server=store_with(lambda keys, revision, ops: (keys, revision))))
 
     assert store.put("seat14", "Ben").revision == 1
     assert not store.get("seat14").kvs
 
 
 def test_a_function_that_skips_a_revision_is_told_so():
-    store = KV(Cluster(3, server=etcd_with(lambda keys, revision, ops: (keys, revision + 2))))
+    store = KV(Cluster(3, server=store_with(lambda keys, revision, ops: (keys, revision + 2))))
 
     with pytest.raises(RaftLabError, match="this revision or the next"):
         store.put("seat14", "Ben")
@@ -109,7 +102,7 @@ def test_a_milestone_is_reached_in_no_run_before_its_task_and_in_every_run_after
 
 
 def test_a_right_counter_loses_a_visit_on_a_store_with_wrong_revisions():
-    pass_task("revisions", never_renumbers)
+    pass_task("revisions", solution_with("created, next_revision,", "created, 2,"))
     pass_task("increment")
 
     assert not MILESTONES["increment"].play(stack_up_to(course.INCREMENT), 0)[1]
@@ -128,4 +121,4 @@ def test_an_empty_draft_gets_a_reminder_and_a_right_answer_its_milestone(task):
     assert milestone.after in str(praise)
     assert praise._has_a_run()
     assert course.my_lab(up_to=exercise).summary == milestone.after
-    assert ("revisions" in str(praise).partition("stands in")[2]) == (task == "increment")
+    assert ("revisions" in str(praise).partition("borrows our code")[2]) == (task == "increment")

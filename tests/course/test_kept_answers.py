@@ -1,7 +1,6 @@
 """Answers that have passed are kept in `my_raft`, and are there on the next day."""
 
 import json
-import os
 import runpy
 
 import pytest
@@ -21,7 +20,7 @@ from raft_lab.course.progress.answers import passed_answer
 
 pytestmark = pytest.mark.slow
 
-FILE = "my_raft/lesson_07_may_write.py"
+FILE = "my_raft/ticks/lesson_07_may_write.py"
 PASSED = Verdict(True, "Solved.", points=3)
 
 
@@ -105,7 +104,7 @@ def test_nbgrader_neither_reads_nor_writes_the_folder(yesterday, monkeypatch):
     with new_kernel(yesterday):
         assert passed_answer(MAY_WRITE) is None
         tick(0, "sold twice")
-    assert not (yesterday / "my_raft/ticks").exists()
+    assert not list((yesterday / "my_raft/ticks").glob("lesson_00*"))
 
 
 def test_lessons_in_folders_of_their_own_find_each_other(tmp_path):
@@ -142,7 +141,7 @@ def test_an_interrupted_write_leaves_the_earlier_answer(yesterday, monkeypatch):
         kernel.run(between(source(GRADED["may-write"]), "return not token < (seen or 0), max(seen or 0, token)"))
     with new_kernel(yesterday):
         assert ticks() == ["may-write"]
-    assert sorted(os.listdir(yesterday / "my_raft")) == ["README.md", "lesson_07_may_write.py"]  # noqa: PTH208
+    assert [file for file in yesterday.rglob("*") if "may_write" in file.name] == [yesterday / FILE]
 
 
 @pytest.mark.parametrize(
@@ -161,7 +160,7 @@ def test_a_changed_file_does_not_count_and_is_kept_when_a_new_answer_passes(yest
         solve(kernel, "may-write")
     with new_kernel(yesterday):
         assert ticks() == ["may-write"]
-    assert (yesterday / "my_raft/lesson_07_may_write_edited_1.py").read_bytes() == changed
+    assert (yesterday / "my_raft/ticks/lesson_07_may_write_edited_1.py").read_bytes() == changed
 
 
 @pytest.mark.parametrize("text", ["", "[]", '{"format": 1, "line": "", "checksum": "0"}', "[" * 100_000])
@@ -197,7 +196,8 @@ def test_files_in_the_first_format_still_open(home):
     (home / "my_raft/ticks/lesson_02_figure_8.json").write_text(
         '{"format": 1, "line": "a run", "checksum": "75d365d3db40"}'
     )
-    (home / FILE).write_text("# raft_lab answer, format 1, checksum e356c67e5a81.\nanswer = max\n")
+    first_place = home / "my_raft/lesson_07_may_write.py"
+    first_place.write_text("# raft_lab answer, format 1, checksum e356c67e5a81.\nanswer = max\n")
     with new_kernel(home):
         assert (passed_answer(FIGURE_8_RUN), passed_answer(MAY_WRITE)) == ("a run", max)
 
