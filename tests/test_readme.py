@@ -70,9 +70,10 @@ def lines_in(*patterns: str) -> int:
 
 @pytest.mark.slow
 def test_the_sizes_are_true() -> None:
-    six_files = re.findall(r"(?m)^\d\. \[`(\w+\.py)`\]", ENGINES_PAGE)
-    assert len(six_files) == 6
-    assert lines_in(*(f"raft/{name}" for name in six_files)) < 1000
+    in_order = re.findall(r"(?m)^\d\. \[`(\w+\.py)`\]", ENGINES_PAGE)
+    assert (in_order[0], len(in_order)) == ("figure_2.py", 8)
+    assert lines_in("raft/figure_2.py") < 300
+    assert lines_in(*(f"raft/{name}" for name in in_order)) < 1200
     assert f"the whole folder has about {round(lines_in('raft/*.py'), -3):,}" in ENGINES_PAGE
     assert f"about {with_two_digits(lines_of_code('.'))} lines" in README
 

@@ -5,12 +5,14 @@ README.md has the order in which to read it, and a table from the paper's rules 
     state.py, messages.py     the data of Figure 2. `State.machine`, the state machine, is in machine.py
     log.py, membership.py     the log (5.3) and the configuration (6)
     core.py                   how a server handles one event
-    election.py               sections 5.1, 5.2 and 5.4.1
-    replication.py            sections 5.3 and 5.4.2
-    snapshots.py              section 7
+    figure_2.py               section 5: elections, the log, and their safety
+    beyond_figure_2.py        sections 6 to 8: joint consensus, snapshots, sessions and reads
+    election.py               the first of six layers: members without a vote, and the slow disk
+    replication.py            batching, numbered heartbeats, and what follows a commit
+    snapshots.py              when to take and send a snapshot
     leadership.py             pre-vote, disruptive servers and leadership transfer
-    reconfiguration.py        section 6
-    clients.py                section 8
+    reconfiguration.py        how a change of members begins
+    clients.py                the state machine, and the ways to read
     server.py                 all parts together
     rules.py                  how a server behaves without a rule, to show why each is needed
     derived_classes.py        subclasses that a function makes, such as those with switched rules
