@@ -79,6 +79,11 @@ def test_a_standstill_without_the_rule_is_mentioned_too(only_directed_runs):
     assert str(other.violation) in str(report)
 
 
+def test_runs_that_only_happen_to_have_a_rule_are_simply_not_safe():
+    report = fuzz(without(Server, "election restriction"), 10, mix="slow disk", findings=1, progress=False)
+    assert report.answer == NOT_SAFE
+
+
 def test_small_messages_excuse_nothing(only_directed_runs):
     only_directed_runs(beyond.figure_8_of_no_ops, directed.figure_8)
     assert fuzz(without(Server, "commit rule"), 1, 0, progress=False).answer == NOT_SAFE

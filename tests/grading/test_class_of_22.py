@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from course.frames import framed
+from course.kernel import Kernel
 from grading.term_files import DEADLINE, enter, lines_of, succeed, waiting
 from raft_lab.course.declarations.answer_cells import between
 from raft_lab.course.declarations.graded import GRADED
@@ -18,6 +19,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="a
 
 LESSON = "07-kubernetes.ipynb"
 RIGHT, WRONG = "allowed = token >= (seen or 0)", "allowed = token > (seen or 0)"
+MISSPELT = "allowed = tokn >= (seen or 0)"
 WHY = "The store refuses an old token."
 
 # The code and the written answer are worth 3 points each, and Canvas's maximum is 60.
@@ -25,7 +27,7 @@ UPLOADS = {
     **{name: [(RIGHT, WHY)] for name in ("Ada", "Ben", "Cleo", "Dan", "Eva", "Finn")},
     "Gus": [(WRONG, WHY)],
     "Hana": [("if seen is None\n    allowed = True", WHY)],
-    "Ivo": [("allowed = tokn >= (seen or 0)", WHY)],
+    "Ivo": [(MISSPELT, WHY)],
     "Jia": [("allowed = token.greater(seen)", WHY)],
     "Kai": [(WRONG, WHY), (RIGHT, WHY)],
     "Lena": [("allowed = (token >= seen", WHY), (RIGHT, WHY)],
@@ -54,6 +56,9 @@ def filled_in(code, in_words):
     for cell in lesson["cells"]:
         if code and cell["id"] == GRADED["may-write"].cell:
             cell["source"] = between("".join(cell["source"]), framed("may-write", code))
+            if code == MISSPELT:  # only its output shows that this name is no helper from another task
+                with Kernel() as kernel:
+                    cell["outputs"] = kernel.run(cell["source"])["outputs"]
         elif in_words and cell["id"] == answer_cell_of("why-07"):
             cell["source"] = in_words
     return json.dumps(lesson)

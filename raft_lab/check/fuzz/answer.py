@@ -54,8 +54,9 @@ def verdict_of(report: "FuzzReport") -> str:
 
 
 def _all_harm_needs_a_rule(report: "FuzzReport") -> bool:
+    """Only a search for harm tries each run without its optional rules. Other runs may just happen to have some."""
     harmful = [finding for finding in report.findings if finding._severity is Severity.HARM]
-    return not report._has_plain_harm and all(has_an_extension(finding._added_rules) for finding in harmful)
+    return report._may_need_a_rule and all(has_an_extension(finding._added_rules) for finding in harmful)
 
 
 def is_all_clear(report: "FuzzReport") -> bool:
