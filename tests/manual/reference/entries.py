@@ -128,10 +128,17 @@ def _chosen_members(cls: Entry, section: dict) -> list[Entry]:
     first_owner = {}
     for base in reversed(cls.thing.__mro__):
         for name in vars(base):
-            first_owner.setdefault(name, base.__name__)
-    names = [name for name, base in first_owner.items() if name in members and base in section["defined_in"]]
-    chosen = [members[name] for name in [*names, *section.get("also", ())]]
+            first_owner.setdefault(name, base)
+    names = [name for name, base in first_owner.items() if name in members and base.__name__ in section["defined_in"]]
+    chosen = [_as_first_written(members[name], first_owner[name]) for name in names]
+    chosen += [members[name] for name in section.get("also", ())]
     return [replace(member, is_brief=True) for member in chosen] if section.get("is_brief") else chosen
+
+
+def _as_first_written(member: Entry, owner: type) -> Entry:
+    """Return a method with the docstring of its handler. That of a layer says only what the layer adds."""
+    first = vars(owner)[member.name]
+    return replace(member, thing=first) if inspect.isfunction(first) and owner.__name__ != "Core" else member
 
 
 def _entry(path: str, page: str, *, is_result: bool = False) -> Entry:
