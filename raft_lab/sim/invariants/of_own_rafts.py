@@ -7,9 +7,9 @@ values, so for their Raft, only the part on which safety depends is checked.
 from collections.abc import Callable
 from dataclasses import replace
 
-from raft_lab.raft import Machine, State
+from raft_lab.raft import Command, Machine, State
 from raft_lab.sim.ghosts import Ghosts
-from raft_lab.sim.invariants.of_raft.clients import snapshot_is_the_prefix, state_is_the_fold
+from raft_lab.sim.invariants.of_raft.clients import fresh_reads, snapshot_is_the_prefix, state_is_the_fold, stored_reply
 from raft_lab.sim.invariants.of_raft.elections import votes_are_real
 from raft_lab.sim.invariants.of_raft.logs import false_matches
 from raft_lab.sim.invariants.registry import Change, Invariant, Reasons
@@ -58,11 +58,40 @@ def _unrenewed(machine: Machine, index: int, ghosts: Ghosts) -> Machine:
     return replace(machine, sessions=ours)
 
 
+def _unless_a_renewal_matters(reasons: Callable[..., Reasons]) -> Callable[..., Reasons]:
+    """Return a check that does not compare with our state machine if a student's may rightly differ from it."""
+
+    def relaxed(subject: State | Change, *others: Ghosts) -> Reasons:
+        for reason in reasons(subject, *others):
+            if _a_renewal_matters(subject.ghosts if isinstance(subject, Change) else others[0]):
+                return
+            yield reason
+
+    return relaxed
+
+
+def _a_renewal_matters(ghosts: Ghosts) -> bool:
+    """Return whether a client has used a session that has expired for us, but that a repeat may have kept alive."""
+    committed = ghosts.committed
+    repeated: set[str] = set()
+    for index in range(committed.first_index, committed.last_index + 1):
+        command = committed.entry(index).value
+        if isinstance(command, Command) and command.client:
+            before, after = (ghosts.machine(each).sessions.get(command.client) for each in (index - 1, index))
+            if command.client in repeated and (after is None or after.seq == 0):
+                return True
+            if command.seq and before is not None and before == after:
+                repeated.add(command.client)
+    return False
+
+
 _RELAXED: dict[str, Callable[..., Reasons]] = {
     "Progress Is True": false_matches,  # a `next_index` that is too low only repeats entries
     "Votes Are Real": _votes_of_others_are_real,
-    "State Is the Fold": _state_is_the_fold,
-    "Snapshot Is the Prefix": _snapshot_is_the_prefix,
+    "State Is the Fold": _unless_a_renewal_matters(_state_is_the_fold),
+    "Snapshot Is the Prefix": _unless_a_renewal_matters(_snapshot_is_the_prefix),
+    "Stored Reply": _unless_a_renewal_matters(stored_reply),
+    "Fresh Reads": _unless_a_renewal_matters(fresh_reads),
 }
 
 
