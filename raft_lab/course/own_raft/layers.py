@@ -16,7 +16,7 @@ from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError
 from raft_lab.course.own_raft.handlers import Handlers
 from raft_lab.course.own_raft.restarts import RestartsFromPersist
-from raft_lab.course.own_raft.sections import HANDLERS, SECTIONS, Section, offer_to_borrow
+from raft_lab.course.own_raft.sections import HANDLERS, OF_THE_RAFT, SECTIONS, Section, offer_to_borrow
 from raft_lab.course.own_raft.switches import refused_switches
 from raft_lab.guard.student_code import functions_in
 from raft_lab.raft import AppendEntries, Candidate, Event, Leader, Message, Outcome, ReadDone, State
@@ -216,13 +216,26 @@ def written_in(handlers: type) -> list[str]:
 def borrowed_in(handlers: type) -> list[str]:
     """Return the names of the tasks' methods for which ours runs, also if the student's own calls it."""
     borrowed = []
-    for name in HANDLERS:
-        method = inspect.getattr_static(handlers, name)
-        mentioned = {each for function in functions_in(method) for each in function.__code__.co_names}
-        calls_ours = not is_ours(method) and name in mentioned and not mentioned.isdisjoint({"super", "Handlers"})
-        if calls_ours or method is inspect.getattr_static(Handlers, name):
-            borrowed.append(name)
+    for section in OF_THE_RAFT:
+        our_helpers = {name for name in section.helpers if is_ours(inspect.getattr_static(handlers, name, None))}
+        for name in section.names:
+            mentioned = _mentioned_by(name, handlers)
+            calls_ours = (name in mentioned and mentioned & {"super", "Handlers"}) or mentioned & our_helpers
+            if calls_ours or is_ours(inspect.getattr_static(handlers, name)):
+                borrowed.append(name)
     return borrowed
+
+
+def _mentioned_by(handler: str, handlers: type) -> set[str]:
+    """Return the names in a student's handler, and in those of their own helpers that it calls."""
+    mentioned: set[str] = set()
+    waiting = [handler]
+    while waiting:
+        for function in functions_in(inspect.getattr_static(handlers, waiting.pop(), None)):
+            new = set() if is_ours(function) else set(function.__code__.co_names) - mentioned
+            mentioned |= new
+            waiting += new.difference(HANDLERS)
+    return mentioned
 
 
 def hidden_by_layers(servers: type) -> set[str]:
