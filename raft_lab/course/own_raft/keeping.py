@@ -26,8 +26,9 @@ from raft_lab.course.own_raft.store import KVServer
 from raft_lab.course.own_raft.text import layout
 from raft_lab.course.own_raft.text.joining import Joined, joined, with_ours
 from raft_lab.course.own_raft.text.layout import BrokenFile, CannotJoin
-from raft_lab.course.progress import answers, folder
+from raft_lab.course.progress import answers, folder, saving
 from raft_lab.course.progress.outline import Item
+from raft_lab.course.records.old_paths import with_new_paths
 from raft_lab.guard.printing import silence
 from raft_lab.sim.shop.server import Shop
 
@@ -114,22 +115,55 @@ def item_of(section: Section) -> Item:
 
 
 def _bring_in(file: OwnFile, section: Section, has_just_passed: bool) -> None:
-    module, why_missing = answers.saved_module(item_of(section))
+    module, why_missing = _latest_module(section, has_just_passed)
     last_answer, *_ = file.ledger.get(section.task, [""])
     try:
         if not module:
             if why_missing and not last_answer:
                 file.left_out[section] = why_missing
-        elif last_answer == _hash(module) and not (has_just_passed and not layout.text_of(file.text, section)):
+        elif last_answer == _hash(module) and not (has_just_passed and layout.is_emptied(file.text, section)):
             pass
         elif not (last_answer or has_just_passed) and file.is_edited(section):  # the file came without its ledger
-            file.ledger[section.task] = [_hash(module), ""]
+            file.ledger[section.task] = [_hash(module), _hash_if_joined(file.text, section, module)]
         else:
-            file._replace(section, checked_join(file.text, section, module), _hash(module))
+            new = checked_join(file.text, section, module)
+            file._replace(section, new, _hash(module))
+            if new.changes_others:
+                _restore_helpers(file, section)
     except BrokenFile as error:
         file.left_out[section] = f"{error} The answer joins the file once you have repaired that."
     except CannotJoin as error:
         file.left_out[section] = f"It cannot join your Raft, because {error}, and check it again."
+
+
+def _latest_module(section: Section, has_just_passed: bool) -> tuple[str, str]:
+    """Return what `saved_module` does. If another kernel has passed the task since this one, return that answer."""
+    item = item_of(section)
+    home = folder.my_raft(item.notebook)
+    if home and not has_just_passed and item.key in answers.memory.achievements.keys() - answers.memory.unsaved.keys():
+        saved = saving.load(home, item.key)
+        if isinstance(saved, saving.Achievement) and saved.module:
+            return with_new_paths(saved.module), ""
+    return answers.saved_module(item)
+
+
+def _hash_if_joined(text: str, section: Section, module: str) -> str:
+    """Return the hash of the text that an answer would give its section, or '' if it cannot join."""
+    with contextlib.suppress(BrokenFile, CannotJoin):
+        return _hash(layout.text_of(checked_join(text, section, module).file, section))
+    return ""
+
+
+def _restore_helpers(file: OwnFile, changed: Section) -> None:
+    """Let the other answers join again, so that each has the helpers with which it was checked."""
+    for section in SECTIONS:
+        module, _ = _latest_module(section, has_just_passed=False)
+        is_current = file.ledger.get(section.task, [""])[0] == _hash(module)
+        if section != changed and is_current and not file.is_edited(section):
+            try:
+                file._replace(section, checked_join(file.text, section, module), _hash(module))
+            except CannotJoin as error:
+                file.notes[changed].append(f"“{section.title}” now runs with the new helper, because {error}.")
 
 
 @functools.lru_cache(maxsize=64)

@@ -34,10 +34,10 @@ def _join(section: Section) -> InTheFile:
         return InTheFile(notes=f"{_KEEPS_ITS_POINTS} {error}")
     notes = " ".join(file.notes.get(section, []))
     if is_edited:
-        notes = (
-            f"You have changed “{section.heading}” in {FILE}, and that version stays. To put this cell's answer there, "
-            "delete the lines under that heading, and check again."
-        )
+        reason = f"You have changed “{section.heading}” in {FILE}, and that version stays."
+        if not own.is_own(section):
+            reason = f"“{section.heading}” in {FILE} still borrows our answer, because this cell has not changed."
+        notes = f"{reason} To put this cell's answer there, delete the lines under that heading, and check again."
     stretches = stretches_of(file.text, section)
     if not stretches:
         return InTheFile(notes=notes)

@@ -76,7 +76,7 @@ def my_shop(*exercises: Any, up_to: Any = None) -> type[Shop]:
 def borrow(exercise: Any) -> None:
     """Let your file my_raft/my_raft.py use our answer to one task, so that you can go on. You keep its points.
 
-    Your version stays in a copy of the file. The next answer that passes takes the place of ours again.
+    Your version stays in a copy of the file. When a changed answer passes, it takes the place of ours again.
 
     Args:
         exercise: a task of lessons 01 to 07, such as `TALLY`.

@@ -6,6 +6,7 @@ to the one in the student's cell. A cell need not be what the kernel has run, so
 
 import ast
 import contextlib
+import symtable
 from collections.abc import Collection
 from typing import Any
 
@@ -39,7 +40,7 @@ def _from_cells(answer: Any, program: str, our_comments: Collection[str], lender
     *recorded, last = statements_in(program)
     wanted = variables_in(last.node)
     # The text can need more names than its record, as in `LIMIT = 15 * SECOND`, or in an annotation.
-    mentioned = {name for statement in _needed(wanted, recorded, typed) for name in variables_in(statement.node)}
+    mentioned = {name for statement in _needed(wanted, recorded, typed) for name in _globals_in(statement)}
     more = sorted(mentioned.difference(*(statement.names for statement in (*recorded, *typed))))
     with contextlib.suppress(CannotRecord):
         *recorded, _ = statements_in(program_of(answer, more))
@@ -75,8 +76,19 @@ def _needed(wanted: set[str], recorded: list[Statement], typed: list[Statement])
     needed: list[Statement] = []
     while more := [each for name in wanted for each in definitions.get(name, ()) if each not in needed]:
         needed += more
-        wanted = wanted.union(*(variables_in(statement.node) for statement in more))
+        wanted = wanted.union(*(_globals_in(statement) for statement in more))
     return [statement for statement in (*recorded, *typed) if statement in needed]
+
+
+def _globals_in(statement: Statement) -> set[str]:
+    """Return the global variables that a statement mentions. A local one may have the name of something in the cell."""
+    names: set[str] = set()
+    scopes = [symtable.symtable(ast.unparse(statement.node), "<answer>", "exec")]
+    while scopes:
+        scope = scopes.pop()
+        names |= {symbol.get_name() for symbol in scope.get_symbols() if symbol.is_global()}
+        scopes += scope.get_children()
+    return names & variables_in(statement.node)
 
 
 def _changed_by(node: ast.stmt) -> str:
@@ -108,6 +120,7 @@ def _with_later_members(statement: Statement, program: str, lent: dict[str, list
     if not isinstance(statement.node, ast.ClassDef):
         return statement.text
     typed = {name for node in statement.node.body for name in Statement(node, "").names}
+    typed |= {f"_{statement.node.name.lstrip('_')}{name}" for name in typed if name.startswith("__")}  # as recorded
     texts = [statement.text]
     for member in lent.get(statement.node.name, ()):
         if typed.isdisjoint(member.names):

@@ -7,8 +7,9 @@ from course.own_rafts import shop_with, solution, solutions, text_with
 from raft_lab import Cluster
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.own_raft import program
-from raft_lab.course.own_raft.sections import BY_TASK, HANDLERS
+from raft_lab.course.own_raft.sections import BY_TASK, HANDLERS, OF_THE_STACK
 from raft_lab.course.own_raft.text import layout
+from raft_lab.course.own_raft.text.joining import with_ours
 from raft_lab.course.own_raft.text.layout import BrokenFile, CannotJoin
 
 pytestmark = pytest.mark.slow
@@ -177,3 +178,105 @@ def test_a_function_may_have_another_name_than_in_the_draft():
 def test_a_broken_file_gets_a_message_that_names_the_cause(old, new, message):
     with pytest.raises(BrokenFile, match=message):
         text_with({"tally": solution("tally")}, layout.blank().replace(old, new))
+
+
+# Odd but valid answers
+
+PLAIN = COUNTS.format(condition="m.vote_granted")
+IS_YES = "\n    def is_yes(self, m):\n        return m.vote_granted\n"
+IS_NO = "\n    def is_yes(self, m):\n        return False\n"
+
+
+@pytest.mark.parametrize("indent", ["  ", "\t", "    ", "        "])
+@pytest.mark.parametrize(
+    "ending",
+    [
+        '{0}{0}words = """a\nb\n{0}c"""\n{0}{0}assert words.split("\\n") == ["a", "b", {0!r} + "c"]\n',
+        "# print(m)\n{0}{0}pass\n",
+        "{0}{0}# --- debugging ---\n{0}{0}checked = True\n",
+        "{0}{0}# --- 01 Count the votes ---\n{0}{0}checked = True\n",
+        '{0}{0}words = """\nclass MyRaft:\n# --- 01 Keep the leader ---\n"""\n{0}{0}assert "Keep" in words\n',
+    ],
+)
+def test_an_answer_in_any_layout_keeps_its_meaning_and_is_later_replaced_as_a_whole(indent, ending):
+    answers = {"tally": cell("tally", PLAIN.replace("    ", indent) + ending.format(indent))}
+    elected(answers)
+    later = solutions(["heartbeats", "tally"])
+    assert text_with(later, text_with(answers)) == text_with(later)
+
+
+def test_a_renamed_property_keeps_its_setter():
+    voter = votes("assert not self.is_ready", "\n    @property\n    def is_ready(self):\n        return False\n")
+    both = "\n    @property\n    def is_ready(self):\n        return True\n"
+    both += "    @is_ready.setter\n    def is_ready(self, value):\n        pass\n"
+    elected(voter | counts("self.is_ready", both))
+
+
+def test_fields_that_are_declared_with_dict_stay_apart():
+    voter = votes("self.seen += 1", "\n    volatile = dict(seen=0)\n")
+    assert elected(voter | counts("self.seen == 'no'", "\n    volatile = dict(seen='no')\n"))["S2"].extra["seen"] == 1
+
+
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [
+        (lambda: votes("self.is_yes(m)", IS_NO), lambda: counts("(me := self) and me.is_yes(m)", IS_YES)),
+        (
+            lambda: votes("floor(1)", above="def floor(x):\n    return 0"),
+            lambda: counts("floor(1.5)", above="from math import floor"),
+        ),
+        (
+            lambda: votes("f()", above="def f():\n    return 0"),
+            lambda: counts(
+                "f() + g()", above="def f():\n    return 0.0\ndef g():\n    def f(): return 1\n    return f()"
+            ),
+        ),
+    ],
+)
+def test_an_answer_is_refused_if_one_of_its_names_would_mean_another_answers_helper(first, second):
+    with pytest.raises(CannotJoin, match="already has something else called"):
+        text_with(first() | second())
+
+
+def test_a_decorated_handler_is_in_the_file_once_as_it_was_typed():
+    decorator = "import functools\ndef loud(f):\n    @functools.wraps(f)\n    def inner(*a):\n        return f(*a)\n"
+    answers = {"tally": cell("tally", "\n    @loud" + PLAIN, decorator + "    return inner")}
+    elected(answers)
+    assert text_with(answers).count("def on_request_vote_reply") == text_with(answers).count("def inner") == 1
+
+
+def test_a_variable_of_the_cell_stays_out_if_only_a_local_one_has_its_name():
+    assert "scratch" not in text_with(counts(above="m = 'scratch'"))
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        "on_request_vote_reply = Handlers.tally",
+        "def on_request_vote_reply(self, m):\n        self.tally(m)",
+        "def on_request_vote_reply(self, m):\n        self.go(m)\n"
+        "    def go(self, m):\n        super().on_request_vote_reply(m)",
+    ],
+)
+def test_an_edit_that_leaves_the_job_to_our_code_is_named_as_borrowing_it(lines):
+    text = layout.blank().replace("on_request_vote_reply = Handlers.on_request_vote_reply", lines)
+    assert "on_request_vote_reply" in program.run(text).defined("MyShop").borrowed
+
+
+# Odd edits
+
+
+@pytest.mark.parametrize("indent", ["  ", "\t"])
+def test_a_file_with_another_indentation_is_told_so(indent):
+    with pytest.raises(BrokenFile, match="by four spaces"):
+        text_with(solutions(["tally"]), text_with(solutions(["request-vote"])).replace("    ", indent))
+
+
+def test_the_servers_stay_although_their_heading_is_gone():
+    text = text_with(solutions(["may-write"]), layout.blank().replace("# --- The servers ---", ""))
+    assert program.run(text).defined("MyShop")
+
+
+def test_borrowing_restores_an_import_that_a_linter_has_removed():
+    text = text_with(solutions([section.task for section in OF_THE_STACK])).replace("BORROWED, ", "")
+    assert not program.run(with_ours(text, BY_TASK["increment"]).file).is_own(BY_TASK["increment"])

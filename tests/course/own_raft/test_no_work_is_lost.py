@@ -1,5 +1,6 @@
 """A student edits `my_raft.py` by hand, runs all cells again, works in two notebooks, and upgrades."""
 
+import runpy
 import shutil
 import subprocess
 import sys
@@ -14,6 +15,7 @@ from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.own_raft import keeping
 from raft_lab.course.own_raft.sections import BY_TASK
 from raft_lab.course.own_raft.text import layout
+from raft_lab.course.progress.answers import memory
 
 pytestmark = pytest.mark.slow
 
@@ -164,3 +166,76 @@ def test_a_folder_of_version_2_1_converts_and_keeps_its_files(tmp_path):
         assert elects_a_leader()
     assert "def on_request_vote_reply(self, m):" in (home / "my_raft/my_raft.py").read_text(encoding="utf-8")
     assert {path: path.read_bytes() for path in old_files} == old_files
+
+
+def up_to_date_with(helper):
+    """Return a cell for the first task of these tests, which has a function above its class."""
+    line = "return fits((last_log_term, last_log_index), (self.log.last_term, self.log.last_index))"
+    return f"{helper}\n{filled_in(GRADED['up-to-date'], line)}"
+
+
+def may_write_with(helper):
+    line = "return (True, token) if seen is None or fits(token, seen) else (False, seen)"
+    return f"{helper}\n{filled_in(GRADED['may-write'], line)}"
+
+
+FITS = "def fits(new, old):\n    return new >= old"
+FITS_PAIRS = "def fits(new, old):\n    return new[:2] >= old[:2]"
+
+
+@pytest.mark.parametrize("own_copy", [FITS, ""])
+def test_a_new_version_of_a_shared_helper_does_not_change_another_answer(file, own_copy):
+    for cell in (up_to_date_with(FITS), may_write_with(own_copy), up_to_date_with(FITS_PAIRS)):
+        with next_day(file) as kernel:
+            kernel.run(cell)
+            assert "✓" in kernel.text
+    assert "new[:2] >= old[:2]" in file.read_text(encoding="utf-8")
+    assert runpy.run_path(str(file))["may_write"](2, 1) == (False, 2)
+    assert not (file.parent / "earlier").exists()
+
+
+def test_a_new_version_of_a_lent_helper_reaches_the_answer_that_is_checked_again(file):
+    better = "def fits(new, old):\n    return not new < old"
+    for cell in (up_to_date_with(FITS), may_write_with(""), up_to_date_with(better), may_write_with("")):
+        with next_day(file) as kernel:
+            kernel.run(cell)
+    assert file.read_text(encoding="utf-8").count("def fits") == 1
+    assert better in file.read_text(encoding="utf-8")
+
+
+def test_a_kernel_that_is_still_open_does_not_bring_back_its_older_answer(file):
+    with next_day(file) as kernel:
+        solve(kernel, "up-to-date")
+        older = dict(memory.achievements)
+    with next_day(file) as kernel:
+        kernel.run(filled_in(GRADED["up-to-date"], ANOTHER_WAY))
+    with next_day(file):
+        memory.achievements = older
+        course.my_shop()
+    assert ANOTHER_WAY in file.read_text(encoding="utf-8")
+
+
+def test_an_emptied_section_is_filled_again_although_its_helper_is_still_there(file):
+    with next_day(file) as kernel:
+        kernel.run(up_to_date_with(FITS))
+        before = file.read_text(encoding="utf-8")
+        lines = before.split("\n")
+        section = layout.lines_of(before, BY_TASK["up-to-date"].heading)
+        file.write_text("\n".join(lines[: section.start + 1] + lines[section.stop :]), encoding="utf-8")
+        kernel.run(up_to_date_with(FITS))
+    assert file.read_text(encoding="utf-8") == before
+
+
+def test_a_save_that_stopped_before_the_ledger_is_no_edit(file):
+    (file.parent / keeping.LEDGER).unlink()
+    with next_day(file) as kernel:
+        course.my_shop()
+        solve(kernel, "up-to-date")
+        assert "You have changed" not in kernel.text
+
+
+def test_after_borrowing_an_unchanged_cell_says_that_ours_still_runs(file):
+    with next_day(file) as kernel:
+        course.borrow(course.LOG_IS_UP_TO_DATE)
+        solve(kernel, "up-to-date")
+        assert "still borrows our answer" in kernel.text

@@ -221,3 +221,31 @@ def test_resetting_the_election_timer_does_not_keep_a_leader_without_a_quorum():
     cluster.partition({"S1"})
     cluster.run(2000)
     assert not cluster["S1"].is_leader
+
+
+# Sessions
+
+
+def after_a_repeat_and_a_pause(answer):
+    """Send a command twice, and the next one when only the repeat can have kept the session alive."""
+
+    class Brief(shop_with({"sessions": answer})):
+        session_timeout_us = 1_000_000
+
+    cluster = Cluster(3, server=Brief)
+    cluster.elect("S1")
+    for op, seq in (("", 0), ("buy 1 Ben", 1), ("buy 1 Ben", 1), ("buy 2 Ben", 2)):
+        cluster.propose(op, client="ben", seq=seq)
+        cluster.run(600)
+    return cluster
+
+
+def test_a_session_that_a_repeat_has_kept_alive_raises_no_alarm():
+    cluster = after_a_repeat_and_a_pause(from_empty.right("sessions")["remembers a repeat again"])
+    cluster.compact("S2")
+    assert cluster["S1"].machine.data == {"seat1": "Ben", "seat2": "Ben"}
+    assert cluster.violations == []
+
+
+def test_a_wrong_reply_to_a_repeat_still_raises_an_alarm():
+    assert after_a_repeat_and_a_pause(from_empty.wrong("sessions")["a repeat gets no reply"]).violations

@@ -1,11 +1,10 @@
 """Take a saved answer apart into what the file needs: the methods of its class, its helpers, and its imports."""
 
 import ast
-import textwrap
 from typing import NamedTuple
 
 from raft_lab.course.own_raft.sections import HANDLERS, Section
-from raft_lab.course.own_raft.text.layout import INDENT, CannotJoin
+from raft_lab.course.own_raft.text.layout import INDENT, CannotJoin, lines_inside_strings
 from raft_lab.course.records.statements import Statement, members_of, statements_in, variables_in
 
 FIELDS = frozenset({"durable", "volatile"})
@@ -96,9 +95,17 @@ def _as_member(statement: Statement) -> Statement:
 
 
 def _indented(member: Statement) -> Statement:
-    """Return a member with four spaces before it. Its own lines keep their indentation among each other."""
-    first_line = next(line for line in member.text.split("\n") if not line.lstrip().startswith("#") and line.strip())
-    indent = first_line[: len(first_line) - len(first_line.lstrip())]
-    if indent == INDENT:
-        return member
-    return member._replace(text=textwrap.indent(textwrap.dedent(member.text), INDENT))
+    """Return a member with four spaces before it, and without tabs. The lines of its strings stay as they are."""
+    header, *lines = ["class Any:", *member.text.split("\n")]
+    tree = ast.parse(f"{header}\n{member.text}")
+    data = lines_inside_strings(tree)
+    code = {index: _without_tabs(line) for index, line in enumerate(lines) if index + 1 not in data and line.strip()}
+    first_line = next(line for line in code.values() if not line.lstrip().startswith("#"))
+    indent = first_line.removesuffix(first_line.lstrip())
+    for index, line in code.items():
+        lines[index] = INDENT + line.removeprefix(indent) if line.startswith(indent) else line
+    return member._replace(text="\n".join(lines))
+
+
+def _without_tabs(line: str) -> str:
+    return line.removesuffix(line.lstrip()).expandtabs(len(INDENT)) + line.lstrip()

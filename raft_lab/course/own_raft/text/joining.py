@@ -20,6 +20,9 @@ from raft_lab.course.own_raft.text.renaming import names_for_the_server, with_gl
 from raft_lab.course.records.statements import Statement, members_of, statements_in, variables_in
 
 _NO_FIELDS = f"{INDENT}durable, volatile = {{}}, {{}}  # my own fields, which the sections below declare"
+_OLD_VERSION_STAYS = (
+    "Another task also uses `{}`. It keeps the version with which it was checked, unless you have edited its section."
+)
 
 
 class Name(NamedTuple):
@@ -40,10 +43,12 @@ class Joined(NamedTuple):
     Attributes:
         file: that text.
         notes: sentences on what the student may not expect.
+        changes_others: whether it has a new version of a helper, which other sections may use.
     """
 
     file: str
     notes: list[str]
+    changes_others: bool = False
 
 
 def joined(file: str, section: Section, module: str, reserved: Collection[str]) -> Joined:
@@ -61,24 +66,29 @@ def joined(file: str, section: Section, module: str, reserved: Collection[str]) 
     """
     rest = _without(file, section)
     present = definitions_in(rest)
-    module, notes = _with_free_names(module, section, rest, reserved)
+    module, notes = _with_free_names(layout.without_headings(module), section, rest, reserved)
     answer = taken_apart(module, section)
     members = [_adding_fields(each) for each in answer.members if _is_new(each, True, present)]
     helpers = [each.text for each in answer.helpers if _is_new(each, False, present)]
     if not section.is_in_class and answer.name != section.names[0]:
         helpers.append(f"{section.names[0]} = {answer.name}")
 
-    new_file, more_notes = _written(file, section, members, helpers)
+    new = _written(file, section, members, helpers)
     used = set().union(*(variables_in(each.node) for each in (*answer.members, *answer.helpers)))
     imports = imports_in(statement.node for statement in answer.imports)
-    new_file = with_imports(new_file, {name: imports[name] for name in used & imports.keys()})
-    return Joined(new_file, notes + more_notes)
+    needed = {name: imports[name] for name in used & imports.keys()}
+    if taken := sorted(name for name in needed if Name(False, name) in definitions_in(new.file)):
+        raise CannotJoin(f"your Raft already has something else called `{taken[0]}`. Import this one with `as`")
+    return new._replace(file=with_imports(new.file, needed), notes=notes + new.notes)
 
 
 def with_ours(file: str, section: Section) -> Joined:
     """Return the file with a section that borrows our answer."""
     lines = [layout.borrowing(section)]
-    return _written(file, section, *((lines, []) if section.is_in_class else ([], lines)))
+    new = _written(file, section, *((lines, []) if section.is_in_class else ([], lines)))
+    # While the file borrows no function, a linter removes this import.
+    needed = {"BORROWED": imports_in(layout.parse(layout.blank()).body)["BORROWED"]}
+    return new if section.is_in_class else new._replace(file=with_imports(new.file, needed))
 
 
 def _without(file: str, section: Section) -> str:
@@ -94,6 +104,7 @@ def _without(file: str, section: Section) -> str:
 def _written(file: str, section: Section, members: list[str], helpers: list[str]) -> Joined:
     """Write a section. An old helper that the new text lacks stays, if another section uses it."""
     rest, old, notes = _without(file, section), definitions_in(file), []
+    texts = definitions_in(layout.without_headings(file))
 
     def new_file() -> str:
         if section.is_in_class:
@@ -102,14 +113,15 @@ def _written(file: str, section: Section, members: list[str], helpers: list[str]
 
     while dropped := sorted((old.keys() - definitions_in(new_file()).keys()) & mentions_in(new_file())):
         name = dropped[0]
-        text = "\n".join(line for line in old.pop(name).text.split("\n") if not layout.HEADING.fullmatch(line))
-        (members if name.is_member else helpers).append(text.strip("\n"))
+        del old[name]
+        (members if name.is_member else helpers).append(texts[name].text)
         notes.append(f"`{name.spelling}` stays in your file, because another task uses it.")
-    for name, definition in definitions_in(new_file()).items():
-        has_changed = name in old and not old[name].is_like(definition)
-        if has_changed and name.spelling not in section.names and name in mentions_in(rest):
-            notes.append(f"Another task also uses `{name.spelling}`, and now gets this version.")
-    return Joined(new_file(), notes)
+    new = definitions_in(new_file())
+    kept = (name for name in old.keys() & new.keys() if name.spelling not in section.names)
+    changed = {name for name in kept if not old[name].is_like(new[name])}
+    shared = sorted(name.spelling for name in changed & mentions_in(rest))
+    notes += [_OLD_VERSION_STAYS.format(spelling) for spelling in shared]
+    return Joined(new_file(), notes, changes_others=bool(changed))
 
 
 # What a text defines and uses
@@ -134,8 +146,9 @@ def _defined_by(statements: list[Statement], is_member: bool) -> Iterator[tuple[
 
 
 def _fields_in(declaration: Statement) -> set[str]:
-    keys = getattr(getattr(declaration.node, "value", None), "keys", ())
-    return {str(key.value) for key in keys if isinstance(key, ast.Constant)}
+    value = getattr(declaration.node, "value", None)
+    keys = {str(key.value) for key in getattr(value, "keys", ()) if isinstance(key, ast.Constant)}
+    return keys | {keyword.arg for keyword in getattr(value, "keywords", ()) if keyword.arg}  # as in `dict(seen=0)`
 
 
 def mentions_in(file: str) -> set[Name]:
@@ -204,4 +217,7 @@ def _adding_fields(member: Statement) -> str:
 def _with_fields(file: str) -> str:
     if _NO_FIELDS in file or not re.search(r"(?m)^ +(durable|volatile) \|=", file):
         return file
-    return re.sub(rf"(?m)^class {CLASS}\b.*\n", lambda line: f"{line[0]}{_NO_FIELDS}\n\n", file, count=1)
+    lines, definition = file.split("\n"), layout.class_in(file)
+    above = definition.body[0] if ast.get_docstring(definition) else definition.bases[-1]
+    lines.insert(above.end_lineno or 0, f"{_NO_FIELDS}\n")
+    return "\n".join(lines)

@@ -22,30 +22,42 @@ def with_global_renamed(module: str, old: str, new: str) -> str:
     for node in ast.walk(tree):
         if isinstance(node, ast.Name) and node.id == old:
             places.add((node.lineno, node.col_offset))
-        elif getattr(node, "arg", None) == old or (isinstance(node, ast.Global) and old in node.names):
+        elif node not in tree.body and old in _bound_by(node):
             raise _refusal(old)
     return _replaced(module, places, old, new)
+
+
+def _bound_by(node: ast.AST) -> list[object]:
+    """Return the names that a parameter, an inner function or a statement such as `global` introduces."""
+    return [getattr(node, part, None) for part in ("arg", "name", "asname")] + getattr(node, "names", [])
 
 
 def with_member_renamed(module: str, old: str, new: str) -> str:
     """Rename a method, a constant or a field of the servers that a module defines.
 
     Raises:
-        CannotJoin: the module may look it up by a string.
+        CannotJoin: the module may look it up by a string, or through a variable that may be the server.
     """
     tree = ast.parse(module)
     servers = names_for_the_server(tree)
     members = [member for node in tree.body if isinstance(node, ast.ClassDef) for member in node.body]
     places = {_place_of_name(member, module) for member in members if _defines(member, old)}
     for member in members:
-        if not isinstance(member, ast.FunctionDef):
-            places |= set(_places_in_declaration(member, old))
+        parts = [*member.decorator_list, *member.args.defaults] if isinstance(member, ast.FunctionDef) else [member]
+        places |= {place for part in parts for place in _places_in_declaration(part, old)}
     for node in ast.walk(tree):
         if isinstance(node, ast.Attribute) and node.attr == old and ast.unparse(node.value) in servers:
             places.add((node.end_lineno or 0, (node.end_col_offset or 0) - len(old.encode())))
-        elif isinstance(node, ast.Constant) and node.value == old and (node.lineno, node.col_offset + 1) not in places:
+        elif _may_mean_the_member(node, old, places):
             raise _refusal(old)
     return _replaced(module, places, old, new)
+
+
+def _may_mean_the_member(node: ast.AST, name: str, known: set[Place]) -> bool:
+    """Return whether code such as `me.name` or `getattr(self, "name")` may refer to a member."""
+    if isinstance(node, ast.Attribute):
+        return node.attr == name and not isinstance(node.value, ast.Attribute)
+    return isinstance(node, ast.Constant) and node.value == name and (node.lineno, node.col_offset + 1) not in known
 
 
 def names_for_the_server(tree: ast.Module) -> set[str]:
@@ -73,12 +85,14 @@ def _place_of_name(definition: ast.stmt, module: str) -> Place:
     return definition.lineno, keyword.end()
 
 
-def _places_in_declaration(member: ast.stmt, name: str) -> Iterator[Place]:
+def _places_in_declaration(member: ast.AST, name: str) -> Iterator[Place]:
     """Yield the places of a constant in the body of a class, or of a field's name in `durable` or `volatile`."""
+    declares_fields = variables_in(member) & FIELDS
     for node in ast.walk(member):
-        if isinstance(node, ast.Name) and node.id == name:
+        is_a_keyword = isinstance(node, ast.keyword) and node.arg == name and declares_fields
+        if isinstance(node, ast.Name | ast.keyword) and (is_a_keyword or getattr(node, "id", None) == name):
             yield node.lineno, node.col_offset
-        elif isinstance(node, ast.Dict) and variables_in(member) & FIELDS:
+        elif isinstance(node, ast.Dict) and declares_fields:
             keys = (key for key in node.keys if isinstance(key, ast.Constant) and key.value == name)
             yield from ((key.lineno, key.col_offset + 1) for key in keys)
 
