@@ -35,6 +35,7 @@ from raft_lab.sim.shop.server import Shop
 LEDGER = "ticks/sections.json"
 FORMAT = 1
 EARLIER = "earlier"
+_BORROWED = "borrowed"  # in the ledger, in place of the hash of a text
 _LONGEST_WAIT_S = 30  # for another notebook that writes the file
 
 
@@ -60,8 +61,13 @@ class OwnFile:
         """Return whether the student has changed a section by hand, since it was last written."""
         text = layout.text_of(self.text, section)
         if section.task in self.ledger:
-            return _hash(text) != self.ledger[section.task][1]
+            return _hash(text) != self.ledger[section.task][1] and not self.is_reverted(section)
         return text not in ("", layout.borrowing(section))
+
+    def is_reverted(self, section: Section) -> bool:
+        """Return whether a section is as before its first pass, because an editor has saved an old text over it."""
+        is_on_purpose = self.ledger.get(section.task, ["", ""])[1] == _BORROWED
+        return not is_on_purpose and layout.text_of(self.text, section) == layout.borrowing(section)
 
     def run(self) -> program.Program:
         """Run it as it is. Raise `BrokenFile` if it has a mistake."""
@@ -106,6 +112,8 @@ def borrow_for(section: Section) -> OwnFile:
         if file.path and file.path.exists() and layout.text_of(file.text, section) != layout.text_of(new.file, section):
             notes = [*notes, f"Your version is in {folder.NAME}/{_keep_a_copy(file.path, file.text)}."]
         file.text, file.notes[section] = new.file, notes
+        if section.task in file.ledger:
+            file.ledger[section.task] = [file.ledger[section.task][0], _BORROWED]
     return file
 
 
@@ -121,7 +129,7 @@ def _bring_in(file: OwnFile, section: Section, has_just_passed: bool) -> None:
         if not module:
             if why_missing and not last_answer:
                 file.left_out[section] = why_missing
-        elif last_answer == _hash(module) and not (has_just_passed and layout.is_emptied(file.text, section)):
+        elif last_answer == _hash(module) and not _has_lost_its_answer(file, section, has_just_passed):
             pass
         elif not (last_answer or has_just_passed) and file.is_edited(section):  # the file came without its ledger
             file.ledger[section.task] = [_hash(module), _hash_if_joined(file.text, section, module)]
@@ -134,6 +142,14 @@ def _bring_in(file: OwnFile, section: Section, has_just_passed: bool) -> None:
         file.left_out[section] = f"{error} The answer joins the file once you have repaired that."
     except CannotJoin as error:
         file.left_out[section] = f"It cannot join your Raft, because {error}, and check it again."
+
+
+def _has_lost_its_answer(file: OwnFile, section: Section, has_just_passed: bool) -> bool:
+    if has_just_passed and layout.is_emptied(file.text, section):
+        return True
+    with contextlib.suppress(BrokenFile):  # running the file reports its mistake
+        return file.is_reverted(section)
+    return False
 
 
 def _latest_module(section: Section, has_just_passed: bool) -> tuple[str, str]:

@@ -239,3 +239,14 @@ def test_after_borrowing_an_unchanged_cell_says_that_ours_still_runs(file):
         course.borrow(course.LOG_IS_UP_TO_DATE)
         solve(kernel, "up-to-date")
         assert "still borrows our answer" in kernel.text
+
+
+def test_a_pass_comes_back_after_an_editor_has_saved_an_old_text_over_it(file):
+    in_the_editor = file.read_text(encoding="utf-8").replace(LINE, f"{LINE}  # terms first!")
+    with next_day(file) as kernel:
+        solve(kernel, "may-write")
+        file.write_text(in_the_editor, encoding="utf-8")
+        course.my_shop()
+    assert "def may_write" in file.read_text(encoding="utf-8")
+    assert "# terms first!" in file.read_text(encoding="utf-8")
+    assert not (file.parent / "earlier").exists()
