@@ -32,7 +32,9 @@ TOOLS = {
 }
 
 
-@pytest.mark.parametrize("tool", TOOLS)
+@pytest.mark.parametrize(
+    "tool", [pytest.param(tool, marks=pytest.mark.nightly) if "Windows" in tool else tool for tool in TOOLS]
+)
 def test_no_tool_has_a_complaint(tool: str) -> None:
     needs.package(TOOLS[tool][0])
     done = subprocess.run([sys.executable, "-m", *TOOLS[tool]], cwd=ROOT, capture_output=True, text=True, check=False)

@@ -136,14 +136,14 @@ def build(folder: Path, *, with_uv: bool = False, with_conda: bool = True) -> Im
 
 def _install_base(image: Image, with_conda: bool) -> None:
     """Create the environment that repo2docker starts from."""
-    if with_conda:
-        version = (ROOT / "binder" / "runtime.txt").read_text(encoding="utf-8").strip().removeprefix("python-")
+    version = (ROOT / "binder" / "runtime.txt").read_text(encoding="utf-8").strip().removeprefix("python-")
+    if MAMBA:
         channel = ("--override-channels", "--channel", "conda-forge")
         options = ("--yes", "--quiet", *(["--no-pyc"] if Path(MAMBA).name == "micromamba" else []))
         image.run(MAMBA, "create", *options, "--prefix", image.prefix, *channel, f"python={version}")
     else:
-        version = f"{sys.version_info.major}.{sys.version_info.minor}"
         image.run(sys.executable, "-m", "venv", "--without-pip", image.prefix)
+    if not with_conda:
         image.replace_mamba(_EMPTY_MAMBA)
     locked = locked_packages(version)
     image.run(sys.executable, "-m", "uv", "pip", "install", "--no-deps", "--python", image.python, *locked)

@@ -7,7 +7,7 @@ from browser.notebook import Notebook, write_notebook
 
 pytestmark = pytest.mark.browser
 
-LOGGED = "Failed to heartbeat to 10.0.0.2:8300: lookup $HOST_A.$ZONE_B: no such host"
+LOGGED = "Failed to heartbeat to 10.0.0.2:8300: lookup $ or $ failed: no such host"
 OUTPUTS = r"""
 from IPython.display import HTML
 from raft_lab import KV, Cluster, check_linearizable, replay

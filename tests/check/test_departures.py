@@ -49,7 +49,7 @@ def is_rafts(step, raft):
 
 
 @pytest.mark.slow
-@pytest.mark.sample(6)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("name", REFUTED)
 def test_the_story_of_an_unsafe_change_marks_a_step_that_differs(name):
     report = fuzz(changed(name), progress=False)

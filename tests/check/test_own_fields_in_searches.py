@@ -45,6 +45,7 @@ def test_explore_takes_an_invariant_about_an_own_field():
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_fuzz_does_not_ask_such_an_invariant_about_raft():
     demand_fewer_elections_than(10_000)
     assert not fuzz(Counting, seeds=1, progress=False).is_wrong

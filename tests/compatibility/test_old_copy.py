@@ -57,8 +57,9 @@ def test_the_ledger_still_tells_used_files_from_untouched_ones(old):
 def test_an_update_renews_only_untouched_lessons_and_starting_over_keeps_all_work(copy, old):
     news = copy.update()
 
-    assert (news.renewed, news.outdated, news.damaged) == (UNTOUCHED, USED, [])
-    assert all(NEW.encode() in (copy.folder / name).read_bytes() for name in UNTOUCHED)
+    untouched = [*UNTOUCHED, *(file.name for file in old.glob("free-play.ipynb"))]  # earlier releases lack it
+    assert (news.renewed, news.outdated, news.damaged) == (untouched, USED, [])
+    assert all(NEW.encode() in (copy.folder / name).read_bytes() for name in untouched)
     assert work_in(copy.folder) == work_in(old)
 
     for name in USED:

@@ -29,7 +29,8 @@ MISTAKES = ["return True, token", "return False, seen", "return token > 1, token
 def offer_after(kernel, cell):
     """Run a cell with a check, and return the text of the folded answer below its verdict, or ''."""
     kernel.run(cell)
-    html = kernel.shell.user_ns["_"]._appendix()
+    verdict = kernel.shell.user_ns["_"]
+    html = verdict._appendix().replace(verdict._in_the_file.fold, "")  # that fold has only the student's own lines
     return unescape(re.sub("<.*?>", "", html[html.find("<details") :])) if "<details" in html else ""
 
 

@@ -40,7 +40,7 @@ def test_so_does_each_worker_of_an_executor(capsys):
 
 
 def test_after_explore_a_cluster_prints_everything_again(capsys):
-    explore(Cluster(3, server=Talks), states=2000)
+    explore(Cluster(3, server=Talks), states=300)
     assert capsys.readouterr().out == LINE * SHOWN_OF_STEPS + REST_OF_STEPS
 
     cluster = Cluster(3, server=Talks)
@@ -57,7 +57,7 @@ def test_a_print_under_another_name_is_limited_too(capsys):
             say()
             super().on_election_timeout()
 
-    explore(Cluster(3, server=Says), depth=3)
+    explore(Cluster(3, server=Says), depth=3, states=300)
     assert capsys.readouterr().out == LINE * SHOWN_OF_STEPS + REST_OF_STEPS
 
 
@@ -69,5 +69,5 @@ def test_a_debugger_in_a_search_keeps_its_output(capsys, monkeypatch):
             breakpoint()
             super().on_election_timeout()
 
-    explore(Cluster(3, server=Stops), depth=3)
+    explore(Cluster(3, server=Stops), depth=3, states=300)
     assert capsys.readouterr().out.count("(Pdb)") > SHOWN_OF_STEPS

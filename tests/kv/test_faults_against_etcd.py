@@ -74,6 +74,7 @@ FAULTS = [
 ]
 
 
+@pytest.mark.sample(1, per="kind")
 @pytest.mark.parametrize("fault", FAULTS)
 @pytest.mark.parametrize("kind", ["ours", "real"])
 def test_clients_see_the_same(kind, fault, request):

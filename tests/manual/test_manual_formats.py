@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from raft_lab.course.exercises.record import Record, records_in
+from raft_lab.course.own_raft import keeping
 from raft_lab.course.progress import saving
 from raft_lab.course.quiz import codes
 from raft_lab.game import links
@@ -32,7 +33,8 @@ def test_the_table_has_the_versions_of_the_code() -> None:
         "kept download": str(downloads.FORMAT.version),
         "saved marks": str(saved.VERSION),
         "grading result": str(results.VERSION),
-        "file in `my_raft`": str(saving.FORMAT),
+        "answer or tick in `my_raft`": str(saving.FORMAT),
+        "ledger of `my_raft.py`": str(keeping.FORMAT),
         "progress in practice": "2",  # names carry no number; tests/course/test_practice_progress.py reads both kinds
         "record in a notebook": re.search(r"record-(\d+)", Record("tally", "").html())[1],
         "quiz": str(codes.VERSION),

@@ -84,7 +84,8 @@ def python_pages() -> list[Page]:
         for section in page["section"]
         for call, paths in section.get("results", {}).items()
     }
-    grouped = {entry.thing for entry in listed if entry.owner}
+    grouped = {inspect.getattr_static(entry.owner, entry.name) for entry in listed if entry.owner}
+    grouped |= {entry.thing for entry in listed if entry.owner}
     classes = [entry for entry in chain(listed, *results.values()) if entry.kind == "class" and not entry.is_brief]
     for entry in classes:
         bases = [other.thing for other in classes if other.thing in entry.thing.__mro__[1:]]
