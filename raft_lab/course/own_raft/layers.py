@@ -221,7 +221,8 @@ def borrowed_in(handlers: type) -> list[str]:
         for name in section.names:
             mentioned = _mentioned_by(name, handlers)
             calls_ours = (name in mentioned and mentioned & {"super", "Handlers"}) or mentioned & our_helpers
-            if calls_ours or is_ours(inspect.getattr_static(handlers, name)):
+            ours = [inspect.getattr_static(Handlers, each, None) for each in (name, *section.helpers)]
+            if calls_ours or inspect.getattr_static(handlers, name) in ours:
                 borrowed.append(name)
     return borrowed
 
