@@ -8,6 +8,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any, cast
 
+from raft_lab.base.errors import FailureKind
 from raft_lab.base.garbage import seldom_collecting
 from raft_lab.course.exercises.check_modes import awaited, is_recording, may_record, without_records
 from raft_lab.course.exercises.feedback.reached_lines import watching_lines
@@ -57,7 +58,7 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
                     verdict = Verdict(False, str(error))
             if not (verdict.passed or verdict.is_reminder or verdict.code):
                 sys.stdout.write(printed.getvalue())
-            return verdict
+            return _with_a_run_on_demand(verdict, exercise, given[0])
 
         # The answer is given by position or by keyword, and exercises have different names for it.
         given = [*arguments, *(value for name, value in options.items() if name != "seed")]
@@ -78,6 +79,14 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
         return verdict
 
     return cast(Check, checked)
+
+
+def _with_a_run_on_demand(verdict: Verdict, exercise: Any, answer: Any) -> Verdict:
+    """Let `Verdict.why` make the run that shows a mistake. Only a notebook has made it already."""
+    can_be_repeated = verdict.failure_kind in (None, FailureKind.STEP_LIMIT)
+    if verdict.passed or verdict.is_reminder or not (can_be_repeated and hasattr(exercise, "_run_for")):
+        return verdict
+    return replace(verdict, _run_on_demand=functools.partial(exercise._run_for, verdict, answer))
 
 
 def _with_helpers(answer: Any, section: Section, judge: Callable[[], Verdict]) -> Verdict:

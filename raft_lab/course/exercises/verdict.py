@@ -4,7 +4,7 @@ from collections.abc import Callable
 from dataclasses import field, replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from raft_lab.base.errors import FailureKind
+from raft_lab.base.errors import FailureKind, RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.base.words import inflected, names
 from raft_lab.check.counterexample import Counterexample
@@ -17,6 +17,7 @@ from raft_lab.sim import Cluster
 
 if TYPE_CHECKING:  # a lab that only gives a tick need not load the comparisons
     from raft_lab.check.compare.differences import Difference
+    from raft_lab.sim.why.hop import Hop
 
 # The layers of a check, in order. Saved results contain these names, but no report shows them.
 SITUATIONS = "small situations"
@@ -100,6 +101,7 @@ class Verdict(Value):
     _way_out: str = field(default="", compare=False, kw_only=True)  # HTML with our answer, folded; see `way_out.py`
     _make_run: Callable[[Any], Cluster | None] | None = field(default=None, compare=False, kw_only=True)  # for a class
     _cluster: Cluster | None = field(default=None, compare=False, kw_only=True)  # see `feedback/workbench.py`
+    _run_on_demand: Callable[[], Cluster | None] | None = field(default=None, compare=False, kw_only=True)
     _widget: object = field(default=None, compare=False, kw_only=True)  # shown if no workbench can show the run
     _repaired: Cluster | None = field(default=None, compare=False, kw_only=True)  # shown below a milestone's run
     _milestone: str = field(default="", compare=False, kw_only=True)  # what works now; see `own_raft/milestones.py`
@@ -117,6 +119,24 @@ class Verdict(Value):
             return self.summary
         sign = "✓" if self.passed else "✗"
         return f"{sign} {self.summary}"
+
+    def why(self) -> "Hop":
+        """Return which of your lines decided the wrong step. It prints as the sentence that the workbench shows.
+
+        Its `marks` has a tuple of line numbers for each press of the blue button, beginning with the first mark.
+
+        Raises:
+            RaftLabError: the check has found no mistake, or no run of servers can show it.
+        """
+        if self.passed or self.is_reminder:
+            raise RaftLabError("the check has found no mistake, so there is nothing to explain")
+        with silence():
+            cluster = self._cluster
+            if cluster is None and self._run_on_demand:
+                cluster = self._run_on_demand()
+        if cluster is None:
+            raise RaftLabError("no run of servers shows this mistake. Print the verdict to see all that is known")
+        return cluster.why()
 
     def __bool__(self) -> bool:
         return self.passed

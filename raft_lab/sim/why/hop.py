@@ -41,6 +41,11 @@ class Hop:
         """The code of the line, or '' if there is none to show."""
         return self._visit.text.strip() if self._visit else ""
 
+    @property
+    def marks(self) -> list[tuple[int, ...]]:
+        """The numbers of the lines that the workbench marks: one tuple at first, and one for each "Why else?"."""
+        return [(self.number,)] if self.number else []
+
     def __str__(self) -> str:
         is_closed = self._visit is not None and is_hidden(self._visit.call)
         owner = "Raft’s own" if is_closed else f"line {self.number} of"
