@@ -21,6 +21,7 @@ from typing import Any, get_args
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.guard.explaining import place_in
+from raft_lab.guard.originals import code_of
 from raft_lab.guard.reading import UNKNOWN, statements_in
 from raft_lab.guard.student_code import StudentCode, enclosing_variables, functions_in, outside_values
 from raft_lab.raft.state import ROLES, Role, how_to_test_for, role_meant_by
@@ -206,7 +207,7 @@ class _Body:
 
     def __init__(self, cls: type, call: _Call) -> None:
         self._cls = cls
-        self._code = call.function.__code__
+        self._code = code_of(call.function)
         self._nodes = _nodes_of(self._code)
         self._names = _Names(cls, call, self._nodes)
 

@@ -25,6 +25,7 @@ from raft_lab.base.authorship import is_all_ours, is_ours
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.usage_warnings import warn
 from raft_lab.guard.checks import advice_on_unsupported
+from raft_lab.guard.originals import code_of
 from raft_lab.guard.student_code import LOADS_OF_CONSTANTS, nested_code, student_code
 from raft_lab.raft.clients import Clients
 from raft_lab.raft.derived_classes import is_own_raft
@@ -136,7 +137,7 @@ def _missing_returns(server: type) -> Iterator[str]:
     """Yield a sentence for each override that must return a result, but cannot."""
     for name in sorted(methods_with_results() & _members(_our_classes(server)).keys()):
         method = _members(_own_classes(server)).get(name) if is_own_raft(server) else getattr(server, name)
-        if isinstance(method, FunctionType) and not is_ours(method) and not can_return_a_value(method.__code__):
+        if isinstance(method, FunctionType) and not is_ours(method) and not can_return_a_value(code_of(method)):
             yield f'{server.__name__}.{name} must return a result, but has no "return" with a value.'
 
 
@@ -271,7 +272,7 @@ def _used_names(server: type) -> set[str]:
     codes: list[CodeType] = []
     for cls in (server, *_subclasses(server)):
         for function in _functions(cls):
-            codes += nested_code(function.__code__, "").values()
+            codes += nested_code(code_of(function), "").values()
     used = _names_in(codes) | _own_handlers(server)
     # Code outside the class counts only if it spells out the name: every notebook has some `getattr`.
     return used | (_names_in(_code_around(server)) - _LOOKUPS)
@@ -332,7 +333,7 @@ def _code_around(server: type) -> Iterator[CodeType]:
     namespaces = {id(function.__globals__): function.__globals__ for function in _functions(server)}
     for namespace in namespaces.values():
         for function in _functions_defined_in(namespace):
-            yield from nested_code(function.__code__, "").values()
+            yield from nested_code(code_of(function), "").values()
     frame: FrameType | None = sys._getframe()
     while frame is not None:
         if id(frame.f_globals) in namespaces:

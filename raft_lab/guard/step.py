@@ -3,6 +3,7 @@
 from contextlib import suppress
 from contextvars import ContextVar
 from functools import lru_cache, partial
+from types import FunctionType
 from typing import NamedTuple
 
 from raft_lab.base.authorship import is_ours
@@ -12,6 +13,7 @@ from raft_lab.guard.checks import check_results, mistake
 from raft_lab.guard.compared_roles import refuse_compared_roles
 from raft_lab.guard.explaining import explain
 from raft_lab.guard.numpy_values import without_numpy
+from raft_lab.guard.originals import code_of
 from raft_lab.guard.overrides import can_return_a_value, methods_with_results
 from raft_lab.guard.printing import few_prints, is_searching
 from raft_lab.guard.student_code import StudentCode, student_code
@@ -113,10 +115,10 @@ def _method_without_return(cls: type[Core], state: State, event: Event, now: int
 
 def _says_no_by_none(cls: type[Core], name: str) -> bool:
     """Return whether a method must say yes or no, and has a way to return something other than None."""
-    code = getattr(getattr(cls, name), "__code__", None)
-    if code is None or getattr(Clients, name).__annotations__["return"] not in (bool, "bool"):
+    method = getattr(cls, name)
+    if not isinstance(method, FunctionType) or getattr(Clients, name).__annotations__["return"] not in (bool, "bool"):
         return False
-    return can_return_a_value(code)
+    return can_return_a_value(code_of(method))
 
 
 @lru_cache(maxsize=16)

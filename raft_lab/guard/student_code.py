@@ -12,6 +12,7 @@ from types import CodeType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import home
+from raft_lab.guard.originals import code_of
 
 LOADS_OF_CONSTANTS = ("LOAD_CONST", "LOAD_COMMON_CONSTANT")  # Python 3.15 uses the second for None and ""
 
@@ -97,7 +98,7 @@ def _examine(definition: Any) -> StudentCode:
         bindings += used
         if isinstance(value, FunctionType):
             functions.append(value)
-            codes |= nested_code(value.__code__, value.__qualname__)
+            codes |= nested_code(code_of(value), value.__qualname__)
     packages = {package_of(binding.value) for binding in bindings}
     packages |= {module.partition(".")[0] for module in imports_in(codes)}
     uses_numpy = "numpy" in packages or "pandas" in packages
@@ -149,7 +150,7 @@ def _bindings_of(value: Any) -> list[Binding]:
 
 def _bindings_of_function(function: FunctionType) -> list[Binding]:
     notebook, enclosing = function.__globals__, _EnclosingVariables(function)
-    bindings = [Binding(notebook, name, notebook.get(name)) for name in global_names(function.__code__)]
+    bindings = [Binding(notebook, name, notebook.get(name)) for name in global_names(code_of(function))]
     bindings += [Binding(enclosing, name, enclosing.get(name)) for name in enclosing.cells]
     modules = [binding.value for binding in bindings if isinstance(binding.value, ModuleType)]
     for module in modules:
@@ -160,7 +161,7 @@ def _bindings_of_function(function: FunctionType) -> list[Binding]:
 
 def _bindings_in_module(module: ModuleType, function: FunctionType) -> list[Binding]:
     """Return what a function may use from a student's own module, as in `helpers.majority`."""
-    mentioned = {name for code in nested_code(function.__code__, "").values() for name in code.co_names}
+    mentioned = {name for code in nested_code(code_of(function), "").values() for name in code.co_names}
     members = vars(module)
     return [Binding(members, name, members[name]) for name in sorted(mentioned) if name in members]
 
@@ -240,7 +241,7 @@ def _instructions(codes: Mapping[str, CodeType]) -> Iterator[dis.Instruction]:
 def outside_values(function: FunctionType) -> dict[str, Any]:
     """Return what `function` uses from outside itself: global names, and variables of enclosing functions."""
     notebook = function.__globals__
-    used = {name: notebook[name] for name in global_names(function.__code__) if name in notebook}
+    used = {name: notebook[name] for name in global_names(code_of(function)) if name in notebook}
     return used | enclosing_variables(function)
 
 

@@ -15,6 +15,7 @@ from types import CellType, FunctionType, GetSetDescriptorType, MemberDescriptor
 from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import home
+from raft_lab.guard.originals import code_of
 from raft_lab.guard.student_code import global_names
 from raft_lab.one_page.freezing import fields_of
 
@@ -148,7 +149,7 @@ class Copier:
         if is_from_library and not function.__closure__:  # with a closure, it may wrap one of the notebook's
             return function
         cells = tuple(CellType() for _ in function.__closure__ or ())
-        copied = FunctionType(function.__code__, names, function.__name__, None, cells)
+        copied = FunctionType(code_of(function), names, function.__name__, None, cells)
         copied.__qualname__ = function.__qualname__
         self._unfinished.append(function)
         return copied
@@ -162,6 +163,6 @@ class Copier:
             with suppress(ValueError):  # the variable has no value yet
                 new_cell.cell_contents = self._copy(cell.cell_contents)
         names = self._namespaces.get(id(function.__globals__), {})
-        for name in global_names(function.__code__):
+        for name in global_names(code_of(function)):
             if name in names:
                 names[name] = self._copy(names[name])

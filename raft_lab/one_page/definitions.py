@@ -41,6 +41,10 @@ class Definitions:
         """Return whether the notebook still has these definitions, and the servers still run the original class."""
         return self._kept is None and not self._changed_namespaces()
 
+    def running_page(self) -> Page:
+        """Return the page that the next step will run: the original or its copy."""
+        return self.run(lambda page: page)
+
     def run[Result](self, step: Callable[[Page], Result]) -> Result:
         """Call `step` with a page that has these definitions.
 

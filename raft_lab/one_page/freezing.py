@@ -13,6 +13,7 @@ from types import CellType, FunctionType, MemberDescriptorType, MethodType, Simp
 from typing import Any
 
 from raft_lab.base.own_data import frozendict
+from raft_lab.guard.originals import code_of
 from raft_lab.one_page.mistakes import PageMistake
 from raft_lab.one_page.page import ATOMS, Page
 from raft_lab.one_page.sorted_set import SortedSet
@@ -134,9 +135,9 @@ class Freezer:
             case MethodType():
                 return "method", key_of(value.__func__), self._each([value.__self__])
             case FunctionType():
-                self._page.namespaces[value.__code__] = value.__globals__
+                self._page.namespaces[code_of(value)] = value.__globals__
                 parts = (value.__defaults__, value.__closure__, value.__kwdefaults__)
-                return "function", key_of(value.__code__), self._each(parts)
+                return "function", key_of(code_of(value)), self._each(parts)
             case CellType():
                 self._remember(value)
                 return "cell", None, self._each([value.cell_contents])

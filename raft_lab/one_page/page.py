@@ -9,6 +9,7 @@ from enum import Enum, EnumType
 from types import CodeType, FunctionType
 from typing import Any
 
+from raft_lab.guard.originals import code_of
 from raft_lab.guard.student_code import enclosing_variables, nested_code, outside_values, student_code
 from raft_lab.one_page import raft
 from raft_lab.one_page.mistakes import PageMistake
@@ -76,7 +77,7 @@ class Page:
         self._functions = code.functions
         self.namespaces: dict[CodeType, dict[str, Any]] = {}
         for function in code.functions:
-            self.namespaces |= dict.fromkeys(nested_code(function.__code__, "").values(), function.__globals__)
+            self.namespaces |= dict.fromkeys(nested_code(code_of(function), "").values(), function.__globals__)
         instructions = [instruction for each in self.namespaces for instruction in instructions_of(each)]
         loaded = (each.argval for each in instructions if each.opname in ("LOAD_ATTR", "LOAD_CONST"))
         self.read = {name for name in loaded if isinstance(name, str)}

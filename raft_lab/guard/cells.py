@@ -1,0 +1,72 @@
+"""Find the text of a cell or a file as its author sees it in the editor.
+
+IPython takes empty lines and `%%time` off the top of a cell before it compiles the rest. So Python's numbers of lines
+can be lower than the editor's, and after `%%time`, Python has no text at all.
+"""
+
+import linecache
+import sys
+from collections.abc import Iterator
+from typing import NamedTuple
+
+_TIMED = "<timed exec>"
+
+
+class Cell(NamedTuple):
+    """The text of a cell or a file.
+
+    Attributes:
+        source: what Python has compiled.
+        offset: how many lines the editor has above that.
+    """
+
+    source: str
+    offset: int = 0
+
+
+def cells_named(file: str) -> Iterator[Cell]:
+    """Yield the texts that code with this name of a file may come from, the most likely one first."""
+    if file == _TIMED:
+        for raw in reversed(_inputs()):
+            if raw.lstrip().startswith("%%time"):
+                yield _below_the_magic(raw)
+        return
+    source = "".join(linecache.getlines(file))
+    yield Cell(source, _empty_lines_above(file))
+    linecache.checkcache(file)  # a module may have been edited and reloaded
+    if (edited := "".join(linecache.getlines(file))) != source:
+        yield Cell(edited)
+
+
+def _inputs() -> list[str]:
+    history = getattr(_shell(), "history_manager", None)
+    return list(getattr(history, "input_hist_raw", ()))
+
+
+def _shell() -> object:
+    return sys.modules["IPython"].get_ipython() if "IPython" in sys.modules else None
+
+
+def _below_the_magic(raw: str) -> Cell:
+    magic = _count_empty(raw)
+    body = "".join(raw.splitlines(keepends=True)[magic + 1 :])
+    source: str = _shell().transform_cell(body)  # type: ignore[attr-defined]
+    return Cell(source, magic + 1 + _count_empty(body) - _count_empty(source))
+
+
+def _empty_lines_above(file: str) -> int:
+    number = getattr(getattr(_shell(), "compile", None), "_filename_map", {}).get(file)
+    if number is None:
+        return 0
+    lines = linecache.getlines(file)
+    first = next((line.strip() for line in lines if line.strip()), "")
+    inputs = _inputs()
+    for raw in (*inputs[number : number + 1], *reversed(inputs)):
+        if raw.strip().startswith(first) and len(raw.strip().splitlines()) == len("".join(lines).strip().splitlines()):
+            return max(0, _count_empty(raw) - _count_empty("".join(lines)))
+    return 0
+
+
+def _count_empty(text: str) -> int:
+    """Return how many empty lines a text begins with."""
+    return next((number for number, line in enumerate(text.splitlines()) if line.strip()), 0)
