@@ -7,7 +7,7 @@ import sys
 import threading
 import time
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any, TextIO
 
 from raft_lab.guard.work_limit import is_students_file
@@ -154,12 +154,15 @@ def is_searching() -> bool:
 
 
 class _Limited:
-    """Stands in for `sys.stdout` or `sys.stderr`, and limits only the threads that are inside `few_prints`."""
+    """Stands in for `sys.stdout` or `sys.stderr`, for the threads that are inside `few_prints` or `copying_prints`."""
 
     def __init__(self, usual: TextIO) -> None:
         self.usual = usual
 
     def write(self, text: str) -> int:
+        copy_to = _copying_threads.get(threading.get_ident())
+        if copy_to and isinstance(text, str) and (self is sys.stdout or self is sys.stderr):
+            copy_to(text)
         if threading.get_ident() not in _threads_in_a_step or not isinstance(text, str):
             return self.usual.write(text)
         stream: Any = self.usual
@@ -174,6 +177,7 @@ class _Limited:
 
 
 _threads_in_a_step: set[int] = set()
+_copying_threads: dict[int, Callable[[str], None]] = {}
 _stand_ins: deque[_Limited] = deque(maxlen=16)
 """The latest stand-ins. Older Pythons crash if a stream is freed while another thread's `print` still uses it."""
 
@@ -196,6 +200,23 @@ def few_prints() -> Iterator[None]:
         _threads_in_a_step.discard(threading.get_ident())
         _restore_streams()
         _this_thread.last_step_s = time.monotonic()
+
+
+@contextlib.contextmanager
+def copying_prints(copy_to: Callable[[str], None]) -> Iterator[None]:
+    """Call a function with each text that this thread prints. The text still appears as usual."""
+    thread = threading.get_ident()
+    earlier = _copying_threads.get(thread)
+    try:
+        _copying_threads[thread] = copy_to
+        _limit_streams()
+        yield
+    finally:
+        if earlier:
+            _copying_threads[thread] = earlier
+        else:
+            _copying_threads.pop(thread, None)
+        _restore_streams()
 
 
 def _running_cell() -> int:
@@ -228,5 +249,5 @@ def _restore_streams() -> None:
     streams = vars(sys)
     for name in ("stdout", "stderr"):
         stream = streams[name]
-        if isinstance(stream, _Limited) and not _threads_in_a_step and streams[name] is stream:
+        if isinstance(stream, _Limited) and not (_threads_in_a_step or _copying_threads) and streams[name] is stream:
             streams[name] = stream.usual

@@ -16,7 +16,7 @@ import os
 import sys
 import sysconfig
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from types import CodeType
 from typing import Any
@@ -61,6 +61,7 @@ class _Budget(threading.local):
         stopped_in: the code that used up the budget.
         stopped_at: the offsets in that code of the call, or of both ends of the jump.
         why: what the code did too often.
+        started: inside `noting_calls`, the code that handlers have begun, by its `id`.
     """
 
     left: int | None = None
@@ -68,6 +69,7 @@ class _Budget(threading.local):
     stopped_in: CodeType
     stopped_at: tuple[int, ...]
     why: FailureKind
+    started: dict[int, CodeType] | None = None
 
     def charge(self, code: CodeType, offsets: tuple[int, ...]) -> bool:
         """Count one loop round or call in `code`. Return whether the budget is used up."""
@@ -111,6 +113,16 @@ _budget = _Budget()
 def work_done() -> int:
     """Return how much work this thread has counted so far."""
     return _budget.spent
+
+
+@contextlib.contextmanager
+def noting_calls(started: dict[int, CodeType]) -> Iterator[None]:
+    """Fill a dictionary with the student's code that begins in this block while its work is limited, by its `id`."""
+    earlier, _budget.started = _budget.started, started
+    try:
+        yield
+    finally:
+        _budget.started = earlier
 
 
 def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: Any, entries: int = 0) -> Any:
@@ -259,6 +271,8 @@ def _on_start(code: CodeType, offset: int) -> Any:
         return sys.monitoring.DISABLE
     if _budget.left is not None:
         _monitor.watch_loops(code)
+        if (started := _budget.started) is not None:
+            started[id(code)] = code
     _charge(code, offset)
     return None
 

@@ -2,6 +2,7 @@
 
 import functools
 import re
+from collections import deque
 from collections.abc import Iterator, Sequence
 from enum import Enum
 from types import MemberDescriptorType
@@ -22,9 +23,9 @@ _MAX_LENGTH = 10_000  # of a collection; a longer one would take too long to cop
 _MAX_DEPTH = 3
 _LONG_NUMBER = 1_000_000  # from here on, digits are grouped
 _NO_FIELDS = ("id", "peers", "host", "now", "machine", "own_fields")
-_ATOMS = (type(None), bool, int, float, str, bytes)
+ATOMS = (type(None), bool, int, float, str, bytes)
 _ROLES = (Follower, PreCandidate, Candidate, Leader)
-_IMMUTABLE = (*_ATOMS, Value, Log)
+_IMMUTABLE = (*ATOMS, Value, Log)
 _IN_A_ROLE = re.compile(r"^role\.(?:progress(\[\w+\])\.)?(\w+)")
 _LAST_OF_LOG = re.compile(r"^log\.(last_index|last_term)$")
 
@@ -42,7 +43,7 @@ def _in_words(value: Any, depth: int = 0) -> str:
         if abs(value) >= 10**MAX_CHARS:
             return ""
         return f"{value:_}" if abs(value) >= _LONG_NUMBER else str(value)
-    if kind in _ATOMS:
+    if kind in ATOMS:
         return repr(value)
     if issubclass(kind, _ROLES):
         return f"a {kind.__name__}"
@@ -66,7 +67,7 @@ def _collection_in_words(value: Any) -> str:
         return "{" + ", ".join(map(": ".join, pairs)) + "}" if all(map(all, pairs)) else ""
     if (items := _members_of(value)) is None or hasattr(type(value), "_fields"):
         return ""
-    if type(items) is frozenset:
+    if issubclass(type(value), set | frozenset):
         if not items:
             return "set()"
         texts = sorted(_in_words(item, 1) for item in items)
@@ -81,14 +82,11 @@ def _collection_in_words(value: Any) -> str:
 
 
 def _members_of(value: Any) -> Any:
-    """Return a copy of a list or a set that cannot change, or None for other values."""
+    """Return the items of a list or a set, or None for other values."""
     kind = type(value)
-    for sequence in (list, tuple):
-        if issubclass(kind, sequence):
-            return tuple(sequence.__iter__(value))
-    for collection in (set, frozenset):
+    for collection in (list, tuple, set, frozenset):
         if issubclass(kind, collection):
-            return frozenset(collection.__iter__(value))
+            return tuple(collection.__iter__(value))
     return None
 
 
@@ -161,25 +159,42 @@ class Fields:
         return values
 
 
-def _parts_of(key: str, value: Any, depth: int = 0) -> Iterator[tuple[str, Any]]:
+def _parts_of(key, value):
+    return (
+        (k, list(v) if isinstance(v, list) else frozenset(v) if isinstance(v, set) else v)
+        for k, v in parts_of(key, value, [])
+    )
+
+
+def is_a_field(name: str) -> bool:
+    """Return whether an attribute of a server is a part of its state that lines are said to change."""
+    return name[0] != "_" and name not in _NO_FIELDS
+
+
+def parts_of(key: str, value: Any, divided: list[Any], depth: int = 0) -> Iterator[tuple[str, Any]]:
+    """Yield the parts of a field that have keys of their own. Add the dicts and objects around them to `divided`."""
     kind = type(value)
-    if kind in _ATOMS or kind is Log or depth == _MAX_DEPTH:
+    if kind in ATOMS or kind is Log or depth == _MAX_DEPTH or issubclass(kind, (list, tuple, set, frozenset, deque)):
         yield key, value
     elif issubclass(kind, _ROLES):
         yield key, value
         yield from _parts_of_role(value)
-    elif issubclass(kind, dict | FrozenMap):
-        items = _items_of(value)
-        if len(items) > _MAX_PARTS or not all(type(name) in _ATOMS for name, _ in items):
-            yield key, dict(items)
-        else:
-            yield from (part for name, item in items for part in _parts_of(f"{key}[{name}]", item, depth + 1))
-    elif (members := _members_of(value)) is not None:
-        yield key, list(members) if issubclass(kind, list) else members
-    elif is_ours(kind) or issubclass(kind, Enum) or not (attributes := attributes_of(value)):
+    elif (parts := _named_parts(key, value)) is None:
         yield key, value
     else:
-        yield from (part for name, item in attributes.items() for part in _parts_of(f"{key}.{name}", item, depth + 1))
+        divided.append(value)
+        for name, item in parts:
+            yield from parts_of(name, item, divided, depth + 1)
+
+
+def _named_parts(key: str, value: Any) -> list[tuple[str, Any]] | None:
+    kind = type(value)
+    if issubclass(kind, dict | FrozenMap):
+        items = _items_of(value)
+        is_whole = len(items) > _MAX_PARTS or not all(type(name) in ATOMS for name, _ in items)
+        return None if is_whole else [(f"{key}[{name}]", item) for name, item in items]
+    attributes = {} if is_ours(kind) or issubclass(kind, Enum) or callable(value) else attributes_of(value)
+    return [(f"{key}.{name}", item) for name, item in attributes.items()] or None
 
 
 def _parts_of_role(role: Follower | PreCandidate | Candidate | Leader) -> Iterator[tuple[str, Any]]:
@@ -207,7 +222,7 @@ def _is_same(key: str, old: Any, new: Any) -> bool:
         return _is_same(key, [*old, *old.values()], [*new, *new.values()])
     if kind in (list, tuple):
         return len(old) == len(new) and all(a is b or _is_same("", a, b) for a, b in zip(old, new, strict=True))
-    return (kind in _ATOMS or kind is frozenset or is_ours(kind)) and bool(old == new)
+    return (kind in ATOMS or kind is frozenset or is_ours(kind)) and bool(old == new)
 
 
 def _differing_indexes(old: Any, new: Any) -> range:

@@ -23,7 +23,7 @@ class SiteKind(Enum):
     CASE = auto()  # a pattern fits, and has given values to these names
     ERROR = auto()  # an exception leaves a block, or an `except` catches it
     PAUSE = auto()  # a generator yields
-    RESUME = auto()  # a generator runs, and this number tells it from others of its function
+    RESUME = auto()  # a generator runs, in this frame
     LEAVE = auto()  # the function ends, in whatever way
 
 
@@ -82,7 +82,7 @@ class Site:
 
     def resume(self, value: Any = True) -> Any:
         """Report which generator is running, and pass a value on."""
-        self.note(id(sys._getframe(1)))
+        self.note(sys._getframe(1))
         return value
 
 

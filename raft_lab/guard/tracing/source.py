@@ -22,8 +22,7 @@ from raft_lab.raft.server import Server
 
 _LAYERS = frozenset({"Layers", *(cls.__name__ for cls in Server.__mro__ if issubclass(cls, Election))})
 """The classes around Figure 2's handlers. The first is the course's, which lies only around a student's."""
-_PLUMBING = ("Core", "Server", "Hosted", "Host", "FixedMembers", "Unwritten")  # they only run the handlers
-_ACTIONS = ("send", "apply", "redirect", "answer", "reset_election_timer")
+_PLUMBING = ("Core", "Server", "Hosted", "FixedMembers", "Unwritten")  # they only run the handlers
 
 
 class Case(ast.If):
@@ -71,11 +70,6 @@ class Function:
     def is_plumbing(self) -> bool:
         """Whether it is a method of one of our classes that only run the handlers. Its lines are never shown."""
         return self._our_class in _PLUMBING
-
-    @property
-    def is_an_action(self) -> bool:
-        """Whether a handler calls it to ask the lab for something, such as to send a message."""
-        return self.name in _ACTIONS and not self.is_students
 
     @property
     def is_unwritten(self) -> bool:

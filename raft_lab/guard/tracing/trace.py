@@ -1,4 +1,4 @@
-"""What the tracer finds out about one step."""
+"""What a recording tells about one step: its calls, the visits of its statements, and their values."""
 
 import ast
 from collections.abc import Iterator
@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from itertools import takewhile
 from typing import Any, Literal, NamedTuple
 
+from raft_lab.guard.tracing.sites import Site
 from raft_lab.guard.tracing.source import Function
 
 
@@ -28,12 +29,18 @@ class Seen:
     """A value that a line has read.
 
     Attributes:
-        value: the value itself, or `UNKNOWN`. It may have changed since.
+        value: the value itself, or `UNKNOWN` if it is one that can change, such as a list.
         text: the value in a few characters, as it was then; or '' if it is not worth showing.
         origin: where it comes from, or None.
         path: how to get it from the server or the message, as in "self.log[2]" or "m"; or "constant", or ''.
         parts: for a new message, what was given for each field.
         read_in: the line that has read it.
+        kind: its class.
+        length: if it is a list, how long that was.
+        truth: if it was a condition or a part of one, whether it counted as true.
+        site: the place that has reported it, or None.
+        moment: orders the values and the changes of a step.
+        taken_at: if it has a path from the server, the moment at which the field was read.
     """
 
     value: Any
@@ -42,6 +49,12 @@ class Seen:
     path: str = ""
     parts: "dict[str, Seen] | None" = None
     read_in: "Visit | None" = None
+    kind: type | None = None
+    length: int | None = None
+    truth: bool | None = None
+    site: Site | None = None
+    moment: int = 0
+    taken_at: int = 0
 
 
 class Change(NamedTuple):
@@ -52,12 +65,21 @@ class Change(NamedTuple):
     new: str
     indexes: range = range(0)
     moment: int = 0  # orders the changes: a line begins before the lines that it calls, but assigns after them
+    places: tuple[str, ...] = ()  # if only some items of another collection differ, their keys, such as "rows[1][0]"
 
     def affects(self, key: str) -> bool:
         """Return whether this changes a field or a part of one, such as "log[3]"."""
         if self.key == "log" and key.startswith("log["):
             return int(key[4:-1]) in self.indexes
-        return self.key == key or self.key.startswith((f"{key}[", f"{key}."))
+        if self.key == key or _is_inside(self.key, key):
+            return True
+        if self.key == "log" or not key.startswith(f"{self.key}["):
+            return False
+        return any(key == place or _is_inside(key, place) or _is_inside(place, key) for place in self.places or [key])
+
+
+def _is_inside(key: str, outer: str) -> bool:
+    return key.startswith((f"{outer}[", f"{outer}."))
 
 
 @dataclass(eq=False, slots=True)
@@ -124,6 +146,10 @@ class Visit:
         printed: what it printed.
         slip: why it cannot do what it seems to do, such as a method that is not called; or ''.
         error: the exception that it raised, in words; or ''.
+        has_failed: whether an exception has ended it, even one that a line which it called has raised.
+        fits: for a `case`, whether its pattern fitted. Its `truth` also depends on its guard.
+        site: the place that has reported its beginning. A `case` has none, nor do the later rounds of a `for`.
+        sources: the lines of this step whose results it has read: variables, fields and returned values.
     """
 
     index: int
@@ -138,6 +164,10 @@ class Visit:
     printed: str = ""
     slip: str = ""
     error: str = ""
+    has_failed: bool = False
+    fits: bool | None = None
+    site: Site | None = None
+    sources: "list[Visit]" = field(default_factory=list)
 
     @property
     def text(self) -> str:
@@ -159,6 +189,20 @@ class Visit:
         caller = self.call.caller_outside_layers()
         return [*found.values(), *(caller.guards() if caller else ())]
 
+    def controls(self) -> "list[Visit]":
+        """Return the lines on which it directly depends that this one ran, the nearest first.
+
+        These are the conditions and loops of its own call that contain it or could have left before it, and its caller.
+        """
+        found: dict[ast.stmt, Visit] = {}
+        for earlier in reversed(self.call.visits):
+            test = earlier.node
+            if earlier.index < self.index and isinstance(test, ast.If | ast.While | ast.For) and test is not self.node:
+                could_leave = any(isinstance(each, ast.Return | ast.Continue | ast.Break) for each in ast.walk(test))
+                if could_leave or test.lineno <= self.number <= (test.end_lineno or 0):
+                    found.setdefault(test, earlier)
+        return [*found.values(), *filter(None, [self.call.caller])]
+
 
 class Sending(NamedTuple):
     """A message before any layer has added to it, the line that sent it, and what was given for each of its fields."""
@@ -178,6 +222,7 @@ class Trace:
         sendings: the messages that they sent.
         obstacle: why some or all lines are missing, as a sentence; or ''.
         is_cut_short: whether the step went on after the last of the visits.
+        is_repeated: whether the step had no recording, so that these are the lines of a repetition with its outcome.
     """
 
     calls: list[Call] = field(default_factory=list)
@@ -185,10 +230,12 @@ class Trace:
     sendings: list[Sending] = field(default_factory=list)
     obstacle: str = ""
     is_cut_short: bool = False
+    is_repeated: bool = False
 
-    def last_writer(self, key: str) -> Visit | None:
-        """Return the line that has last changed a field, or None."""
-        writers = {change.moment: visit for visit in self.visits for change in visit.changes if change.affects(key)}
+    def last_writer(self, key: str, before: int | None = None) -> Visit | None:
+        """Return the line that has last changed a field, at all or `before` a moment; or None."""
+        changes = ((change, visit) for visit in self.visits for change in visit.changes if change.affects(key))
+        writers = {change.moment: visit for change, visit in changes if before is None or change.moment < before}
         return writers[max(writers)] if writers else None
 
     def inside(self, call: Call) -> list[Visit]:

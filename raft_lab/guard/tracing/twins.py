@@ -85,7 +85,7 @@ def twins_for(definition: Any, *, with_ours: bool = False) -> Twins:
     Args:
         definition: a class of servers, another class or a function. All that it uses by name is included.
         with_ours: whether our own methods of a server report their lines, too. Otherwise, a listener hears only the
-            calls of the few that are `Function.is_plumbing`, such as `send`.
+            call of `Core.send`, whose `Function.is_plumbing`.
     """
     classes: tuple[type, ...] = ()
     if isinstance(definition, type):
@@ -128,7 +128,7 @@ def _is_wanted(function: Function, with_ours: bool) -> bool:
     if function.code.co_varnames[:1] != ("self",) or function.name.startswith("<"):
         return False
     if function.is_plumbing:
-        return function.is_an_action or (with_ours and function.is_unwritten)
+        return function.name == "send" or (with_ours and function.is_unwritten)
     return with_ours
 
 
