@@ -20,9 +20,11 @@ _ALWAYS = ("match_index", "prev_log_index", "entries", "leader_commit")  # field
 _NEVER = ("src", "dst", "sent_at")
 
 
-def encode_code(step: Step, trace: Trace, table: FunctionTable, marked: Visit | Call | None = None) -> Json:
-    """Return a step's event, lines and effects. The marked line shows all that it read, and so do its conditions."""
-    lit = [marked, *marked.guards()] if isinstance(marked, Visit) else []
+def encode_code(
+    step: Step, trace: Trace, table: FunctionTable, marked: Visit | Call | None = None, ties: Sequence[Visit] = ()
+) -> Json:
+    """Return a step's event, lines and effects. The marked line and its `ties` show all that they read."""
+    lit = [marked, *ties, *marked.guards()] if isinstance(marked, Visit) else []
     calls: dict[int, list[Call]] = defaultdict(list)
     for call in sorted(trace.calls, key=_is_layer):
         is_inside_closed = _is_closed(call) and call.caller is not None and _is_closed(call.caller.call)
@@ -33,7 +35,9 @@ def encode_code(step: Step, trace: Trace, table: FunctionTable, marked: Visit | 
         "step": step.id,
         "actor": step.action.actor if step.action else "",
         "event": _event_of(step.action),
-        "blocks": [{"function": number, **_block(each, trace, lit, marked in each)} for number, each in calls.items()],
+        "blocks": [
+            {"function": number, **_block(each, trace, lit, marked in each, ties)} for number, each in calls.items()
+        ],
         "own": table.numbers_in(step.world.behaviour),
         "changes": _changes_in(trace.visits),
         "sends": [_message(message) for message in step.transition.sent[:_MAX_MESSAGES]],
@@ -69,7 +73,7 @@ def _is_folded(call: Call) -> bool:
 
 
 # --- Blocks ---
-def _block(calls: list[Call], trace: Trace, lit: Sequence[Visit], is_marked_whole: bool) -> Json:
+def _block(calls: list[Call], trace: Trace, lit: Sequence[Visit], is_marked_whole: bool, ties: Sequence[Visit]) -> Json:
     """Encode the most telling of a function's calls."""
     visits = [visit for call in calls for visit in call.visits]
     call = _most_telling(visits, lit).call if visits else calls[-1]
@@ -81,7 +85,8 @@ def _block(calls: list[Call], trace: Trace, lit: Sequence[Visit], is_marked_whol
     by_line: dict[int, list[Visit]] = defaultdict(list)
     for visit in call.visits:
         by_line[visit.number].append(visit)
-    lines = {str(number): _line(_most_telling(each, lit), lit, is_marked_whole) for number, each in by_line.items()}
+    telling = {number: _most_telling(each, lit) for number, each in by_line.items()}
+    lines = {str(number): _line(each, lit, is_marked_whole, ties) for number, each in telling.items()}
     for visit in visits:
         if visit.printed:
             line = lines.setdefault(str(visit.number), {"visit": visit.index})
@@ -95,7 +100,7 @@ def _block(calls: list[Call], trace: Trace, lit: Sequence[Visit], is_marked_whol
         "ran": sorted({visit.number for visit in visits}),
         "call": [calls.index(call) + 1, len(calls)],
         "unread": list(_unread_parameters(call)),
-        "is_marked": is_marked_whole or (bool(lit) and lit[0].call is call),
+        "is_marked": is_marked_whole or any(each.call is call for each in (*lit[:1], *ties)),
         "is_folded": _is_folded(call),
         **layer,
     }
@@ -111,8 +116,8 @@ def _most_telling(visits: Sequence[Visit], lit: Sequence[Visit]) -> Visit:
     return max(visits, key=rank)
 
 
-def _line(visit: Visit, lit: Sequence[Visit], is_in_marked_method: bool) -> Json:
-    function, is_marked = visit.call.function, bool(lit) and visit is lit[0]
+def _line(visit: Visit, lit: Sequence[Visit], is_in_marked_method: bool, ties: Sequence[Visit]) -> Json:
+    function, is_marked = visit.call.function, visit in (*lit[:1], *ties)
     tests = conditions(visit) if visit.node else []
     # A call that changes nothing, such as `self.votes.add(self.id)`, would have nothing else to click.
     is_idle = isinstance(visit.node, ast.Expr) and not (visit.changes or visit.actions)
