@@ -1,4 +1,4 @@
-"""Tell the tracer how the running notebook shows our answers. Importing the course must stay quick."""
+"""Tell `guard/tracing` how the running notebook shows our answers. Importing the course must stay quick."""
 
 from raft_lab.guard.tracing.disclosure import Disclosure
 

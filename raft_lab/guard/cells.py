@@ -7,6 +7,8 @@ can be lower than the editor's, and after `%%time`, Python has no text at all.
 import linecache
 import sys
 from collections.abc import Iterator
+from traceback import walk_stack
+from types import CodeType
 from typing import NamedTuple
 
 _TIMED = "<timed exec>"
@@ -38,9 +40,21 @@ def cells_named(file: str) -> Iterator[Cell]:
         yield Cell(edited)
 
 
+def line_in_the_editor(code: CodeType, line: int) -> tuple[int, str]:
+    """Return the editor's number and the text of one of Python's lines in a function. The text may be ''."""
+    for source, offset in cells_named(code.co_filename):
+        lines = source.split("\n")
+        if code.co_filename != _TIMED or code.co_name in "".join(lines[code.co_firstlineno - 1 : line]):
+            return line + offset, lines[line - 1].strip() if 0 < line <= len(lines) else ""
+    return line, ""
+
+
 def _inputs() -> list[str]:
+    """Return the cells that have run, as they were typed. A running one may be missing from IPython's history."""
     history = getattr(_shell(), "history_manager", None)
-    return list(getattr(history, "input_hist_raw", ()))
+    frames = (frame for frame, _ in walk_stack(sys._getframe()) if frame.f_code.co_name == "run_cell")
+    running = (frame.f_locals.get("raw_cell") for frame in frames)
+    return [*getattr(history, "input_hist_raw", ()), *(cell for cell in running if type(cell) is str)]
 
 
 def _shell() -> object:

@@ -5,7 +5,6 @@
 The explanation is one text, because the grader gets it from another process. `parts_of` takes it apart for a card.
 """
 
-import linecache
 import re
 import traceback
 from collections.abc import Callable
@@ -15,6 +14,7 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.guesses import without_advice
+from raft_lab.guard.cells import line_in_the_editor
 from raft_lab.guard.checks import advice_on_unsupported, mistake
 from raft_lab.guard.reading import Line
 from raft_lab.guard.suggestions import suggestion_for
@@ -57,9 +57,8 @@ def place_of(error: BaseException) -> str:
 def place_in(code: CodeType, line: int | None = None) -> str:
     """Return a line of a function in words, to append to a sentence. By default, it is the first line."""
     line = line or code.co_firstlineno
-    if text := linecache.getline(code.co_filename, line).strip():
-        return f" (line {line} of {code.co_name}: {text})"
-    return f" (line {line} of {code.co_name})"
+    number, text = line_in_the_editor(code, line)
+    return f" (line {number} of {code.co_name}: {text})" if text else f" (line {number} of {code.co_name})"
 
 
 class Parts(NamedTuple):

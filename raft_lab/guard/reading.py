@@ -168,9 +168,7 @@ def attribute_of(owner: Any, name: str) -> Any:
     kind = type(owner)
     if not isinstance(member_of(kind, "__getattribute__"), FunctionType) and member_of(kind, "__getattr__") is None:
         member = member_of(kind, name)
-        if (
-            not issubclass(kind, type) and type(member) in _PLAIN_MEMBERS
-        ):  # the usual case, which a tracer needs quickly
+        if not issubclass(kind, type) and type(member) in _PLAIN_MEMBERS:  # the usual case, which must be quick
             return UNKNOWN if owner is UNKNOWN else getattr(owner, name, UNKNOWN)
     found = inspect.getattr_static(owner, name, UNKNOWN)
     if owner is UNKNOWN or found is UNKNOWN:

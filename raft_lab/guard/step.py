@@ -17,6 +17,7 @@ from raft_lab.guard.originals import code_of
 from raft_lab.guard.overrides import can_return_a_value, methods_with_results
 from raft_lab.guard.printing import few_prints, is_searching
 from raft_lab.guard.student_code import StudentCode, student_code
+from raft_lab.guard.tracing.sites import begin_again, unheard
 from raft_lab.guard.work_limit import limited
 from raft_lab.raft.clients import Clients
 from raft_lab.raft.core import Core
@@ -70,6 +71,7 @@ def _explained_step(cls: type[Core], code: StudentCode, state: State, event: Eve
         # An error about None often appears far from its cause, which is a method without a `return`.
         if "None" in str(error) and (method := _method_without_return(cls, state, event, now)):
             if _says_no_by_none(cls, method):
+                begin_again()
                 return step(_with_truth_values(cls, method), state, event, now)  # type: ignore[arg-type]
             raise HandlerError(f"{failed}: {mistake('returned nothing', cls, method=method)}") from error
         if isinstance(error, CannotBeKept):
@@ -104,7 +106,7 @@ def _method_without_return(cls: type[Core], state: State, event: Event, now: int
             returned_none.append(name)
         return result
 
-    with suppress(*_FAILURES):
+    with suppress(*_FAILURES), unheard():
         server = cls(state, now)
         for name in methods_with_results():
             if not is_ours(getattr(cls, name)):  # on this one object, wrap the student's method

@@ -56,7 +56,7 @@ class StudentCode:
     def attribute_names(self) -> frozenset[str]:
         """The names that the code looks up on an object or a module, or imports from one."""
         lookups = ("LOAD_ATTR", "IMPORT_FROM")
-        return frozenset(found.argval for found in _instructions(self.codes) if found.opname in lookups)
+        return frozenset(found.argval for found in instructions_in(self.codes) if found.opname in lookups)
 
     @functools.cached_property
     def opens_a_debugger(self) -> bool:
@@ -222,18 +222,19 @@ def nested_code(code: CodeType, name: str) -> dict[str, CodeType]:
 
 def imports_in(codes: Mapping[str, CodeType]) -> set[str]:
     """Return the modules that these functions import when they run."""
-    return {instruction.argval for instruction in _instructions(codes) if instruction.opname == "IMPORT_NAME"}
+    return {instruction.argval for instruction in instructions_in(codes) if instruction.opname == "IMPORT_NAME"}
 
 
 @functools.lru_cache(maxsize=1000)
 def global_names(code: CodeType) -> tuple[str, ...]:
     """Return the global names in `code` and in all code inside it, in the order of their first use."""
-    instructions = _instructions(nested_code(code, ""))
+    instructions = instructions_in(nested_code(code, ""))
     uses_global = ("LOAD_GLOBAL", "LOAD_NAME", "STORE_GLOBAL")
     return tuple(dict.fromkeys(instruction.argval for instruction in instructions if instruction.opname in uses_global))
 
 
-def _instructions(codes: Mapping[str, CodeType]) -> Iterator[dis.Instruction]:
+def instructions_in(codes: Mapping[str, CodeType]) -> Iterator[dis.Instruction]:
+    """Yield the instructions of all these functions."""
     for code in codes.values():
         yield from dis.get_instructions(code)
 

@@ -11,7 +11,6 @@ handler runs.
 import atexit
 import contextlib
 import functools
-import linecache
 import os
 import sys
 import sysconfig
@@ -25,6 +24,7 @@ from weakref import WeakValueDictionary
 import raft_lab
 from raft_lab.base.authorship import home
 from raft_lab.base.errors import FailureKind, HandlerError, RaftLabError
+from raft_lab.guard.cells import line_in_the_editor
 from raft_lab.guard.debuggers import call_past_the_debugger
 
 MAX_WORK = 100_000  # loop rounds and calls that a handler may use in one step; a correct one needs a few dozen
@@ -139,7 +139,7 @@ def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: A
         HandlerError: the call used up the budget.
         RaftLabError: other tools have taken all IDs of `sys.monitoring`, so nothing could stop the call.
     """
-    _count_package(home(definition).partition(".")[0])
+    count_package_of(definition)
     outer_budget = _budget.left  # calls can be nested
     allowed = MAX_WORK * (FACTOR_FOR_LONG_LOGS if entries > LONG_LOG else 1)
     _budget.left = allowed
@@ -152,16 +152,21 @@ def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: A
         _budget.spent += allowed - max(_budget.left, 0)
         _budget.left = outer_budget
     name = getattr(definition, "__name__", type(definition).__name__)
-    text = linecache.getline(_budget.stopped_in.co_filename, _budget.stopped_line() or 0).strip()
+    number, text = line_in_the_editor(_budget.stopped_in, _budget.stopped_line() or 0)
     code = f" at `{text}`" if text else ""
     raise HandlerError(
         f"{name} takes too long: {_budget.stopped_in.co_name} on {where} "
-        f"was stopped in line {_budget.stopped_line()}{code}, {_WHY_STOPPED[_budget.why].format(allowed)}",
+        f"was stopped in line {number}{code}, {_WHY_STOPPED[_budget.why].format(allowed)}",
         kind=_budget.why,
     )
 
 
 _installed: set[str] = set()  # the folders of installed packages that contain handlers
+
+
+def count_package_of(definition: Any) -> None:
+    """If a class or function with handlers comes from an installed package, treat that package as a student's code."""
+    _count_package(home(definition).partition(".")[0])
 
 
 @functools.lru_cache(maxsize=1024)

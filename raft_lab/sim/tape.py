@@ -145,7 +145,7 @@ class Step(Value, _WeaklyReferable):
             >>> [line.values for line in step.lines if "current_term" in line.effects]
             ['self.next_election_term() = 1 → self.current_term = 1']
         """
-        from raft_lab.guard.tracing.listing import lines_of  # only runs whose code is shown need the tracer
+        from raft_lab.guard.tracing.listing import lines_of  # only runs whose code is shown need these
         from raft_lab.sim.why.steps import trace_of
 
         return lines_of(trace_of(self))

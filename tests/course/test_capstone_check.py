@@ -374,5 +374,5 @@ def test_a_line_in_a_loop_shows_the_values_of_each_round():
         "        for peer in ('S2', 'S3'):\n"
         "            message = (peer, term)\n"
     )
-    lines = lines_run(page().on_heartbeat_timeout)
+    lines = lines_run(page().on_heartbeat_timeout, page)
     assert lines[-1].values == "peer = 'S2', then 'S3'; term = 1 → message = ('S2', 1), then ('S3', 1)"

@@ -76,9 +76,9 @@ def test_the_values_of_a_loop_line_up_and_a_lambda_has_its_own_names():
             is_last = number == 2
         return max([is_last], key=lambda number: number)
 
-    assert [line.values for line in lines_run(handler)[1:]] == [
+    assert [line.values for line in lines_run(handler, handler)[1:]] == [
         "number = 0, then 1, then 2 → is_last = False, then False, then True",
-        "is_last = True → returns True",
+        "is_last = True; number = True → returns True",
     ]
 
 

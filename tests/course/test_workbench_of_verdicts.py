@@ -16,7 +16,7 @@ from raft_lab.check.fuzz.recovery.standstill import explain_standstill
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.feedback.edits import finding_of
-from raft_lab.guard.tracing import tracer
+from raft_lab.guard.tracing import recording
 from raft_lab.sim import Cluster
 
 pytestmark = pytest.mark.slow
@@ -122,9 +122,9 @@ def test_a_page_gets_its_error_its_edit_and_its_pass(check):
     assert "on_request_vote" in str(again._cluster.now.lines)
 
 
-def test_a_tracer_that_gives_up_changes_no_verdict(check, monkeypatch):
+def test_a_recording_that_is_cut_short_changes_no_verdict(check, monkeypatch):
     usual = verdict_on("up-to-date", "return True")
-    monkeypatch.setattr(tracer, "MAX_VISITS", 1)
+    monkeypatch.setattr(recording, "MAX_VISITS", 1)
     verdict = check("up-to-date", "return True")
     assert (verdict.summary, verdict.difference) == (usual.summary, usual.difference)
     assert check("up-to-date").points == GRADED["up-to-date"].points

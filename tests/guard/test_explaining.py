@@ -26,6 +26,7 @@ def handler_with(lines):
         result = names["handle"](Server(STATE), REQUEST)
         return list(result) if "yield" in lines else result
 
+    run.handle = names["handle"]
     return run
 
 
@@ -36,7 +37,8 @@ def explanation_of(lines):
 
 
 def slips_in(lines):
-    return [line.slip for line in lines_run(handler_with(lines)) if line.slip]
+    handler = handler_with(lines)
+    return [line.slip for line in lines_run(handler, handler.handle) if line.slip]
 
 
 def test_an_error_has_its_line_and_a_suggestion_even_if_both_have_brackets():

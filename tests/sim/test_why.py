@@ -13,6 +13,7 @@ from check.changes import edited_page, subclass
 from course.pages import page_of
 from raft_lab import Cluster, RaftLabError, Server, Shop, as_server, without
 from raft_lab.course.capstone.stages import names_that_play
+from raft_lab.guard.checks_at_work import checking
 from raft_lab.guard.reading import UNKNOWN
 from raft_lab.guard.tracing.evidence import values_of
 from raft_lab.guard.tracing.fields import shown
@@ -62,7 +63,7 @@ def rough_run(server, seed, steps=120):
 
 
 def value_in(state, key):
-    """Read a field from a state alone, without the tracer. Return `UNKNOWN` for what only a page knows."""
+    """Read a field from a state alone, without a recording. Return `UNKNOWN` for what only a page knows."""
     name, _, part = key.removesuffix("]").partition("[")
     if name == "log" and part:
         return state.log.entry(int(part)) if 0 < int(part) <= state.log.last_index else None
@@ -216,7 +217,8 @@ def test_tracing_leaves_global_variables_and_chance_alone():
 def test_a_step_that_now_does_something_else_says_so():
     server = subclass("class Mine(Server):\n    def next_election_term(self):\n        return self.current_term + 1\n")
     cluster = Cluster(3, server=server)
-    step = cluster.timeout("S1")
+    with checking():  # so it has no recording
+        step = cluster.timeout("S1")
     server.next_election_term = lambda self: 7
 
     assert step.lines == ()
@@ -253,7 +255,7 @@ def test_no_value_is_read_too_early_or_taken_from_another_call():
     )
     values = {line.number: line.values for line in Cluster(3, server=server).timeout("S1").lines if line.number < 7}
 
-    assert values[4] == "terms = [5, 6] → total = 7"
+    assert values[4] == "terms.pop() = 6; len(terms) = 1 → total = 7"
     assert "99" not in values[5]
 
 
@@ -289,7 +291,8 @@ def test_a_file_that_was_edited_after_its_import_shows_no_lines_of_the_new_text(
 
     lines = Cluster(3, server=server).timeout("S1").lines
 
-    assert [(line.number, line.text) for line in lines if line.function == "next_election_term"] == [(3, "")]
+    assert not any(line.function == "next_election_term" for line in lines)
+    assert "`next_election_term`" in lines.obstacle
 
 
 def test_a_missing_line_is_sought_in_the_method_that_does_the_rest_of_its_job():

@@ -6,7 +6,7 @@ import pytest
 
 from check.changes import edited_page, subclass
 from raft_lab import Cluster, Server
-from raft_lab.guard.tracing import disclosure, tracer
+from raft_lab.guard.tracing import disclosure, recording
 from raft_lab.guard.tracing.evidence import values_of
 from raft_lab.guard.tracing.fields import shown
 from raft_lab.guard.tracing.trace import net_changes
@@ -72,7 +72,7 @@ def test_a_line_that_writes_after_its_helper_is_the_last_writer():
 
 
 def test_a_trace_that_is_cut_short_names_no_last_writer(monkeypatch):
-    monkeypatch.setattr(tracer, "MAX_VISITS", 2)
+    monkeypatch.setattr(recording, "MAX_VISITS", 2)
     cluster = timed_out("self.current_term = 1\nterm = 2\nself.current_term = term")
 
     assert "cannot tell in which line" in str(cluster.why("S1", "current_term"))
@@ -89,7 +89,7 @@ def test_a_generator_is_followed_through_all_its_rounds():
 def test_a_case_on_one_line_shows_no_values_of_a_statement_that_did_not_run():
     cluster = timed_out("match self.id:\n    case 'S2': self.current_term = self.commit_index + 1\n    case _: pass")
 
-    assert line_with("case 'S2'", cluster).values == ""
+    assert line_with("case 'S2'", cluster).values == "→ does not fit"
     assert "left" not in str(why_stayed(cluster.now, "S1", "current_term"))
 
 
@@ -125,7 +125,7 @@ def test_a_method_that_ran_elsewhere_in_the_step_is_not_said_to_be_uncalled():
     assert why_not_called(cluster.now, "bump").words == "one call of `bump` was left out, as the condition was false"
 
 
-def test_a_change_that_the_tracer_cannot_see_is_not_denied():
+def test_a_change_that_a_recording_cannot_see_is_not_denied():
     server = edited_page(
         ("        self.commit_index = 0", "        self._timeouts = 0\n        self.commit_index = 0"),
         ("        self.current_term += 1", "        self.current_term += 1\n        self._timeouts += 1"),
@@ -161,11 +161,11 @@ def test_an_old_log_is_not_explained_by_a_later_change():
     ],
     ids=["class", "object", "nested"],
 )
-def test_tracing_undoes_what_it_changes_outside_the_server_and_warns(above, change, state):
+def test_looking_changes_nothing_outside_the_server(above, change, state):
     cluster = timed_out(change, above)
     before = eval(state, globals_of(cluster))
 
-    assert "may differ from those of the run" in cluster.now.lines.obstacle
+    assert line_with(change, cluster)
     assert eval(state, globals_of(cluster)) == before
 
 
@@ -178,7 +178,7 @@ def test_tracing_undoes_what_it_changes_outside_the_server_and_warns(above, chan
         ("object", "__eq__", "Odd()", "1 in collections.deque([odd])"),
     ],
 )
-def test_the_tracer_calls_no_operator_of_a_student(base, method, made, use, capsys):
+def test_a_recording_calls_no_operator_of_a_student(base, method, made, use, capsys):
     odd = (
         f"class Odd({base}):\n    ONE = 1\n    def {method}(self, other):\n        print('asked')\n        return True"
     )
@@ -210,12 +210,6 @@ def test_a_snapshot_has_words():
     cluster.compact("S1")
 
     assert shown(cluster["S1"].log.snapshot) == "a snapshot up to entry 1"
-
-
-def test_chance_without_a_state_does_not_stop_the_tracer():
-    cluster = timed_out("dice = DICE", "import random\nDICE = random.SystemRandom()")
-
-    assert line_with("dice = DICE", cluster)
 
 
 def test_a_huge_value_is_not_even_copied(monkeypatch):

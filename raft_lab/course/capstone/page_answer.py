@@ -68,12 +68,12 @@ class PageAnswer:
     def lines(self, stage: int, entries_per_message: int, state: State, event: Event) -> tuple[tuple[Any, ...], ...]:
         """Return the fields of each `CodeLine` that runs when such a `server` handles an event."""
         server = self.server(stage, entries_per_message)
-        return tuple(tuple(line) for line in lines_run(lambda: server.step(state, event), _HANDLERS))
+        return tuple(tuple(line) for line in lines_run(lambda: server.step(state, event), server, _HANDLERS))
 
     def functions_called(self, stage: int, entries_per_message: int, state: State, event: Event) -> tuple[str, ...]:
         """Return the names of the student's handlers that run in such a step, and of the functions that they call.
 
-        Points can depend on this, so it does not use the tracer, which gives up in a long step.
+        Points can depend on this, so it does not use a recording, which ends in a long step.
         """
         called = set()
 

@@ -19,6 +19,7 @@ from raft_lab.course.exercises.verdict import Verdict, reminder_to_write, with_r
 from raft_lab.course.exercises.way_out import with_a_way_out
 from raft_lab.course.own_raft.sections import OF_THE_STACK, Section, section_of
 from raft_lab.course.progress.answers import remember
+from raft_lab.guard.checks_at_work import checking
 from raft_lab.guard.printing import FirstLines, printing_to, silence
 from raft_lab.guard.python_mistakes.remarks import remark_on_breakpoints
 
@@ -50,7 +51,7 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
                 return reminder_to_write([given[0].__name__], "below “# YOUR CODE”")  # one draft has no `pass`
             printed = io.StringIO()
             # A check may call that of its base class, which must record nothing.
-            with awaited(is_recording()), without_records(), printing_to(FirstLines(printed)):
+            with awaited(is_recording()), without_records(), checking(), printing_to(FirstLines(printed)):
                 try:
                     with kept_from(given[0] if given else None, exercise):
                         verdict = check(exercise, *arguments, **options)

@@ -108,6 +108,7 @@ class FunctionExercise:
                     return replace(verdict, harm=harm)
                 code = lines_run(
                     functools.partial(case, watched.function),
+                    answer,
                     last_call=True,
                     times=self._times,
                     within=watched.function.__code__,

@@ -432,7 +432,10 @@ def _with_the_origin_of_a_variable(running: _Running, visit: Visit, site: Site, 
 def _assign(running: _Running, visit: Visit, name: str, seen: Seen, source: ast.expr | None) -> None:
     seen.origin = seen.origin or Origin("variable", name, visit)
     if (given := latest(visit, source)) and is_the_same(seen, given) and seen.path != "self":
-        is_passed_on = isinstance(source, _COPIES) or (given.origin and given.origin.kind == "result")
+        is_a_slice = isinstance(getattr(source, "slice", None), ast.Slice)
+        is_passed_on = (isinstance(source, _COPIES) and not is_a_slice) or (
+            given.origin and given.origin.kind == "result"
+        )
         seen = like(seen, given) if is_passed_on and given.origin else seen
         seen.parts = given.parts
     running.call.variables[name], running.writers[name] = seen, visit

@@ -1,4 +1,4 @@
-"""Put values into a few words, and notice which fields of a server change. This runs none of the student's code."""
+"""Put values into a few words, and divide a server's fields into parts. This runs none of the student's code."""
 
 import functools
 import re
@@ -9,9 +9,8 @@ from types import MemberDescriptorType
 from typing import Any
 
 from raft_lab.base.authorship import is_ours
-from raft_lab.base.values import FrozenMap, Value
+from raft_lab.base.values import FrozenMap
 from raft_lab.guard.reading import attribute_of
-from raft_lab.guard.tracing.trace import Change
 from raft_lab.raft.log import Command, Log, Snapshot
 from raft_lab.raft.membership import Configuration
 from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate
@@ -25,7 +24,6 @@ _LONG_NUMBER = 1_000_000  # from here on, digits are grouped
 _NO_FIELDS = ("id", "peers", "host", "now", "machine", "own_fields")
 ATOMS = (type(None), bool, int, float, str, bytes)
 _ROLES = (Follower, PreCandidate, Candidate, Leader)
-_IMMUTABLE = (*ATOMS, Value, Log)
 _IN_A_ROLE = re.compile(r"^role\.(?:progress(\[\w+\])\.)?(\w+)")
 _LAST_OF_LOG = re.compile(r"^log\.(last_index|last_term)$")
 
@@ -119,53 +117,6 @@ def attributes_of(thing: object) -> dict[str, Any]:
     return (own if type(own) is dict else {}) | {name: attribute_of(thing, name) for name in slots}
 
 
-class Fields:
-    """The fields of one server, divided into the parts that can have an origin of their own.
-
-    Attributes:
-        values: for each key, such as "next_index[S2]", a copy of its value.
-    """
-
-    def __init__(self, server: object) -> None:
-        self.server = server
-        self._has_slots = any("__slots__" in vars(base) for base in type(server).__mro__)
-        self._parts: dict[str, tuple[Any, dict[str, Any]]] = {}
-        self.values = self._read()
-
-    def group(self, key: str) -> dict[str, Any]:
-        """Return the parts of a field such as "match_index", by the names of the peers."""
-        return {name[len(key) + 1 : -1]: each for name, each in self.values.items() if name.startswith(f"{key}[")}
-
-    def changes(self) -> list[Change]:
-        """Return what has changed since the last call."""
-        before, self.values = self.values, self._read()
-        changes = []
-        for key in before | self.values:
-            old, new = before.get(key, ...), self.values.get(key, ...)
-            if old is not new and not _is_same(key, old, new):
-                indexes = _differing_indexes(old, new) if key == "log" else range(0)
-                was, now = ("" if each is ... else shown(each) or "…" for each in (old, new))
-                changes.append(Change(key, was, now, indexes))
-        return changes
-
-    def _read(self) -> dict[str, Any]:
-        values: dict[str, Any] = {}
-        for name, value in (attributes_of(self.server) if self._has_slots else vars(self.server)).items():
-            if name[0] != "_" and name not in _NO_FIELDS:
-                known = self._parts.get(name)
-                if not (known and known[0] is value and isinstance(value, _IMMUTABLE)):
-                    known = self._parts[name] = value, dict(_parts_of(name, value))
-                values |= known[1]
-        return values
-
-
-def _parts_of(key, value):
-    return (
-        (k, list(v) if isinstance(v, list) else frozenset(v) if isinstance(v, set) else v)
-        for k, v in parts_of(key, value, [])
-    )
-
-
 def is_a_field(name: str) -> bool:
     """Return whether an attribute of a server is a part of its state that lines are said to change."""
     return name[0] != "_" and name not in _NO_FIELDS
@@ -210,27 +161,3 @@ def _parts_of_role(role: Follower | PreCandidate | Candidate | Leader) -> Iterat
             yield "reads", tuple(read.id for read in role.reads)
     else:
         yield "votes", role.votes
-
-
-def _is_same(key: str, old: Any, new: Any) -> bool:
-    kind = type(old)
-    if kind is not type(new):
-        return False
-    if key == "role" and issubclass(kind, Value):  # its parts have keys of their own
-        return True
-    if kind is dict:
-        return _is_same(key, [*old, *old.values()], [*new, *new.values()])
-    if kind in (list, tuple):
-        return len(old) == len(new) and all(a is b or _is_same("", a, b) for a, b in zip(old, new, strict=True))
-    return (kind in ATOMS or kind is frozenset or is_ours(kind)) and bool(old == new)
-
-
-def _differing_indexes(old: Any, new: Any) -> range:
-    if type(old) is type(new) is Log:
-        end = max(old.last_index, new.last_index)
-        return range(old.common_with(new) + 1, end + 1)
-    if type(old) is type(new) is list:
-        pairs = enumerate(zip(old, new, strict=False))
-        first = next((index for index, (a, b) in pairs if a is not b), min(len(old), len(new)))
-        return range(first, max(len(old), len(new)))
-    return range(0)

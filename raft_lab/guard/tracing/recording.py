@@ -374,7 +374,8 @@ def _is_a_handler(function: Function) -> bool:
 
 
 def _about_the_missing(started: dict[int, CodeType]) -> str:
-    missing = sorted({code.co_name for code in started.values() if code not in ORIGINALS and code.co_name[0] != "<"})
+    without_twins = {code.co_name for code in started.values() if code not in ORIGINALS}
+    missing = sorted(name for name in without_twins if not name.startswith(("<", "__annotate")))
     if not missing:
         return ""
     functions = names([f"`{name}`" for name in missing])

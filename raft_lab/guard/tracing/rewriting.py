@@ -94,6 +94,8 @@ class Rewriter:
             names = [each.arg for each in (*node.args.posonlyargs, *node.args.args, *node.args.kwonlyargs)]
             begin = [self._note(SiteKind.CALL, node, names), *self._resume()]
             rest = self._noting_errors(body, [*self._resume(), self._note(SiteKind.LEAVE, node)])
+        for part in (part for each in begin for part in ast.walk(each)):  # or a debugger would stop at the `def`
+            vars(part).update(_place_of(node.body[min(first, len(node.body) - 1)]))
         return _changed(node, body=[*node.body[:first], *begin, rest])
 
     def _block(self, statements: list[ast.stmt]) -> list[ast.stmt]:

@@ -7,9 +7,10 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 from enum import Enum, auto
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from raft_lab.guard.tracing.source import Function
+if TYPE_CHECKING:
+    from raft_lab.guard.tracing.source import Function
 
 
 class SiteKind(Enum):
@@ -45,7 +46,7 @@ class Site:
     kind: SiteKind
     node: ast.AST
     statement: ast.stmt
-    function: Function
+    function: "Function"
     names: tuple[str, ...] = ()
     is_deferred: bool = False
     bound_by: ast.AST | None = None
@@ -114,6 +115,12 @@ class Listener:
 listener: ContextVar[Listener | None] = ContextVar("listener", default=None)
 """Without a listener, as in another thread, a twin does just what its original does."""
 _current = listener.get
+
+
+def begin_again() -> None:
+    """Tell the listener, if there is one, that the step is taken once more."""
+    if (heard_by := _current()) is not None:
+        heard_by.begin_again()
 
 
 @contextmanager

@@ -100,6 +100,21 @@ class Function:
                 found.setdefault(number, statement)
         return found
 
+    @functools.cached_property
+    def openers(self) -> dict[int, ast.stmt]:
+        """For the number of each line that has only `else:` or `finally:`, the first statement below it."""
+        owners = _statements_in(self.node) if self.node else ()
+        blocks = (
+            block for owner in owners for name in ("orelse", "finalbody") if (block := getattr(owner, name, None))
+        )
+        found = {}
+        for first, *_ in blocks:
+            above = (number for number in range(first.lineno - 1, 0, -1) if self.text(number).lstrip()[:1] not in "#")
+            number = next(above, 0)
+            if number not in self.statements and self.text(number).lstrip().startswith(("else", "finally")):
+                found[number] = first
+        return found
+
     def text(self, number: int) -> str:
         """Return a line with its indentation, or '' if the source is missing."""
         return self.lines[number - 1].rstrip() if 0 < number <= len(self.lines) else ""

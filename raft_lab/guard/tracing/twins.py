@@ -23,8 +23,11 @@ from raft_lab.guard.student_code import StudentCode, forget_examined_code, funct
 from raft_lab.guard.tracing.rewriting import PLACEHOLDER, Rewriter
 from raft_lab.guard.tracing.sites import Listener, Site, listener
 from raft_lab.guard.tracing.source import Function, compiled, first_line_of, function_of
-from raft_lab.guard.work_limit import is_students_file
+from raft_lab.guard.work_limit import count_package_of, is_students_file
 from raft_lab.raft.core import Core
+
+_MAX_SIZES = 64
+_sizes: dict[tuple[type, ...], int] = {}  # how many attributes some classes had when their code was examined
 
 
 class Twins:
@@ -87,24 +90,38 @@ def twins_for(definition: Any, *, with_ours: bool = False) -> Twins:
         with_ours: whether our own methods of a server report their lines, too. Otherwise, a listener hears only the
             call of `Core.send`, whose `Function.is_plumbing`.
     """
-    classes: tuple[type, ...] = ()
-    if isinstance(definition, type):
-        helpers = getattr(definition, "_classes_that_run", tuple)()  # those of a page
-        classes = tuple(base for cls in (definition, *helpers) for base in cls.__mro__)
-        definitions = (definition, *helpers)
-    else:
-        definitions = (definition,)
-    sizes = sum([len(vars(cls)) for cls in classes])
-    if _size_of_classes(classes, sizes).pop("is_new", False):  # `student_code` notices no method that was added
-        forget_examined_code()
-    codes = tuple(map(student_code, definitions))
+    count_package_of(definition)
+    codes = code_that_runs(definition)
     bodies = tuple([id(code_of(function)) for code in codes for function in code.functions])  # %autoreload swaps them
-    return _twins_for(codes, classes, with_ours, bodies)
+    return _twins_for(codes, _classes_of(definition), with_ours, bodies)
 
 
-@functools.lru_cache(maxsize=256)
-def _size_of_classes(_classes: tuple[type, ...], _size: int) -> dict[str, bool]:
-    return {"is_new": True}
+def code_that_runs(definition: Any) -> tuple[StudentCode, ...]:
+    """Return a user's code as it is now. Unlike `student_code`, notice a new method, and the copy of a page."""
+    classes = _classes_of(definition)
+    size = sum([len(vars(cls)) for cls in classes])
+    if classes and _sizes.get(classes) != size:
+        if _has_new_methods(definition, classes):
+            forget_examined_code()
+        if len(_sizes) >= _MAX_SIZES:
+            _sizes.clear()
+        _sizes[classes] = size
+    return tuple(map(student_code, _with_its_page(definition)))
+
+
+def _has_new_methods(definition: Any, classes: tuple[type, ...]) -> bool:
+    known = {function for each in _with_its_page(definition) for function in student_code(each).functions}
+    methods = (method for cls in classes for member in list(vars(cls).values()) for method in functions_in(member))
+    return any(is_students_file(method.__code__.co_filename) and method not in known for method in methods)
+
+
+def _with_its_page(definition: Any) -> tuple[Any, ...]:
+    page = getattr(definition, "_running_page", None) if isinstance(definition, type) else None
+    return (definition, page()) if page else (definition,)
+
+
+def _classes_of(definition: Any) -> tuple[type, ...]:
+    return tuple([base for each in _with_its_page(definition) if isinstance(each, type) for base in each.__mro__])
 
 
 @functools.lru_cache(maxsize=64)

@@ -79,12 +79,13 @@ class FieldWatcher:
         attributes, updates = self._attributes(), []
         if len(attributes) != len(self._all) or not all(map(is_, attributes.values(), self._all)):
             self._all = tuple(attributes.values())
-            for name in [*filter(is_a_field, attributes), *(self._values.keys() - attributes.keys())]:
-                if (value := attributes.get(name, ABSENT)) is not self._values.get(name, ABSENT):
-                    updates.append(self._update(name, value))
-        for name, field in self._changeable.items():
-            if field.has_changed():
-                updates.append(self._update(name, self._values[name]))
+            known = self._values
+            names = [name for name, value in attributes.items() if value is not known.get(name, ABSENT)]
+            names = [*filter(is_a_field, names), *(known.keys() - attributes.keys())]
+            updates += [self._update(name, attributes.get(name, ABSENT)) for name in names]
+        if self._changeable:
+            changed = [name for name, field in self._changeable.items() if field.has_changed()]
+            updates += [self._update(name, self._values[name]) for name in changed]
         return updates
 
     def _update(self, name: str, value: Any) -> Update:

@@ -5,6 +5,7 @@ import itertools
 from collections.abc import Callable
 from typing import Self
 
+from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.defaults import Default
 from raft_lab.base.errors import RaftLabError, with_python
 from raft_lab.base.words import names
@@ -266,9 +267,12 @@ class Clock(Simulation):
     def foresee(self, count: int) -> list[Step]:
         """Return the next steps that `step(count)` would add, without adding them to the tape.
 
-        The list ends early where steps are on the tape already, where a client moves, or where a handler fails.
+        The list ends early where steps are on the tape already, where a client moves, or where a handler fails. It is
+        empty if your class may change something outside its server, because that would then happen twice.
         """
         steps: list[Step] = []
+        if not self._can_look_ahead():
+            return steps
         with self.lock, contextlib.suppress(RaftLabError):
             for_clients = self._next_for_clients()
             step = self.now
@@ -282,6 +286,14 @@ class Clock(Simulation):
                 step = self._after(step, due.action, timed=True, now_us=now_us, number=len(self.tape) + len(steps))
                 steps.append(step)
         return steps
+
+    def _can_look_ahead(self) -> bool:
+        server = self.world.behaviour
+        if not isinstance(server, type) or is_all_ours(server):
+            return True
+        from raft_lab.guard.side_effects import changes_only_its_server  # only a user's class needs to be read
+
+        return changes_only_its_server(server)
 
     def run(self, ms: float | None = None, *, seconds: float | None = None) -> Step:
         """Let time pass, and let everything happen that is due meanwhile.

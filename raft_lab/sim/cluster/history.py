@@ -195,7 +195,7 @@ class TimeTravel(Simulation):
             >>> cluster.why("S1", "voted_for").line
             'self.voted_for = self.id'
         """
-        from raft_lab.sim.why.asking import asked_why  # only runs whose code is shown need the tracer
+        from raft_lab.sim.why.asking import asked_why  # only runs whose code is shown need this
 
         return asked_why(self.now, self.violations, server, field)
 

@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any, Protocol, Self
 
+from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.cell_progress import note_work
 from raft_lab.base.errors import with_python
 from raft_lab.base.garbage import collect_seldom_in_a_notebook
@@ -14,6 +15,8 @@ from raft_lab.base.interrupts import InterruptHandler
 from raft_lab.base.showing import ShownList, print_lines
 from raft_lab.base.usage_warnings import is_called_by_user
 from raft_lab.base.words import counted, names
+from raft_lab.guard.checks_at_work import is_checking
+from raft_lab.guard.printing import is_searching
 from raft_lab.raft import Message, Server, State
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
@@ -445,10 +448,24 @@ class Simulation:
         start = self._todays_start(before) if before.parent is None else before
         world = start.world
         local_us = before.schedule.timing.local(action.actor, now_us)
-        done = _perform_as_in_1_7(action, world, local_us) if self._acts_as_in_1_7 else action.perform(world, local_us)
-        schedule = before.schedule.follow(world, action, done, now_us)
-        violations = violations_now_or_later(start, action, done) if self.checks_invariants else ()
-        return Step(number, before, action, timed, done, schedule, violations)  # type: ignore[arg-type]  # see `Step`
+
+        def to_step(done: Transition) -> Step:
+            schedule = before.schedule.follow(world, action, done, now_us)
+            violations = violations_now_or_later(start, action, done) if self.checks_invariants else ()
+            return Step(number, before, action, timed, done, schedule, violations)  # type: ignore[arg-type]  # see `Step`
+
+        if self._acts_as_in_1_7:
+            return to_step(_perform_as_in_1_7(action, world, local_us))
+        if action.actor and self._records_lines(world.behaviour):
+            from raft_lab.sim.why.steps import recorded  # only a user's class needs twins
+
+            return recorded(world, action, local_us, to_step)
+        return to_step(action.perform(world, local_us))
+
+    def _records_lines(self, server: object) -> bool:
+        """Return whether steps keep the lines that ran. A search, a check or a served cluster takes too many."""
+        is_a_users = isinstance(server, type) and not is_all_ours(server)
+        return is_a_users and self.driver is None and not (is_searching() or is_checking())
 
     def _todays_start(self, start: Step) -> Step:
         """Return the step from which a further branch begins: with the first values that the class declares today."""

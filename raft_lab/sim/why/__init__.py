@@ -1,6 +1,6 @@
 """Ask a run why: which line gave a value, in which step and on which server, or which condition kept it from changing.
 
-    steps.py        traces a step on demand, and checks that the outcome is the same
+    steps.py        records a user's step, or repeats one on demand and checks that the outcome is the same
     hop.py          one answer, which is a place in the run
     origins.py      follows a value to the line that gave it
     stayed.py       finds the condition that kept a line from running

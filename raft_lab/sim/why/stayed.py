@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from raft_lab.guard.reading import blocks_of
-from raft_lab.guard.tracing.source import Function, function_of, last_line_of
+from raft_lab.guard.tracing.source import Case, Function, function_of, last_line_of
 from raft_lab.guard.tracing.trace import Trace, Visit
 from raft_lab.sim.actions import Deliver
 from raft_lab.sim.why.hop import Hop, shown_for
@@ -115,13 +115,14 @@ def skipped_by(visit: Visit) -> list[ast.stmt]:
     skipped: list[ast.stmt] = []
     if isinstance(node, ast.For) and visit.seen and not visit.results and node.body[0].lineno > last_line_of(node):
         skipped = node.body
+    elif isinstance(node, Case):
+        skipped = [] if visit.truth else node.body
     elif isinstance(node, ast.If | ast.While) and visit.truth is not None and function:
         taken, skipped = (node.body, node.orelse) if visit.truth else (node.orelse, node.body)
         if taken and isinstance(taken[-1], _LEAVING):
             skipped = [*skipped, *_left_behind(function, node, taken[-1])]
-    # The body of an `if` on one line has no visit of its own.
-    ran = {each.number for each in call.visits if each.node is not node or each.truth} if skipped else set()
-    return [inner for each in skipped for inner in _statements_in(each) if inner.lineno not in ran]
+    ran = {each.node for each in call.visits} if skipped else set()
+    return [inner for each in skipped for inner in _statements_in(each) if inner not in ran]
 
 
 def _left_behind(outer: ast.stmt, condition: ast.stmt, jump: ast.stmt) -> list[ast.stmt]:
@@ -177,7 +178,7 @@ def _called_by(statement: ast.stmt) -> frozenset[str]:
 
 def _reaches(statement: ast.stmt, trace: Trace, names_in: Callable[[ast.stmt], frozenset[str]], wanted: str) -> bool:
     """Return whether a statement leads to a method of the server in which a statement assigns or calls a name."""
-    server = type(next((each.value for each in trace.calls[0].variables.values() if each.path == "self"), None))
+    server = next((each.kind for each in trace.calls[0].variables.values() if each.path == "self"), None) or object
     names = set(_called_by(statement))
     waiting = list(names)
     for name in waiting:  # it grows by what these call

@@ -69,12 +69,12 @@ class FunctionTable:
         docstring = node.body[0] if ast.get_docstring(node) is not None else None
         rows = []
         for number in range(node.lineno, (node.end_lineno or node.lineno) + 1):
-            text, statement = function.text(number), function.statements.get(number)
+            text, statement = function.text(number), function.statements.get(number) or function.openers.get(number)
             is_docstring = docstring is not None and docstring.lineno <= number <= last_line_of(docstring)
             if number > node.lineno and (is_docstring or text.lstrip()[:1] in ("", "#")):
                 continue
             row: Json = {"number": number, "text": text, "statement": statement.lineno if statement else 0}
-            if (function.code.co_filename, number) in self._unreached:
+            if (function.code.co_filename, number - function.offset) in self._unreached:
                 row["is_unreached"] = True
             rows.append(row)
         return rows

@@ -1,13 +1,19 @@
-"""Encode the code of one step. Of each function, the browser gets one call, and of each line, one visit."""
+"""Encode the code of one step. Of each function, the browser gets its most telling call, and of each line, one visit.
+
+If a student's function was called several times, `each_call` also has the lines of each call by itself.
+"""
 
 import ast
 import dataclasses
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import partial
+from itertools import groupby
 
 from raft_lab.guard.tracing.disclosure import Disclosure, disclosure_of
 from raft_lab.guard.tracing.evidence import conditions, is_worth_showing, truth_of, values_of
 from raft_lab.guard.tracing.fields import shown
+from raft_lab.guard.tracing.listing import decision_of
 from raft_lab.guard.tracing.source import Function
 from raft_lab.guard.tracing.trace import Call, Seen, Trace, Visit, net_changes
 from raft_lab.raft import Message
@@ -16,8 +22,12 @@ from raft_lab.view.payload import Json, cut
 from raft_lab.view.workbench.functions import FunctionTable
 
 _MAX_MESSAGES = 24  # that one step sends
+_MAX_CALLS = 6  # of one function, besides the most telling one
+_MAX_ROUNDS = 8  # of a value in a comprehension
 _ALWAYS = ("match_index", "prev_log_index", "entries", "leader_commit")  # fields of messages
 _NEVER = ("src", "dst", "sent_at")
+
+type _Encode = Callable[[Visit], Json]
 
 
 def encode_code(
@@ -42,6 +52,7 @@ def encode_code(
         "changes": _changes_in(trace.visits),
         "sends": [_message(message) for message in step.transition.sent[:_MAX_MESSAGES]],
         "obstacle": trace.obstacle,
+        **({"is_repeated": True} if trace.is_repeated else {}),
     }
 
 
@@ -82,21 +93,12 @@ def _block(calls: list[Call], trace: Trace, lit: Sequence[Visit], is_marked_whol
         inside = [visit for each in calls for visit in trace.inside(each)]
         is_marked = bool(lit) and lit[0] in inside and _is_closed(lit[0].call)
         return {"effects": _changes_in(inside), "lines": {}, "ran": [], "is_marked": is_marked, **layer}
-    by_line: dict[int, list[Visit]] = defaultdict(list)
-    for visit in call.visits:
-        by_line[visit.number].append(visit)
-    telling = {number: _most_telling(each, lit) for number, each in by_line.items()}
-    lines = {str(number): _line(each, lit, is_marked_whole, ties) for number, each in telling.items()}
-    for visit in visits:
-        if visit.printed:
-            line = lines.setdefault(str(visit.number), {"visit": visit.index})
-            line["printed"] = line.get("printed", "") + visit.printed
-    for line in lines.values():
-        if "printed" in line:
-            line["printed"] = cut(line["printed"].rstrip())
+    encoded = partial(_line, lit=lit, is_in_marked_method=is_marked_whole, ties=ties)
+    has_several = len(calls) > 1 and call.function.is_students
     return {
         "effects": _changes_in(visits),
-        "lines": lines,
+        "lines": _lines(call, visits, lit, encoded),
+        **({"each_call": list(_each_call(calls, call, lit, encoded))} if has_several else {}),
         "ran": sorted({visit.number for visit in visits}),
         "call": [calls.index(call) + 1, len(calls)],
         "unread": list(_unread_parameters(call)),
@@ -104,6 +106,42 @@ def _block(calls: list[Call], trace: Trace, lit: Sequence[Visit], is_marked_whol
         "is_folded": _is_folded(call),
         **layer,
     }
+
+
+def _each_call(calls: list[Call], telling: Call, lit: Sequence[Visit], encoded: _Encode) -> Iterator[Json]:
+    for number, call in enumerate(calls, start=1):
+        if call is telling or number > len(calls) - _MAX_CALLS:
+            lines = _lines(call, call.visits, lit, encoded)
+            yield {"number": number, "lines": lines, "effects": _changes_in(call.visits)}
+
+
+def _lines(call: Call, printing: list[Visit], lit: Sequence[Visit], encoded: _Encode) -> Json:
+    """Encode the lines of one call by their numbers, with all that the visits in `printing` have printed."""
+    by_line: dict[int, list[Visit]] = defaultdict(list)
+    for visit in call.visits:
+        by_line[visit.number].append(visit)
+    lines = {str(number): _whole_line(each, lit, encoded) for number, each in by_line.items()}
+    for visit in printing:
+        if visit.printed:
+            line = lines.setdefault(str(visit.number), {"visit": visit.index})
+            line["printed"] = line.get("printed", "") + visit.printed
+    for line in lines.values():
+        if "printed" in line:
+            line["printed"] = cut(line["printed"].rstrip())
+    return lines
+
+
+def _whole_line(visits: list[Visit], lit: Sequence[Visit], encoded: _Encode) -> Json:
+    """Encode a line's most telling visit. If that is the body of `if done: return`, add what the condition read."""
+    visit = _most_telling(visits, lit)
+    line = encoded(visit)
+    heads = [each for each in visits if each.index < visit.index and each.node is visits[0].node is not visit.node]
+    if heads and heads[-1].truth is not None:
+        head = encoded(heads[-1])
+        # A `place` counts within one visit, so these values cannot be asked about.
+        values = [{name: each[name] for name in each if name != "place"} for each in head.get("values", ())]
+        line = head | line | {"values": [*values, *line.get("values", ())]}
+    return line
 
 
 def _most_telling(visits: Sequence[Visit], lit: Sequence[Visit]) -> Visit:
@@ -123,18 +161,15 @@ def _line(visit: Visit, lit: Sequence[Visit], is_in_marked_method: bool, ties: S
     is_idle = isinstance(visit.node, ast.Expr) and not (visit.changes or visit.actions)
     shows_all = is_marked or bool(visit.error) or (is_in_marked_method and is_idle)
     values = values_of(visit, only_deciding=not shows_all) if tests or shows_all else []
-    seen = all_seen(visit)
     verdict = visit.truth
     if verdict is None and tests and isinstance(whole := getattr(visit.node, "value", None), ast.expr):
         verdict = truth_of(visit, whole)
     line = {
-        "values": [
-            {**_span(function, node), "text": each.text, **({"place": seen.index(each)} if each.origin else {})}
-            for node, each in values
-        ],
+        "values": list(_values(visit, values)),
         "tests": [_span(function, test) for test in tests],
         "changes": _changes_in([visit]),
         "result": "" if verdict is not None else ", ".join(filter(None, visit.results.values())),
+        "decision": decision_of(visit),
         "error": visit.error,
     }
     if is_marked:
@@ -143,6 +178,17 @@ def _line(visit: Visit, lit: Sequence[Visit], is_in_marked_method: bool, ties: S
         line["mark"] = "guard"
     known = {"visit": visit.index} if verdict is None else {"visit": visit.index, "truth": verdict}
     return known | {name: content for name, content in line.items() if content}
+
+
+def _values(visit: Visit, values: list[tuple[ast.expr, Seen]]) -> Iterator[Json]:
+    """Encode the values of a line. Of a long comprehension, take the last rounds."""
+    seen = all_seen(visit)
+    for node, group in groupby(values, key=lambda pair: pair[0]):
+        span, rounds = _span(visit.call.function, node), [each for _, each in group]
+        if len(rounds) > _MAX_ROUNDS:
+            yield {**span, "text": "…"}
+        for each in rounds[-_MAX_ROUNDS:]:
+            yield {**span, "text": each.text or "…", **({"place": seen.index(each)} if each.origin else {})}
 
 
 def _span(function: Function, node: ast.expr | ast.arg) -> Json:

@@ -14,7 +14,7 @@ from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.raft.state import Follower, Leader, Receive
 from raft_lab.sim import Action, World, actions
 from raft_lab.sim.ghosts import Ghosts
-from raft_lab.sim.why.steps import trace_of_action
+from raft_lab.sim.why.steps import trace_of
 
 _MAX_SERVERS = 5
 _CANDIDATES = 12  # situations from which the one for a right answer is chosen
@@ -87,7 +87,6 @@ def run_at_work(answer: type[Server], drawn: list[Drawn]) -> Cluster | None:
 
 def _worth_of(cluster: Cluster) -> tuple[bool, int]:
     """Return whether a case has several servers, and how many of the student's lines run in it."""
-    start, action = cluster.tape.start.world, cluster.now.action
-    visits = trace_of_action(start, action)[0].visits if action else []
+    start, visits = cluster.tape.start.world, trace_of(cluster.now).visits
     lines = {(visit.call.function, visit.number) for visit in visits if visit.call.function.is_students}
     return len(start.servers) > 1, len(lines)

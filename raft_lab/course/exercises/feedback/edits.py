@@ -12,7 +12,6 @@ from raft_lab.sim.actions import OnMessage
 from raft_lab.sim.invariants.alarms import alarm_of
 from raft_lab.sim.same_outcome import outcome_of
 from raft_lab.sim.step_notes import Edit, Finding
-from raft_lab.sim.why.steps import keep_trace
 
 
 class FailingRun(NamedTuple):
@@ -55,9 +54,7 @@ def note(cluster: Cluster, **facts: object) -> Cluster:
 
 
 def kept(cluster: Cluster, code: Hashable) -> FailingRun:
-    """Return a run for the next check. Trace it now, because an edit may replace the functions that it calls."""
-    for step in cluster.history:
-        keep_trace(step)
+    """Return a run for the next check. Its steps keep their recordings, whatever an edit replaces."""
     return FailingRun(tuple(cluster.history), finding_of(cluster), ending_of(cluster), code)
 
 

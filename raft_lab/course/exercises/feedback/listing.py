@@ -29,7 +29,7 @@ def listing_as_html(title: str, code: Sequence[CodeLine]) -> str:
 
 def _rows(line: CodeLine) -> str:
     """Return the row of a line, and paler ones for the lines that were skipped after it."""
-    own = _row(str(line.number), line.text, _beside(line), f"font-weight:{700 if line.effects else 400}")
+    own = _row(str(line.number or ""), line.text, _beside(line), f"font-weight:{700 if line.effects else 400}")
     return own + "".join(_row("", text, f"<i>{SKIPPED}</i>", _PALE) for text in line.skipped)
 
 

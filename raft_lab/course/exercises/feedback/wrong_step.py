@@ -11,6 +11,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.guard.step import latest_failure
 from raft_lab.guard.tracing.listing import lines_run
 from raft_lab.raft import Server
+from raft_lab.sim import Step
 from raft_lab.sim.switches.switching import switched
 
 
@@ -29,10 +30,19 @@ def with_the_wrong_step(verdict: Verdict, answer: type[Server]) -> Verdict:
     if difference is None or difference.failure_kind not in (None, FailureKind.STEP_LIMIT):
         return verdict
     again = difference._again
-    if again is None and difference.step:
+    if verdict.counterexample and difference.step_number:  # the difference has that step with other commands
+        step = verdict.counterexample.cluster().history[difference.step_number]
+        again = partial(_take_again, step)
+    elif again is None and difference.step:
         again = partial(stepped, switched(answer, on=difference.rules_on), difference.step)
-    code = lines_run(again) if again else ()
+    code = lines_run(again, answer) if again else ()
     return replace(verdict, code=tuple(code))
+
+
+def _take_again(step: Step) -> None:
+    assert step.action
+    assert step.parent
+    step.action.perform(step.parent.world, step.schedule.timing.local(step.action.actor, step.schedule.now_us))
 
 
 def _with_the_failed_step(verdict: Verdict, answer: type[Server]) -> Verdict:

@@ -33,7 +33,7 @@ def _gets_and_puts(key: str) -> Program:
 
 def _noting(client: str, increment: Increment, exchanges: list[Exchange]) -> Program:
     """Count a visit, and note each request when its response arrives."""
-    program, outcome = Followed(increment(_KEY)), None
+    program, outcome = Followed(increment, _KEY), None
     try:
         while True:
             instruction = program.throw(outcome) if isinstance(outcome, Exception) else program.send(outcome)

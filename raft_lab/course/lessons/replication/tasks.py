@@ -60,7 +60,7 @@ class _BackUp(LessonExercise):
                 verdict = Verdict(False, waste, looked=details, layer=SITUATIONS, states=number, picture=picture)
                 if is_ours(answer):  # the grader's proxy has no lines
                     return verdict
-                code = lines_run(partial(repair, answer, logs), handlers=("refuse_entries",), last_call=True)
+                code = lines_run(partial(repair, answer, logs), answer, handlers=("refuse_entries",), last_call=True)
                 return replace(verdict, code=tuple(code), _make_run=partial(run_of_repair, logs))
         walks = {"one by one": L_AND_F.one_by_one(), "your code": repair(answer, L_AND_F)}
         return replace(verdict, picture=L_AND_F.picture(walks), _make_run=partial(run_of_repair, L_AND_F))

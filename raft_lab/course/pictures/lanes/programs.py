@@ -2,7 +2,7 @@
 
 A program is a client of etcd, such as `increment`, or an elector. To show a run:
 
-1. Wrap each generator in `Followed`, and run that instead. It behaves the same, but is much slower, so do this only for
+1. Create each generator with `Followed`, and run that. It behaves the same, but is much slower, so do this only for
    the run that is shown. Whenever it has yielded or returned, its `turn` has the lines that led there.
 2. Describe the run with lanes and with the parts in `parts.py`, and make a `ProgramStep` for each moment of interest.
 3. Call `programs_picture`.
@@ -20,10 +20,12 @@ from typing import Any, NamedTuple
 
 from raft_lab.course.pictures.lanes.parts import Part
 from raft_lab.course.pictures.lanes.scene import Axis, Lane, encoded_parts
+from raft_lab.guard.printing import silence
+from raft_lab.guard.tracing.building import TraceBuilder
 from raft_lab.guard.tracing.fields import shown
-from raft_lab.guard.tracing.listing import indent_of, lines_of
+from raft_lab.guard.tracing.listing import indent_of, lines_in
+from raft_lab.guard.tracing.recording import Recorder, Recording, record
 from raft_lab.guard.tracing.source import function_of
-from raft_lab.guard.tracing.tracer import traced
 from raft_lab.guard.work_limit import is_students_file
 from raft_lab.view.lab.encoding.frames import compress
 from raft_lab.view.widget import Picture
@@ -66,10 +68,13 @@ class ProgramStep(NamedTuple):
 
 
 class Followed(Generator[Any, Any, Any]):
-    """A program whose lines are traced. Its attribute `turn` is its latest `Turn`."""
+    """The program that a function creates, with its lines recorded. Its attribute `turn` is its latest `Turn`."""
 
-    def __init__(self, program: Generator[Any, Any, Any]) -> None:
-        self._program = program
+    def __init__(self, function: Callable[..., Generator[Any, Any, Any]], *arguments: Any) -> None:
+        self._function = function
+        self._builder = TraceBuilder()
+        with record(function):
+            self._program = function(*arguments)
         self.turn = Turn()
 
     def send(self, value: Any) -> Any:
@@ -81,25 +86,24 @@ class Followed(Generator[Any, Any, Any]):
         return self._take_turn(partial(self._program.throw, *error))
 
     def _take_turn(self, resume: Callable[[], Any]) -> Any:
-        yielded: list[Any] = []
-        endings: list[BaseException] = []
+        began_in, recorder, request = _waiting_frame(self._program), Recorder(), None
+        try:
+            with silence(), record(self._function, recorder):
+                yielded = resume()
+            request = str(yielded)[:_MAX_CHARS]
+            return yielded
+        finally:
+            self.turn = self._turn_of(recorder.recording(), request, _waiting_frame(self._program) or began_in)
 
-        def step() -> None:
-            try:
-                yielded.append(resume())
-            except (Exception, SystemExit) as ending:  # the tracer would swallow it
-                endings.append(ending)
-
-        began_in = _waiting_frame(self._program)
-        lines = lines_of(traced(step, with_ours=False))
-        self.turn = Turn(str(yielded[0])[:_MAX_CHARS] if yielded else "")
-        if frame := _waiting_frame(self._program) or began_in:
-            ran = tuple((line.number, line.values) for line in lines if line.function == frame.f_code.co_name)
-            waits_at = frame.f_lineno if yielded else 0
-            self.turn = Turn(self.turn.request, _listing_of(frame), ran, waits_at, _variables_in(frame))
-        if endings:
-            raise endings[0]
-        return yielded[0]
+    def _turn_of(self, recording: Recording, request: str | None, frame: FrameType | None) -> Turn:
+        visits = self._builder.add(recording)
+        if frame is None:
+            return Turn(request or "")
+        function = function_of(frame.f_code)
+        lines = lines_in(function, [visit for visit in visits if visit.call.function is function])
+        waits_at = 0 if request is None else frame.f_lineno + function.offset
+        ran = tuple((line.number, line.values) for line in lines)
+        return Turn(request or "", _listing_of(frame), ran, waits_at, _variables_in(frame))
 
 
 def _waiting_frame(program: Any) -> FrameType | None:

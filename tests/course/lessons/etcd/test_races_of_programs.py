@@ -70,7 +70,7 @@ def test_an_endless_counter_is_drawn_but_an_error_keeps_its_listing():
 
 
 def test_our_own_program_shows_its_request_but_no_lines():
-    program = Followed(_gets_and_puts("visits"))
+    program = Followed(_gets_and_puts, "visits")
     next(program)
 
     assert program.turn == ("get visits", (), (), 0, ())

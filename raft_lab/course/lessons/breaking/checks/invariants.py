@@ -73,7 +73,7 @@ class InvariantExercise:
         if verdict.passed or verdict.failure_kind or is_ours(answer):  # it may never end, or is the grader's proxy
             return verdict
         world = verdict.counterexample.cluster().world if verdict.counterexample else is_violated.latest
-        return replace(verdict, code=tuple(lines_run(lambda: answer(world)))) if world else verdict
+        return replace(verdict, code=tuple(lines_run(lambda: answer(world), answer))) if world else verdict
 
     def _judge(self, is_violated: "_Negated", seed: int) -> Verdict:
         states = 0

@@ -70,7 +70,7 @@ class CountingExercise(FunctionExercise):
             return None
         case: Any = next(itertools.islice(counting_cases(seed), verdict.states - 1, None))
         races: list[_Record] = []
-        case(wraps(increment)(lambda key: Followed(increment(key))), races)
+        case(wraps(increment)(lambda key: Followed(increment, key)), races)
         return counting_picture(*races[0], is_wrong=True)
 
 

@@ -51,7 +51,7 @@ class Turns:
         """Return an elector that behaves the same, and notes each of its turns."""
 
         def followed(pod: Any) -> Program:
-            program, outcome, yielded = Followed(elector(pod)), None, None
+            program, outcome, yielded = Followed(elector, pod), None, None
             while True:
                 if self.holder and outcome is not None:
                     self.arrive(pod.name, self.holder())
