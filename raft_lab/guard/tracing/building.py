@@ -301,13 +301,13 @@ class TraceBuilder:
         if isinstance(node, ast.comprehension):
             items = latest(visit, node.iter)
             for name, value in zip(variables_in(node.target), values, strict=True):
-                self._add_seen(visit, name, seen_of(value, items and items.origin))
+                self._add_seen(visit, name, seen_of(value, items.origin if items else None))
             return
         origin = None
         if isinstance(node, ast.For):
             first = next(each for each in reversed(running.call.visits) if each.node is node and each.site)
             items = latest(first, node.iter) if isinstance(node.iter, _COPIES) else None
-            origin = items and items.origin
+            origin = items.origin if items else None
             if not (running.is_loop_new and running.visit is first):
                 visit = self._begin(running, node)
                 visit.sources.append(first)
@@ -354,7 +354,7 @@ class TraceBuilder:
     ) -> None:
         name = name_called_by(node)
         if returned and returned[0].function.name == name and (not returned[1] or is_the_same(seen, returned[1])):
-            seen.origin, seen.parts = _origin_of_the_result(returned[0]), returned[1] and returned[1].parts
+            seen.origin, seen.parts = _origin_of_the_result(returned[0]), returned[1].parts if returned[1] else None
         elif isinstance(node, ast.Call):
             seen.parts = parts_given(node, seen.kind, visit)
             if name in _ACTIONS and _is_asked_of_the_lab(node, visit) and not _is_a_layers_send(visit.call):

@@ -79,7 +79,7 @@ def values_of(visit: Visit, *, only_deciding: bool = True) -> list[tuple[ast.exp
 
 def _inputs(visit: Visit, node: ast.AST) -> Iterator[ast.expr]:
     """Yield the largest parts of an expression that have a value of their own."""
-    rounds = visit.seen.get(node, ())
+    rounds = visit.seen.get(node, [])
     if isinstance(node, ast.expr) and any(each.text for each in rounds) and _is_whole(visit, node, rounds[-1]):
         if rounds[-1].path not in _OBVIOUS:
             yield node

@@ -3,14 +3,13 @@
 import functools
 import re
 from collections import deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from enum import Enum
 from types import MemberDescriptorType
 from typing import Any
 
 from raft_lab.base.authorship import is_ours
-from raft_lab.base.values import FrozenMap
-from raft_lab.guard.reading import attribute_of
+from raft_lab.guard.reading import attribute_of, member_of
 from raft_lab.raft.log import Command, Log, Snapshot
 from raft_lab.raft.membership import Configuration
 from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate
@@ -22,10 +21,17 @@ _MAX_LENGTH = 10_000  # of a collection; a longer one would take too long to cop
 _MAX_DEPTH = 3
 _LONG_NUMBER = 1_000_000  # from here on, digits are grouped
 _NO_FIELDS = ("id", "peers", "host", "now", "machine", "own_fields")
-ATOMS = (type(None), bool, int, float, str, bytes)
+ATOMS = frozenset({type(None), bool, int, float, str, bytes})
+_COLLECTIONS = frozenset({list, tuple, set, frozenset, dict})
+_PLAIN_MEMBERS = ("int", "member_descriptor", "wrapper_descriptor", "_tuplegetter")
 _ROLES = (Follower, PreCandidate, Candidate, Leader)
 _IN_A_ROLE = re.compile(r"^role\.(?:progress(\[\w+\])\.)?(\w+)")
 _LAST_OF_LOG = re.compile(r"^log\.(last_index|last_term)$")
+
+
+def cached_by_class[Result](function: Callable[[type], Result]) -> Callable[[type], Result]:
+    """Remember what a function returns for the latest classes. A recording asks about the same few all the time."""
+    return functools.lru_cache(maxsize=256)(function)
 
 
 def shown(value: Any) -> str:
@@ -35,14 +41,23 @@ def shown(value: Any) -> str:
     return text if len(text) <= MAX_CHARS else ""
 
 
+def can_be_shown(kind: type) -> bool:
+    """Return False if `shown` has words for no object of a class."""
+    with_words = (*ATOMS, *_COLLECTIONS, *_ROLES, Enum, Log, Snapshot, Configuration, Command)
+    is_a_named_tuple = issubclass(kind, tuple) and hasattr(kind, "_fields")
+    return kind.__name__ == "Entry" or (issubclass(kind, with_words) and not is_a_named_tuple)
+
+
 def _in_words(value: Any, depth: int = 0) -> str:
     kind = type(value)
     if kind is int:
-        if abs(value) >= 10**MAX_CHARS:
-            return ""
-        return f"{value:_}" if abs(value) >= _LONG_NUMBER else str(value)
+        if -_LONG_NUMBER < value < _LONG_NUMBER:
+            return str(value)
+        return f"{value:_}" if abs(value) < 10**MAX_CHARS else ""
     if kind in ATOMS:
         return repr(value)
+    if kind in _COLLECTIONS:
+        return "" if depth else _collection_in_words(value)
     if issubclass(kind, _ROLES):
         return f"a {kind.__name__}"
     if issubclass(kind, Enum):
@@ -60,19 +75,21 @@ def _in_words(value: Any, depth: int = 0) -> str:
 
 
 def _collection_in_words(value: Any) -> str:
-    if issubclass(type(value), dict | FrozenMap):
+    if issubclass(type(value), dict):
         pairs = [(_in_words(key, 1), _in_words(item, 1)) for key, item in _items_of(value)[:_MAX_PARTS]]
         return "{" + ", ".join(map(": ".join, pairs)) + "}" if all(map(all, pairs)) else ""
     if (items := _members_of(value)) is None or hasattr(type(value), "_fields"):
         return ""
-    if issubclass(type(value), set | frozenset):
+    if issubclass(type(value), (set, frozenset)):
         if not items:
             return "set()"
         texts = sorted(_in_words(item, 1) for item in items)
         return "{" + ", ".join(texts) + "}" if all(texts) else ""
     if items and all(map(_is_entry, items[-_MAX_TERMS - 1 :])):
         return _terms_of(items[-_MAX_TERMS - 1 :])
-    texts = [_in_words(item, 1) for item in items[:MAX_CHARS]]
+    if len(items) > MAX_CHARS // 3 or (items and not _in_words(items[0], 1)):  # it would be too long, or incomplete
+        return ""
+    texts = [_in_words(item, 1) for item in items]
     brackets = "[{}]"
     if type(value) is tuple:
         brackets = "({},)" if len(items) == 1 else "({})"
@@ -89,11 +106,19 @@ def _members_of(value: Any) -> Any:
 
 
 def _items_of(mapping: Any) -> list[tuple[Any, Any]]:
-    return list(dict.items(mapping) if issubclass(type(mapping), dict) else mapping.items())
+    return list(dict.items(mapping))
 
 
 def _is_entry(value: Any) -> bool:
-    return type(value).__name__ == "Entry" and type(attribute_of(value, "term")) is int
+    kind = type(value)
+    return kind.__name__ == "Entry" and _has_a_plain_term(kind) and type(getattr(value, "term", None)) is int
+
+
+@cached_by_class
+def _has_a_plain_term(kind: type) -> bool:
+    """Return whether to read the `term` of an object runs none of the student's code."""
+    members = (member_of(kind, name) for name in ("term", "__getattr__", "__getattribute__"))
+    return all(each is None or type(each).__name__ in _PLAIN_MEMBERS for each in members)
 
 
 def _terms_of(entries: Sequence[Any]) -> str:
@@ -117,6 +142,7 @@ def attributes_of(thing: object) -> dict[str, Any]:
     return (own if type(own) is dict else {}) | {name: attribute_of(thing, name) for name in slots}
 
 
+@functools.lru_cache(maxsize=1024)
 def is_a_field(name: str) -> bool:
     """Return whether an attribute of a server is a part of its state that lines are said to change."""
     return name[0] != "_" and name not in _NO_FIELDS
@@ -140,7 +166,7 @@ def parts_of(key: str, value: Any, divided: list[Any], depth: int = 0) -> Iterat
 
 def _named_parts(key: str, value: Any) -> list[tuple[str, Any]] | None:
     kind = type(value)
-    if issubclass(kind, dict | FrozenMap):
+    if issubclass(kind, dict):
         items = _items_of(value)
         is_whole = len(items) > _MAX_PARTS or not all(type(name) in ATOMS for name, _ in items)
         return None if is_whole else [(f"{key}[{name}]", item) for name, item in items]

@@ -1,12 +1,13 @@
 """Keep a value for later. One that can change is put into words at once, so no later line can falsify it."""
 
 import functools
+from collections.abc import Callable
 from enum import Enum
 from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.values import FrozenMap, Value
-from raft_lab.guard.tracing.fields import shown
+from raft_lab.guard.tracing.fields import cached_by_class, can_be_shown, shown
 from raft_lab.raft.log import Log
 
 _MAX_ITEMS = 12  # of a tuple or a frozenset that is kept as it is
@@ -29,9 +30,11 @@ class Described(NamedTuple):
     length: int | None = None
 
 
-_described = functools.lru_cache(maxsize=1024)(Described)  # a run has the same few again and again
+_described: Callable[[type, str, int | None], Described] = functools.lru_cache(maxsize=1024)(Described)
+"""Shares them, because a run has the same few again and again."""
 
 
+@cached_by_class
 def is_fixed(kind: type) -> bool:
     """Return whether the objects of a class never change."""
     if kind in FIXED:
@@ -41,14 +44,23 @@ def is_fixed(kind: type) -> bool:
     return issubclass(kind, (Value, Enum))
 
 
+@cached_by_class
+def _without_words(kind: type) -> Described | None:
+    """Return what is kept of any object of a class, such as a method or a page's message; or None if they differ."""
+    return None if can_be_shown(kind) or is_fixed(kind) else Described(kind, "")
+
+
 def kept(value: Any) -> Any:
     """Return the value itself if it cannot change, and otherwise `Described`. This runs none of the user's code."""
     kind = type(value)
     if kind is tuple or kind is frozenset:
         if len(value) <= _MAX_ITEMS and FIXED.issuperset(map(type, value)):
             return value
-    elif is_fixed(kind):
-        return value
+    elif kind is not list and kind is not dict:
+        if without_words := _without_words(kind):
+            return without_words
+        if is_fixed(kind):
+            return value
     return _described(kind, shown(value), list.__len__(value) if issubclass(kind, list) else None)
 
 

@@ -2,7 +2,6 @@
 
 import ast
 import functools
-import inspect
 import io
 import sys
 from collections.abc import Callable, Iterator
@@ -15,6 +14,7 @@ from raft_lab.guard.originals import ORIGINALS
 from raft_lab.guard.printing import copying_prints
 from raft_lab.guard.python_mistakes.finding import mistake_in
 from raft_lab.guard.reading import UNKNOWN, Line, attribute_of
+from raft_lab.guard.tracing.fields import cached_by_class
 from raft_lab.guard.tracing.kept import FIXED, Described, kept
 from raft_lab.guard.tracing.sites import Listener, Site, SiteKind
 from raft_lab.guard.tracing.source import Function
@@ -27,6 +27,7 @@ MAX_VISITS = 1500  # statements in one step
 MAX_REPORTS = 20_000  # of all kinds, in one step
 _MAX_PRINTED_CHARS = 20_000  # in one step
 _MAX_LOOKS = 20  # for a mistake in one line of a loop
+_CALL, _LEAVE = SiteKind.CALL, SiteKind.LEAVE  # to look up a member of an enum takes long
 _NO_HANDLERS = ("__init__", "timers")
 
 # What a recording has besides sites, each with one value
@@ -45,7 +46,7 @@ class TheServer(Described):
     __slots__ = ()
 
 
-@functools.lru_cache(maxsize=64)
+@cached_by_class
 def _the_server(kind: type) -> TheServer:
     return TheServer(kind, "")
 
@@ -83,12 +84,8 @@ class Recording(NamedTuple):
 _WITH_ONE_VALUE = (SiteKind.VALUE, SiteKind.TEST, SiteKind.ERROR, SiteKind.RESUME)
 
 
-class _Running(NamedTuple):
-    """A call that has not ended, with the watcher of its server. Only a generator's has its frame."""
-
-    function: Function
-    watcher: FieldWatcher | None
-    frame: FrameType | None = None
+type _Running = tuple[Function, FieldWatcher | None, FrameType | None]
+"""A call that has not ended, with the watcher of its server. Only a generator's has its frame. Steps make many."""
 
 
 class Recorder(Listener):
@@ -108,6 +105,7 @@ class Recorder(Listener):
         self._stack: list[_Running] = []
         self._is_on = False  # whether a handler runs, and there is room
         self._is_new = False  # whether the last report was the call of a generator
+        self._has_generators = False
         self.started: dict[int, CodeType] = {}
         self.begin_again()
 
@@ -117,8 +115,7 @@ class Recorder(Listener):
         self._values: list[Any] = []
         self._watchers: list[FieldWatcher] = []
         self._generators: set[int] = set()
-        self._watcher: FieldWatcher | None = None
-        self._server: object = UNKNOWN
+        self._watch(None)
         self._may_have_changed = False
         self._visits = self._printed_chars = 0
         self._error: BaseException | None = None
@@ -145,7 +142,9 @@ class Recorder(Listener):
         """Keep a value, and return it."""
         if self._is_on:
             try:
-                self._values.append(value if type(value) in FIXED else self._kept(value))
+                self._values.append(
+                    value if type(value) in FIXED else self._the_server if value is self._server else kept(value)
+                )
                 self._reporters.append(site)
             except Exception as error:
                 self._fail(error)
@@ -168,9 +167,9 @@ class Recorder(Listener):
         """Note the beginning or the end of a call, an error, or new values of variables."""
         try:
             kind = site.kind
-            if kind is SiteKind.CALL:
+            if kind is _CALL:
                 self._call(site, values)
-            elif kind is SiteKind.LEAVE or kind is SiteKind.PAUSE:
+            elif kind is _LEAVE or kind is SiteKind.PAUSE:
                 self._leave(site)
             elif kind is SiteKind.RESUME:
                 self._resume(site, values[0])
@@ -190,14 +189,13 @@ class Recorder(Listener):
             self._printed_chars += len(text)
             self._add(PRINTED, text if self._printed_chars < _MAX_PRINTED_CHARS else f"{text[:_MAX_PRINTED_CHARS]}…")
 
-    def _kept(self, value: Any) -> Any:
-        return _the_server(type(value)) if value is self._server else kept(value)
-
     def _add_all(self, site: Site, values: tuple[Any, ...]) -> None:
         if len(self._reporters) >= MAX_REPORTS:
             self._give_up(f"This step computes more than {MAX_REPORTS:,} values, so only the first ones are shown.")
             return
-        self._values += [each if type(each) in FIXED else self._kept(each) for each in values]
+        add = self._values.append
+        for each in values:
+            add(each if type(each) in FIXED else self._the_server if each is self._server else kept(each))
         self._reporters.append(site)
 
     def _note_error(self, site: Site) -> None:
@@ -212,7 +210,8 @@ class Recorder(Listener):
     # Calls
 
     def _call(self, site: Site, values: tuple[Any, ...]) -> None:
-        self._drop_paused()
+        if self._has_generators:
+            self._drop_paused()
         function = site.function
         if not self._stack:
             if function.is_plumbing or not self._is_handler(function):
@@ -224,16 +223,16 @@ class Recorder(Listener):
         self._is_on = not self._obstacle
         if self._is_on and values and values[0] is not self._server and not function.is_plumbing:
             self._turn_to(values[0])
-        self._stack.append(_Running(function, self._watcher))
-        self._is_new = bool(function.code.co_flags & inspect.CO_GENERATOR)
+        self._stack.append((function, self._watcher, None))
+        self._is_new = function.is_a_generator
         self._may_have_changed = False
         if self._is_on:
             self._add_all(site, values)
 
     def _leave(self, site: Site) -> None:
-        if site.kind is SiteKind.LEAVE:
+        if self._has_generators and site.kind is SiteKind.LEAVE:
             self._drop_paused()
-        if not self._stack or self._stack[-1].function is not site.function:
+        if not self._stack or self._stack[-1][0] is not site.function:
             return
         if self._is_on:
             if self._may_have_changed:
@@ -244,33 +243,36 @@ class Recorder(Listener):
     def _pop(self) -> None:
         stack = self._stack
         stack.pop()
-        self._watcher = watcher = stack[-1].watcher if stack else None
-        self._server = watcher.server if watcher else UNKNOWN
-        self._is_on = self._is_on and bool(stack)
+        if not stack:
+            self._is_on = False
+            self._watch(None)
+        elif stack[-1][1] is not self._watcher:
+            self._watch(stack[-1][1])
         self._may_have_changed = True  # its caller goes on
 
     def _resume(self, site: Site, frame: FrameType) -> None:
+        self._has_generators = True
         if self._is_new:
             self._is_new = False
-            self._stack[-1] = self._stack[-1]._replace(frame=frame)
+            self._stack[-1] = (site.function, self._watcher, frame)
             self._generators.add(id(frame))
         else:
             self._drop_paused()
-            if self._stack and self._stack[-1].frame is frame:
+            if self._stack and self._stack[-1][2] is frame:
                 return
             is_replaced = self._only_the_last and id(frame) not in self._generators
             if not self._stack and (is_replaced or not self._is_handler(site.function)):
                 return
             if self._is_on:
                 self._note_updates()
-            self._stack.append(_Running(site.function, self._watcher, frame))
+            self._stack.append((site.function, self._watcher, frame))
             self._is_on, self._may_have_changed = not self._obstacle, True
         if self._is_on:
             self._add(site, id(frame))
 
     def _drop_paused(self) -> None:
         """A generator that waits in `yield from` reports no pause. But then its frame has no caller."""
-        while self._stack and (frame := self._stack[-1].frame) and frame.f_back is None:
+        while self._stack and (frame := self._stack[-1][2]) and frame.f_back is None:
             if self._is_on:
                 self._add(PAUSED, id(frame))
             self._pop()
@@ -289,12 +291,17 @@ class Recorder(Listener):
         self._add(SERVER, self._watchers.index(watcher))
         for update in watcher.updates():
             self._add(OUTSIDE, update)
-        self._watcher, self._server = watcher, first
+        self._watch(watcher)
+
+    def _watch(self, watcher: FieldWatcher | None) -> None:
+        self._watcher = watcher
+        self._server = watcher.server if watcher else UNKNOWN
+        self._the_server = _the_server(type(self._server))
 
     def _is_a_server(self, thing: object) -> bool:
         """A student's own record of a vote may have a `current_term`, too. But no handler is a method of that."""
         kind = type(thing)
-        is_called_by_us = not (self._stack and self._stack[-1].function.is_students)
+        is_called_by_us = not (self._stack and self._stack[-1][0].is_students)
         may_be = is_called_by_us or issubclass(kind, Core) or hasattr(kind, "on_any_message")
         return may_be and attribute_of(thing, "current_term") is not UNKNOWN
 

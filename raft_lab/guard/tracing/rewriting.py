@@ -6,7 +6,6 @@ each part just as often, and in the same order. The original tree stays as it is
 """
 
 import ast
-import inspect
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
@@ -17,10 +16,12 @@ from raft_lab.guard.tracing.source import Function, own_parts
 PLACEHOLDER = "\0site "
 """With a site's number after it, this stands for the site. Python compiles only its own kinds of constants."""
 
-_NOWHERE = {"lineno": -1, "end_lineno": -1, "col_offset": -1, "end_col_offset": -1}  # debuggers do not stop there
+_NOWHERE: dict[str, Any] = dict.fromkeys(("lineno", "end_lineno", "col_offset", "end_col_offset"), -1)
+"""The place of added code. A debugger does not stop there."""
 _LEFT_ALONE = (ast.Global, ast.Nonlocal, ast.AsyncFunctionDef, ast.ClassDef, ast.TypeAlias)
 _COMPREHENSIONS = (ast.ListComp, ast.SetComp, ast.DictComp, ast.GeneratorExp)
 _WITHOUT_A_VALUE = ("Starred", "Slice", "FormattedValue", "Interpolation", "Lambda", "GeneratorExp")
+_ONLY_READING = ("isinstance", "len", "type", "range", "super")
 _OF_CONSTANTS = (ast.Tuple, ast.List, ast.Set, ast.UnaryOp, ast.BinOp)
 
 
@@ -51,10 +52,6 @@ class Rewriter:
         yield
         vars(self).update(earlier)
 
-    @property
-    def _is_generator(self) -> bool:
-        return bool(self._function.code.co_flags & inspect.CO_GENERATOR)
-
     # Reports
 
     def _report(self, method: str, kind: SiteKind, node: Any, *arguments: ast.expr, **details: Any) -> ast.expr:
@@ -76,7 +73,11 @@ class Rewriter:
 
     def _resume(self) -> list[ast.stmt]:
         """An error that is thrown into a generator can resume it in any block."""
-        return [_as_statement(self._report("resume", SiteKind.RESUME, self._statement))] if self._is_generator else []
+        return (
+            [_as_statement(self._report("resume", SiteKind.RESUME, self._statement))]
+            if self._function.is_a_generator
+            else []
+        )
 
     def _noting_errors(self, body: list[ast.stmt], at_last: Sequence[ast.stmt] = ()) -> ast.stmt:
         noting = [*self._resume(), self._note(SiteKind.ERROR, self._statement), ast.Raise(**_NOWHERE)]
@@ -99,7 +100,7 @@ class Rewriter:
         return _changed(node, body=[*node.body[:first], *begin, rest])
 
     def _block(self, statements: list[ast.stmt]) -> list[ast.stmt]:
-        block = []
+        block: list[ast.stmt] = []
         for node in statements:
             with self._with(_statement=node):
                 block += [node] if isinstance(node, _LEFT_ALONE) else self._reporting(node)
@@ -219,7 +220,7 @@ class Rewriter:
                 return _changed(node, test=self._test(test), body=self._part(body), orelse=self._part(orelse))
             case ast.Lambda():
                 return self._lambda(node)
-            case ast.Yield(value) | ast.YieldFrom(value) if self._is_generator and not self._is_deferred:
+            case ast.Yield(value) | ast.YieldFrom(value) if self._function.is_a_generator and not self._is_deferred:
                 given = self._part(value) or ast.Constant(None, **_place_of(node))
                 if isinstance(node, ast.Yield):
                     given = self._report("pause", SiteKind.PAUSE, node, given)
@@ -256,7 +257,8 @@ class Rewriter:
             return _changed(node, body=_both(bind, self._part(node.body)))
 
     def _comprehension(self, node: Any) -> Any:
-        items, loops = self._part(node.generators[0].iter), []  # Python evaluates only these at once
+        loops: list[ast.comprehension] = []
+        items = self._part(node.generators[0].iter)  # Python evaluates only these at once
         variables = {name.id: name for loop in node.generators for name in variables_in(loop.target)}
         is_deferred = self._is_deferred or isinstance(node, ast.GeneratorExp)
         with self._with(_is_deferred=is_deferred, _bound=self._bound | variables):
@@ -295,6 +297,8 @@ def _captured_by(pattern: ast.pattern) -> tuple[str, ...]:
 
 def _may_write(node: ast.AST) -> bool:
     is_stored = isinstance(node, ast.Attribute | ast.Subscript) and not isinstance(node.ctx, ast.Load)
+    if isinstance(node, ast.Call) and getattr(node.func, "id", "") in _ONLY_READING:
+        return False
     return is_stored or isinstance(node, ast.Call | ast.Subscript)  # to read from a defaultdict can add a key
 
 

@@ -5,6 +5,7 @@ import __future__
 import ast
 import dis
 import functools
+import inspect
 import io
 import warnings
 from collections.abc import Iterator
@@ -70,6 +71,11 @@ class Function:
     def is_plumbing(self) -> bool:
         """Whether it is a method of one of our classes that only run the handlers. Its lines are never shown."""
         return self._our_class in _PLUMBING
+
+    @functools.cached_property
+    def is_a_generator(self) -> bool:
+        """Whether it contains `yield`."""
+        return bool(self.code.co_flags & inspect.CO_GENERATOR)
 
     @property
     def is_unwritten(self) -> bool:
@@ -222,7 +228,7 @@ def _header_of(part: ast.match_case | ast.ExceptHandler, lines: list[str]) -> as
 
 def first_line_of(node: ast.FunctionDef) -> int:
     """Return the line at which Python lets a function begin, which is that of its first decorator."""
-    return min(each.lineno for each in (node, *node.decorator_list))
+    return min([node.lineno, *(each.lineno for each in node.decorator_list)])
 
 
 def own_parts(node: ast.AST) -> Iterator[ast.AST]:

@@ -91,26 +91,31 @@ def twins_for(definition: Any, *, with_ours: bool = False) -> Twins:
             call of `Core.send`, whose `Function.is_plumbing`.
     """
     count_package_of(definition)
-    codes = code_that_runs(definition)
-    bodies = tuple([id(code_of(function)) for code in codes for function in code.functions])  # %autoreload swaps them
-    return _twins_for(codes, _classes_of(definition), with_ours, bodies)
+    definitions = _with_its_page(definition)
+    codes = _code_of_all(definitions)
+    bodies = tuple([id(function.__code__) for code in codes for function in code.functions])  # %autoreload swaps them
+    return _twins_for(codes, _classes_of(definitions), with_ours, bodies)
 
 
 def code_that_runs(definition: Any) -> tuple[StudentCode, ...]:
     """Return a user's code as it is now. Unlike `student_code`, notice a new method, and the copy of a page."""
-    classes = _classes_of(definition)
-    size = sum([len(vars(cls)) for cls in classes])
+    return _code_of_all(_with_its_page(definition))
+
+
+def _code_of_all(definitions: tuple[Any, ...]) -> tuple[StudentCode, ...]:
+    classes = _classes_of(definitions)
+    size = sum(map(len, map(vars, classes)))
     if classes and _sizes.get(classes) != size:
-        if _has_new_methods(definition, classes):
+        if _has_new_methods(definitions, classes):
             forget_examined_code()
         if len(_sizes) >= _MAX_SIZES:
             _sizes.clear()
         _sizes[classes] = size
-    return tuple(map(student_code, _with_its_page(definition)))
+    return tuple(map(student_code, definitions))
 
 
-def _has_new_methods(definition: Any, classes: tuple[type, ...]) -> bool:
-    known = {function for each in _with_its_page(definition) for function in student_code(each).functions}
+def _has_new_methods(definitions: tuple[Any, ...], classes: tuple[type, ...]) -> bool:
+    known = {function for each in definitions for function in student_code(each).functions}
     methods = (method for cls in classes for member in list(vars(cls).values()) for method in functions_in(member))
     return any(is_students_file(method.__code__.co_filename) and method not in known for method in methods)
 
@@ -120,8 +125,8 @@ def _with_its_page(definition: Any) -> tuple[Any, ...]:
     return (definition, page()) if page else (definition,)
 
 
-def _classes_of(definition: Any) -> tuple[type, ...]:
-    return tuple([base for each in _with_its_page(definition) if isinstance(each, type) for base in each.__mro__])
+def _classes_of(definitions: tuple[Any, ...]) -> tuple[type, ...]:
+    return sum([each.__mro__ for each in definitions if isinstance(each, type)], ())
 
 
 @functools.lru_cache(maxsize=64)

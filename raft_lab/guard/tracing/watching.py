@@ -7,12 +7,12 @@ from comparing identities: those of the fields, and those of all items in their 
 import gc
 from collections import deque
 from collections.abc import Iterator, Sequence
-from itertools import chain, zip_longest
+from itertools import zip_longest
 from operator import is_
 from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import is_ours
-from raft_lab.guard.tracing.fields import ATOMS, attributes_of, is_a_field, parts_of
+from raft_lab.guard.tracing.fields import ATOMS, attributes_of, cached_by_class, is_a_field, parts_of
 from raft_lab.guard.tracing.kept import FIXED, is_fixed, kept, text_of
 from raft_lab.guard.tracing.trace import Change
 from raft_lab.raft.log import Log
@@ -76,7 +76,7 @@ class FieldWatcher:
 
     def updates(self) -> list[Update]:
         """Return what has changed since the last call."""
-        attributes, updates = self._attributes(), []
+        attributes, updates = self._own or self._attributes(), []
         if len(attributes) != len(self._all) or not all(map(is_, attributes.values(), self._all)):
             self._all = tuple(attributes.values())
             known = self._values
@@ -105,6 +105,7 @@ class FieldWatcher:
         return Update(name, None, parts, tuple(change for change, _ in found), old is not value)
 
 
+@cached_by_class
 def _has_slots(kind: type) -> bool:
     return any("__slots__" in vars(base) for base in kind.__mro__)
 
@@ -147,7 +148,8 @@ class _Field:
 
     def _present_content(self) -> list[Any]:
         content = gc.get_referents(*self._containers)  # it is the only way that never calls a user's `__iter__`
-        content += chain.from_iterable(self._keys)  # it leaves out keys that are strings
+        for keys in self._keys:  # it leaves out keys that are strings
+            content += keys
         return content
 
     def _watch(self, container: Any) -> None:
@@ -175,10 +177,10 @@ def _shallow_copy(value: Any) -> _Copy | None:
     kind = type(value)
     for base in _SEQUENCES:
         if issubclass(kind, base):
-            return _Copy(kind, None, list(base.__iter__(value)))  # type: ignore[arg-type]
+            return _Copy(kind, None, list(base.__iter__(value)))
     for base in (set, frozenset):  # type: ignore[assignment]
         if issubclass(kind, base):
-            members = list(base.__iter__(value))  # type: ignore[arg-type]
+            members = list(base.__iter__(value))
             return _Copy(set, [*map(_label_of, members)], members)
     if issubclass(kind, dict):
         return _Copy(dict, [*map(_label_of, dict.keys(value))], list(dict.values(value)))
@@ -192,6 +194,7 @@ def _label_of(key: Any) -> str:
     return f"[{key}]" if type(key) in ATOMS else f"[{id(key)}]"
 
 
+@cached_by_class
 def _is_frozen(kind: type) -> bool:
     return issubclass(kind, tuple | frozenset) or getattr(vars(kind).get("__dataclass_params__"), "frozen", False)
 
@@ -232,7 +235,7 @@ def _differences(key: str, old: Any, new: Any) -> Iterator[str]:
             if one is not other:
                 yield from _differences(f"{key}[{index}]", one, other)
     else:
-        olds, news = (dict(zip(each.labels, each.items, strict=True)) for each in (old, new))
+        olds, news = (dict(zip(each.labels or (), each.items, strict=True)) for each in (old, new))
         for label in olds | news:
             yield from _differences(key + label, olds.get(label, ABSENT), news.get(label, ABSENT))
 

@@ -148,7 +148,8 @@ def _repeated(step: "Step", world: World, action: Action) -> Trace:
     usual = outcome_of(action, step.transition)
     if again is None or not is_same_outcome(usual, outcome_of(action, again), step.world.behaviour):
         return Trace(obstacle=_DIFFERS)
-    if trace.calls and not is_all_ours(world.behaviour):
+    server: Any = world.behaviour
+    if trace.calls and not is_all_ours(server):
         trace.obstacle = f"{REPEATED} {trace.obstacle}".strip()
     return trace
 
