@@ -94,6 +94,10 @@ def _ours_for(server: type[Server]) -> type[Server]:
     class Ours(design):  # type: ignore[misc]  # the base class is known only now
         compact_above = server.compact_above
 
+        if ServerTraits(server).is_own_raft:  # its layers count that vote in their own way, which no task decides
+            _count_own_vote = server._count_own_vote
+            _is_the_only_voter = server._is_the_only_voter  # type: ignore[attr-defined]
+
         def _receive(self, m: rpc.Message) -> None:
             if not is_own(m):  # Raft has no handler for a user's message, so it changes nothing
                 super()._receive(m)
