@@ -18,8 +18,15 @@ def deed(case: Case, about: str) -> str:
 
 def _with_terms(case: Case) -> str:
     old, new, m = case.before, case.actual.state, case.message
-    if m is None or m.term == old.current_term:
+    if m is None:
         return ""
+    if m.term == old.current_term:
+        has_lost_its_vote = old.voted_for and case.expected.state.voted_for == old.voted_for != new.voted_for
+        return (
+            f"drops {old.id}'s vote for {old.voted_for}, although the term is still {m.term}."
+            if has_lost_its_vote
+            else ""
+        )
     if case.is_stale:
         has_acted = new != old or any(getattr(sent, "vote_granted", False) for sent in case.actual.messages)
         since = f"although {old.id} is already in term {old.current_term}"

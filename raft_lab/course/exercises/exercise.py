@@ -33,7 +33,7 @@ from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.feedback.card import situation_prefix
 from raft_lab.course.exercises.feedback.cases import run_at_work, run_of_case
 from raft_lab.course.exercises.feedback.edits import finding_of, note
-from raft_lab.course.exercises.feedback.harmful_runs import harm_after_a_mistake, preferring_safety
+from raft_lab.course.exercises.feedback.harmful_runs import harm_after_a_mistake, one_for_a_lab, preferring_safety
 from raft_lab.course.exercises.feedback.harms import (
     harm_of,
     harm_of_step,
@@ -335,6 +335,7 @@ class Exercise:
         if counterexample is None or self._departure_in(counterexample) is None:  # otherwise, the run's step is shown
             difference = self._easiest_to_read(answer, difference)
         if not (counterexample or missed_goal or difference.about in ("error", "purity") or needs_own_runs(answer)):
+            difference = one_for_a_lab(difference, answer, self._drawn(answer, seed))
             counterexample = harm_after_a_mistake(answer, self._drawn(answer, seed), self.invariants)
         return self._failed(Mistake(SITUATIONS, difference.tried, difference, counterexample, missed_goal))
 

@@ -62,6 +62,12 @@ def _known_followers(situation: Situation) -> Iterator[State]:
         yield replace(leader, id=name, voted_for=None, log=log, role=Follower(leader.id))
 
 
+def can_happen(situation: Situation) -> bool:
+    """Return whether a lab lets a server meet this event. It refuses a needless snapshot, for example."""
+    action = _action_for(situation)
+    return not (isinstance(action, actions.OnServer) and action.refused_by(situation.state))
+
+
 def _action_for(situation: Situation) -> Action | None:
     name, event = situation.state.id, situation.event
     if isinstance(event, Receive):

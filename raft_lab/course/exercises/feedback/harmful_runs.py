@@ -6,9 +6,10 @@ from dataclasses import replace
 from itertools import islice
 
 from raft_lab import Bounds, Cluster, Counterexample, HandlerError, Server, explore
-from raft_lab.check.compare.differences import difference
+from raft_lab.check.compare.differences import Difference, difference
 from raft_lab.check.compare.situations.drawn import Drawn
-from raft_lab.check.compare.situations.situation import kind_of
+from raft_lab.check.compare.situations.situation import kind_of, size
+from raft_lab.course.exercises.feedback.cases import can_happen
 from raft_lab.course.exercises.feedback.searching import explore_from
 from raft_lab.sim.invariants.of_raft.order import SAFETY
 
@@ -23,14 +24,27 @@ def harm_after_a_mistake(
     answer: type[Server], situations: Iterable[Drawn], invariants: Collection[str] | None
 ) -> Counterexample | None:
     """Let the answer take over in the first situations that it gets wrong. Return a run that does harm, or None."""
-    readable = (drawn for drawn in situations if len(drawn.run.start.servers) <= _MAX_SERVERS)
-    mistakes = _mistakes_before_habits(answer, readable)
+    mistakes = _mistakes_before_habits(answer, filter(_can_be_shown, situations))
     with suppress(HandlerError):
         starts = (_starting_point(answer, drawn) for drawn in islice(mistakes, _MISTAKES_TRIED))
         for report in explore_from(starts, invariants=invariants):
             if report.counterexample is not None:
                 return preferring_safety(report.counterexample, report.bounds)
     return None
+
+
+def one_for_a_lab(found: Difference, answer: type[Server], situations: Iterable[Drawn]) -> Difference:
+    """Return a difference as it is if a lab can show it. Otherwise, return the smallest other one that it can show."""
+    if found.step is None or can_happen(found.step):
+        return found
+    possible = sorted((drawn.situation for drawn in situations if _can_be_shown(drawn)), key=size)
+    others = (difference(answer, situation) for situation in possible)
+    mistakes = (other for other in others if other and not (other.is_habit or other.about == "error"))
+    return replace(next(mistakes, found), tried=found.tried)
+
+
+def _can_be_shown(drawn: Drawn) -> bool:
+    return len(drawn.run.start.servers) <= _MAX_SERVERS and can_happen(drawn.situation)
 
 
 def _mistakes_before_habits(answer: type[Server], situations: Iterable[Drawn]) -> Iterator[Drawn]:
