@@ -37,6 +37,7 @@ class Finding(NamedTuple):
         unreached: for a right answer, the student's lines that no test has run, each as its file and its number.
         edit: if the run is an earlier failing one on the edited code, where the two first differ.
         subject: the names of the methods that the student has just written. They stay open if room is short.
+        slip: the mistake in Python that the verdict points out, or None.
     """
 
     wrong_step: int | None = None
@@ -45,6 +46,15 @@ class Finding(NamedTuple):
     unreached: frozenset[tuple[str, int]] = frozenset()
     edit: Edit | None = None
     subject: tuple[str, ...] = ()
+    slip: PythonMistake | None = None
+
+
+class PythonMistake(NamedTuple):
+    """A line that cannot do what it seems to do: the name of its function, its number, and sentences that say why."""
+
+    function: str
+    number: int
+    words: str
 
 
 class Edit(NamedTuple):

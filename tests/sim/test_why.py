@@ -20,7 +20,6 @@ from raft_lab.guard.tracing.fields import shown
 from raft_lab.one_page import Raft, raft
 from raft_lab.one_page.host import hosted
 from raft_lab.sim.actions import Crash, Deliver, Timeout
-from raft_lab.sim.why.differences import call_that_lacks_a_line
 from raft_lab.sim.why.endings import why_stuck
 from raft_lab.sim.why.origins import why_value
 from raft_lab.sim.why.stayed import why_not, why_stayed
@@ -293,18 +292,6 @@ def test_a_file_that_was_edited_after_its_import_shows_no_lines_of_the_new_text(
 
     assert not any(line.function == "next_election_term" for line in lines)
     assert "`next_election_term`" in lines.obstacle
-
-
-def test_a_missing_line_is_sought_in_the_method_that_does_the_rest_of_its_job():
-    page = edited_page(('None\n            self.role = "follower"\n', "None\n"))
-    cluster = Cluster(3, server=page)
-    cluster.timeout("S1")
-    cluster.timeout("S2")
-    cluster.timeout("S2")
-
-    step = cluster.deliver([m for m in cluster.messages if m.dst == "S1"][-1])
-
-    assert call_that_lacks_a_line(step).function.name == "on_any_message"
 
 
 def test_the_engine_is_not_credited_with_what_a_page_does_for_it():

@@ -3,17 +3,16 @@
 import difflib
 from collections import deque
 
-from raft_lab.check.compare.departures import differing_steps
 from raft_lab.guard.tracing.evidence import values_of
 from raft_lab.sim import step_notes
 from raft_lab.sim.actions import Crash
-from raft_lab.sim.why.differences import why_different
+from raft_lab.sim.why.cause import FAILING, Cause
 from raft_lab.sim.why.endings import why_broken, why_stuck
 from raft_lab.sim.why.hop import Hop
+from raft_lab.sim.why.in_a_run import why_wrong
 from raft_lab.sim.why.origins import why_field, why_sent, why_value
 from raft_lab.sim.why.stayed import why_stayed
 from raft_lab.sim.why.steps import trace_of, trace_of_action
-from raft_lab.view.workbench.questions import code_behind_difference
 
 MOST_CLICKS = 5
 WITHOUT_A_TRAIL = (
@@ -57,9 +56,12 @@ class Edit:
         """Return whether a hop marks a changed line, or opens the method that lacks one."""
         if isinstance(hop.step.action, Crash):
             return self.is_about_a_crash or any(call.function.is_students for call in trace_of(hop.step).calls)
-        if hop._visit is None:  # then the workbench marks a whole method
-            code = code_behind_difference(hop.step, trace_of(hop.step))
-            return code is not None and self._lacks_a_line(getattr(code, "call", code).function)
+        if isinstance(hop, Cause) and hop.method:
+            return self._lacks_a_line(hop.method.function)
+        if isinstance(hop, Cause):
+            return any(self.is_reached_by(Hop(hop.step, "", line.visit)) for line in hop.lines)
+        if hop._visit is None:
+            return False
         marked = [visit for visit in (hop._visit, *hop._visit.guards()) if visit.call.function.is_students]
         statements = {(visit.call.function, visit.node) for visit in marked}
         is_changed = any(function.statements.get(n) is node for function, node in statements for n in self.changed)
@@ -77,20 +79,17 @@ class Edit:
 
 def first_hops(cluster):
     """Yield the hops that the workbench offers at the end of a run."""
-    finding = step_notes.findings.get(cluster.tape.start, step_notes.Finding())
-    if finding.wrong_step:
-        yield Hop(cluster.tape[finding.wrong_step], "the workbench opens here")
+    if cause := why_wrong(cluster.now):
+        yield from (cause, *cause.others)
     yield why_broken(*cluster.violations[0]) if cluster.violations else why_stuck(cluster.now)
-    for step, _ in differing_steps(cluster.history):
-        yield why_different(step)
-        break
 
 
 def next_hops(hop):
     """Yield a hop for each value that the step of a hop shows."""
     step, trace = hop.step, trace_of(hop.step)
+    marked = [line.visit for line in hop.lines] if isinstance(hop, Cause) else [hop._visit]
     for visit in trace.visits:
-        for _, seen in values_of(visit, only_deciding=visit is not hop._visit):
+        for _, seen in values_of(visit, only_deciding=visit not in marked):
             yield why_value(step, seen)
             if seen.origin and seen.origin.kind == "field":
                 yield why_stayed(step, step.action.actor, seen.origin.name)
@@ -103,7 +102,7 @@ def shortest_trail(cluster, edit):
     """Return the hops from the end of a run to the edit, or None if `MOST_CLICKS` are not enough."""
     if (failing := step_notes.findings[cluster.tape.start].failing) and edit.is_marked_in_the_error(cluster, failing):
         return []
-    waiting = deque([hop] for hop in first_hops(cluster) if hop)
+    waiting = deque([hop] for hop in first_hops(cluster) if hop and hop.step.id != FAILING)
     known = set()
     while waiting:
         trail = waiting.popleft()

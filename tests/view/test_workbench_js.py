@@ -38,20 +38,30 @@ def press(workbench, name):
 
 def follow_the_double_sale(workbench):
     workbench.locator(".rl-main").click()
-    press(workbench, "m.vote_granted is True")
     press(workbench, "is_fit is True")
     expect(workbench.locator(".rl-main")).to_have_text("Edit line 17")
 
 
-def test_three_clicks_lead_from_the_harm_to_the_guilty_line_and_back_undoes_one(show):
+def test_one_press_leads_from_the_harm_to_the_tied_lines_and_the_next_to_others(show):
+    cluster = longer_but_older_log()
+    answer = cluster.why()
+    workbench = show(cluster)
+    for marks in answer.marks[:2]:
+        workbench.locator(".rl-main").click()
+        expect(workbench.locator(".rl-wb-marked .rl-wb-number")).to_have_text([str(number) for number in marks])
+        expect(workbench.locator(".rl-wb-marked .rl-wb-badge")).to_have_text(["1", "2", "3"][: len(marks)])
+        expect(workbench.locator(".rl-instruction")).to_contain_text(answer.headline)
+        assert round(workbench.bounding_box()["height"]) <= LAPTOP_HEIGHT
+    expect(workbench).to_have_attribute("data-step", str(answer.step.id))
+
+
+def test_a_value_of_a_marked_line_begins_a_trail_and_back_returns_to_the_marks(show):
     workbench = show(longer_but_older_log())
     follow_the_double_sale(workbench)
     expect(workbench.locator(".rl-wb-marked")).to_contain_text("return last_log_index")
-    expect(workbench.locator(".rl-wb-trail")).to_contain_text("S3 sent vote_granted=True, because")
     assert workbench.locator(".rl-wb-code").evaluate("(code) => code.scrollHeight <= code.clientHeight")
-    assert workbench.bounding_box()["height"] <= LAPTOP_HEIGHT
     press(workbench, "Back")
-    expect(workbench.locator(".rl-main")).to_have_text("Edit line 10")
+    expect(workbench.locator(".rl-main")).to_have_text("Why else?")
 
 
 def test_edit_finds_the_line_in_a_cell_that_has_grown_or_says_that_there_is_none(show, plain):
@@ -78,7 +88,7 @@ def test_the_first_step_that_differs_from_raft_is_one_click_away(show):
     workbench = show(longer_but_older_log())
     press(workbench, "First step that differs from Raft")
     expect(workbench).to_have_attribute("data-step", "27")
-    expect(workbench.locator(".rl-wb-remark")).to_contain_text("Unlike in Raft")
+    expect(workbench.locator(".rl-instruction")).to_contain_text("unlike in Raft")
 
 
 def test_after_an_edit_the_changed_step_shows_both_versions(show):
@@ -96,15 +106,16 @@ def test_a_failing_handler_shows_its_print_and_its_exception_as_text(show):
     workbench = show(cluster)
     workbench.locator(".rl-main").click()
     expect(workbench.locator(".rl-wb-printed")).to_contain_text(["<b>vote</b>", "IndexError"])
-    expect(workbench.locator(".rl-main")).to_have_text("Edit line 13")
+    expect(workbench.get_by_role("button", name="Edit line 13")).to_be_visible()
 
 
-def test_a_saved_page_shows_the_code_and_says_what_needs_python(browser, tmp_path):
+def test_a_saved_page_shows_the_first_answer_and_says_what_needs_python(browser, tmp_path):
     file = longer_but_older_log().lab(show="code").save_html(tmp_path / "run.html")
     with browser.new_context(reduced_motion="reduce") as context:
         page = context.new_page()
         page.goto(file.as_uri())
-        press(page, "First step that differs from Raft")
+        page.locator(".rl-main").click()
+        expect(page.locator(".rl-wb-marked")).to_have_count(3)
         press(page, "is_fit is True")
         expect(page.locator(".rl-instruction")).to_contain_text("This needs a running Python")
 
@@ -114,7 +125,7 @@ def test_a_step_that_differs_marks_the_students_line_and_not_the_engines_that_ac
     workbench = show(longer_but_older_log(f"from raft_lab import Shop\n{rule}"))
     press(workbench, "First step that differs from Raft")
     expect(workbench.locator(".rl-wb-marked")).to_contain_text("return True")
-    expect(workbench.locator(".rl-main")).to_have_text("Edit line 4")
+    expect(workbench.get_by_role("button", name="Edit line 4")).to_be_visible()
 
 
 def test_a_missing_line_marks_its_method_and_folds_none_of_its_lines_that_ran(show):
@@ -122,7 +133,7 @@ def test_a_missing_line_marks_its_method_and_folds_none_of_its_lines_that_ran(sh
     cluster.step(2)
     workbench = show(cluster)
     expect(workbench.locator(".rl-wb-marked")).to_contain_text("def on_request_vote(")
-    expect(workbench.locator(".rl-instruction")).to_contain_text("Is a line wrong or missing")
+    expect(workbench.locator(".rl-instruction")).to_contain_text("Is a line missing")
     expect(workbench.locator(".rl-wb-folded")).to_have_count(0)
 
 
@@ -130,7 +141,7 @@ def test_a_stall_in_the_wrong_step_offers_its_line_and_no_trail_away_from_it(sho
     cluster = Cluster(3, server=class_in(VOTER.replace("self.current_term, granted)", "self.current_term, False)")))
     cluster.step(2)
     findings[cluster.tape.start] = Finding(wrong_step=2, stall="no server becomes leader")
-    expect(show(cluster).locator(".rl-main")).to_have_text("Edit line 14")
+    expect(show(cluster).get_by_role("button", name="Edit line 14")).to_be_visible()
 
 
 def test_the_first_answer_does_not_repeat_its_question(show):

@@ -52,6 +52,20 @@ def differing_steps(run: Sequence[Step]) -> Iterator[tuple[Step, str]]:
     yield from habits
 
 
+def broken_claims(step: Step, usual: Transition, effect: Transition, *, is_free: bool) -> dict[str, str]:
+    """Return the claims that an effect of a step breaks, each with what the server does. Habits do not count.
+
+    Args:
+        step: the step.
+        usual: what Raft does in its place.
+        effect: what the step has done, or might have done.
+        is_free: see `Case`.
+    """
+    name = step.action.actor if step.action else ""
+    failures = ((about, each) for about, each in _failures(step, usual, effect, is_free) if not each.is_habit)
+    return {about: _deed(contrast, name).removeprefix("In this step, ") for about, contrast in failures}
+
+
 def _deed(contrast: Contrast, name: str) -> str:
     """Return only what the server does, as a sentence of its own."""
     deed = contrast.found.removeprefix("with your code, ").replace("your code", name).replace("your ", f"{name}'s ")
@@ -62,30 +76,35 @@ def _departures(run: Sequence[Step], is_free: bool) -> Iterator[tuple[Step, str,
     """Yield each step that differs from Raft's, with the most important claim that fails in it."""
     for step in run:
         usual = usual_effect(step)
-        if usual is None or step.parent is None or step.action is None:
-            continue
-        situation = situation_of(step.parent.world, step.action)
-        expected, actual = _outcome(usual, step.action.actor), _outcome(step.transition, step.action.actor)
-        if situation is None or expected == actual:
-            continue
-        situation = replace(situation, state=_as_raft_sees_it(situation.state))
-        case, of_raft = Case(situation, expected, actual, is_free), Case(situation, expected, expected, is_free)
-        if failed := _first_failure(case, of_raft, ServerTraits(step.world.behaviour)):
+        if usual and (failed := next(_failures(step, usual, step.transition, is_free), None)):
             yield step, *failed
-        elif contrast := _sent_sooner(expected, actual):
-            yield step, "disk", contrast
+
+
+def _failures(step: Step, usual: Transition, effect: Transition, is_free: bool) -> Iterator[tuple[str, Contrast]]:
+    """Yield the claims that fail with an effect of a step, the most important first."""
+    if step.parent is None or step.action is None:
+        return
+    situation = situation_of(step.parent.world, step.action)
+    expected, actual = _outcome(usual, step.action.actor), _outcome(effect, step.action.actor)
+    if situation is None or expected == actual:
+        return
+    situation = replace(situation, state=_as_raft_sees_it(situation.state))
+    case, of_raft = Case(situation, expected, actual, is_free), Case(situation, expected, expected, is_free)
+    yield from _failures_in(case, of_raft, ServerTraits(step.world.behaviour))
+    if contrast := _sent_sooner(expected, actual):
+        yield "disk", contrast
 
 
 def _outcome(effect: Transition, name: str) -> Outcome:
-    sent = tuple(map(_without_added_fields, effect.sent))
+    sent = tuple(map(without_added_fields, effect.sent))
     return Outcome(_as_raft_sees_it(effect.world.servers[name]), sent, bool(effect.timer_reset), effect.answers)
 
 
 def _as_raft_sees_it(state: State) -> State:
-    return replace(state, waiting=tuple(map(_without_added_fields, state.waiting)))
+    return replace(state, waiting=tuple(map(without_added_fields, state.waiting)))
 
 
-def _without_added_fields(message: Any) -> Any:
+def without_added_fields(message: Any) -> Any:
     """Return Raft's message of the same name, if there is one. A class or a page may add fields to it."""
     kind = USUAL_KINDS.get(type(message).__name__, type(message))
     if kind is type(message):
@@ -93,7 +112,7 @@ def _without_added_fields(message: Any) -> Any:
     return kind(**{field.name: getattr(message, field.name) for field in fields(kind)})
 
 
-def _first_failure(case: Case, of_raft: Case, traits: ServerTraits) -> tuple[str, Contrast] | None:
+def _failures_in(case: Case, of_raft: Case, traits: ServerTraits) -> Iterator[tuple[str, Contrast]]:
     left_out = _NOT_ON_A_PAGE if traits.is_page else _ABOUT_REPLIES if is_own(case.message) else ()
     claims = {**CLAIMS, "other fields": _other_fields}
     if _only_lags(case):  # that is harmless, so it must not hide another difference
@@ -103,8 +122,7 @@ def _first_failure(case: Case, of_raft: Case, traits: ServerTraits) -> tuple[str
         # An earlier mistake can leave a state that a claim cannot read, or in which even Raft's step fails it.
         with suppress(LookupError, StopIteration, AssertionError):
             if about not in left_out and (contrast := claim(case)) and not claim(of_raft):
-                return about, contrast
-    return None
+                yield about, contrast
 
 
 def _only_lags(case: Case) -> bool:

@@ -47,7 +47,7 @@ class CapstoneVerdict(Verdict):
         headline = self.headline.removesuffix(self.caveat).rstrip()  # it is rarely the cause, so it comes last
         return [
             headline,
-            self._slip_in_words(),
+            self._slip_in_words() or self._cause,
             self.remark,
             self.where,
             self.harm,

@@ -6,7 +6,7 @@ import sys
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from raft_lab.base.errors import FailureKind
 from raft_lab.base.garbage import seldom_collecting
@@ -22,6 +22,9 @@ from raft_lab.course.progress.answers import remember
 from raft_lab.guard.checks_at_work import checking
 from raft_lab.guard.printing import FirstLines, printing_to, silence
 from raft_lab.guard.python_mistakes.remarks import remark_on_breakpoints
+
+if TYPE_CHECKING:
+    from raft_lab.sim.why.hop import Hop
 
 
 class _Interrupted(KeyboardInterrupt):
@@ -59,7 +62,7 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
                     verdict = Verdict(False, str(error))
             if not (verdict.passed or verdict.is_reminder or verdict.code):
                 sys.stdout.write(printed.getvalue())
-            return _with_a_run_on_demand(verdict, exercise, given[0])
+            return _with_a_cause_on_demand(verdict, exercise, given[0])
 
         # The answer is given by position or by keyword, and exercises have different names for it.
         given = [*arguments, *(value for name, value in options.items() if name != "seed")]
@@ -82,12 +85,18 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
     return cast(Check, checked)
 
 
-def _with_a_run_on_demand(verdict: Verdict, exercise: Any, answer: Any) -> Verdict:
+def _with_a_cause_on_demand(verdict: Verdict, exercise: Any, answer: Any) -> Verdict:
     """Let `Verdict.why` make the run that shows a mistake. Only a notebook has made it already."""
     can_be_repeated = verdict.failure_kind in (None, FailureKind.STEP_LIMIT)
     if verdict.passed or verdict.is_reminder or not (can_be_repeated and hasattr(exercise, "_run_for")):
         return verdict
-    return replace(verdict, _run_on_demand=functools.partial(exercise._run_for, verdict, answer))
+
+    def find_cause() -> "Hop | None":
+        from raft_lab.course.exercises.feedback.workbench import cause_of  # the grader never asks
+
+        return cause_of(verdict, exercise, answer)
+
+    return replace(verdict, _find_cause=find_cause)
 
 
 def _with_helpers(answer: Any, section: Section, judge: Callable[[], Verdict]) -> Verdict:

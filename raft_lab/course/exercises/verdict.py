@@ -101,7 +101,8 @@ class Verdict(Value):
     _way_out: str = field(default="", compare=False, kw_only=True)  # HTML with our answer, folded; see `way_out.py`
     _make_run: Callable[[Any], Cluster | None] | None = field(default=None, compare=False, kw_only=True)  # for a class
     _cluster: Cluster | None = field(default=None, compare=False, kw_only=True)  # see `feedback/workbench.py`
-    _run_on_demand: Callable[[], Cluster | None] | None = field(default=None, compare=False, kw_only=True)
+    _cause: "Hop | None" = field(default=None, compare=False, kw_only=True)  # what `why` returns for that run
+    _find_cause: "Callable[[], Hop | None] | None" = field(default=None, compare=False, kw_only=True)  # without a run
     _widget: object = field(default=None, compare=False, kw_only=True)  # shown if no workbench can show the run
     _repaired: Cluster | None = field(default=None, compare=False, kw_only=True)  # shown below a milestone's run
     _milestone: str = field(default="", compare=False, kw_only=True)  # what works now; see `own_raft/milestones.py`
@@ -127,16 +128,22 @@ class Verdict(Value):
 
         Raises:
             RaftLabError: the check has found no mistake, or no run of servers can show it.
+
+        Example:
+            >>> from raft_lab.course import LOG_IS_UP_TO_DATE
+            >>> class UpToDate(LOG_IS_UP_TO_DATE.base):
+            ...     def log_is_up_to_date(self, last_log_index, last_log_term):
+            ...         return last_log_index >= self.log.last_index
+            >>> LOG_IS_UP_TO_DATE.check(UpToDate).why().marks[0]
+            (3,)
         """
         if self.passed or self.is_reminder:
             raise RaftLabError("the check has found no mistake, so there is nothing to explain")
-        with silence():
-            cluster = self._cluster
-            if cluster is None and self._run_on_demand:
-                cluster = self._run_on_demand()
-        if cluster is None:
+        if self._cause is not None:
+            return self._cause
+        if self._find_cause is None or (cause := self._find_cause()) is None:
             raise RaftLabError("no run of servers shows this mistake. Print the verdict to see all that is known")
-        return cluster.why()
+        return cause
 
     def __bool__(self) -> bool:
         return self.passed
@@ -155,7 +162,7 @@ class Verdict(Value):
         return [
             self.headline,
             progress,
-            self._slip_in_words(),
+            self._slip_in_words() or self._cause,
             self.remark,
             self._in_the_file.notes,
             self.line,

@@ -178,15 +178,16 @@ class TimeTravel(Simulation):
     def why(self, server: str = "", field: str = "") -> "Hop":
         """Return the step and the line of code that last changed a server's field, up to the present step.
 
-        Without arguments, return those that first broke an invariant. To follow a value further, and across servers,
-        click it in `cluster.lab(show="code")`.
+        Without arguments, return which of your lines decided the step that differs from Raft, as the workbench does.
+        The result's `marks` has their numbers. If there are none, return the line that first broke an invariant. To
+        follow a value further, and across servers, click it in `cluster.lab(show="code")`.
 
         Args:
             server: the server's name.
             field: a field such as "commit_index", or a part of one, such as "log[3]" or "next_index[S2]".
 
         Raises:
-            RaftLabError: there is no such server or field, or no invariant is broken.
+            RaftLabError: there is no such server or field, or nothing has gone wrong.
 
         Example:
             >>> from raft_lab import Cluster
@@ -197,7 +198,7 @@ class TimeTravel(Simulation):
         """
         from raft_lab.sim.why.asking import asked_why  # only runs whose code is shown need this
 
-        return asked_why(self.now, self.violations, server, field)
+        return asked_why(self.now, server, field)
 
     def let_go(self, keep: int) -> bool:
         """Delete the oldest steps of a long run, but keep at least `keep`. Return whether any were deleted.

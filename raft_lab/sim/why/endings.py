@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 _FIELDS_OF = {
     "role": ("Leader Completeness", "Election Safety", "Elected by a Majority", "Role Moves"),
     "commit_index": ("Commit Rule", "A Quorum Has It", "State Machine Safety"),
-    "log": ("Committed Stays", "A Quorum Has It", "Log Matching", "Leader Append-Only"),
+    "log": ("Committed Stays", "A Quorum Has It", "Log Matching", "Log Terms", "Leader Append-Only"),
     "voted_for": ("One Vote", "Votes Stay"),
     "votes": ("Votes Are Real",),
     "match_index": ("Progress Is True", "Match Only Grows"),

@@ -2,7 +2,7 @@
 
 import ast
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any
 
@@ -96,8 +96,11 @@ def part_of(state: State, key: str, *, with_own: bool = True) -> object:
     """Return all that a state knows about a field, `with_own` also what Raft's own server would not keep."""
     found = _KEY.match(key)
     name, part = (found["name"], found["part"]) if found else (key, None)
+    own: tuple[object, ...] | None
     own = (state.extra.get(name), dict(state.extra.get(OWN_FIELDS, ())).get(name)) if with_own else None
     role: Any = state.role
+    if own and part is not None and name not in _OF_RAFT:
+        own = tuple(_item_of(each, part) for each in own)
     match name:
         case "log" if part is not None:
             index, log = int(part), state.log
@@ -111,6 +114,27 @@ def part_of(state: State, key: str, *, with_own: bool = True) -> object:
         case "leader_id":
             return isinstance(role, Follower), getattr(role, name, None), own
     return getattr(role, name, None), own
+
+
+def _item_of(field: object, part: str) -> tuple[object, ...]:
+    """Return the items of a user's field that a part such as the "1" of "rows[1]" names: one, or none."""
+    if isinstance(field, Mapping):
+        return tuple(item for key, item in field.items() if str(key) == part)
+    if isinstance(field, Sequence) and re.fullmatch(r"-?\d+", part):
+        return (field[int(part)],) if -len(field) <= int(part) < len(field) else ()
+    return () if field is None else (field,)  # its parts are unknown, so the whole stands for them
+
+
+def has_field(state: State, key: str) -> bool:
+    """Return whether a server has a field, or a part of one, in this state. Some belong to a role."""
+    found = _KEY.match(key)
+    name, part = (found["name"], found["part"]) if found else (key, None)
+    own = {**state.extra, **dict(state.extra.get(OWN_FIELDS, ()))}
+    if name in own and name != "log":
+        return part is None or bool(_item_of(own[name], part))
+    if name in ("next_index", "match_index"):
+        return isinstance(state.role, Leader) and part in (None, *state.role.progress)
+    return name != "votes" or hasattr(state.role, name)
 
 
 def why_sent(step: "Step", message: Message, field: str, delivery: "Step | None" = None) -> Hop:

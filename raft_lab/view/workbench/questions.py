@@ -3,11 +3,11 @@
 from collections.abc import Callable, Container
 from typing import NamedTuple
 
-from raft_lab.guard.tracing.trace import Call, Trace, Visit
+from raft_lab.guard.tracing.trace import Trace
 from raft_lab.sim import ActionRefused, Step, actions
-from raft_lab.sim.why.differences import call_that_lacks_a_line, why_different
 from raft_lab.sim.why.endings import why_broken, why_stuck
 from raft_lab.sim.why.hop import Hop
+from raft_lab.sim.why.in_a_run import why_different, why_wrong
 from raft_lab.sim.why.origins import why_field, why_sent, why_value
 from raft_lab.sim.why.stayed import why_stayed
 from raft_lab.view.payload import Json
@@ -56,6 +56,10 @@ def answer_to(question: Json, step: Step, trace: Trace, stall: Step | None, visi
     match question, step.action:
         case {"about": "ending"}, _:
             return _about_ending(step)
+        case {"about": "step"}, _:
+            return Answer(
+                why_different(step), "The lab cannot tell which line did this. Click a value to ask about it."
+            )
         case {"about": "field", "server": str(name), "key": str(key)}, _:
             return about_field(name, key, lambda: why_field(step, name, key))
         case {"about": "received", "key": str(key)}, actions.Deliver(message) if step.parent:
@@ -71,23 +75,10 @@ def answer_to(question: Json, step: Step, trace: Trace, stall: Step | None, visi
     raise ActionRefused(f"this picture does not work with this version of raft_lab: {question!r}"[:300])
 
 
-def code_behind_difference(step: Step, trace: Trace) -> Visit | Call | None:
-    """Return the student's line that makes a step differ from Raft's or, if no line stands out, their handler."""
-    visit = why_different(step)._visit
-    own = [each for each in trace.visits if each.call.function.is_students]
-    if not own or (visit and visit.call.function.is_students):
-        return visit
-    # Raft's own code has only acted on what the student's code gave it.
-    if visit and (earlier := [each for each in own if each.index < visit.index]):
-        return earlier[-1]
-    if (call := call_that_lacks_a_line(step)) and call.function.is_students:
-        return call
-    outermost = [each for each in own if not any(one.call.function.is_students for one in each.call.callers())]
-    return outermost[-1].call
-
-
 def _about_ending(step: Step) -> Answer:
-    """Lead to the first broken invariant or, if there is none, to the field that stands still."""
+    """Lead to the student's decision, or else to the first broken invariant, or to the field that stands still."""
+    if cause := why_wrong(step):
+        return Answer(cause)
     if broken := next((earlier for earlier in step.path() if earlier.violations), None):
         return Answer(why_broken(broken, broken.violations[0]))
     return Answer(why_stuck(step), "No single line has kept the run from going on. Click a value to ask about it.")

@@ -10,22 +10,23 @@ from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.errors import HandlerError
 from raft_lab.check.compare.departures import differing_steps
 from raft_lab.guard.tracing.trace import Trace
-from raft_lab.sim import Step, Transition, actions, step_notes
+from raft_lab.sim import Step, actions, step_notes
 from raft_lab.sim.traits import ServerTraits
+from raft_lab.sim.why.cause import FAILING, Cause
 from raft_lab.sim.why.hop import Hop
-from raft_lab.sim.why.steps import trace_of, trace_of_action
+from raft_lab.sim.why.in_a_run import failing_step, may_ask_raft, why_failing, why_wrong
+from raft_lab.sim.why.steps import trace_of
 from raft_lab.view.lab.encoding.frames import compress
 from raft_lab.view.lab.session import LabSession
 from raft_lab.view.payload import Json
 from raft_lab.view.workbench.functions import FunctionTable
 from raft_lab.view.workbench.line_search import LineSearch
-from raft_lab.view.workbench.questions import Answer, answer_to, code_behind_difference, place_of
+from raft_lab.view.workbench.questions import Answer, answer_to, place_of
 from raft_lab.view.workbench.step_code import encode_code
 
 SHORT_RUN = 120  # a workbench opens with the code of all steps if there are at most this many
 WINDOW = 12  # of a longer run, with the code of this many steps around the current one
 STEPS_IN_A_FILE = 600  # a web page has the code of at most this many
-FAILING = -2  # the number of the step that cannot happen, because its handler fails
 _COMPARED_AT_ONCE = 120  # steps, with Raft
 _NO_FINDING = step_notes.Finding()
 
@@ -73,21 +74,23 @@ class WorkbenchSession(LabSession):
     def _opening_code(self, short_run: int, window: int, ahead: int = 0) -> str:
         """Return the code of a short run, or else of some steps around the one that opens, as one chunk."""
         cluster, finding = self.cluster, self._finding
-        opens_at = finding.edit.now if finding.edit else finding.wrong_step
         steps = cluster.tape.steps
         if len(steps) <= short_run:
             self._compare_with_raft()
-        else:
+        end = cluster.now if finding is _NO_FINDING else self._end
+        is_blamed = bool(finding.wrong_step or finding.stall)
+        goes_wrong = is_blamed or self._differences or end.violations
+        cause = why_wrong(end) if goes_wrong and not finding.failing and cluster.driver is None else None
+        wrong_step = cause.step.id if cause and is_blamed else finding.wrong_step
+        opens_at = finding.edit.now if finding.edit else wrong_step
+        if len(steps) > short_run:
             middle = cluster.now.id if opens_at is None else opens_at
             first = max(cluster.tape.first, min(middle - window // 2, len(cluster.tape) - window))
             steps = [cluster.now, *steps[first - cluster.tape.first :][:window]]
         steps = [*steps, *cluster.foresee(min(ahead, window))]
-        notes: Json = {
-            "end": self._end.id,
-            "opens_at": opens_at,
-            "wrong_step": finding.wrong_step,
-            "stall": finding.stall,
-        }
+        notes: Json = {"end": self._end.id, "opens_at": opens_at, "wrong_step": wrong_step, "stall": finding.stall}
+        if cause:
+            notes["why"] = {"asked_at": end.id, "causes": self._encoded_causes(cause)}
         if edit := finding.edit:
             before = encode_code(edit.before, trace_of(edit.before), self._table)
             notes["edit"] = {**edit._asdict(), "before": before}
@@ -112,26 +115,18 @@ class WorkbenchSession(LabSession):
         """Return the code of some steps with the functions that the browser lacks, and count them as sent."""
         distinct = {step.id: step for step in steps}
         self._sent |= {number: _inputs_of(step) for number, step in distinct.items()}
-        news: Json = {"steps": [self._code_of(step) for step in distinct.values()]}
+        news: Json = {"steps": [encode_code(step, trace_of(step), self._table) for step in distinct.values()]}
         if self._failing:
             step, trace = self._failing
-            error = next((visit for visit in reversed(trace.visits) if visit.error), None)
-            last = error or next(reversed(trace.visits), None)
-            own = last.own() if last else None
-            marked = own.call if own and not error else own  # without an error, the last line may be right
             assert step.parent is not None
-            news["failing"] = {"after": step.parent.id, "code": encode_code(step, trace, self._table, marked)}
+            news["failing"] = {"after": step.parent.id, "code": encode_code(step, trace, self._table)}
+            if cause := why_failing(step, trace, self._finding.slip):
+                news["failing"]["causes"] = self._encoded_causes(cause)
         functions = self._table.encoded
         news["functions"] = {str(number): functions[number] for number in functions.keys() - self._sent_functions}
         self._sent_functions = set(functions)
         is_all_compared = self._compared >= len(self.cluster.tape) or self.cluster.driver is not None
         return news | {"differences": self._differences, "is_all_compared": is_all_compared}
-
-    def _code_of(self, step: Step) -> Json:
-        """Encode a step's code. If it differs from Raft's, mark the code that made its outcome."""
-        trace = trace_of(step)
-        differs = step.id in (self._finding.wrong_step, *(difference["step"] for difference in self._differences))
-        return encode_code(step, trace, self._table, code_behind_difference(step, trace) if differs else None)
 
     def _compare_with_raft(self) -> None:
         """Look for differences from Raft in some more steps."""
@@ -139,14 +134,12 @@ class WorkbenchSession(LabSession):
         first = max(self._compared, tape.first)
         self._compared = min(len(tape), first + _COMPARED_AT_ONCE)
         is_unfinished = ServerTraits(self.cluster.world.behaviour).is_unfinished  # right lines would get the blame
-        if len(self._differences) < _COMPARED_AT_ONCE and not is_unfinished:
+        if len(self._differences) < _COMPARED_AT_ONCE and not is_unfinished and may_ask_raft(self.cluster.now):
             found = differing_steps([tape[number] for number in range(first, self._compared)])
             self._differences = [*self._differences, *({"step": step.id, "words": words} for step, words in found)]
 
     def _note_failure(self, last: Step, action: actions.Action) -> None:
-        now = last.schedule.timing.local(action.actor, last.schedule.now_us)
-        trace, _ = trace_of_action(last.world, action, now)
-        self._failing = Step(FAILING, last, action, False, Transition(last.world), last.schedule), trace
+        self._failing = failing_step(last, action)
 
     # --- From the browser to the cluster ---
     def _change_cluster(self, request: Json, shown: Step) -> None:
@@ -198,9 +191,29 @@ class WorkbenchSession(LabSession):
         return self.cluster.tape[number], trace_of(self.cluster.tape[number])
 
     def _encoded(self, answer: Answer) -> Json:
+        if isinstance(answer.hop, Cause):
+            return {"causes": self._encoded_causes(answer.hop)}
         return (
             {"hop": self._encoded_hop(answer.hop), "other": answer.other} if answer.hop else {"remark": answer.remark}
         )
+
+    def _encoded_causes(self, first: Cause) -> list[Json]:
+        """Encode what each press of the blue button shows. So only the first press needs a kernel, or none does."""
+        return [self._encoded_cause(cause) for cause in (first, *first.others)]
+
+    def _encoded_cause(self, cause: Cause) -> Json:
+        visits = [line.visit for line in cause.lines]
+        calls = [cause.method] if cause.method else [visit.call for visit in visits]
+        return {
+            "headline": cause.headline,
+            "fact": cause.fact,
+            "code": encode_code(cause.step, cause.trace, self._table, next(iter(visits), cause.method), visits[1:]),
+            "marks": [
+                {"function": self._table.number_of(call.function), "line": number}
+                for call, number in zip(calls, cause.numbers, strict=False)
+            ],
+            "is_about_a_method": cause.method is not None,
+        }
 
     def _encoded_hop(self, hop: Hop) -> Json:
         step, trace = self._step_and_trace(hop.step.id)

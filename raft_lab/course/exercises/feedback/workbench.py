@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import Any, Protocol
 
 from raft_lab import Cluster, Server
-from raft_lab.base.errors import FailureKind
+from raft_lab.base.errors import FailureKind, RaftLabError
 from raft_lab.course.exercises.feedback.edits import fate_of, kept, note, replayed, with_the_edit
 from raft_lab.course.exercises.feedback.reached_lines import Unreached, unreached_in_words
 from raft_lab.course.exercises.verdict import Verdict
@@ -13,6 +13,8 @@ from raft_lab.course.own_raft.milestones import with_the_milestone
 from raft_lab.course.own_raft.sections import OF_THE_RAFT, section_of
 from raft_lab.course.progress.answers import memory, passed_answer
 from raft_lab.guard.printing import silence
+from raft_lab.sim.step_notes import PythonMistake
+from raft_lab.sim.why.hop import Hop
 
 _STILL_SAVED = "Later tasks still use your earlier answer, which has passed."
 
@@ -40,6 +42,7 @@ def with_a_workbench(verdict: Verdict, exercise: RunsInACluster, answer: Any, un
             if cluster is None:
                 return verdict
             if not (verdict.passed or verdict.is_reminder):
+                verdict = replace(verdict, _cause=_cause_in(cluster, verdict))
                 verdict = _after_a_failure(verdict, exercise, answer, cluster)
                 has_passed_before = section_of(exercise) and passed_answer(exercise)
                 return replace(verdict, _news=f"{verdict._news} {_STILL_SAVED}") if has_passed_before else verdict
@@ -49,6 +52,23 @@ def with_a_workbench(verdict: Verdict, exercise: RunsInACluster, answer: Any, un
             return replace(verdict, _cluster=cluster, _news=f"{verdict._news} {unreached_in_words(unreached)}".strip())
     except Exception:  # no answer, however odd, may lose its verdict over a picture
         return verdict
+
+
+def cause_of(verdict: Verdict, exercise: RunsInACluster, answer: Any) -> Hop | None:
+    """Make the run of a wrong answer, and return why it goes wrong; or None if no run shows that."""
+    with silence():
+        cluster = exercise._run_for(verdict, answer)
+        return None if cluster is None else _cause_in(cluster, verdict)
+
+
+def _cause_in(cluster: Cluster, verdict: Verdict) -> Hop | None:
+    """Note the line that the verdict points out, so that the workbench begins with the same one."""
+    if line := verdict._line_with_a_slip():
+        note(cluster, slip=PythonMistake(line.function, line.number, line.slip))
+    try:
+        return cluster.why()
+    except RaftLabError:  # nothing in this run is known to be wrong
+        return None
 
 
 def _on_the_own_raft(verdict: Verdict, exercise: Any, answer: Any, unreached: Unreached) -> Verdict:

@@ -1,4 +1,4 @@
-/** What the workbench shows besides the lab's step: a trail of answers, a line that was found, or a failing handler. */
+/** What the workbench shows besides the lab's step: a cause, a trail, a line that was found, or a failing handler. */
 
 import { fill, make, setData } from "../common/dom.js";
 import { listenTo } from "../common/model.js";
@@ -20,7 +20,12 @@ export class Bench {
    * @type {Hop | undefined}
    */
   #found;
-  /** The step that the trail, the found line and the remark belong to. */
+  /**
+   * The causes for which the reader has asked, and the one on screen.
+   * @type {{causes: Cause[], place: number} | undefined}
+   */
+  #asked;
+  /** The step that the trail, the found line, the causes and the remark belong to. */
   #stepId = NO_STEP;
   /** What the strip says in place of its instruction, or "". */
   remark = "";
@@ -78,6 +83,27 @@ export class Bench {
     return this.trail?.stops.at(-1)?.hop ?? this.#found;
   }
 
+  /**
+   * Python's answers to "Why?" and to each "Why else?". The step of a run's first cause shows it without a question.
+   * @returns {Cause[]}
+   */
+  get causes() {
+    if (this.hop) return [];
+    if (this.#asked) return this.#asked.causes;
+    if (this.showsFailure) return this.book.failing?.causes ?? [];
+    const causes = this.book.notes.why?.causes ?? [];
+    return causes[0]?.code.step === this.session.cursor && !this.edit ? causes : [];
+  }
+
+  /** @returns {Cause | undefined} */
+  get cause() {
+    return this.causes[this.#asked?.place ?? 0];
+  }
+
+  get hasAsked() {
+    return this.#asked !== undefined;
+  }
+
   /** Is the code that of an early step of a long run, while the servers are not yet? */
   get isLoading() {
     return this.hop !== undefined && this.stepOf(this.hop) !== this.session.cursor;
@@ -94,13 +120,14 @@ export class Bench {
 
   /** @returns {StepCode | undefined} */
   get code() {
-    return this.hop?.code ?? (this.showsFailure ? this.book.failing?.code : this.book.codeOf(this.session.cursor));
+    const answer = this.hop ?? this.cause;
+    return answer?.code ?? (this.showsFailure ? this.book.failing?.code : this.book.codeOf(this.session.cursor));
   }
 
   /** The step before an edit, if the step on screen is to be compared with it. */
   get edit() {
     const { edit } = this.book.notes;
-    return edit?.now === this.session.cursor && !this.hop && !this.showsFailure ? edit : undefined;
+    return edit?.now === this.session.cursor && !this.hop && !this.#asked && !this.showsFailure ? edit : undefined;
   }
 
   /** Note which step the lab shows. At another step, the trail ends. */
@@ -114,7 +141,7 @@ export class Bench {
   }
 
   #forget() {
-    this.trail = this.#found = undefined;
+    this.trail = this.#found = this.#asked = undefined;
     this.remark = "";
   }
 
@@ -151,7 +178,7 @@ export class Bench {
 
   /**
    * Return the step that is on screen together with an answer. A handler that fails has no step of its own.
-   * @param {Hop} hop
+   * @param {Hop | Cause} answer
    */
   stepOf({ code }) {
     return code.step < 0 ? this.book.failing?.after ?? this.session.cursor : code.step;
@@ -166,6 +193,14 @@ export class Bench {
       this.#repaint();
     }
     this.goTo(this.stepOf(hop), () => this.trail = trail);
+  }
+
+  /**
+   * @param {Cause[]} causes
+   * @param {number} place
+   */
+  showCause(causes, place) {
+    this.goTo(this.stepOf(causes[place]), () => this.#asked = { causes, place });
   }
 
   /** @param {number} count how many answers to keep */
@@ -220,6 +255,9 @@ export class Bench {
   /** @type {AskWhy} */
   askWhy = (question, words) => {
     const isEnding = question.about === "ending";
+    const { why } = this.book.notes;
+    const isAnswered = why && (why.asked_at === this.session.cursor || this.session.isReadOnly);
+    if (isEnding && isAnswered) return this.showCause(why.causes, 0);
     const newTrail = { start: words, isHarm: isEnding, origin: this.session.cursor, stops: [] };
     const step = isEnding ? this.session.cursor : this.code?.step ?? this.session.cursor;
     this.#extend(isEnding ? newTrail : this.trail ?? newTrail, { step, ...question });
@@ -238,7 +276,8 @@ export class Bench {
    */
   #extend(trail, question) {
     const visited = trail.stops.map(({ hop }) => hop.place);
-    this.#ask({ do: "why", question, visited }, ({ hop, other, remark = "" }) => {
+    this.#ask({ do: "why", question, visited }, ({ hop, causes, other, remark = "" }) => {
+      if (causes) return this.showCause(causes, 0);
       if (!hop) return this.#say(remark.replaceAll("`", ""));
       if (hop.code.step === 0) return this.#say(`${hop.words.replaceAll("`", "")}.`); // no step has set it
       this.#showTrail({ ...trail, stops: [...trail.stops, { hop, question, other }] });

@@ -1,4 +1,4 @@
-/** The workbench's words: what the strip asks for, and the trail as a sentence. They state only facts of the run. */
+/** The workbench's words: what the strip asks for, and Python's answers to "Why?". Python decides what is marked. */
 
 import { markup } from "../common/dom.js";
 import { sentencesOf } from "../run/key_steps.js";
@@ -10,6 +10,8 @@ import { markedLineOf } from "./folding.js";
 const OTHER_QUESTIONS = { set: "Where was it set?", stayed: "Why has it stayed?" };
 /** In a longer trail, only the first answer and the last two have their words. */
 const LONGEST_WHOLE_TRAIL = 3;
+/** In the sentence of a cause, these stand for its marks. */
+const BADGES = ["①", "②", "③"];
 
 /**
  * Return what has gone wrong at the step on screen, as the beginning of a sentence, and its stamp.
@@ -39,7 +41,8 @@ export function stripOf(bench, usual) {
     return { tag: "Workbench", words: bench.remark, main };
   }
   const strip = taskOf(bench, usual);
-  return { ...strip, words: bench.remark || strip.words, controls: [strip.controls, differenceButtonPart(bench)] };
+  const controls = [strip.controls, strip.tag !== "Why?" || bench.trail ? differenceButtonPart(bench) : undefined];
+  return { ...strip, words: bench.remark || strip.words, controls };
 }
 
 /**
@@ -48,58 +51,85 @@ export function stripOf(bench, usual) {
  * @returns {Strip}
  */
 function taskOf(bench, usual) {
-  const { session, book: { notes, functions }, lab, trail } = bench;
+  const { session, book: { notes, differences }, lab, trail, cause } = bench;
   const tag = "Workbench";
-  const edit = editMove(bench);
-  const marked = bench.code?.blocks.find((block) => block.is_marked);
-  const question = marked && !functions[marked.function].file &&
-    (markedLineOf(marked) ? "Is the marked line right?" : "Is a line wrong or missing in the marked method?");
-  if (trail) {
-    const main = edit ?? { label: "Start again", press: () => bench.shortenTrail(0), isQuiet: true };
-    const place = marked ? "The marked code is Raft’s own" : "No line did this";
-    const lead = question || `${place}${edit && marked ? ", but yours also ran" : ""}.`;
-    return { tag: "Why?", words: `*${lead}* Click a value to ask why.`, main };
-  }
-  if (bench.showsFailure) return { tag, words: "*Your handler fails here.* Click a value to ask why.", main: edit };
+  if (trail) return trailStripOf(bench);
+  if (cause && (bench.showsFailure || bench.hasAsked)) return causeStripOf(bench, cause);
+  if (bench.showsFailure) return { tag, words: "*A handler fails here.* Click a value to ask why." };
   const hasOtherTask = lab.tour.strip || lab.prediction.text || lab.model.get("progress")?.task;
   if (hasOtherTask || lab.narrator.action || session.playing) return hasOtherTask ? usual : { ...usual, tag };
-  const toTheEnd = { label: "See how it ends", press: () => bench.goTo(notes.end) };
+  if (cause) return causeStripOf(bench, cause);
   if (bench.edit) {
     const words = "*Compare the two outcomes.* This is the first step that your edit changes.";
-    return { tag: "The same run again", words, main: session.cursor < notes.end ? toTheEnd : usual.main };
+    return { tag: "The same run again", words, main: session.cursor < notes.end ? toTheEnd(bench) : usual.main };
   }
   const ending = endingOf(bench);
-  // A stall's "Why?" would lead away from the code that differs from Raft.
-  if (question && edit && !bench.hop && (!ending || ending.isStall)) {
-    const controls = session.cursor === notes.wrong_step && session.cursor < notes.end &&
-      markup`<button class="rl-button rl-wb-differs" click=${toTheEnd.press}>${toTheEnd.label}</button>`;
-    return { tag, words: `*${question}* Click a value to ask why.`, main: edit, controls };
-  }
   if (ending) {
     const main = { label: "Why?", press: () => bench.askWhy({ about: "ending" }, ending.words) };
     return { tag, words: "*Find the line that did this.* Click a value to ask why.", main };
   }
-  if (session.cursor === notes.wrong_step && !bench.hop) {
-    const words = "*The check has found a mistake in this step.* Click a value to ask why.";
-    return { tag, words, main: session.cursor < notes.end ? toTheEnd : edit ?? usual.main };
+  const isWrong = session.cursor === notes.wrong_step;
+  const hasOwnCode = bench.code?.blocks.some((block) => !bench.book.functions[block.function].file);
+  if (!bench.hop && hasOwnCode && (isWrong || differences.some(({ step }) => step === session.cursor))) {
+    const words = isWrong ? "The check has found a mistake in this step." : "This step differs from Raft.";
+    const main = { label: "Why?", press: () => bench.askWhy({ about: "step" }, words) };
+    return { tag, words: `*${words}* Click a value to ask why.`, main };
   }
   const main = bench.isBeforeFailure ? { label: "Step", press: () => bench.showFailure(true) } : usual.main;
   return { tag, words: "*Step through it.* Click a line to run to it, or a value to ask why.", main };
 }
 
+/** @param {Bench} bench */
+function toTheEnd(bench) {
+  return { label: "See how it ends", press: () => bench.goTo(bench.book.notes.end) };
+}
+
 /**
- * Return the button that opens the marked line in its cell. Without a marked line, it opens the student's handler.
+ * Put the sentences of a cause beside the button that leads to the next one.
  * @param {Bench} bench
+ * @param {Cause} cause
+ * @returns {Strip}
  */
-function editMove(bench) {
-  const { code, book: { functions } } = bench;
-  const own = code?.blocks.filter((block) => !functions[block.function].file) ?? [];
-  const block = own.find((each) => each.is_marked) ?? own[0];
-  const source = block && functions[block.function];
-  if (!block || !source?.rows.length) return undefined;
-  const line = markedLineOf(block);
-  const label = line ? `Edit line ${line}` : "Edit your code";
-  return { label, press: () => bench.openInCell(source, line || source.rows[0].number) };
+function causeStripOf(bench, cause) {
+  const { causes, book: { functions, notes }, session } = bench;
+  const { headline, fact, marks, is_about_a_method } = cause;
+  const words = markup`<b>${withCode(headline)}</b>${" "}${withCode(fact)}`;
+  let label = marks.length > 1 ? "Edit these lines" : `Edit line ${marks[0]?.line}`;
+  if (is_about_a_method) label = "Edit this method";
+  const edit = marks.length > 0 &&
+    { label, press: () => bench.openInCell(functions[marks[0].function], marks[0].line) };
+  const next = (causes.indexOf(cause) + 1) % causes.length;
+  const onward = causes.length > 1 &&
+    { label: next ? "Why else?" : "Start again", isQuiet: !next, press: () => bench.showCause(causes, next) };
+  const ending = toTheEnd(bench);
+  const controls = session.cursor === notes.wrong_step && session.cursor < notes.end && !bench.showsFailure &&
+    markup`<button class="rl-button rl-wb-differs" click=${ending.press}>${ending.label}</button>`;
+  return {
+    tag: "Why?",
+    words,
+    main: onward || edit,
+    choices: onward && edit ? [{ ...edit, isQuiet: true }] : [],
+    controls,
+  };
+}
+
+/**
+ * Say whose line a trail has reached, and offer to edit it.
+ * @param {Bench} bench
+ * @returns {Strip}
+ */
+function trailStripOf(bench) {
+  const marked = bench.code?.blocks.find((block) => block.is_marked);
+  const source = marked && bench.book.functions[marked.function];
+  const line = markedLineOf(marked);
+  if (source && !source.file && line) {
+    const main = { label: `Edit line ${line}`, press: () => bench.openInCell(source, line) };
+    return { tag: "Why?", words: "*Is the marked line right?* Click a value to ask why.", main };
+  }
+  const main = { label: "Start again", press: () => bench.shortenTrail(0), isQuiet: true };
+  let place = "No line did this";
+  if (source) place = source.file ? "The marked code is Raft’s own" : "The marked code is yours";
+  return { tag: "Why?", words: `*${place}.* Click a value to ask why.`, main };
 }
 
 /** @param {Bench} bench */
@@ -160,5 +190,12 @@ function failurePart({ actor, blocks }) {
 
 /** @param {string} words with code between backticks */
 function withCode(words) {
-  return words.split("`").map((piece, place) => (place % 2 ? markup`<code>${piece}</code>` : piece));
+  return words.split("`").map((piece, place) => (place % 2 ? markup`<code>${piece}</code>` : withBadges(piece)));
+}
+
+/** @param {string} words */
+function withBadges(words) {
+  return words.split(new RegExp(`(${BADGES.join("|")})`)).map((piece) => {
+    return BADGES.includes(piece) ? markup`<span class="rl-wb-badge">${BADGES.indexOf(piece) + 1}</span>` : piece;
+  });
 }

@@ -108,7 +108,7 @@ function headPart(listing, { setOpen, bench, columns }) {
     notePart(words)
   );
   return plainRowPart({
-    count: isMarked && bench.trail ? badgePart(bench.trail) : rows.length > 0 && (isOpen ? "▾" : "▸"),
+    count: isMarked && bench.trail ? badgePart(bench.trail.stops.length) : rows.length > 0 && (isOpen ? "▾" : "▸"),
     number: isOpen && rows[0].number,
     content: markup`<div class="rl-wb-text">${tag}${code}${notes}</div>`,
     press: rows.length > 0 && (() => setOpen(listing, !isOpen)),
@@ -165,7 +165,9 @@ function rowPart({ id, source, block, skipped, version, added }, row, { bench, c
     </div>
     ${statement > 0 && !isOld && markup`<span class="rl-wb-go" aria-hidden="true">Run to this line</span>`}`;
   const isNew = added?.has(number);
-  const badge = isFirst && line?.mark === "marked" && bench.trail && badgePart(bench.trail);
+  const place = bench.cause?.marks.findIndex((mark) => mark.function === id && mark.line === number) ?? -1;
+  const count = isFirst && line?.mark === "marked" && bench.trail ? bench.trail.stops.length : place + 1;
+  const badge = count > 0 && badgePart(count);
   return plainRowPart({
     count: badge || (isNew ? markup`<b>${isOld ? "−" : "+"}</b>` : times !== undefined && `${times}×`),
     number,
@@ -190,9 +192,9 @@ function indentOf(row, head) {
   return Math.max(0, row.text.search(/\S/) - head.text.search(/\S/) - 2); // that leaves room for 100 characters
 }
 
-/** @param {Trail} trail */
-function badgePart({ stops }) {
-  return markup`<span class="rl-wb-badge">${stops.length}</span>`;
+/** @param {number} count */
+function badgePart(count) {
+  return markup`<span class="rl-wb-badge">${count}</span>`;
 }
 
 /**

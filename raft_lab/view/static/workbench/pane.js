@@ -117,7 +117,7 @@ export class Pane {
   /** @param {StepCode} code */
   #remarksOf({ obstacle, step }) {
     const difference = this.bench.book.differences.find((each) => each.step === step);
-    const isAsked = difference && !this.bench.trail && !this.bench.edit;
+    const isAsked = difference && !this.bench.trail && !this.bench.edit && !this.bench.cause;
     return [obstacle, isAsked ? `Unlike in Raft, ${difference.words}` : ""].filter(Boolean);
   }
 

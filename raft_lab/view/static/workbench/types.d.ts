@@ -70,6 +70,8 @@ interface RunNotes {
   opens_at: number | null;
   wrong_step: number | null;
   stall: string;
+  /** The answer to "Why?" at the step `asked_at`, if the run goes wrong in the student's code. */
+  why?: { asked_at: number; causes: Cause[] };
   edit?: { before: StepCode; now: number; ending_before: string; ending_now: string };
 }
 
@@ -82,7 +84,7 @@ interface CodeNews {
   differences: { step: number; words: string }[];
   is_all_compared: boolean;
   /** The code of a step that cannot happen, because its handler fails. */
-  failing?: { after: number; code: StepCode };
+  failing?: { after: number; code: StepCode; causes?: Cause[] };
   notes?: RunNotes;
 }
 
@@ -90,7 +92,7 @@ interface CodeNews {
 type WhyQuestion =
   & { how?: "set" | "stayed"; step?: number }
   & (
-    | { about: "ending" }
+    | { about: "ending" | "step" }
     | { about: "field"; server: string; key: string }
     | { about: "received"; key: string }
     | { about: "sent"; place: number; key: string }
@@ -100,9 +102,19 @@ type WhyQuestion =
 /** A place in the run. `words` have `code` between backticks, and `skipped` is the line that did not run. */
 type Hop = { words: string; place: string; code: StepCode; skipped?: { function: number; line: number } };
 
-/** The kernel's answer: a hop, a remark about why there is none, or the progress of a search. */
+/** What one press of the blue button shows. In `fact`, ①, ② and ③ stand for the `marks`. */
+interface Cause {
+  headline: string;
+  fact: string;
+  code: StepCode;
+  marks: { function: number; line: number }[];
+  is_about_a_method: boolean;
+}
+
+/** The kernel's answer: causes, a hop, a remark about why there is none, or the progress of a search. */
 interface BenchAnswer {
   ticket: string;
+  causes?: Cause[];
   hop?: Hop;
   remark?: string;
   /** The other question that one can ask about a field. */
