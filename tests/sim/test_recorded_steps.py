@@ -291,12 +291,13 @@ def test_a_table_stops_being_harmless_when_it_gets_a_list():
 
 
 @pytest.mark.slow
-def test_no_look_runs_a_handler_that_counts():
+def test_no_look_runs_a_handler_that_counts(tmp_path):
     cluster = timed_out("SEEN.append(self.id)\nsuper().on_election_timeout()", "SEEN = []")
     for message in cluster.messages:
         cluster.drop(message)
 
-    str(cluster.history[1].lines), cluster.why("S1", "current_term"), cluster.foresee(20), cluster.lab(show="code")
+    str(cluster.history[1].lines), cluster.why("S1", "current_term"), cluster.foresee(20)
+    cluster.lab(show="code").save_html(tmp_path / "lab.html")
 
     assert globals_of(cluster)["SEEN"] == ["S1"]
 
@@ -323,6 +324,15 @@ def test_a_step_of_a_check_or_a_search_is_repeated_and_says_so(context):
 
     assert recording_of(cluster.now) is None
     assert (cluster.now.lines.obstacle, values_in("= 4", cluster)) == (REPEATED, "→ self.current_term = 4")
+
+
+def test_a_step_of_a_loaded_file_is_repeated_and_says_so(tmp_path):
+    cluster = timed_out("self.current_term = 4")
+    cluster.save(tmp_path / "run.json")
+
+    loaded = Cluster.load(tmp_path / "run.json", cluster.world.behaviour)
+
+    assert (loaded.now.lines, loaded.now.lines.obstacle) == (cluster.now.lines, REPEATED)
 
 
 def test_a_served_cluster_records_nothing():
