@@ -18,6 +18,7 @@ from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.feedback.edits import finding_of
 from raft_lab.guard.tracing import recording
 from raft_lab.sim import Cluster
+from view.test_workbench import Browser
 
 pytestmark = pytest.mark.slow
 
@@ -51,6 +52,15 @@ def test_a_harmful_run_marks_the_wrong_step_and_replaces_the_listing(check):
     assert "raft-listing" not in verdict._appendix()
     assert "The lines that ran" in str(verdict)
     assert verdict.summary == verdict_on("up-to-date", "return True").summary
+
+
+def test_the_verdict_and_its_workbench_give_the_same_answer(check):
+    verdict = check("up-to-date", "is_long = last_log_index >= self.log.last_index\nreturn is_long")
+    answer, notes = verdict.why(), Browser(verdict._cluster).opening["notes"]
+    assert answer.line.startswith("is_long =")
+    assert str(answer) in str(verdict)
+    assert notes["opens_at"] == answer.step.id == verdict.difference.step_number
+    assert [tuple(mark["line"] for mark in cause["marks"]) for cause in notes["why"]["causes"]] == answer.marks
 
 
 def test_an_error_stops_before_its_action(check):

@@ -241,6 +241,26 @@ def test_a_switch_that_makes_a_loop_endless_is_given_up():
     assert 11 in after_a_vote(VOTER.replace("is_free = self.voted_for in (None, m.src)", loop)).why().marks[0]
 
 
+def test_a_switch_that_leaves_an_unreadable_state_is_given_up():
+    cell = VOTER.replace("self.role.votes | {m.src}", "self.role.votes | {m.src, m.dst, 'S3'}")
+    cluster = Cluster(5, server=class_in(cell))
+    cluster.timeout("S1")
+    cluster.deliver("S1", "S2")
+    cluster.deliver("S2", "S1")
+
+    assert 25 in cluster.why().marks[0]
+
+
+def test_a_page_is_not_told_that_its_role_has_set_its_votes():
+    cluster = Cluster(5, server=edited_page(("self.votes = {self.id}", "self.votes.add(self.id)")))
+    cluster.timeout("S1")
+    cluster.deliver("S1", "S2")
+    cluster.deliver("S2", "S1")
+    cluster.timeout("S1")
+
+    assert cluster.why().line == "def on_election_timeout(self):"
+
+
 def test_asking_prints_nothing(capsys):
     cluster = after_a_vote(VOTER.replace("is_free = self.voted_for in (None, m.src)", "is_free = bool(print('hi'))"))
     capsys.readouterr()

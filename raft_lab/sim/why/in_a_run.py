@@ -5,6 +5,7 @@ from dataclasses import replace
 from itertools import islice
 
 from raft_lab.base.authorship import is_all_ours
+from raft_lab.base.garbage import seldom_collecting
 from raft_lab.guard.checks_at_work import is_checking
 from raft_lab.guard.side_effects import changes_only_its_server
 from raft_lab.guard.tracing.trace import Trace, Visit
@@ -27,6 +28,7 @@ _MAX_COMPARED = 150  # steps before the harm
 _MAX_TRIED = 6  # of the steps that differ, in search of one with the student's code
 
 
+@seldom_collecting()
 def why_wrong(end: Step) -> Cause | None:
     """Return the student's decision that made the run up to a step go wrong, or None if none is known."""
     run = end.path()
@@ -41,6 +43,7 @@ def why_wrong(end: Step) -> Cause | None:
     return None
 
 
+@seldom_collecting()
 def why_different(step: Step) -> Cause | None:
     """Return the student's decision that makes one step differ from Raft's, or None if there is none."""
     comparison = _compared(step)
@@ -102,7 +105,7 @@ def _causes_of(comparison: Comparison) -> list[Cause]:
     step = comparison.step
     causes = causes_in(comparison, may_repeat=_may_repeat(step))
     if not causes and isinstance(step.action, Crash) and comparison.own.claims:
-        fact = "No line of yours runs in a crash. What survives it is what the server keeps on its disk."
+        fact = "In a crash, a server keeps only what it has on its disk."
         return [Cause(step, sentences.what_happened(comparison), fact=fact, trace=trace_of(step))]
     if earlier := next(_in_earlier_steps(causes[:2], comparison.server), None):
         causes.insert(2 if ServerTraits(step.world.behaviour).is_page else 1, earlier)

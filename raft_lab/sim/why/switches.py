@@ -23,6 +23,7 @@ from raft_lab.sim.world import Transition
 
 MAX_WORK = 50_000  # reports, for all trials of one step
 _WORK_OF_THE_ENGINE = 250  # what a trial costs besides its reports
+_WORK_OF_AN_ERROR = 1000  # the same, if the guard has to explain an error
 _MAX_ROUNDS = 6  # of one condition, that are flipped one by one
 _MAX_GAPS = 3
 _MAX_MEMBERS = 7
@@ -140,7 +141,7 @@ def repairs_of(comparison: Comparison) -> list[Repair] | None:
             if work + census.reports > MAX_WORK:
                 break
             effect = effect_with(switched := _Switched(switch, max_reports=4 * census.reports + 200))
-            work += switched.reports + _WORK_OF_THE_ENGINE
+            work += switched.reports + (_WORK_OF_THE_ENGINE if effect else _WORK_OF_AN_ERROR)
             with suppress(Exception):  # a switch can leave values that no claim can read, such as a vote from None
                 if effect and effect != again and (repair := _as_a_repair(switch, effect, comparison)):
                     repairs.append(repair)
