@@ -59,7 +59,8 @@ class Edit:
         if isinstance(hop, Cause) and hop.method:
             return self._lacks_a_line(hop.method.function)
         if isinstance(hop, Cause):
-            return any(self.is_reached_by(Hop(hop.step, "", line.visit)) for line in hop.lines)
+            is_changed = not self.changed.isdisjoint(hop.numbers)
+            return is_changed or any(self.is_reached_by(Hop(hop.step, "", line.visit)) for line in hop.lines)
         if hop._visit is None:
             return False
         marked = [visit for visit in (hop._visit, *hop._visit.guards()) if visit.call.function.is_students]
