@@ -38,6 +38,7 @@ class Finding(NamedTuple):
         edit: if the run is an earlier failing one on the edited code, where the two first differ.
         subject: the names of the methods that the student has just written. They stay open if room is short.
         slip: the mistake in Python that the verdict points out, or None.
+        opens_at: the number of the step to show first if none is wrong, or None for the cluster's present step.
     """
 
     wrong_step: int | None = None
@@ -47,6 +48,7 @@ class Finding(NamedTuple):
     edit: Edit | None = None
     subject: tuple[str, ...] = ()
     slip: PythonMistake | None = None
+    opens_at: int | None = None
 
 
 class PythonMistake(NamedTuple):

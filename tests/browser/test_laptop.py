@@ -69,17 +69,16 @@ def test_each_kind_of_output_ends_at_the_lower_edge_and_a_verdict_appears_once(p
     outputs = IMPORTS + "cluster.lab()", "print(cluster)", "cluster['S1']", "course.course_map('01', part=1)", VERDICT
     notebook = Notebook(page, jupyter, write_notebook(jupyter.scratch, LONG_CELL, *outputs, LONG_CELL))
     for name, cell, widget in notebook.run_one_by_one():
-        if name == f"cell-{len(outputs)}":  # a verdict and its workbench are too high together, so the verdict counts
-            expect(cell.locator(".rl-wb-code")).to_be_in_viewport()
-            expect(cell.locator(".raft-verdict")).to_be_in_viewport(ratio=0.99)
-            continue
         if widget:
             await_fit(widget, name)
         await_output_at_lower_edge(cell, name)
 
     cell = notebook.cell(f"cell-{len(outputs)}")
-    expect(cell.get_by_text("✗")).to_have_count(1)
-    rule = cell.locator(".raft-verdict details").first
+    expect(cell.get_by_text("✗").filter(visible=True)).to_have_count(1)
+    cell.locator(".rl-wb-marked button.rl-wb-value").first.click()
+    for part in (".rl-verdict", ".rl-strip .rl-wb-trail", ".rl-band"):
+        expect(cell.locator(part)).to_be_in_viewport(ratio=0.99)
+    rule = cell.locator(".rl-verdict details").first
     rule.locator("summary").click()
     expect(rule).to_contain_text("its own term", use_inner_text=True)
 

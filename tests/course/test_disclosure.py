@@ -13,6 +13,7 @@ from raft_lab import Cluster, Server, as_server, one_page
 from raft_lab.course.capstone.stages import STAGES, names_up_to
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.declarations.nbgrader_cells import with_nbgrader_cells
+from raft_lab.course.exercises.feedback.outputs import appendix_of
 from raft_lab.guard.tracing.disclosure import ANSWERS, NO_ANSWERS_FILE, NO_ANSWERS_VARIABLE, Disclosure, disclosure_of
 
 pytestmark = pytest.mark.slow
@@ -100,8 +101,8 @@ def test_an_assignment_has_none_of_their_text_in_lines_why_a_widget_or_a_saved_o
     with new_kernel(home) as kernel:
         kernel.run(filled_in(UP_TO_DATE, "return True"))
         verdict = kernel.shell.user_ns["_"]
-        texts = [kernel.text, verdict._content(), verdict._appendix()]
-        clusters = [verdict._cluster, Cluster(3), Cluster(3, server=as_server(one_page.Raft))]
+        texts = [kernel.text, verdict._content(), appendix_of(verdict)]
+        clusters = [verdict._shown.cluster, Cluster(3), Cluster(3, server=as_server(one_page.Raft))]
         for cluster in clusters[1:]:
             cluster.run_until(leader=True)
             cluster.run_until(cluster.propose("set x 1"))

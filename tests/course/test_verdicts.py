@@ -12,7 +12,7 @@ from raft_lab.course import INSTALL_SNAPSHOT, LOG_IS_UP_TO_DATE
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.feedback import harms
-from raft_lab.course.exercises.feedback.card import card_of
+from raft_lab.course.exercises.feedback.card import card_of, marked_up
 from raft_lab.course.exercises.function import FunctionExercise, with_rule
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.sim.actions import Propose
@@ -35,8 +35,8 @@ def unfolded_text(verdict):
 
 @pytest.mark.parametrize("milestone", ["", "A leader is elected."])
 def test_a_passed_verdict_says_what_it_has_earned(milestone):
-    assert "earned 5 points." in unfolded_text(Verdict(True, "Right.", points=5.0, _milestone=milestone))
-    assert "earned" not in unfolded_text(Verdict(True, "Right.", _milestone=milestone))
+    assert "earned 5 points." in unfolded_text(Verdict(True, "Right.", points=5.0)._showing(milestone=milestone))
+    assert "earned" not in unfolded_text(Verdict(True, "Right.")._showing(milestone=milestone))
 
 
 @pytest.mark.sample(5)
@@ -172,3 +172,17 @@ def test_a_safe_answer_that_differs_from_ours_gets_all_points(exercise, answer):
     verdict = exercise.check(answer)
     assert (verdict.passed, verdict.points) == (True, exercise.points), verdict
     assert not verdict.remark
+
+
+@pytest.mark.parametrize(
+    ("sentence", "code"),
+    [
+        ("Call {} first.", "self.log.term_at(index - 1)"),
+        ("Then {} is too high.", "next_index[peer]"),
+        ("It has “{}” in line 3.", "self.voted_for = m.src"),
+        ("It counts {}, and stops.", "len(self.votes)"),
+        ("It sets {} (as in Raft).", "commit_index"),
+    ],
+)
+def test_quoted_code_has_the_code_font_from_end_to_end(sentence, code):
+    assert marked_up(sentence.format(code)) == sentence.format(f'<span class="rl-verdict-code">{code}</span>')

@@ -29,7 +29,7 @@ MISTAKES = ["return True, token", "return False, seen", "return token > 1, token
 def offer_after(kernel, cell):
     """Run a cell with a check, and return the text of the folded answer below its verdict, or ''."""
     kernel.run(cell)
-    html = kernel.shell.user_ns["_"]._appendix()
+    html = kernel.shell.user_ns["_"]._shown.way_out
     return unescape(re.sub("<.*?>", "", html[html.find("<details") :])) if "<details" in html else ""
 
 

@@ -15,7 +15,10 @@ from raft_lab.check.fuzz.recovery.liveness import PROGRESS, recover
 from raft_lab.check.fuzz.recovery.standstill import explain_standstill
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.course.declarations.graded import GRADED
+from raft_lab.course.exercises.feedback.card import card_of
 from raft_lab.course.exercises.feedback.edits import finding_of
+from raft_lab.course.exercises.feedback.outputs import appendix_of, display_verdict
+from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.guard.tracing import recording
 from raft_lab.sim import Cluster
 from view.test_workbench import Browser
@@ -43,13 +46,13 @@ def check(tmp_path):
 
 
 def lines_in(verdict, number):
-    return str(verdict._cluster.tape[number].lines)
+    return str(verdict._shown.cluster.tape[number].lines)
 
 
 def test_a_harmful_run_marks_the_wrong_step_and_replaces_the_listing(check):
     verdict = check("up-to-date", "return True")
-    assert "return True" in lines_in(verdict, finding_of(verdict._cluster).wrong_step)
-    assert "raft-listing" not in verdict._appendix()
+    assert "return True" in lines_in(verdict, finding_of(verdict._shown.cluster).wrong_step)
+    assert "raft-listing" not in appendix_of(verdict)
     assert "The lines that ran" in str(verdict)
     assert verdict.summary == verdict_on("up-to-date", "return True").summary
 
@@ -65,12 +68,12 @@ def test_the_verdict_and_its_workbench_give_the_same_answer(check):
 
 def test_an_error_stops_before_its_action(check):
     verdict = check("up-to-date", "return self.nothing")
-    assert finding_of(verdict._cluster).failing.message in verdict._cluster.messages
+    assert finding_of(verdict._shown.cluster).failing.message in verdict._shown.cluster.messages
 
 
 def test_a_case_without_harm_gets_a_run_that_raises_no_false_alarm(check):
     verdict = check("leave-joint", WRONG["leave-joint"]["a removed leader goes too soon"])
-    cluster = verdict._cluster
+    cluster = verdict._shown.cluster
     assert verdict.summary == "Your code gives up leadership before the configuration without S1 is committed."
     assert cluster.tape.start.world.servers["S1"] == verdict.difference.step.state
     assert [cluster[name].log.last_index for name in ("S2", "S3")] == [2, 2]
@@ -79,7 +82,7 @@ def test_a_case_without_harm_gets_a_run_that_raises_no_false_alarm(check):
 
 def test_a_missed_goal_is_a_stall_with_its_wrong_step(check):
     verdict = check("up-to-date", "return False")
-    finding = finding_of(verdict._cluster)
+    finding = finding_of(verdict._shown.cluster)
     assert finding.stall == "no server ever becomes leader"
     assert "return False" in lines_in(verdict, finding.wrong_step)
 
@@ -88,37 +91,57 @@ def test_a_pass_shows_the_code_at_work_and_names_only_lines_that_never_ran(check
     lines = f"if last_log_term < 0 and (\n    last_log_index < 0\n):\n    return False\n{RIGHT}"
     verdict = check("up-to-date", lines)
     cell = filled_in(GRADED["up-to-date"], lines).splitlines()
-    [(_, number)] = finding_of(verdict._cluster).unreached
+    [(_, number)] = finding_of(verdict._shown.cluster).unreached
     assert cell[number - 1].strip() == "return False"
     assert f"No test has reached line {number} in" in verdict._content()
-    assert RIGHT in str(verdict._cluster.now.lines)
-    assert finding_of(check("up-to-date", lines)._cluster).unreached  # a second check finds the same
+    assert RIGHT in str(verdict._shown.cluster.now.lines)
+    assert finding_of(check("up-to-date", lines)._shown.cluster).unreached  # a second check finds the same
     assert sys.monitoring.get_tool(sys.monitoring.COVERAGE_ID) is None
 
 
-def test_after_a_repair_the_old_step_still_shows_the_helper_as_it_was(check):
+def test_after_an_edit_the_old_step_still_shows_the_helper_as_it_was(check):
     cell = filled_in(GRADED["up-to-date"], "return helper(self, last_log_index, last_log_term)")
     helper = "def helper(self, last_log_index, last_log_term):\n    {}\n"
     wrong = check("up-to-date", helper.format("return True") + cell)
-    right = check("up-to-date", helper.format(RIGHT) + cell)
-    edit = finding_of(right._repaired).edit
-    assert (edit.now, edit.ending_now) == (finding_of(wrong._cluster).wrong_step, "NO HARM")
-    assert "return True" in str(edit.before.lines)
-    assert RIGHT in str(right._repaired.tape[edit.now].lines)
+    edited = check("up-to-date", helper.format("return self.lacks") + cell)
+    assert "return True" in lines_in(wrong, finding_of(wrong._shown.cluster).wrong_step)
+    assert "previous failing run now stops with an error" in edited._shown.news
+
+
+def test_a_pass_after_a_failure_shows_one_workbench_and_says_that_the_run_is_repaired(check, monkeypatch):
+    check("up-to-date", "return True")
+    right = check("up-to-date", RIGHT)
+    outputs = []
+    monkeypatch.setattr("IPython.display.display", lambda *shown, raw=False: outputs.extend(shown))
+    display_verdict(right)
+
+    card, lab, _appendix = outputs
+    assert card["text/html"] == card_of(right)
+    assert "repairs your previous failing run" in lab.options["banner"]["html"]
+
+
+def test_a_run_that_ends_with_a_wait_opens_at_a_step_with_code():
+    cluster = Cluster(3)
+    cluster.run_until(leader=True)
+    with_code = cluster.now.id
+    cluster.wait(0.001)
+    display_verdict(Verdict(True, "Right.")._showing(cluster=cluster))
+
+    assert finding_of(cluster).opens_at == with_code < cluster.now.id
 
 
 def test_a_repaired_run_is_no_pass(check):
     check("up-to-date", "return True")
     verdict = check("up-to-date", "return last_log_index >= self.log.last_index")
     assert not verdict.passed
-    assert verdict._cluster.violations
+    assert verdict._shown.cluster.violations
     assert "repairs that run, but the check has found another one" in verdict._content()
 
 
 def test_the_same_code_again_is_no_edit(check):
     check("up-to-date", "return True")
     verdict = check("up-to-date", "return True  # why?")
-    assert (verdict._news, finding_of(verdict._cluster).edit) == ("", None)
+    assert (verdict._shown.news, finding_of(verdict._shown.cluster).edit) == ("", None)
 
 
 def test_a_page_gets_its_error_its_edit_and_its_pass(check):
@@ -127,9 +150,9 @@ def test_a_page_gets_its_error_its_edit_and_its_pass(check):
         error = check("page", voter.replace("if granted:", "if grunted:"))
         wrong = check("page", voter.replace("and is_free ", ""))
         repaired, again = check("page", voter), check("page", voter)
-    assert finding_of(error._cluster).failing
-    assert finding_of(repaired._cluster).edit.now == wrong.wrong_step
-    assert "on_request_vote" in str(again._cluster.now.lines)
+    assert finding_of(error._shown.cluster).failing
+    assert finding_of(repaired._shown.cluster).edit.now == wrong.wrong_step
+    assert "on_request_vote" in str(again._shown.cluster.now.lines)
 
 
 def test_a_recording_that_is_cut_short_changes_no_verdict(check, monkeypatch):
@@ -141,7 +164,7 @@ def test_a_recording_that_is_cut_short_changes_no_verdict(check, monkeypatch):
 
 
 def test_a_script_makes_no_run():
-    assert verdict_on("up-to-date")._cluster is None
+    assert verdict_on("up-to-date")._shown.cluster is None
 
 
 def test_the_headline_says_that_an_entry_is_stored_twice():

@@ -59,10 +59,12 @@ def content_of(verdict: "CapstoneVerdict") -> str:
     return _row(verdict) + "".join(parts)
 
 
-def reminder_of(verdict: "CapstoneVerdict") -> str:
-    """Return the caveat, and the instructions for the stage that fails. They come below the run."""
+def instructions_below(verdict: "CapstoneVerdict") -> str:
+    """Return what comes below the run: the instructions for the stage that fails or is next, and the caveat."""
+    if not (verdict.failed_stage or (verdict.unwritten and verdict._shown.has_a_run)):
+        return ""
     caveat = paragraph(marked_up(verdict.caveat)) if verdict.caveat else ""
-    stage = STAGES[verdict.failed_stage - 1]
+    stage = STAGES[verdict.failed_stage - 1 if verdict.failed_stage else verdict.stages_passed]
     heading = paragraph(f"You are working on stage {stage.number}, the {stage.name}", "heading")
     return with_inline_styles(caveat + heading + _instructions(stage.number))
 
@@ -110,7 +112,9 @@ def _next_stage(verdict: "CapstoneVerdict") -> list[str]:
         parts.append(paragraph(f"{earnings(verdict)} Each stage adds {POINTS_PER_STAGE:g}.", "small"))
     if len(verdict.unwritten) < len(stage.needs):
         parts.append(paragraph(marked_up(f"Its check begins when you have also written {names(verdict.unwritten)}.")))
-    return [*parts, *remark_of(verdict), *invitation(verdict), _instructions(stage.number)]
+    below = paragraph(f"<b>The instructions for stage {stage.number} are below the lab.</b>")
+    instructions = below if verdict._shown.has_a_run else _instructions(stage.number)
+    return [*parts, *remark_of(verdict), *invitation(verdict), instructions]
 
 
 def _instructions(stage: int) -> str:

@@ -2,7 +2,7 @@
 
 from raft_lab.check.counterexample import Run
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
-from raft_lab.course.capstone.card import content_of, reminder_of
+from raft_lab.course.capstone.card import content_of, instructions_below
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.guard.tracing.listing import listing_as_text
 
@@ -63,14 +63,17 @@ class CapstoneVerdict(Verdict):
             return str(Run(run.start, run.actions))
         return str(run or "")
 
+    def _has_a_mistake(self) -> bool:
+        return super()._has_a_mistake() and not self.unwritten
+
     def _content(self) -> str:
         return content_of(self)
 
     def _title_of_code(self) -> str:
         return f"Your code in step {self.wrong_step}"
 
-    def _appendix(self) -> str:
-        return super()._appendix() + (reminder_of(self) if self.failed_stage else "")
+    def _instructions(self) -> str:
+        return instructions_below(self)
 
     def __repr__(self) -> str:
         return str(self)

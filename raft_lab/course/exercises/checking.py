@@ -131,7 +131,7 @@ def _for_a_student(exercise: Any, answer: Any, seed: int, judge: Callable[[], Ve
             return on_the_stack(verdict, exercise, answer)
         if hasattr(exercise, "_picture_of") and not (verdict.passed or verdict.is_reminder):
             with silence(), suppress(Exception):  # no answer, however odd, may lose its verdict over a picture
-                return replace(verdict, _widget=exercise._picture_of(verdict, answer, seed))
+                return verdict._showing(widget=exercise._picture_of(verdict, answer, seed))
         if not hasattr(exercise, "_run_for"):
             return verdict
         from raft_lab.course.exercises.feedback.workbench import with_a_workbench  # other tasks need no comparisons

@@ -2,14 +2,14 @@
 
 from collections.abc import Callable
 from dataclasses import field, replace
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, Self
 
 from raft_lab.base.errors import FailureKind, RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.base.words import inflected, names
 from raft_lab.check.counterexample import Counterexample
-from raft_lab.course.exercises.feedback.card import card_for_lab, card_of, content_of
-from raft_lab.course.exercises.feedback.listing import listing_as_html
+from raft_lab.course.exercises.feedback.card import content_of
+from raft_lab.course.exercises.presentation import Presentation
 from raft_lab.course.exercises.record import Record
 from raft_lab.guard.printing import silence
 from raft_lab.guard.tracing.listing import CodeLine, listing_as_text
@@ -28,20 +28,6 @@ WALKS = "random walks"
 def evidence(tried: str) -> str:
     """Return the line below a ✓. `tried` says what the check has tried, such as "12 cases"."""
     return f"Tried {tried}. That is evidence, not proof."
-
-
-class InTheFile(NamedTuple):
-    """What a verdict says about the student's file; see `own_raft/passing.py`.
-
-    Attributes:
-        notes: sentences on what the student may not expect, such as why the answer has not joined the file; or ''.
-        place: HTML with a link to the answer's section, or ''.
-        fold: HTML that shows that section on request, or ''.
-    """
-
-    notes: str = ""
-    place: str = ""
-    fold: str = ""
 
 
 class Verdict(Value):
@@ -98,16 +84,10 @@ class Verdict(Value):
     failure_kind: FailureKind | None = field(default=None, compare=False, kw_only=True)
     remark: str = field(default="", kw_only=True)
     code: tuple[CodeLine, ...] = field(default=(), compare=False, kw_only=True)
-    _way_out: str = field(default="", compare=False, kw_only=True)  # HTML with our answer, folded; see `way_out.py`
     _make_run: Callable[[Any], Cluster | None] | None = field(default=None, compare=False, kw_only=True)  # for a class
-    _cluster: Cluster | None = field(default=None, compare=False, kw_only=True)  # see `feedback/workbench.py`
     _cause: "Hop | None" = field(default=None, compare=False, kw_only=True)  # what `why` returns for that run
     _find_cause: "Callable[[], Hop | None] | None" = field(default=None, compare=False, kw_only=True)  # without a run
-    _widget: object = field(default=None, compare=False, kw_only=True)  # shown if no workbench can show the run
-    _repaired: Cluster | None = field(default=None, compare=False, kw_only=True)  # shown below a milestone's run
-    _milestone: str = field(default="", compare=False, kw_only=True)  # what works now; see `own_raft/milestones.py`
-    _news: str = field(default="", compare=False, kw_only=True)  # about an edit, or about lines that never ran
-    _in_the_file: InTheFile = field(default=InTheFile(), compare=False, kw_only=True)
+    _shown: Presentation = field(default=Presentation(), compare=False, kw_only=True)
 
     def __post_init__(self) -> None:
         if self.counterexample is not None:  # a search may have found it, and would give the answer away
@@ -158,13 +138,15 @@ class Verdict(Value):
     def _paragraphs(self) -> list[object]:
         listing = listing_as_text(self._title_of_code(), self.code)
         mistake = [self.harm, self.difference, listing, self.counterexample]
-        progress = f"{self._milestone} {self._news}".strip() if self._milestone or self.is_reminder else ""
+        progress = (
+            f"{self._shown.milestone} {self._shown.news}".strip() if self._shown.milestone or self.is_reminder else ""
+        )
         return [
             self.headline,
             progress,
             self._slip_in_words() or self._cause,
             self.remark,
-            self._in_the_file.notes,
+            self._shown.in_the_file.notes,
             self.line,
             *mistake,
             self.looked,
@@ -186,38 +168,25 @@ class Verdict(Value):
         number = self.difference.step_number
         return f"The lines that ran in {'this case' if number is None else f'step {number}'}"
 
-    def _has_a_run(self) -> bool:
-        """Return whether a run with the student's lines follows the card."""
-        return self._cluster is not None or self._widget is not None
+    def _has_a_mistake(self) -> bool:
+        return not (self.passed or self.is_reminder)
 
-    def _appendix(self) -> str:
-        """Return the HTML that needs the whole width, and so comes after the card and its lab."""
-        listing = "" if self._has_a_run() else listing_as_html(self._title_of_code(), self.code)
-        return listing + self._in_the_file.fold + self._way_out
+    def _showing(self, **parts: Any) -> Self:
+        """Return the same result, with other values for some fields of its `Presentation`."""
+        return replace(self, _shown=replace(self._shown, **parts))
 
     def _content(self) -> str:
         """Return the HTML inside this verdict's card."""
         return content_of(self)
 
-    def _ipython_display_(self) -> None:
-        from IPython.display import display
+    def _instructions(self) -> str:
+        """Return the HTML that ends the cell's output. Only the capstone has some."""
+        return ""
 
-        # This output is what the grader reads. A lab without code hides it, and shows it beside the run.
-        display({"text/html": card_of(self), "text/plain": str(self)}, raw=True)  # type: ignore[no-untyped-call]
-        if self._cluster is not None:
-            with silence():
-                labs = [run.lab(show="code") for run in (self._cluster, self._repaired) if run is not None]
-            display(*labs)  # type: ignore[no-untyped-call]
-        elif self._widget is not None:
-            display(self._widget)  # type: ignore[no-untyped-call]
-        elif self.counterexample is not None:
-            with silence():
-                # Verdicts name steps by the numbers that the clock shows.
-                lab = self.counterexample.cluster().lab(show=(*self.show, "clock"))
-                lab.options = {**lab.options, "verdict": card_for_lab(self)}
-            display(lab)  # type: ignore[no-untyped-call]
-        if appendix := self._appendix():
-            display({"text/html": appendix, "text/plain": ""}, raw=True)  # type: ignore[no-untyped-call]
+    def _ipython_display_(self) -> None:
+        from raft_lab.course.exercises.feedback.outputs import display_verdict  # the grader displays nothing
+
+        display_verdict(self)
 
 
 def reminder_to_write(empty: list[str], place: str = "in place of “pass”") -> Verdict:

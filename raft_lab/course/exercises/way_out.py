@@ -4,7 +4,6 @@ import ast
 import linecache
 import textwrap
 from collections.abc import Hashable
-from dataclasses import replace
 from types import CodeType
 from typing import Any
 
@@ -65,7 +64,7 @@ def with_a_way_out(verdict: Verdict, exercise: object, answer: Any) -> Verdict:
         code = textwrap.indent(code_of_stage(task.solution, stage), "    ")
     else:
         code = textwrap.indent(task.solution, _indentation_in(answer))
-    return replace(verdict, _way_out=_offer(code, stage, reasons[part], has_passed))
+    return verdict._showing(way_out=_offer(code, stage, reasons[part], has_passed))
 
 
 def fingerprint(answer: Any) -> Hashable:

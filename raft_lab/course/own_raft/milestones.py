@@ -103,7 +103,9 @@ def my_lab(up_to: Any) -> Verdict:
     is_written = trial is not None or file.run().is_own(section)
     summary = sentence if is_reached or not is_written else "Your answer does not get there yet."
     failure = "This runs the answer that you checked last, which has failed. " if trial and trial.has_failed else ""
-    return _showing(shown, Verdict(False, summary, is_reminder=True, _news=failure + _whose(file, section)))
+    return _with_the_run(
+        shown, Verdict(False, summary, is_reminder=True)._showing(news=failure + _whose(file, section))
+    )
 
 
 def on_the_stack(verdict: Verdict, exercise: object, answer: Function) -> Verdict:
@@ -117,13 +119,13 @@ def on_the_stack(verdict: Verdict, exercise: object, answer: Function) -> Verdic
             stack.own[section.task] = answer
         shown, sentence, is_reached = _played_on(stack, section)
     except RaftLabError as error:
-        return replace(verdict, _news=f"Your etcd cannot show this task yet. {error}")
+        return verdict._showing(news=f"Your etcd cannot show this task yet. {error}")
     except Exception:  # no answer, however odd, may lose its verdict over a picture
         return verdict
     whose = _whose(stack.file, section)
     if not verdict.passed:
-        return _showing(shown, replace(verdict, _news=f"{sentence} {whose}"))
-    return _showing(shown, replace(verdict, _milestone=sentence, _news=whose)) if is_reached else verdict
+        return _with_the_run(shown, verdict._showing(news=f"{sentence} {whose}"))
+    return _with_the_run(shown, verdict._showing(milestone=sentence, news=whose)) if is_reached else verdict
 
 
 def _played_on(stack: Stack, section: Section) -> tuple[object, str, bool]:
@@ -134,8 +136,8 @@ def _played_on(stack: Stack, section: Section) -> tuple[object, str, bool]:
     return shown, milestone.after if is_reached else f"So far, {milestone.before}", is_reached
 
 
-def _showing(run: object, verdict: Verdict) -> Verdict:
-    return replace(verdict, _cluster=run) if isinstance(run, Cluster) else replace(verdict, _widget=run)
+def _with_the_run(run: object, verdict: Verdict) -> Verdict:
+    return verdict._showing(cluster=run) if isinstance(run, Cluster) else verdict._showing(widget=run)
 
 
 def with_the_milestone(verdict: Verdict, section: Section, answer: type[Server]) -> Verdict:
@@ -145,12 +147,12 @@ def with_the_milestone(verdict: Verdict, section: Section, answer: type[Server])
         if not verdict.passed:
             unwritten = OF_THE_RAFT[OF_THE_RAFT.index(section) :]
             cluster, sentence, _ = _played(section, varied(Shop, file.run(), unwritten=unwritten))
-            return replace(verdict, _cluster=cluster, _news=f"{sentence} {_whose(file, section)}")
+            return verdict._showing(cluster=cluster, news=f"{sentence} {_whose(file, section)}")
         if (later := why_unfit(section, answer)) not in verdict.remark:
             verdict = with_remark(verdict, later)
         return _after_a_pass(verdict, Trial(section, answer), file)
     except RaftLabError as error:  # for a pass, `passing.py` says what is wrong with the file
-        return verdict if verdict.passed else replace(verdict, _news=str(error))
+        return verdict if verdict.passed else verdict._showing(news=str(error))
 
 
 def _after_a_pass(verdict: Verdict, trial: Trial, file: OwnFile) -> Verdict:
@@ -170,9 +172,7 @@ def _after_a_pass(verdict: Verdict, trial: Trial, file: OwnFile) -> Verdict:
 
     cluster, trouble = play(())
     if not trouble:
-        return replace(
-            verdict, _cluster=cluster, _milestone=milestone_of(section.task).after, _news=_whose(file, section)
-        )
+        return verdict._showing(cluster=cluster, milestone=milestone_of(section.task).after, news=_whose(file, section))
     earlier = [each for each in OF_THE_RAFT[: OF_THE_RAFT.index(section)] if program.is_own(each)]
     culprits = in_the_way(earlier, lambda borrowed: not play(borrowed)[1])
     if not culprits:
@@ -180,7 +180,7 @@ def _after_a_pass(verdict: Verdict, trial: Trial, file: OwnFile) -> Verdict:
     titles = names([f"“{culprit.title}”" for culprit in culprits])
     offers = [offer for offer in map(offer_to_borrow, culprits) if offer not in trouble]
     remark = " ".join([f"This answer is fine, but with your {titles}, the run of this task {trouble}", *offers])
-    return replace(with_remark(verdict, remark), _cluster=cluster)
+    return with_remark(verdict, remark)._showing(cluster=cluster)
 
 
 def _played(section: Section, server: type[Server]) -> tuple[Cluster, str, bool]:

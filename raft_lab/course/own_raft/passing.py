@@ -1,12 +1,12 @@
 """What happens when an answer has passed in a notebook: it joins the file, and its verdict shows where."""
 
-from dataclasses import replace
 from html import escape
 
 from raft_lab.base.browser import on_a_page
 from raft_lab.base.errors import RaftLabError
 from raft_lab.course.exercises.feedback.card import element, folded, with_inline_styles
-from raft_lab.course.exercises.verdict import InTheFile, Verdict
+from raft_lab.course.exercises.presentation import InTheFile
+from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.own_raft import keeping
 from raft_lab.course.own_raft.excerpts import outline_as_html, stretches_of
 from raft_lab.course.own_raft.keeping import OwnFile
@@ -20,7 +20,7 @@ _KEEPS_ITS_POINTS = "Your answer keeps its points."
 
 def after_joining(verdict: Verdict, section: Section) -> Verdict:
     """Put the answer that has just passed into the file. Return its verdict, with what the student must know."""
-    return replace(verdict, _in_the_file=_join(section))
+    return verdict._showing(in_the_file=_join(section))
 
 
 def _join(section: Section) -> InTheFile:

@@ -82,7 +82,7 @@ class WorkbenchSession(LabSession):
         goes_wrong = is_blamed or self._differences or end.violations
         cause = why_wrong(end) if goes_wrong and not finding.failing and cluster.driver is None else None
         wrong_step = cause.step.id if cause and is_blamed else finding.wrong_step
-        opens_at = finding.edit.now if finding.edit else wrong_step
+        opens_at = finding.edit.now if finding.edit else wrong_step or finding.opens_at
         if len(steps) > short_run:
             middle = cluster.now.id if opens_at is None else opens_at
             first = max(cluster.tape.first, min(middle - window // 2, len(cluster.tape) - window))

@@ -8,6 +8,7 @@ import pytest
 
 from course.student import copy_lessons, new_kernel, solve
 from raft_lab.course.exercises.feedback.card import card_of
+from raft_lab.course.exercises.feedback.outputs import appendix_of
 from raft_lab.course.own_raft.companions import README, write_companions
 from raft_lab.course.own_raft.excerpts import count_lines, sections_as_html
 from raft_lab.course.own_raft.sections import BY_TASK
@@ -32,7 +33,7 @@ To start over, clear the outputs of your notebooks, save them, restart their ker
 def html_of_a_pass(kernel, task):
     solve(kernel, task)
     verdict = kernel.shell.user_ns["_"]
-    return card_of(verdict) + verdict._appendix()
+    return card_of(verdict) + appendix_of(verdict)
 
 
 def with_a_voter(body):

@@ -26,7 +26,12 @@ PAPER = "https://raft.github.io/raft.pdf"
 DISSERTATION = "https://github.com/ongardie/dissertation"
 _SOURCES = re.compile(r"(?P<ours>Figure 2\b)|(?P<paper>§\d+(?:\.\d+)*|Figure \d+)|dissertation(?: \d+(?:\.\d+)*)?")
 _CODE = re.compile("`[^`]+`")
-_CODE_OR_NAME = re.compile(rf"{_CODE.pattern}|\b(?:[a-z]+\.)*[a-z]+(?:_[a-z]+)+\b")
+_NAME = r"(?<![\w.])(?:[a-z]+\.)*[a-z]+(?:_[a-z]+)+\b|\bself\.\w+"
+_BRACKETS = r"\((?:[^()`]|\([^()`]*\))*\)|\[[^\[\]`]*\]"
+# A name takes its attributes, arguments and indexes along, and a quotation that has a name is code from end to end.
+_CODE_OR_NAME = re.compile(
+    rf"{_CODE.pattern}|(?<=“)[^“”`]*?(?:{_NAME})[^“”`]*(?=”)|(?:{_NAME}|\b[a-z]+(?=\((?:{_NAME})))(?:\.\w+|{_BRACKETS})*"
+)
 _SMALLEST = "The smallest case"
 _START_TAG = re.compile(r'<(?P<tag>\w+) class="rl-verdict-(?P<part>\w+)"')
 
@@ -91,6 +96,12 @@ def card_for_lab(verdict: "Verdict") -> dict[str, str]:
     return {"id": _id_of(content), "html": html}
 
 
+def banner_of(verdict: "Verdict") -> dict[str, str | bool]:
+    """Return a verdict for the top of a workbench, where `view/static/workbench/banner.css` gives it its look."""
+    content = verdict._content()
+    return {"id": _id_of(content), "html": content, "has_failed": verdict._has_a_mistake()}
+
+
 def situation_prefix(step_number: int | None) -> str:
     """Return the words that say where a verdict's difference comes from. A card has a heading in their place."""
     return f"{_SMALLEST}: " if step_number is None else f"Step {step_number} of the run: "
@@ -98,7 +109,7 @@ def situation_prefix(step_number: int | None) -> str:
 
 def content_of(verdict: "Verdict") -> str:
     """Return the HTML inside the card of an ordinary exercise."""
-    if verdict._milestone:
+    if verdict._shown.milestone:
         return "".join(_achievement(verdict))
     return "".join(_reminder(verdict) if verdict.is_reminder else _judgement(verdict))
 
@@ -125,11 +136,14 @@ def _achievement(verdict: "Verdict") -> list[str]:
     small_print = [escape(verdict.advice), marked_up(verdict.looked), _links_for(verdict.summary)]
     return [
         paragraph(escape(verdict.headline), "praise"),
-        paragraph(escape(verdict._milestone), "milestone"),
+        paragraph(escape(verdict._shown.milestone), "milestone"),
         *remark_of(verdict),
         *_notes_on_the_file(verdict),
         paragraph(
-            " ".join([earnings(verdict), verdict._in_the_file.place, marked_up(verdict._news), *small_print]), "small"
+            " ".join(
+                [earnings(verdict), verdict._shown.in_the_file.place, marked_up(verdict._shown.news), *small_print]
+            ),
+            "small",
         ),
     ]
 
@@ -148,12 +162,14 @@ def _judgement(verdict: "Verdict") -> list[str]:
         parts.append(paragraph(escape(verdict.harm), "harm"))
     if verdict.difference:
         parts.append(_situation(verdict, verdict.difference))
-    small_print = " ".join(filter(None, [earnings(verdict), verdict._in_the_file.place, marked_up(verdict.looked)]))
+    small_print = " ".join(
+        filter(None, [earnings(verdict), verdict._shown.in_the_file.place, marked_up(verdict.looked)])
+    )
     if verdict.picture:
         parts.append(verdict.picture)
     if verdict.passed and small_print:
         parts.append(paragraph(small_print, "quiet"))
-    elif verdict.looked and not (verdict.picture or verdict._widget):
+    elif verdict.looked and not (verdict.picture or verdict._shown.widget):
         parts.append(paragraph(marked_up(verdict.looked)))
     if verdict.rule:
         parts.append(folded("Show the rule", paragraph(marked_up(verdict.rule))))
@@ -211,12 +227,12 @@ def remark_of(verdict: "Verdict") -> list[str]:
 
 
 def _notes_on_the_file(verdict: "Verdict") -> list[str]:
-    notes = verdict._in_the_file.notes
+    notes = verdict._shown.in_the_file.notes
     return [paragraph(f"<b>Your file:</b> {marked_up(notes)}", "note")] if notes else []
 
 
 def _tag(verdict: "Verdict") -> str:
-    if verdict._has_a_run():  # it needs the height
+    if verdict._shown.has_a_run:  # it needs the height
         return ""
     if verdict.passed:
         return element("span", "passed", "Passed")
@@ -245,7 +261,7 @@ def _situation(verdict: "Verdict", difference: "Difference") -> str:
     seen = situation if is_said else situation + paragraph(f"<b>{marked_up(deed)}</b>")
     expected = "" if difference.about in ("error", "purity") else difference.expected.removesuffix(";") + "."
     solution = (paragraph(marked_up(expected)) if expected else "") + rule
-    if verdict._cluster:  # the workbench shows a situation, and needs the room
+    if verdict._shown.cluster:  # the workbench shows a situation, and needs the room
         step = "" if is_said or number is None else paragraph(f"<b>Step {number}:</b> {marked_up(deed)}")
         box = element("div", "case", paragraph(title, "heading") + (situation if step else seen) + solution)
         return step + folded("What should happen here?", box)
@@ -255,10 +271,10 @@ def _situation(verdict: "Verdict", difference: "Difference") -> str:
 
 def invitation(verdict: "Verdict") -> list[str]:
     """Return the paragraphs about a verdict's run, and about what comes below it. The workbench explains itself."""
-    is_offered = verdict._way_out and not (verdict.passed or verdict.is_reminder)
-    if verdict._has_a_run():
+    is_offered = verdict._shown.way_out and not (verdict.passed or verdict.is_reminder)
+    if verdict._shown.has_a_run:
         offer = "<b>One right answer is below the lab.</b>" if is_offered else ""
-        words = f"{marked_up(verdict._news)} {offer}".strip()
+        words = f"{marked_up(verdict._shown.news)} {offer}".strip()
         return [paragraph(words)] if words else []
     if verdict.counterexample is None:
         return []

@@ -5,6 +5,7 @@ from typing import Any, Protocol
 
 from raft_lab import Cluster, Server
 from raft_lab.base.errors import FailureKind, RaftLabError
+from raft_lab.check.compare.departures import differing_steps
 from raft_lab.course.exercises.feedback.edits import fate_of, kept, note, replayed, with_the_edit
 from raft_lab.course.exercises.feedback.reached_lines import Unreached, unreached_in_words
 from raft_lab.course.exercises.verdict import Verdict
@@ -16,6 +17,7 @@ from raft_lab.guard.printing import silence
 from raft_lab.sim.step_notes import PythonMistake
 from raft_lab.sim.why.hop import Hop
 
+_REPAIRED = "Your edit repairs your previous failing run."
 _STILL_SAVED = "Later tasks still use your earlier answer, which has passed."
 
 
@@ -36,7 +38,7 @@ def with_a_workbench(verdict: Verdict, exercise: RunsInACluster, answer: Any, un
     try:
         with silence():
             verdict = _on_the_own_raft(verdict, exercise, answer, unreached)
-            if verdict._cluster is not None:
+            if verdict._shown.cluster is not None:
                 return verdict
             cluster = exercise._run_for(verdict, answer)
             if cluster is None:
@@ -45,11 +47,13 @@ def with_a_workbench(verdict: Verdict, exercise: RunsInACluster, answer: Any, un
                 verdict = replace(verdict, _cause=_cause_in(cluster, verdict))
                 verdict = _after_a_failure(verdict, exercise, answer, cluster)
                 has_passed_before = section_of(exercise) and passed_answer(exercise)
-                return replace(verdict, _news=f"{verdict._news} {_STILL_SAVED}") if has_passed_before else verdict
+                return verdict._showing(news=f"{verdict._shown.news} {_STILL_SAVED}") if has_passed_before else verdict
             if verdict.counterexample:  # the task was to hide a bug
-                return replace(verdict, _cluster=cluster)
+                return verdict._showing(cluster=cluster)
             cluster = note(_repaired_run(exercise, answer) or cluster, unreached=frozenset(unreached))
-            return replace(verdict, _cluster=cluster, _news=f"{verdict._news} {unreached_in_words(unreached)}".strip())
+            return verdict._showing(
+                cluster=cluster, news=f"{verdict._shown.news} {unreached_in_words(unreached)}".strip()
+            )
     except Exception:  # no answer, however odd, may lose its verdict over a picture
         return verdict
 
@@ -77,11 +81,13 @@ def _on_the_own_raft(verdict: Verdict, exercise: Any, answer: Any, unreached: Un
     if section not in OF_THE_RAFT or not (verdict.passed or verdict.is_reminder):
         return verdict
     shown = with_the_milestone(verdict, section, answer)
-    if shown._cluster is None or not shown._milestone:
+    if shown._shown.cluster is None or not shown._shown.milestone:
         return shown
-    note(shown._cluster, unreached=frozenset(unreached), subject=exercise.asked)
-    news = f"{shown._news} {unreached_in_words(unreached)}"
-    return replace(shown, _news=news, _repaired=_repaired_run(exercise, answer))
+    note(shown._shown.cluster, unreached=frozenset(unreached), subject=exercise.asked)
+    repaired = _repaired_run(exercise, answer)
+    is_repaired = repaired is not None and next(differing_steps(repaired.history), None) is None
+    news = [_REPAIRED if is_repaired else "", shown._shown.news, unreached_in_words(unreached)]
+    return shown._showing(news=" ".join(filter(None, news)))
 
 
 def _after_a_failure(verdict: Verdict, exercise: RunsInACluster, answer: Any, cluster: Cluster) -> Verdict:
@@ -89,11 +95,11 @@ def _after_a_failure(verdict: Verdict, exercise: RunsInACluster, answer: Any, cl
     previous = memory.failing_runs.get(exercise)
     memory.failing_runs[exercise] = run = kept(cluster, fingerprint(answer))
     if previous is None or previous.code == run.code:
-        return replace(verdict, _cluster=cluster)
+        return verdict._showing(cluster=cluster)
     replay = replayed(previous, exercise._server_like(previous.steps[0].world.behaviour, answer))
     if replay.changed and with_the_edit(cluster, previous, replay.changed):
-        return replace(verdict, _cluster=cluster)
-    return replace(verdict, _cluster=cluster, _news=fate_of(previous, replay))
+        return verdict._showing(cluster=cluster)
+    return verdict._showing(cluster=cluster, news=fate_of(previous, replay))
 
 
 def _repaired_run(exercise: RunsInACluster, answer: Any) -> Cluster | None:

@@ -72,7 +72,7 @@ export class Lab {
       ...frameOptions,
     });
     this.root = this.widgetFrame.root;
-    const showsVerdict = Boolean(options.verdict) && !makeBench; // code needs the whole width
+    const showsVerdict = Boolean(options.verdict);
     this.root.classList.toggle("rl-judged", showsVerdict);
     this.story = new Story(session, options.story);
     /** @type {Painter} */
@@ -115,6 +115,7 @@ export class Lab {
 
     input.listen();
     if (showsVerdict) this.#cleanUps.push(showVerdict(this.widgetFrame.aside, options.verdict));
+    if (options.banner) this.#cleanUps.push(showVerdict(this.widgetFrame.sheet, options.banner));
     this.#connect();
     if (options.play !== undefined) this.#playOnceVisible(options.play);
   }

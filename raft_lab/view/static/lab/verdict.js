@@ -1,24 +1,26 @@
 /**
- * The verdict on an exercise, beside the run that it is about.
+ * The verdict on an exercise, beside or above the run that it is about.
  *
  * The cell has the same verdict as plain HTML, in the output before the lab. That copy serves the grader, and every
  * place that cannot show the lab. So it stays in the notebook, and is only hidden while the lab is on the page.
  */
 
-import { followWidth, make } from "../common/dom.js";
+import { followWidth, make, setData } from "../common/dom.js";
 
 /** The elements in which Jupyter and our site show one output. Even an empty one takes room. */
 const OUTPUT = ".jp-OutputArea-child, .outputs > .output";
 
 /**
- * @param {HTMLElement} aside
- * @param {{id: string, html: string}} verdict from course/exercises/feedback/card.py, which has escaped all of its texts
+ * @param {HTMLElement} holder the verdict becomes its first child
+ * @param {{id: string, html: string, has_failed?: boolean}} verdict from course/exercises/feedback/card.py, which has
+ *   escaped all of its texts
  * @returns {() => void} a function that shows the plain copy again
  */
-export function showVerdict(aside, { id, html }) {
+export function showVerdict(holder, { id, html, has_failed = false }) {
   const element = make("section", { class: "rl-verdict", "aria-label": "Verdict" });
   element.innerHTML = html;
-  aside.prepend(element);
+  setData(element, { failed: has_failed });
+  holder.prepend(element);
 
   /** @type {HTMLElement | undefined} */
   let plainCopy;

@@ -5,7 +5,7 @@ import { listenTo } from "../common/model.js";
 import { NO_STEP } from "../run/tape.js";
 import { bookOf } from "./code_book.js";
 import { editLine } from "./editing.js";
-import { stripOf, trailPart } from "./guidance.js";
+import { failurePart, stripOf } from "./guidance.js";
 import { BenchPicture } from "./picture.js";
 
 const NEEDS_PYTHON = "*This needs a running Python,* and here is only a recording. You can still go through its steps.";
@@ -34,7 +34,7 @@ export class Bench {
   isBeforeFailure = false;
   /** @type {{ticket: string, onAnswer: (answer: BenchAnswer) => void} | undefined} */
   #awaited;
-  #sentence = make("div", { class: "rl-wb-trail", "aria-live": "polite" });
+  #failure = make("div", { class: "rl-wb-failure", "aria-live": "polite" });
 
   /** @param {import("../lab/lab.js").Lab} lab needs only its model, its session and its frame so far */
   constructor(lab) {
@@ -44,7 +44,7 @@ export class Bench {
     /** @type {BenchPicture} */
     this.picture = new BenchPicture(this);
     lab.root.classList.add("rl-workbench");
-    lab.widgetFrame.caption.element.after(this.#sentence);
+    lab.widgetFrame.caption.element.after(this.#failure);
     // This listener comes before the session's, so the code of a new step is there when the step is painted.
     this.close = listenTo(lab.model, { "msg:custom": (message) => this.#receive(message) });
     Promise.all([this.session.loaded, this.book.loaded]).then(() => this.#open());
@@ -150,14 +150,13 @@ export class Bench {
     return stripOf(this, usual);
   }
 
-  /** Show the trail's sentence in place of the caption. */
+  /** If a handler fails, say so in place of the caption. */
   paintBand() {
     const { root, widgetFrame } = this.lab;
-    const sentence = trailPart(this);
-    setData(root, { trail: Boolean(sentence) });
-    if (sentence) widgetFrame.showDisaster(false);
-    fill(this.#sentence)`${sentence}`;
-    if (sentence) requestAnimationFrame(() => this.#sentence.scrollTo(0, this.#sentence.scrollHeight));
+    const sentence = this.showsFailure && this.code?.step === this.book.failing?.code.step && failurePart(this.code);
+    setData(root, { failure: Boolean(sentence), answer: Boolean(this.trail ?? this.cause) });
+    if (sentence || this.trail) widgetFrame.showDisaster(false);
+    fill(this.#failure)`${sentence}`;
   }
 
   // Moving

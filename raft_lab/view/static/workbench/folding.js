@@ -1,6 +1,9 @@
 /**
  * Choose the lines that fit into the pane, and fold the others: first what did not run, then Raft's own code, and then
- * what decided nothing. Heights are estimated, because a step must not ask the browser for its layout.
+ * the student's other functions. A student's line that ran is never folded while our code is open, nor ever in the
+ * function that matters most. If that is too long, the pane scrolls.
+ *
+ * Heights are estimated, because a step must not ask the browser for its layout.
  */
 
 /** @typedef {{columns: number, height: number, row: number, values: number}} CodeRoom in characters and pixels */
@@ -33,14 +36,18 @@ export function foldedToFit(listings, room, isPinned) {
   const fits = (/** @type {Fold[]} */ chosen) => {
     return resultOf(chosen).reduce((sum, listing) => sum + heightOf(listing, room), 0) <= room.height;
   };
+  const isFair = (/** @type {Fold[]} */ chosen) => {
+    const closesOwn = chosen.some(({ listing, how }) => how === "close" && !listing.source.file && !isPinned(listing));
+    return !closesOwn || !resultOf(chosen).some(({ source, isOpen }) => source.file && isOpen);
+  };
   for (const fold of foldsInOrder(listings)) {
     if (fits(folds)) break;
-    folds.push(fold);
+    if (isFair([...folds, fold])) folds.push(fold);
   }
   // The last fold may have freed more room than was needed.
   for (const fold of folds.toReversed().slice(1)) {
     const others = folds.filter((other) => other !== fold);
-    if (fits(others)) folds = others;
+    if (fits(others) && isFair(others)) folds = others;
   }
   return resultOf(folds);
 }
@@ -90,17 +97,17 @@ function foldsInOrder(listings) {
   const below = (chosen, importance) => {
     return chosen.flatMap((listing) => stretchesBelow(listing, importance, 2).map((how) => ({ listing, how })));
   };
+  const ours = (/** @type {Listing[]} */ chosen) => chosen.filter(({ source }) => source.file);
   return [
     ...below(open, IMPORTANCE.ran),
-    ...whole(unlit.filter(({ source }) => source.file), "close"),
+    ...whole(ours(unlit), "close"),
     ...whole(quiet, "omit"),
-    ...below(others, IMPORTANCE.decides),
-    ...whole(unlit, "close"),
-    ...below(open, IMPORTANCE.decides),
-    ...whole(others, "close"),
-    ...below(marked, IMPORTANCE.guard),
+    ...below(ours(open), IMPORTANCE.decides),
+    ...whole(ours(others), "close"),
+    ...below(ours(marked), IMPORTANCE.guard),
     ...whole(listings.filter((listing) => isSpare(listing) && !kept.includes(listing)), "omit"),
-    ...below(open, IMPORTANCE.marked),
+    ...below(ours(open), IMPORTANCE.marked),
+    ...whole(own.filter((listing) => unlit.includes(listing)), "close"),
   ];
 }
 

@@ -3,6 +3,7 @@
 import { markup } from "../common/dom.js";
 import { sentencesOf } from "../run/key_steps.js";
 import { markedLineOf } from "./folding.js";
+import { withCode } from "./sentences.js";
 
 /** @typedef {import("./bench.js").Bench} Bench */
 /** @typedef {import("../frame/strip.js").Strip} Strip */
@@ -10,8 +11,6 @@ import { markedLineOf } from "./folding.js";
 const OTHER_QUESTIONS = { set: "Where was it set?", stayed: "Why has it stayed?" };
 /** In a longer trail, only the first answer and the last two have their words. */
 const LONGEST_WHOLE_TRAIL = 3;
-/** In the sentence of a cause, these stand for its marks. */
-const BADGES = ["①", "②", "③"];
 
 /**
  * Return what has gone wrong at the step on screen, as the beginning of a sentence, and its stamp.
@@ -53,7 +52,7 @@ export function stripOf(bench, usual) {
 function taskOf(bench, usual) {
   const { session, book: { notes, differences }, lab, trail, cause } = bench;
   const tag = "Workbench";
-  if (trail) return trailStripOf(bench);
+  if (trail) return trailStripOf(bench, trail);
   if (cause && (bench.showsFailure || bench.hasAsked)) return causeStripOf(bench, cause);
   if (bench.showsFailure) return { tag, words: "*A handler fails here.* Click a value to ask why." };
   const hasOtherTask = lab.tour.strip || lab.prediction.text || lab.model.get("progress")?.task;
@@ -93,7 +92,7 @@ function toTheEnd(bench) {
 function causeStripOf(bench, cause) {
   const { causes, book: { functions, notes }, session } = bench;
   const { headline, fact, marks, is_about_a_method } = cause;
-  const words = markup`<b>${withCode(headline)}</b>${" "}${withCode(fact)}`;
+  const words = markup`<b class="rl-wb-cause">${withCode(headline)}</b>${" "}${withCode(fact)}`;
   let label = marks.length > 1 ? "Edit these lines" : `Edit line ${marks[0]?.line}`;
   if (is_about_a_method) label = "Edit this method";
   const edit = marks.length > 0 &&
@@ -114,22 +113,19 @@ function causeStripOf(bench, cause) {
 }
 
 /**
- * Say whose line a trail has reached, and offer to edit it.
+ * Tell a trail, and offer to edit the line that it has reached.
  * @param {Bench} bench
+ * @param {Trail} trail
  * @returns {Strip}
  */
-function trailStripOf(bench) {
+function trailStripOf(bench, trail) {
   const marked = bench.code?.blocks.find((block) => block.is_marked);
   const source = marked && bench.book.functions[marked.function];
   const line = markedLineOf(marked);
-  if (source && !source.file && line) {
-    const main = { label: `Edit line ${line}`, press: () => bench.openInCell(source, line) };
-    return { tag: "Why?", words: "*Is the marked line right?* Click a value to ask why.", main };
-  }
-  const main = { label: "Start again", press: () => bench.shortenTrail(0), isQuiet: true };
-  let place = "No line did this";
-  if (source) place = source.file ? "The marked code is Raft’s own" : "The marked code is yours";
-  return { tag: "Why?", words: `*${place}.* Click a value to ask why.`, main };
+  const main = source && !source.file && line
+    ? { label: `Edit line ${line}`, press: () => bench.openInCell(source, line) }
+    : { label: "Start again", press: () => bench.shortenTrail(0), isQuiet: true };
+  return { tag: "Why?", words: trailPart(bench, trail), main };
 }
 
 /** @param {Bench} bench */
@@ -144,12 +140,12 @@ function differenceButtonPart(bench) {
 }
 
 /**
- * Describe what the band says in place of the step's caption, if anything.
+ * Describe the answers so far as one sentence.
  * @param {Bench} bench
+ * @param {Trail} trail
  */
-export function trailPart(bench) {
-  const { trail, code, book } = bench;
-  if (!trail) return bench.showsFailure && code ? failurePart(code) : undefined;
+function trailPart(bench, trail) {
+  const { code, book } = bench;
   const { start, stops, isHarm } = trail;
   const clauses = stops.map(({ hop }, place) => {
     const isLast = place === stops.length - 1;
@@ -167,7 +163,8 @@ export function trailPart(bench) {
   const question = other &&
     markup`<button class="rl-wb-other" click=${() => bench.askOtherQuestion()}>${OTHER_QUESTIONS[other]}</button>`;
   const isAlarming = isHarm && !book.notes.stall;
-  return markup`<p><strong data-harm=${isAlarming}>${withCode(start)}</strong>${clauses}${`${place}. `}${question}</p>`;
+  const opening = markup`<strong data-harm=${isAlarming}>${withCode(start)}</strong>`;
+  return markup`<span class="rl-wb-trail">${opening}${clauses}${`${place}. `}${question}</span>`;
 }
 
 /**
@@ -180,22 +177,12 @@ function placeOf(block, { name, file }) {
   return line ? ` in line\u00a0${line}` : ` in ${name}`;
 }
 
-/** @param {StepCode} code */
-function failurePart({ actor, blocks }) {
+/** @param {StepCode} [code] */
+export function failurePart(code) {
+  if (!code) return undefined;
+  const { actor, blocks } = code;
   const lines = blocks.flatMap((block) => Object.values(block.lines));
   const error = lines.findLast((line) => line.error)?.error;
   const words = error ? ` It raises ${error}` : " The step cannot happen, so the run ends here.";
   return markup`<p><strong data-harm="true">${`In the next step, ${actor}’s handler fails.`}</strong>${words}</p>`;
-}
-
-/** @param {string} words with code between backticks */
-function withCode(words) {
-  return words.split("`").map((piece, place) => (place % 2 ? markup`<code>${piece}</code>` : withBadges(piece)));
-}
-
-/** @param {string} words */
-function withBadges(words) {
-  return words.split(new RegExp(`(${BADGES.join("|")})`)).map((piece) => {
-    return BADGES.includes(piece) ? markup`<span class="rl-wb-badge">${BADGES.indexOf(piece) + 1}</span>` : piece;
-  });
 }

@@ -10,6 +10,7 @@ import { isBareCondition, markedLineOf, withoutLongComment } from "./folding.js"
  * @property {number} columns how many characters fit into a line
  * @property {boolean} hasCounts whether we know how often each line runs
  * @property {(listing: Listing, isOpen: boolean) => void} setOpen
+ * @property {(listing: Listing, number: number) => void} [showCall] shows another call of a function
  * @property {(steps: number[]) => void} ring marks steps in the lanes
  */
 /** @typedef {{from: number, to: number, values?: Value[]}} Stretch a condition, or a name with its values */
@@ -34,6 +35,18 @@ export function listingPart(listing, host) {
   return markup`
     <div class="rl-wb-block" role="group" aria-label=${listing.source.name} data-ours=${Boolean(file)}
       data-version=${version}>${headPart(listing, host)}${body}</div>`;
+}
+
+/**
+ * Scroll to the marked lines. If they do not all fit, the first ones are in view.
+ * @param {HTMLElement} lines
+ */
+export function scrollToMarks(lines) {
+  const rows = /** @type {HTMLElement[]} */ ([...lines.querySelectorAll(".rl-wb-marked")]);
+  const last = rows.at(-1);
+  lines.scrollTop = last
+    ? Math.min(rows[0].offsetTop, last.offsetTop + last.offsetHeight + 24 - lines.clientHeight)
+    : 0;
 }
 
 /**
@@ -85,9 +98,8 @@ export function plainRowPart({ count, number, content, press, classes = [], hove
  * @param {Listing} listing
  * @param {ListingHost} host
  */
-function headPart(listing, { setOpen, bench, columns }) {
+function headPart(listing, { setOpen, showCall, bench, columns }) {
   const { source: { name, file, rows }, block, isOpen, version } = listing;
-  const [call, calls] = block?.call ?? [1, 1];
   const effects = (isOpen ? [] : block?.effects ?? []).map((change) => `${change.key} ${change.old} → ${change.new}`);
   const room = columns - name.length - (file ? TAG_LENGTH : 0);
   const isMarked = Boolean(block?.is_marked) && !(isOpen && markedLineOf(block));
@@ -96,7 +108,7 @@ function headPart(listing, { setOpen, bench, columns }) {
   const owner = block?.is_layer ? "Raft’s own layer" : "Raft’s own code";
   const tag = markup`
     <span class="rl-wb-tag">
-      ${isOpen && calls > 1 && `call ${call} of ${calls} `}
+      ${isOpen && block && block.call && block.call[1] > 1 && callsPart(listing, block.call, showCall)}
       ${(version || file) && markup`<b data-version=${version}>${version ?? owner}</b>`}
       <span>${` ${about}`}</span>
     </span>`;
@@ -114,6 +126,24 @@ function headPart(listing, { setOpen, bench, columns }) {
     press: rows.length > 0 && (() => setOpen(listing, !isOpen)),
     classes: ["rl-wb-head", isMarked && "rl-wb-marked"],
   });
+}
+
+/**
+ * Say which call of a function this is. If the browser has others, a press shows the next one.
+ * @param {Listing} listing
+ * @param {[number, number]} call its number, and how many there were
+ * @param {ListingHost["showCall"]} showCall
+ */
+function callsPart(listing, [number, count], showCall) {
+  const words = `call ${number} of ${count}`;
+  const all = listing.block?.each_call;
+  if (!all || !showCall || listing.version) return `${words} `;
+  /** @param {MouseEvent} event */
+  const showNext = (event) => {
+    event.stopPropagation(); // the function must stay open
+    showCall(listing, (all.find((call) => call.number > number) ?? all[0]).number);
+  };
+  return markup`<button class="rl-wb-other" title="Show another call" click=${showNext}>${words}</button>`;
 }
 
 /**
@@ -206,7 +236,8 @@ function notePart(words, kind) {
 }
 
 /** @param {CodeLine} line */
-function outcomePart({ truth, changes, result, mark }) {
+function outcomePart({ truth, changes, result, mark, decision }) {
+  if (decision) return notePart(decision, "rl-wb-verdict");
   if (truth !== undefined) return notePart(truth ? "✓ true" : "✕ false", "rl-wb-verdict");
   if (!changes) return result && (mark || result.length < 12) && notePart(`→ ${result}`);
   const [{ key, old, new: value }] = changes;

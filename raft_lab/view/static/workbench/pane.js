@@ -4,7 +4,7 @@ import { fill, make, markup, setAttribute } from "../common/dom.js";
 import { hueOf } from "../common/theme.js";
 import { counted } from "../common/words.js";
 import { closedToFit, foldedToFit } from "./folding.js";
-import { listingPart, plainRowPart, valuePart } from "./listing.js";
+import { listingPart, plainRowPart, scrollToMarks, valuePart } from "./listing.js";
 
 const NOT_SAVED = "The code of this step was not saved. With a running Python, the lab can show it.";
 const REST = "rest";
@@ -24,6 +24,11 @@ export class Pane {
   #toggled = new Map();
   /** @type {StepCode | undefined} */
   #shown;
+  /**
+   * Of the functions that ran several times in this step, the calls that the reader has chosen, by their keys.
+   * @type {Map<string, number>}
+   */
+  #calls = new Map();
   #hasScrolled = false;
   /** By how many pixels the estimate of this step's height has proved too low. */
   #correction = 0;
@@ -92,6 +97,7 @@ export class Pane {
     this.#shown = code;
     this.#correction = 0;
     this.#toggled.clear();
+    this.#calls.clear();
   }
 
   /**
@@ -108,10 +114,7 @@ export class Pane {
 
   /** If folding was not enough, the code scrolls. */
   #scrollToMarkedLine() {
-    const lines = this.#lines;
-    /** @type {HTMLElement | null} */
-    const row = lines.querySelector(".rl-wb-marked");
-    lines.scrollTop = row ? row.offsetTop + row.offsetHeight + 24 - lines.clientHeight : 0;
+    scrollToMarks(this.#lines);
   }
 
   /** @param {StepCode} code */
@@ -141,7 +144,12 @@ export class Pane {
       this.repaint();
     };
     const hasCounts = bench.book.isComplete && bench.session.tape.branch.length > 1 && code.step >= 0;
-    const host = { bench, ring, setOpen, columns: room.columns, hasCounts };
+    /** @type {(listing: Listing, number: number) => void} */
+    const showCall = ({ key }, number) => {
+      this.#calls.set(key, number);
+      this.repaint();
+    };
+    const host = { bench, ring, setOpen, showCall, columns: room.columns, hasCounts };
     const showsRest = !listings.length || this.#toggled.get(REST) === true;
     const unreached = rest.flatMap((id) => bench.book.functions[id].rows).filter((row) => row.is_unreached).length;
     const words = `The rest of your class${unreached ? `, with ${counted(unreached, "line")} that no test ran` : ""}`;
@@ -165,10 +173,11 @@ export class Pane {
   #listingsOf({ blocks }) {
     const { book: { functions }, edit } = this.bench;
     const hasOwnCode = blocks.some((block) => !functions[block.function].file);
+    const isAllOwn = blocks.every((block) => !functions[block.function].file || !functions[block.function].rows.length);
     return blocks.flatMap((block) => {
       const { name, file } = functions[block.function];
       const isLit = Object.values(block.lines).some((line) => line.mark || line.error);
-      const isIdle = name === "on_any_message" && !block.effects.length && !block.is_marked;
+      const isIdle = name === "on_any_message" && !block.effects.length && !block.is_marked && (file || isAllOwn);
       const isMain = !isIdle && !block.is_layer && (!file || !hasOwnCode || name.startsWith("on_"));
       const isOpen = !block.is_folded && (isLit || isMain);
       const listing = this.#listingOf(block.function, block, isOpen);
@@ -193,6 +202,8 @@ export class Pane {
     const key = String(id);
     const isOpen = source.rows.length > 0 && (this.#toggled.get(key) ?? isOpenAtFirst);
     const skipped = hop?.skipped?.function === id ? hop.skipped.line : undefined;
+    const call = block?.each_call?.find(({ number }) => number === this.#calls.get(key));
+    if (block?.call && call) block = { ...block, lines: call.lines, call: [call.number, block.call[1]] };
     return { key, id, source, block, isOpen, hidden: new Set(), skipped };
   }
 

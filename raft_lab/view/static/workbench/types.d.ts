@@ -26,6 +26,8 @@ interface CodeLine {
   changes?: CodeChange[];
   /** What it returned, or gave to its variables. */
   result?: string;
+  /** What a `case`, or an `if` on one line, has decided. */
+  decision?: string;
   printed?: string;
   error?: string;
   /** The line that answers a question, or a condition that let that line run. */
@@ -42,6 +44,8 @@ interface CodeBlock {
   effects: CodeChange[];
   /** Which call this is, and how many there were. */
   call?: [number, number];
+  /** Of a student's function with several calls, the latest ones and the one in `lines`. */
+  each_call?: { number: number; lines: Record<string, CodeLine> }[];
   unread?: CodeValue[];
   is_marked?: boolean;
   /** Whether it is our answer to a task, which opens only on request. */

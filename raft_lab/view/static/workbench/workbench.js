@@ -3,7 +3,7 @@
  *
  *     bench.js       what is on screen, and what clicks and keys do; start here
  *     code_book.js   the code that the kernel has sent, and questions to the kernel
- *     guidance.js    the strip, and the trail's sentence
+ *     guidance.js    the strip with its answers, whose words sentences.js draws
  *     picture.js     takes the place of the lab's picture, and holds servers.js, pane.js and lanes.js
  *     folding.js     chooses the lines that fit, and listing.js draws them
  *     editing.js     puts the cursor into the student's cell

@@ -119,6 +119,6 @@ def test_an_empty_draft_gets_a_reminder_and_a_right_answer_its_milestone(task):
 
     praise = on_the_stack(exercise.check(solution(task)), exercise, solution(task))
     assert milestone.after in str(praise)
-    assert praise._has_a_run()
+    assert praise._shown.has_a_run
     assert course.my_lab(up_to=exercise).summary == milestone.after
     assert ("revisions" in str(praise).partition("borrows our code")[2]) == (task == "increment")
