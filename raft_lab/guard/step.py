@@ -3,6 +3,7 @@
 from contextlib import suppress
 from contextvars import ContextVar
 from functools import lru_cache, partial
+from types import FunctionType
 from typing import NamedTuple
 
 from raft_lab.base.authorship import is_ours
@@ -12,9 +13,11 @@ from raft_lab.guard.checks import check_results, mistake
 from raft_lab.guard.compared_roles import refuse_compared_roles
 from raft_lab.guard.explaining import explain
 from raft_lab.guard.numpy_values import without_numpy
+from raft_lab.guard.originals import code_of
 from raft_lab.guard.overrides import can_return_a_value, methods_with_results
 from raft_lab.guard.printing import few_prints, is_searching
 from raft_lab.guard.student_code import StudentCode, student_code
+from raft_lab.guard.tracing.sites import begin_again, unheard
 from raft_lab.guard.work_limit import limited
 from raft_lab.raft.clients import Clients
 from raft_lab.raft.core import Core
@@ -68,6 +71,7 @@ def _explained_step(cls: type[Core], code: StudentCode, state: State, event: Eve
         # An error about None often appears far from its cause, which is a method without a `return`.
         if "None" in str(error) and (method := _method_without_return(cls, state, event, now)):
             if _says_no_by_none(cls, method):
+                begin_again()
                 return step(_with_truth_values(cls, method), state, event, now)  # type: ignore[arg-type]
             raise HandlerError(f"{failed}: {mistake('returned nothing', cls, method=method)}") from error
         if isinstance(error, CannotBeKept):
@@ -102,7 +106,7 @@ def _method_without_return(cls: type[Core], state: State, event: Event, now: int
             returned_none.append(name)
         return result
 
-    with suppress(*_FAILURES):
+    with suppress(*_FAILURES), unheard():
         server = cls(state, now)
         for name in methods_with_results():
             if not is_ours(getattr(cls, name)):  # on this one object, wrap the student's method
@@ -113,10 +117,10 @@ def _method_without_return(cls: type[Core], state: State, event: Event, now: int
 
 def _says_no_by_none(cls: type[Core], name: str) -> bool:
     """Return whether a method must say yes or no, and has a way to return something other than None."""
-    code = getattr(getattr(cls, name), "__code__", None)
-    if code is None or getattr(Clients, name).__annotations__["return"] not in (bool, "bool"):
+    method = getattr(cls, name)
+    if not isinstance(method, FunctionType) or getattr(Clients, name).__annotations__["return"] not in (bool, "bool"):
         return False
-    return can_return_a_value(code)
+    return can_return_a_value(code_of(method))
 
 
 @lru_cache(maxsize=16)

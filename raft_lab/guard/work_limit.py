@@ -11,12 +11,11 @@ handler runs.
 import atexit
 import contextlib
 import functools
-import linecache
 import os
 import sys
 import sysconfig
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from types import CodeType
 from typing import Any
@@ -25,6 +24,7 @@ from weakref import WeakValueDictionary
 import raft_lab
 from raft_lab.base.authorship import home
 from raft_lab.base.errors import FailureKind, HandlerError, RaftLabError
+from raft_lab.guard.cells import line_in_the_editor
 from raft_lab.guard.debuggers import call_past_the_debugger
 
 MAX_WORK = 100_000  # loop rounds and calls that a handler may use in one step; a correct one needs a few dozen
@@ -61,6 +61,7 @@ class _Budget(threading.local):
         stopped_in: the code that used up the budget.
         stopped_at: the offsets in that code of the call, or of both ends of the jump.
         why: what the code did too often.
+        started: inside `noting_calls`, the code that handlers have begun, by its `id`.
     """
 
     left: int | None = None
@@ -68,6 +69,7 @@ class _Budget(threading.local):
     stopped_in: CodeType
     stopped_at: tuple[int, ...]
     why: FailureKind
+    started: dict[int, CodeType] | None = None
 
     def charge(self, code: CodeType, offsets: tuple[int, ...]) -> bool:
         """Count one loop round or call in `code`. Return whether the budget is used up."""
@@ -113,6 +115,16 @@ def work_done() -> int:
     return _budget.spent
 
 
+@contextlib.contextmanager
+def noting_calls(started: dict[int, CodeType]) -> Iterator[None]:
+    """Fill a dictionary with the student's code that begins in this block while its work is limited, by its `id`."""
+    earlier, _budget.started = _budget.started, started
+    try:
+        yield
+    finally:
+        _budget.started = earlier
+
+
 def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: Any, entries: int = 0) -> Any:
     """Call a student's function or method within the budget, and return its result.
 
@@ -127,7 +139,7 @@ def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: A
         HandlerError: the call used up the budget.
         RaftLabError: other tools have taken all IDs of `sys.monitoring`, so nothing could stop the call.
     """
-    _count_package(home(definition).partition(".")[0])
+    count_package_of(definition)
     outer_budget = _budget.left  # calls can be nested
     allowed = MAX_WORK * (FACTOR_FOR_LONG_LOGS if entries > LONG_LOG else 1)
     _budget.left = allowed
@@ -140,16 +152,21 @@ def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: A
         _budget.spent += allowed - max(_budget.left, 0)
         _budget.left = outer_budget
     name = getattr(definition, "__name__", type(definition).__name__)
-    text = linecache.getline(_budget.stopped_in.co_filename, _budget.stopped_line() or 0).strip()
+    number, text = line_in_the_editor(_budget.stopped_in, _budget.stopped_line() or 0)
     code = f" at `{text}`" if text else ""
     raise HandlerError(
         f"{name} takes too long: {_budget.stopped_in.co_name} on {where} "
-        f"was stopped in line {_budget.stopped_line()}{code}, {_WHY_STOPPED[_budget.why].format(allowed)}",
+        f"was stopped in line {number}{code}, {_WHY_STOPPED[_budget.why].format(allowed)}",
         kind=_budget.why,
     )
 
 
 _installed: set[str] = set()  # the folders of installed packages that contain handlers
+
+
+def count_package_of(definition: Any) -> None:
+    """If a class or function with handlers comes from an installed package, treat that package as a student's code."""
+    _count_package(home(definition).partition(".")[0])
 
 
 @functools.lru_cache(maxsize=1024)
@@ -259,6 +276,8 @@ def _on_start(code: CodeType, offset: int) -> Any:
         return sys.monitoring.DISABLE
     if _budget.left is not None:
         _monitor.watch_loops(code)
+        if (started := _budget.started) is not None:
+            started[id(code)] = code
     _charge(code, offset)
     return None
 

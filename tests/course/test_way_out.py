@@ -29,8 +29,7 @@ MISTAKES = ["return True, token", "return False, seen", "return token > 1, token
 def offer_after(kernel, cell):
     """Run a cell with a check, and return the text of the folded answer below its verdict, or ''."""
     kernel.run(cell)
-    verdict = kernel.shell.user_ns["_"]
-    html = verdict._appendix().replace(verdict._in_the_file.fold, "")  # that fold has only the student's own lines
+    html = kernel.shell.user_ns["_"]._shown.way_out
     return unescape(re.sub("<.*?>", "", html[html.find("<details") :])) if "<details" in html else ""
 
 

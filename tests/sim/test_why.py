@@ -13,13 +13,13 @@ from check.changes import edited_page, subclass
 from course.pages import page_of
 from raft_lab import Cluster, RaftLabError, Server, Shop, as_server, without
 from raft_lab.course.capstone.stages import names_that_play
+from raft_lab.guard.checks_at_work import checking
 from raft_lab.guard.reading import UNKNOWN
 from raft_lab.guard.tracing.evidence import values_of
 from raft_lab.guard.tracing.fields import shown
 from raft_lab.one_page import Raft, raft
 from raft_lab.one_page.host import hosted
 from raft_lab.sim.actions import Crash, Deliver, Timeout
-from raft_lab.sim.why.differences import call_that_lacks_a_line
 from raft_lab.sim.why.endings import why_stuck
 from raft_lab.sim.why.origins import why_value
 from raft_lab.sim.why.stayed import why_not, why_stayed
@@ -62,7 +62,7 @@ def rough_run(server, seed, steps=120):
 
 
 def value_in(state, key):
-    """Read a field from a state alone, without the tracer. Return `UNKNOWN` for what only a page knows."""
+    """Read a field from a state alone, without a recording. Return `UNKNOWN` for what only a page knows."""
     name, _, part = key.removesuffix("]").partition("[")
     if name == "log" and part:
         return state.log.entry(int(part)) if 0 < int(part) <= state.log.last_index else None
@@ -216,7 +216,8 @@ def test_tracing_leaves_global_variables_and_chance_alone():
 def test_a_step_that_now_does_something_else_says_so():
     server = subclass("class Mine(Server):\n    def next_election_term(self):\n        return self.current_term + 1\n")
     cluster = Cluster(3, server=server)
-    step = cluster.timeout("S1")
+    with checking():  # so it has no recording
+        step = cluster.timeout("S1")
     server.next_election_term = lambda self: 7
 
     assert step.lines == ()
@@ -253,7 +254,7 @@ def test_no_value_is_read_too_early_or_taken_from_another_call():
     )
     values = {line.number: line.values for line in Cluster(3, server=server).timeout("S1").lines if line.number < 7}
 
-    assert values[4] == "terms = [5, 6] → total = 7"
+    assert values[4] == "terms.pop() = 6; len(terms) = 1 → total = 7"
     assert "99" not in values[5]
 
 
@@ -289,19 +290,8 @@ def test_a_file_that_was_edited_after_its_import_shows_no_lines_of_the_new_text(
 
     lines = Cluster(3, server=server).timeout("S1").lines
 
-    assert [(line.number, line.text) for line in lines if line.function == "next_election_term"] == [(3, "")]
-
-
-def test_a_missing_line_is_sought_in_the_method_that_does_the_rest_of_its_job():
-    page = edited_page(('None\n            self.role = "follower"\n', "None\n"))
-    cluster = Cluster(3, server=page)
-    cluster.timeout("S1")
-    cluster.timeout("S2")
-    cluster.timeout("S2")
-
-    step = cluster.deliver([m for m in cluster.messages if m.dst == "S1"][-1])
-
-    assert call_that_lacks_a_line(step).function.name == "on_any_message"
+    assert not any(line.function == "next_election_term" for line in lines)
+    assert "`next_election_term`" in lines.obstacle
 
 
 def test_the_engine_is_not_credited_with_what_a_page_does_for_it():

@@ -6,8 +6,9 @@ import sys
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any, cast
+from typing import TYPE_CHECKING, Any, cast
 
+from raft_lab.base.errors import FailureKind
 from raft_lab.base.garbage import seldom_collecting
 from raft_lab.course.exercises.check_modes import awaited, is_recording, may_record, without_records
 from raft_lab.course.exercises.feedback.reached_lines import watching_lines
@@ -18,8 +19,12 @@ from raft_lab.course.exercises.verdict import Verdict, reminder_to_write, with_r
 from raft_lab.course.exercises.way_out import with_a_way_out
 from raft_lab.course.own_raft.sections import OF_THE_STACK, Section, section_of
 from raft_lab.course.progress.answers import remember
+from raft_lab.guard.checks_at_work import checking
 from raft_lab.guard.printing import FirstLines, printing_to, silence
 from raft_lab.guard.python_mistakes.remarks import remark_on_breakpoints
+
+if TYPE_CHECKING:
+    from raft_lab.sim.why.hop import Hop
 
 
 class _Interrupted(KeyboardInterrupt):
@@ -49,7 +54,7 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
                 return reminder_to_write([given[0].__name__], "below “# YOUR CODE”")  # one draft has no `pass`
             printed = io.StringIO()
             # A check may call that of its base class, which must record nothing.
-            with awaited(is_recording()), without_records(), printing_to(FirstLines(printed)):
+            with awaited(is_recording()), without_records(), checking(), printing_to(FirstLines(printed)):
                 try:
                     with kept_from(given[0] if given else None, exercise):
                         verdict = check(exercise, *arguments, **options)
@@ -57,7 +62,7 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
                     verdict = Verdict(False, str(error))
             if not (verdict.passed or verdict.is_reminder or verdict.code):
                 sys.stdout.write(printed.getvalue())
-            return verdict
+            return _with_a_cause_on_demand(verdict, exercise, given[0])
 
         # The answer is given by position or by keyword, and exercises have different names for it.
         given = [*arguments, *(value for name, value in options.items() if name != "seed")]
@@ -78,6 +83,20 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
         return verdict
 
     return cast(Check, checked)
+
+
+def _with_a_cause_on_demand(verdict: Verdict, exercise: Any, answer: Any) -> Verdict:
+    """Let `Verdict.why` make the run that shows a mistake. Only a notebook has made it already."""
+    can_be_repeated = verdict.failure_kind in (None, FailureKind.STEP_LIMIT)
+    if verdict.passed or verdict.is_reminder or not (can_be_repeated and hasattr(exercise, "_run_for")):
+        return verdict
+
+    def find_cause() -> "Hop | None":
+        from raft_lab.course.exercises.feedback.workbench import cause_of  # the grader never asks
+
+        return cause_of(verdict, exercise, answer)
+
+    return replace(verdict, _find_cause=find_cause)
 
 
 def _with_helpers(answer: Any, section: Section, judge: Callable[[], Verdict]) -> Verdict:
@@ -112,7 +131,7 @@ def _for_a_student(exercise: Any, answer: Any, seed: int, judge: Callable[[], Ve
             return on_the_stack(verdict, exercise, answer)
         if hasattr(exercise, "_picture_of") and not (verdict.passed or verdict.is_reminder):
             with silence(), suppress(Exception):  # no answer, however odd, may lose its verdict over a picture
-                return replace(verdict, _widget=exercise._picture_of(verdict, answer, seed))
+                return verdict._showing(widget=exercise._picture_of(verdict, answer, seed))
         if not hasattr(exercise, "_run_for"):
             return verdict
         from raft_lab.course.exercises.feedback.workbench import with_a_workbench  # other tasks need no comparisons

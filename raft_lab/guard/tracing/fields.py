@@ -1,16 +1,15 @@
-"""Put values into a few words, and notice which fields of a server change. This runs none of the student's code."""
+"""Put values into a few words, and divide a server's fields into parts. This runs none of the student's code."""
 
 import functools
 import re
-from collections.abc import Iterator, Sequence
+from collections import deque
+from collections.abc import Callable, Iterator, Sequence
 from enum import Enum
 from types import MemberDescriptorType
 from typing import Any
 
 from raft_lab.base.authorship import is_ours
-from raft_lab.base.values import FrozenMap, Value
-from raft_lab.guard.reading import attribute_of
-from raft_lab.guard.tracing.trace import Change
+from raft_lab.guard.reading import attribute_of, member_of
 from raft_lab.raft.log import Command, Log, Snapshot
 from raft_lab.raft.membership import Configuration
 from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate
@@ -22,11 +21,17 @@ _MAX_LENGTH = 10_000  # of a collection; a longer one would take too long to cop
 _MAX_DEPTH = 3
 _LONG_NUMBER = 1_000_000  # from here on, digits are grouped
 _NO_FIELDS = ("id", "peers", "host", "now", "machine", "own_fields")
-_ATOMS = (type(None), bool, int, float, str, bytes)
+ATOMS = frozenset({type(None), bool, int, float, str, bytes})
+_COLLECTIONS = frozenset({list, tuple, set, frozenset, dict})
+_PLAIN_MEMBERS = ("int", "member_descriptor", "wrapper_descriptor", "_tuplegetter")
 _ROLES = (Follower, PreCandidate, Candidate, Leader)
-_IMMUTABLE = (*_ATOMS, Value, Log)
 _IN_A_ROLE = re.compile(r"^role\.(?:progress(\[\w+\])\.)?(\w+)")
 _LAST_OF_LOG = re.compile(r"^log\.(last_index|last_term)$")
+
+
+def cached_by_class[Result](function: Callable[[type], Result]) -> Callable[[type], Result]:
+    """Remember what a function returns for the latest classes. A recording asks about the same few all the time."""
+    return functools.lru_cache(maxsize=256)(function)
 
 
 def shown(value: Any) -> str:
@@ -36,14 +41,23 @@ def shown(value: Any) -> str:
     return text if len(text) <= MAX_CHARS else ""
 
 
+def can_be_shown(kind: type) -> bool:
+    """Return False if `shown` has words for no object of a class."""
+    with_words = (*ATOMS, *_COLLECTIONS, *_ROLES, Enum, Log, Snapshot, Configuration, Command)
+    is_a_named_tuple = issubclass(kind, tuple) and hasattr(kind, "_fields")
+    return kind.__name__ == "Entry" or (issubclass(kind, with_words) and not is_a_named_tuple)
+
+
 def _in_words(value: Any, depth: int = 0) -> str:
     kind = type(value)
     if kind is int:
-        if abs(value) >= 10**MAX_CHARS:
-            return ""
-        return f"{value:_}" if abs(value) >= _LONG_NUMBER else str(value)
-    if kind in _ATOMS:
+        if -_LONG_NUMBER < value < _LONG_NUMBER:
+            return str(value)
+        return f"{value:_}" if abs(value) < 10**MAX_CHARS else ""
+    if kind in ATOMS:
         return repr(value)
+    if kind in _COLLECTIONS:
+        return "" if depth else _collection_in_words(value)
     if issubclass(kind, _ROLES):
         return f"a {kind.__name__}"
     if issubclass(kind, Enum):
@@ -61,19 +75,21 @@ def _in_words(value: Any, depth: int = 0) -> str:
 
 
 def _collection_in_words(value: Any) -> str:
-    if issubclass(type(value), dict | FrozenMap):
+    if issubclass(type(value), dict):
         pairs = [(_in_words(key, 1), _in_words(item, 1)) for key, item in _items_of(value)[:_MAX_PARTS]]
         return "{" + ", ".join(map(": ".join, pairs)) + "}" if all(map(all, pairs)) else ""
     if (items := _members_of(value)) is None or hasattr(type(value), "_fields"):
         return ""
-    if type(items) is frozenset:
+    if issubclass(type(value), (set, frozenset)):
         if not items:
             return "set()"
         texts = sorted(_in_words(item, 1) for item in items)
         return "{" + ", ".join(texts) + "}" if all(texts) else ""
     if items and all(map(_is_entry, items[-_MAX_TERMS - 1 :])):
         return _terms_of(items[-_MAX_TERMS - 1 :])
-    texts = [_in_words(item, 1) for item in items[:MAX_CHARS]]
+    if len(items) > MAX_CHARS // 3 or (items and not _in_words(items[0], 1)):  # it would be too long, or incomplete
+        return ""
+    texts = [_in_words(item, 1) for item in items]
     brackets = "[{}]"
     if type(value) is tuple:
         brackets = "({},)" if len(items) == 1 else "({})"
@@ -81,23 +97,28 @@ def _collection_in_words(value: Any) -> str:
 
 
 def _members_of(value: Any) -> Any:
-    """Return a copy of a list or a set that cannot change, or None for other values."""
+    """Return the items of a list or a set, or None for other values."""
     kind = type(value)
-    for sequence in (list, tuple):
-        if issubclass(kind, sequence):
-            return tuple(sequence.__iter__(value))
-    for collection in (set, frozenset):
+    for collection in (list, tuple, set, frozenset):
         if issubclass(kind, collection):
-            return frozenset(collection.__iter__(value))
+            return tuple(collection.__iter__(value))
     return None
 
 
 def _items_of(mapping: Any) -> list[tuple[Any, Any]]:
-    return list(dict.items(mapping) if issubclass(type(mapping), dict) else mapping.items())
+    return list(dict.items(mapping))
 
 
 def _is_entry(value: Any) -> bool:
-    return type(value).__name__ == "Entry" and type(attribute_of(value, "term")) is int
+    kind = type(value)
+    return kind.__name__ == "Entry" and _has_a_plain_term(kind) and type(getattr(value, "term", None)) is int
+
+
+@cached_by_class
+def _has_a_plain_term(kind: type) -> bool:
+    """Return whether to read the `term` of an object runs none of the student's code."""
+    members = (member_of(kind, name) for name in ("term", "__getattr__", "__getattribute__"))
+    return all(each is None or type(each).__name__ in _PLAIN_MEMBERS for each in members)
 
 
 def _terms_of(entries: Sequence[Any]) -> str:
@@ -121,65 +142,36 @@ def attributes_of(thing: object) -> dict[str, Any]:
     return (own if type(own) is dict else {}) | {name: attribute_of(thing, name) for name in slots}
 
 
-class Fields:
-    """The fields of one server, divided into the parts that can have an origin of their own.
-
-    Attributes:
-        values: for each key, such as "next_index[S2]", a copy of its value.
-    """
-
-    def __init__(self, server: object) -> None:
-        self.server = server
-        self._has_slots = any("__slots__" in vars(base) for base in type(server).__mro__)
-        self._parts: dict[str, tuple[Any, dict[str, Any]]] = {}
-        self.values = self._read()
-
-    def group(self, key: str) -> dict[str, Any]:
-        """Return the parts of a field such as "match_index", by the names of the peers."""
-        return {name[len(key) + 1 : -1]: each for name, each in self.values.items() if name.startswith(f"{key}[")}
-
-    def changes(self) -> list[Change]:
-        """Return what has changed since the last call."""
-        before, self.values = self.values, self._read()
-        changes = []
-        for key in before | self.values:
-            old, new = before.get(key, ...), self.values.get(key, ...)
-            if old is not new and not _is_same(key, old, new):
-                indexes = _differing_indexes(old, new) if key == "log" else range(0)
-                was, now = ("" if each is ... else shown(each) or "…" for each in (old, new))
-                changes.append(Change(key, was, now, indexes))
-        return changes
-
-    def _read(self) -> dict[str, Any]:
-        values: dict[str, Any] = {}
-        for name, value in (attributes_of(self.server) if self._has_slots else vars(self.server)).items():
-            if name[0] != "_" and name not in _NO_FIELDS:
-                known = self._parts.get(name)
-                if not (known and known[0] is value and isinstance(value, _IMMUTABLE)):
-                    known = self._parts[name] = value, dict(_parts_of(name, value))
-                values |= known[1]
-        return values
+@functools.lru_cache(maxsize=1024)
+def is_a_field(name: str) -> bool:
+    """Return whether an attribute of a server is a part of its state that lines are said to change."""
+    return name[0] != "_" and name not in _NO_FIELDS
 
 
-def _parts_of(key: str, value: Any, depth: int = 0) -> Iterator[tuple[str, Any]]:
+def parts_of(key: str, value: Any, divided: list[Any], depth: int = 0) -> Iterator[tuple[str, Any]]:
+    """Yield the parts of a field that have keys of their own. Add the dicts and objects around them to `divided`."""
     kind = type(value)
-    if kind in _ATOMS or kind is Log or depth == _MAX_DEPTH:
+    if kind in ATOMS or kind is Log or depth == _MAX_DEPTH or issubclass(kind, (list, tuple, set, frozenset, deque)):
         yield key, value
     elif issubclass(kind, _ROLES):
         yield key, value
         yield from _parts_of_role(value)
-    elif issubclass(kind, dict | FrozenMap):
-        items = _items_of(value)
-        if len(items) > _MAX_PARTS or not all(type(name) in _ATOMS for name, _ in items):
-            yield key, dict(items)
-        else:
-            yield from (part for name, item in items for part in _parts_of(f"{key}[{name}]", item, depth + 1))
-    elif (members := _members_of(value)) is not None:
-        yield key, list(members) if issubclass(kind, list) else members
-    elif is_ours(kind) or issubclass(kind, Enum) or not (attributes := attributes_of(value)):
+    elif (parts := _named_parts(key, value)) is None:
         yield key, value
     else:
-        yield from (part for name, item in attributes.items() for part in _parts_of(f"{key}.{name}", item, depth + 1))
+        divided.append(value)
+        for name, item in parts:
+            yield from parts_of(name, item, divided, depth + 1)
+
+
+def _named_parts(key: str, value: Any) -> list[tuple[str, Any]] | None:
+    kind = type(value)
+    if issubclass(kind, dict):
+        items = _items_of(value)
+        is_whole = len(items) > _MAX_PARTS or not all(type(name) in ATOMS for name, _ in items)
+        return None if is_whole else [(f"{key}[{name}]", item) for name, item in items]
+    attributes = {} if is_ours(kind) or issubclass(kind, Enum) or callable(value) else attributes_of(value)
+    return [(f"{key}.{name}", item) for name, item in attributes.items()] or None
 
 
 def _parts_of_role(role: Follower | PreCandidate | Candidate | Leader) -> Iterator[tuple[str, Any]]:
@@ -195,27 +187,3 @@ def _parts_of_role(role: Follower | PreCandidate | Candidate | Leader) -> Iterat
             yield "reads", tuple(read.id for read in role.reads)
     else:
         yield "votes", role.votes
-
-
-def _is_same(key: str, old: Any, new: Any) -> bool:
-    kind = type(old)
-    if kind is not type(new):
-        return False
-    if key == "role" and issubclass(kind, Value):  # its parts have keys of their own
-        return True
-    if kind is dict:
-        return _is_same(key, [*old, *old.values()], [*new, *new.values()])
-    if kind in (list, tuple):
-        return len(old) == len(new) and all(a is b or _is_same("", a, b) for a, b in zip(old, new, strict=True))
-    return (kind in _ATOMS or kind is frozenset or is_ours(kind)) and bool(old == new)
-
-
-def _differing_indexes(old: Any, new: Any) -> range:
-    if type(old) is type(new) is Log:
-        end = max(old.last_index, new.last_index)
-        return range(old.common_with(new) + 1, end + 1)
-    if type(old) is type(new) is list:
-        pairs = enumerate(zip(old, new, strict=False))
-        first = next((index for index, (a, b) in pairs if a is not b), min(len(old), len(new)))
-        return range(first, max(len(old), len(new)))
-    return range(0)

@@ -1,11 +1,11 @@
-/** What the workbench shows besides the lab's step: a trail of answers, a line that was found, or a failing handler. */
+/** What the workbench shows besides the lab's step: a cause, a trail, a line that was found, or a failing handler. */
 
 import { fill, make, setData } from "../common/dom.js";
 import { listenTo } from "../common/model.js";
 import { NO_STEP } from "../run/tape.js";
 import { bookOf } from "./code_book.js";
 import { editLine } from "./editing.js";
-import { stripOf, trailPart } from "./guidance.js";
+import { failurePart, stripOf } from "./guidance.js";
 import { BenchPicture } from "./picture.js";
 
 const NEEDS_PYTHON = "*This needs a running Python,* and here is only a recording. You can still go through its steps.";
@@ -20,7 +20,12 @@ export class Bench {
    * @type {Hop | undefined}
    */
   #found;
-  /** The step that the trail, the found line and the remark belong to. */
+  /**
+   * The causes for which the reader has asked, and the one on screen.
+   * @type {{causes: Cause[], place: number} | undefined}
+   */
+  #asked;
+  /** The step that the trail, the found line, the causes and the remark belong to. */
   #stepId = NO_STEP;
   /** What the strip says in place of its instruction, or "". */
   remark = "";
@@ -29,7 +34,7 @@ export class Bench {
   isBeforeFailure = false;
   /** @type {{ticket: string, onAnswer: (answer: BenchAnswer) => void} | undefined} */
   #awaited;
-  #sentence = make("div", { class: "rl-wb-trail", "aria-live": "polite" });
+  #failure = make("div", { class: "rl-wb-failure", "aria-live": "polite" });
 
   /** @param {import("../lab/lab.js").Lab} lab needs only its model, its session and its frame so far */
   constructor(lab) {
@@ -39,7 +44,7 @@ export class Bench {
     /** @type {BenchPicture} */
     this.picture = new BenchPicture(this);
     lab.root.classList.add("rl-workbench");
-    lab.widgetFrame.caption.element.after(this.#sentence);
+    lab.widgetFrame.caption.element.after(this.#failure);
     // This listener comes before the session's, so the code of a new step is there when the step is painted.
     this.close = listenTo(lab.model, { "msg:custom": (message) => this.#receive(message) });
     Promise.all([this.session.loaded, this.book.loaded]).then(() => this.#open());
@@ -78,6 +83,27 @@ export class Bench {
     return this.trail?.stops.at(-1)?.hop ?? this.#found;
   }
 
+  /**
+   * Python's answers to "Why?" and to each "Why else?". The step of a run's first cause shows it without a question.
+   * @returns {Cause[]}
+   */
+  get causes() {
+    if (this.hop) return [];
+    if (this.#asked) return this.#asked.causes;
+    if (this.showsFailure) return this.book.failing?.causes ?? [];
+    const causes = this.book.notes.why?.causes ?? [];
+    return causes[0]?.code.step === this.session.cursor && !this.edit ? causes : [];
+  }
+
+  /** @returns {Cause | undefined} */
+  get cause() {
+    return this.causes[this.#asked?.place ?? 0];
+  }
+
+  get hasAsked() {
+    return this.#asked !== undefined;
+  }
+
   /** Is the code that of an early step of a long run, while the servers are not yet? */
   get isLoading() {
     return this.hop !== undefined && this.stepOf(this.hop) !== this.session.cursor;
@@ -94,13 +120,14 @@ export class Bench {
 
   /** @returns {StepCode | undefined} */
   get code() {
-    return this.hop?.code ?? (this.showsFailure ? this.book.failing?.code : this.book.codeOf(this.session.cursor));
+    const answer = this.hop ?? this.cause;
+    return answer?.code ?? (this.showsFailure ? this.book.failing?.code : this.book.codeOf(this.session.cursor));
   }
 
   /** The step before an edit, if the step on screen is to be compared with it. */
   get edit() {
     const { edit } = this.book.notes;
-    return edit?.now === this.session.cursor && !this.hop && !this.showsFailure ? edit : undefined;
+    return edit?.now === this.session.cursor && !this.hop && !this.#asked && !this.showsFailure ? edit : undefined;
   }
 
   /** Note which step the lab shows. At another step, the trail ends. */
@@ -114,7 +141,7 @@ export class Bench {
   }
 
   #forget() {
-    this.trail = this.#found = undefined;
+    this.trail = this.#found = this.#asked = undefined;
     this.remark = "";
   }
 
@@ -123,14 +150,13 @@ export class Bench {
     return stripOf(this, usual);
   }
 
-  /** Show the trail's sentence in place of the caption. */
+  /** If a handler fails, say so in place of the caption. */
   paintBand() {
     const { root, widgetFrame } = this.lab;
-    const sentence = trailPart(this);
-    setData(root, { trail: Boolean(sentence) });
-    if (sentence) widgetFrame.showDisaster(false);
-    fill(this.#sentence)`${sentence}`;
-    if (sentence) requestAnimationFrame(() => this.#sentence.scrollTo(0, this.#sentence.scrollHeight));
+    const sentence = this.showsFailure && this.code?.step === this.book.failing?.code.step && failurePart(this.code);
+    setData(root, { failure: Boolean(sentence), answer: Boolean(this.trail ?? this.cause) });
+    if (sentence || this.trail) widgetFrame.showDisaster(false);
+    fill(this.#failure)`${sentence}`;
   }
 
   // Moving
@@ -151,7 +177,7 @@ export class Bench {
 
   /**
    * Return the step that is on screen together with an answer. A handler that fails has no step of its own.
-   * @param {Hop} hop
+   * @param {Hop | Cause} answer
    */
   stepOf({ code }) {
     return code.step < 0 ? this.book.failing?.after ?? this.session.cursor : code.step;
@@ -166,6 +192,14 @@ export class Bench {
       this.#repaint();
     }
     this.goTo(this.stepOf(hop), () => this.trail = trail);
+  }
+
+  /**
+   * @param {Cause[]} causes
+   * @param {number} place
+   */
+  showCause(causes, place) {
+    this.goTo(this.stepOf(causes[place]), () => this.#asked = { causes, place });
   }
 
   /** @param {number} count how many answers to keep */
@@ -220,6 +254,9 @@ export class Bench {
   /** @type {AskWhy} */
   askWhy = (question, words) => {
     const isEnding = question.about === "ending";
+    const { why } = this.book.notes;
+    const isAnswered = why && (why.asked_at === this.session.cursor || this.session.isReadOnly);
+    if (isEnding && isAnswered) return this.showCause(why.causes, 0);
     const newTrail = { start: words, isHarm: isEnding, origin: this.session.cursor, stops: [] };
     const step = isEnding ? this.session.cursor : this.code?.step ?? this.session.cursor;
     this.#extend(isEnding ? newTrail : this.trail ?? newTrail, { step, ...question });
@@ -238,7 +275,8 @@ export class Bench {
    */
   #extend(trail, question) {
     const visited = trail.stops.map(({ hop }) => hop.place);
-    this.#ask({ do: "why", question, visited }, ({ hop, other, remark = "" }) => {
+    this.#ask({ do: "why", question, visited }, ({ hop, causes, other, remark = "" }) => {
+      if (causes) return this.showCause(causes, 0);
       if (!hop) return this.#say(remark.replaceAll("`", ""));
       if (hop.code.step === 0) return this.#say(`${hop.words.replaceAll("`", "")}.`); // no step has set it
       this.#showTrail({ ...trail, stops: [...trail.stops, { hop, question, other }] });

@@ -1,8 +1,9 @@
-/** The workbench's words: what the strip asks for, and the trail as a sentence. They state only facts of the run. */
+/** The workbench's words: what the strip asks for, and Python's answers to "Why?". Python decides what is marked. */
 
 import { markup } from "../common/dom.js";
 import { sentencesOf } from "../run/key_steps.js";
 import { markedLineOf } from "./folding.js";
+import { withCode } from "./sentences.js";
 
 /** @typedef {import("./bench.js").Bench} Bench */
 /** @typedef {import("../frame/strip.js").Strip} Strip */
@@ -39,7 +40,8 @@ export function stripOf(bench, usual) {
     return { tag: "Workbench", words: bench.remark, main };
   }
   const strip = taskOf(bench, usual);
-  return { ...strip, words: bench.remark || strip.words, controls: [strip.controls, differenceButtonPart(bench)] };
+  const controls = [strip.controls, strip.tag !== "Why?" || bench.trail ? differenceButtonPart(bench) : undefined];
+  return { ...strip, words: bench.remark || strip.words, controls };
 }
 
 /**
@@ -48,58 +50,82 @@ export function stripOf(bench, usual) {
  * @returns {Strip}
  */
 function taskOf(bench, usual) {
-  const { session, book: { notes, functions }, lab, trail } = bench;
+  const { session, book: { notes, differences }, lab, trail, cause } = bench;
   const tag = "Workbench";
-  const edit = editMove(bench);
-  const marked = bench.code?.blocks.find((block) => block.is_marked);
-  const question = marked && !functions[marked.function].file &&
-    (markedLineOf(marked) ? "Is the marked line right?" : "Is a line wrong or missing in the marked method?");
-  if (trail) {
-    const main = edit ?? { label: "Start again", press: () => bench.shortenTrail(0), isQuiet: true };
-    const place = marked ? "The marked code is Raft’s own" : "No line did this";
-    const lead = question || `${place}${edit && marked ? ", but yours also ran" : ""}.`;
-    return { tag: "Why?", words: `*${lead}* Click a value to ask why.`, main };
-  }
-  if (bench.showsFailure) return { tag, words: "*Your handler fails here.* Click a value to ask why.", main: edit };
+  if (trail) return trailStripOf(bench, trail);
+  if (cause && (bench.showsFailure || bench.hasAsked)) return causeStripOf(bench, cause);
+  if (bench.showsFailure) return { tag, words: "*A handler fails here.* Click a value to ask why." };
   const hasOtherTask = lab.tour.strip || lab.prediction.text || lab.model.get("progress")?.task;
   if (hasOtherTask || lab.narrator.action || session.playing) return hasOtherTask ? usual : { ...usual, tag };
-  const toTheEnd = { label: "See how it ends", press: () => bench.goTo(notes.end) };
+  if (cause) return causeStripOf(bench, cause);
   if (bench.edit) {
     const words = "*Compare the two outcomes.* This is the first step that your edit changes.";
-    return { tag: "The same run again", words, main: session.cursor < notes.end ? toTheEnd : usual.main };
+    return { tag: "The same run again", words, main: session.cursor < notes.end ? toTheEnd(bench) : usual.main };
   }
   const ending = endingOf(bench);
-  // A stall's "Why?" would lead away from the code that differs from Raft.
-  if (question && edit && !bench.hop && (!ending || ending.isStall)) {
-    const controls = session.cursor === notes.wrong_step && session.cursor < notes.end &&
-      markup`<button class="rl-button rl-wb-differs" click=${toTheEnd.press}>${toTheEnd.label}</button>`;
-    return { tag, words: `*${question}* Click a value to ask why.`, main: edit, controls };
-  }
   if (ending) {
     const main = { label: "Why?", press: () => bench.askWhy({ about: "ending" }, ending.words) };
     return { tag, words: "*Find the line that did this.* Click a value to ask why.", main };
   }
-  if (session.cursor === notes.wrong_step && !bench.hop) {
-    const words = "*The check has found a mistake in this step.* Click a value to ask why.";
-    return { tag, words, main: session.cursor < notes.end ? toTheEnd : edit ?? usual.main };
+  const isWrong = session.cursor === notes.wrong_step;
+  const hasOwnCode = bench.code?.blocks.some((block) => !bench.book.functions[block.function].file);
+  if (!bench.hop && hasOwnCode && (isWrong || differences.some(({ step }) => step === session.cursor))) {
+    const words = isWrong ? "The check has found a mistake in this step." : "This step differs from Raft.";
+    const main = { label: "Why?", press: () => bench.askWhy({ about: "step" }, words) };
+    return { tag, words: `*${words}* Click a value to ask why.`, main };
   }
   const main = bench.isBeforeFailure ? { label: "Step", press: () => bench.showFailure(true) } : usual.main;
   return { tag, words: "*Step through it.* Click a line to run to it, or a value to ask why.", main };
 }
 
+/** @param {Bench} bench */
+function toTheEnd(bench) {
+  return { label: "See how it ends", press: () => bench.goTo(bench.book.notes.end) };
+}
+
 /**
- * Return the button that opens the marked line in its cell. Without a marked line, it opens the student's handler.
+ * Put the sentences of a cause beside the button that leads to the next one.
  * @param {Bench} bench
+ * @param {Cause} cause
+ * @returns {Strip}
  */
-function editMove(bench) {
-  const { code, book: { functions } } = bench;
-  const own = code?.blocks.filter((block) => !functions[block.function].file) ?? [];
-  const block = own.find((each) => each.is_marked) ?? own[0];
-  const source = block && functions[block.function];
-  if (!block || !source?.rows.length) return undefined;
-  const line = markedLineOf(block);
-  const label = line ? `Edit line ${line}` : "Edit your code";
-  return { label, press: () => bench.openInCell(source, line || source.rows[0].number) };
+function causeStripOf(bench, cause) {
+  const { causes, book: { functions, notes }, session } = bench;
+  const { headline, fact, marks, is_about_a_method } = cause;
+  const words = markup`<b class="rl-wb-cause">${withCode(headline)}</b>${" "}${withCode(fact)}`;
+  let label = marks.length > 1 ? "Edit these lines" : `Edit line ${marks[0]?.line}`;
+  if (is_about_a_method) label = "Edit this method";
+  const edit = marks.length > 0 &&
+    { label, press: () => bench.openInCell(functions[marks[0].function], marks[0].line) };
+  const next = (causes.indexOf(cause) + 1) % causes.length;
+  const onward = causes.length > 1 &&
+    { label: next ? "Why else?" : "Start again", isQuiet: !next, press: () => bench.showCause(causes, next) };
+  const ending = toTheEnd(bench);
+  const controls = session.cursor === notes.wrong_step && session.cursor < notes.end && !bench.showsFailure &&
+    markup`<button class="rl-button rl-wb-differs" click=${ending.press}>${ending.label}</button>`;
+  return {
+    tag: "Why?",
+    words,
+    main: onward || edit,
+    choices: onward && edit ? [{ ...edit, isQuiet: true }] : [],
+    controls,
+  };
+}
+
+/**
+ * Tell a trail, and offer to edit the line that it has reached.
+ * @param {Bench} bench
+ * @param {Trail} trail
+ * @returns {Strip}
+ */
+function trailStripOf(bench, trail) {
+  const marked = bench.code?.blocks.find((block) => block.is_marked);
+  const source = marked && bench.book.functions[marked.function];
+  const line = markedLineOf(marked);
+  const main = source && !source.file && line
+    ? { label: `Edit line ${line}`, press: () => bench.openInCell(source, line) }
+    : { label: "Start again", press: () => bench.shortenTrail(0), isQuiet: true };
+  return { tag: "Why?", words: trailPart(bench, trail), main };
 }
 
 /** @param {Bench} bench */
@@ -114,12 +140,12 @@ function differenceButtonPart(bench) {
 }
 
 /**
- * Describe what the band says in place of the step's caption, if anything.
+ * Describe the answers so far as one sentence.
  * @param {Bench} bench
+ * @param {Trail} trail
  */
-export function trailPart(bench) {
-  const { trail, code, book } = bench;
-  if (!trail) return bench.showsFailure && code ? failurePart(code) : undefined;
+function trailPart(bench, trail) {
+  const { code, book } = bench;
   const { start, stops, isHarm } = trail;
   const clauses = stops.map(({ hop }, place) => {
     const isLast = place === stops.length - 1;
@@ -137,7 +163,8 @@ export function trailPart(bench) {
   const question = other &&
     markup`<button class="rl-wb-other" click=${() => bench.askOtherQuestion()}>${OTHER_QUESTIONS[other]}</button>`;
   const isAlarming = isHarm && !book.notes.stall;
-  return markup`<p><strong data-harm=${isAlarming}>${withCode(start)}</strong>${clauses}${`${place}. `}${question}</p>`;
+  const opening = markup`<strong data-harm=${isAlarming}>${withCode(start)}</strong>`;
+  return markup`<span class="rl-wb-trail">${opening}${clauses}${`${place}. `}${question}</span>`;
 }
 
 /**
@@ -150,15 +177,12 @@ function placeOf(block, { name, file }) {
   return line ? ` in line\u00a0${line}` : ` in ${name}`;
 }
 
-/** @param {StepCode} code */
-function failurePart({ actor, blocks }) {
+/** @param {StepCode} [code] */
+export function failurePart(code) {
+  if (!code) return undefined;
+  const { actor, blocks } = code;
   const lines = blocks.flatMap((block) => Object.values(block.lines));
   const error = lines.findLast((line) => line.error)?.error;
   const words = error ? ` It raises ${error}` : " The step cannot happen, so the run ends here.";
   return markup`<p><strong data-harm="true">${`In the next step, ${actor}’s handler fails.`}</strong>${words}</p>`;
-}
-
-/** @param {string} words with code between backticks */
-function withCode(words) {
-  return words.split("`").map((piece, place) => (place % 2 ? markup`<code>${piece}</code>` : piece));
 }

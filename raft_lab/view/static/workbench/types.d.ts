@@ -26,6 +26,8 @@ interface CodeLine {
   changes?: CodeChange[];
   /** What it returned, or gave to its variables. */
   result?: string;
+  /** What a `case`, or an `if` on one line, has decided. */
+  decision?: string;
   printed?: string;
   error?: string;
   /** The line that answers a question, or a condition that let that line run. */
@@ -42,6 +44,8 @@ interface CodeBlock {
   effects: CodeChange[];
   /** Which call this is, and how many there were. */
   call?: [number, number];
+  /** Of a student's function with several calls, the latest ones and the one in `lines`. */
+  each_call?: { number: number; lines: Record<string, CodeLine> }[];
   unread?: CodeValue[];
   is_marked?: boolean;
   /** Whether it is our answer to a task, which opens only on request. */
@@ -70,6 +74,8 @@ interface RunNotes {
   opens_at: number | null;
   wrong_step: number | null;
   stall: string;
+  /** The answer to "Why?" at the step `asked_at`, if the run goes wrong in the student's code. */
+  why?: { asked_at: number; causes: Cause[] };
   edit?: { before: StepCode; now: number; ending_before: string; ending_now: string };
 }
 
@@ -82,7 +88,7 @@ interface CodeNews {
   differences: { step: number; words: string }[];
   is_all_compared: boolean;
   /** The code of a step that cannot happen, because its handler fails. */
-  failing?: { after: number; code: StepCode };
+  failing?: { after: number; code: StepCode; causes?: Cause[] };
   notes?: RunNotes;
 }
 
@@ -90,7 +96,7 @@ interface CodeNews {
 type WhyQuestion =
   & { how?: "set" | "stayed"; step?: number }
   & (
-    | { about: "ending" }
+    | { about: "ending" | "step" }
     | { about: "field"; server: string; key: string }
     | { about: "received"; key: string }
     | { about: "sent"; place: number; key: string }
@@ -100,9 +106,19 @@ type WhyQuestion =
 /** A place in the run. `words` have `code` between backticks, and `skipped` is the line that did not run. */
 type Hop = { words: string; place: string; code: StepCode; skipped?: { function: number; line: number } };
 
-/** The kernel's answer: a hop, a remark about why there is none, or the progress of a search. */
+/** What one press of the blue button shows. In `fact`, ①, ② and ③ stand for the `marks`. */
+interface Cause {
+  headline: string;
+  fact: string;
+  code: StepCode;
+  marks: { function: number; line: number }[];
+  is_about_a_method: boolean;
+}
+
+/** The kernel's answer: causes, a hop, a remark about why there is none, or the progress of a search. */
 interface BenchAnswer {
   ticket: string;
+  causes?: Cause[];
   hop?: Hop;
   remark?: string;
   /** The other question that one can ask about a field. */
