@@ -139,6 +139,7 @@ def test_a_slip_that_raises_no_error_is_named(lines, slip):
     "lines",
     [
         "self.send(RequestVoteReply(self.id, m.src, m.term, True))",
+        "term = self.log.last_term\nself.send(RequestVote(self.id, m.src, m.term, 0, term))",
         "entries = []\nentries.append(m.term)",
         "return self.quorum_min(self.acked_round)",
         "return self.voted_for is None or self.voted_for == m.src",

@@ -55,6 +55,8 @@ def _meant_for(argument: ast.expr, parameter: str, parameters: Collection[str]) 
     name = argument.attr if isinstance(argument, ast.Attribute) else getattr(argument, "id", "")
     if name in _SWAPPED_IN_A_REPLY or name == parameter:
         return ""
+    if isinstance(argument, ast.Name) and parameter.endswith(f"_{name}"):  # a short name, as `term` for `last_log_term`
+        return ""
     if name in parameters:
         return f", not as `{name}`"
     if isinstance(argument, ast.Name) and name not in _EASILY_CONFUSED:  # such as `first_of_term`, which is an index

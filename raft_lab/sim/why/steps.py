@@ -167,10 +167,10 @@ def _note_the_error(trace: Trace, error: str) -> None:
     """The lab finds some mistakes only after the line that made them. Its error then names that line."""
     place = re.search(r"line (\d+) of (\w+)", error)
     named = [each for each in trace.visits if place and (str(each.number), each.call.function.name) == place.groups()]
-    if field := re.search(r" set (self\.\w+)\b", error):  # this error names a field, and no line
-        named = named or [each for each in trace.visits if each.text.lstrip().startswith(field[1])]
-        error = error if ": " in error else f": {error}"
+    cause = error.partition(": ")[2].partition(" (line ")[0]
+    if not named and (field := re.search(r"\w+ set (self\.\w+)\b.*?(?=\. |$)", error)):  # it names no line
+        named, cause = [each for each in trace.visits if each.text.lstrip().startswith(field[1])], field[0]
     if named and not any(visit.error for visit in named):
         for visit in trace.visits:
             visit.error = ""
-        named[-1].error = f"HandlerError: {error.partition(': ')[2].partition(' (line ')[0]}"
+        named[-1].error = f"HandlerError: {cause}"
