@@ -72,12 +72,13 @@ def test_each_kind_of_output_ends_at_the_lower_edge_and_a_verdict_appears_once(p
         if widget:
             await_fit(widget, name)
         await_output_at_lower_edge(cell, name)
+        if name == f"cell-{len(outputs)}":
+            cell.get_by_role("button", name="match_index is").first.click()
+            for part in (".rl-strip .rl-wb-trail", ".rl-verdict", ".rl-band"):
+                expect(cell.locator(part)).to_be_in_viewport(ratio=0.99)
 
     cell = notebook.cell(f"cell-{len(outputs)}")
     expect(cell.get_by_text("✗").filter(visible=True)).to_have_count(1)
-    cell.locator(".rl-wb-marked button.rl-wb-value").first.click()
-    for part in (".rl-verdict", ".rl-strip .rl-wb-trail", ".rl-band"):
-        expect(cell.locator(part)).to_be_in_viewport(ratio=0.99)
     rule = cell.locator(".rl-verdict details").first
     rule.locator("summary").click()
     expect(rule).to_contain_text("its own term", use_inner_text=True)

@@ -59,7 +59,7 @@ def test_a_harmful_run_marks_the_wrong_step_and_replaces_the_listing(check):
 
 def test_the_verdict_and_its_workbench_give_the_same_answer(check):
     verdict = check("up-to-date", "is_long = last_log_index >= self.log.last_index\nreturn is_long")
-    answer, notes = verdict.why(), Browser(verdict._cluster).opening["notes"]
+    answer, notes = verdict.why(), Browser(verdict._shown.cluster).opening["notes"]
     assert answer.line.startswith("is_long =")
     assert str(answer) in str(verdict)
     assert notes["opens_at"] == answer.step.id == verdict.difference.step_number

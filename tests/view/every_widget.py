@@ -16,6 +16,7 @@ from raft_lab.course.lessons.clients.pictures.leases import lease_picture
 from raft_lab.course.lessons.election.pictures.majorities import two_majorities_picture
 from raft_lab.course.lessons.relatives.pictures.pair import side_by_side
 from raft_lab.course.lessons.relatives.pictures.quorum_grid import quorum_grid
+from raft_lab.course.pictures.programs.widget import workbench_of
 from raft_lab.course.quiz.codes import PuzzleCode, content_of
 from raft_lab.course.scenes import (
     clients,
@@ -86,7 +87,7 @@ def every_widget() -> list[Widget]:
         etcd.a_page_on_raft(),
         etcd.the_past_of(store),
         etcd.the_last_rehearsal(),
-        INCREMENT._picture_of(INCREMENT.check(_forgets_the_count), _forgets_the_count, 0),
+        workbench_of(INCREMENT._run_of_programs(INCREMENT.check(_forgets_the_count), _forgets_the_count, 0)),
         incident.checkout_hangs(),
         incident.the_mailer_reconnects(),
         kubernetes.the_demo_of_the_talk(),

@@ -27,4 +27,4 @@ def test_the_store_runs_in_the_workbench_and_races_are_drawn_beside_the_code(ope
     for body, waiting in [('yield Put(key, "1")', "yield Put"), (GRADED["increment"].solution, "yield Range")]:
         counter.write(body)
         counter.run()
-        expect(counter.root.locator(".pic-line[aria-current]")).to_contain_text(waiting, timeout=PATIENCE_MS)
+        expect(counter.root.locator(".rl-wb-row:has-text('waits here')")).to_contain_text(waiting, timeout=PATIENCE_MS)

@@ -1,6 +1,7 @@
 """What happens around every check: the answer's prints are kept back, and a notebook records it for the grader."""
 
 import functools
+import inspect
 import io
 import sys
 from collections.abc import Callable
@@ -8,6 +9,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, cast
 
+from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import FailureKind
 from raft_lab.base.garbage import seldom_collecting
 from raft_lab.course.exercises.check_modes import awaited, is_recording, may_record, without_records
@@ -75,6 +77,7 @@ def checks_an_answer[Check: Callable[..., Verdict]](check: Check) -> Check:
             verdict = _with_helpers(answer, section, lambda: _for_a_student(exercise, answer, seed, judge))
         else:
             verdict = _for_a_student(exercise, answer, seed, judge)
+        verdict = _with_a_run_of_programs(verdict, exercise, answer, seed)
         remember(exercise, answer, verdict)
         if section and verdict.passed and is_recording():
             from raft_lab.course.own_raft.passing import after_joining  # a check that fails needs no file
@@ -97,6 +100,25 @@ def _with_a_cause_on_demand(verdict: Verdict, exercise: Any, answer: Any) -> Ver
         return cause_of(verdict, exercise, answer)
 
     return replace(verdict, _find_cause=find_cause)
+
+
+def _with_a_run_of_programs(verdict: Verdict, exercise: Any, answer: Any, seed: int) -> Verdict:
+    """Give the verdict on a wrong store, client or elector its cause and its lines, and in a notebook its workbench."""
+    is_a_mistake = not (verdict.passed or verdict.is_reminder)
+    if not (is_a_mistake and hasattr(exercise, "_run_of_programs") and inspect.isfunction(answer)) or is_ours(answer):
+        return verdict
+    with silence(), suppress(Exception):  # no answer, however odd, may lose its verdict over a picture
+        from raft_lab.course.pictures.programs.causes import listing_of  # other tasks need none of this
+
+        if (run := exercise._run_of_programs(verdict, answer, seed)) is None:
+            return verdict
+        if run.cause:
+            verdict = replace(verdict, _cause=run.cause, code=tuple(listing_of(run.cause)))
+        if is_recording():
+            from raft_lab.course.pictures.programs.widget import workbench_of
+
+            verdict = verdict._showing(widget=workbench_of(run))
+    return verdict
 
 
 def _with_helpers(answer: Any, section: Section, judge: Callable[[], Verdict]) -> Verdict:
@@ -129,9 +151,6 @@ def _for_a_student(exercise: Any, answer: Any, seed: int, judge: Callable[[], Ve
             from raft_lab.course.own_raft.milestones import on_the_stack  # other tasks need no cluster
 
             return on_the_stack(verdict, exercise, answer)
-        if hasattr(exercise, "_picture_of") and not (verdict.passed or verdict.is_reminder):
-            with silence(), suppress(Exception):  # no answer, however odd, may lose its verdict over a picture
-                return verdict._showing(widget=exercise._picture_of(verdict, answer, seed))
         if not hasattr(exercise, "_run_for"):
             return verdict
         from raft_lab.course.exercises.feedback.workbench import with_a_workbench  # other tasks need no comparisons

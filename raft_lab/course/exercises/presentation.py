@@ -26,7 +26,7 @@ class Presentation:
 
     Attributes:
         cluster: the run for the workbench, or None; see `feedback/workbench.py`.
-        widget: the workbench of a run of programs, or None; see `course/pictures/programs/`.
+        widget: a milestone's chart, the workbench of programs, or None; see `course/pictures/programs/`.
         milestone: what works now, or ''; see `own_raft/milestones.py`.
         news: sentences about an edit, or about lines that never ran; or ''.
         way_out: HTML with our answer, folded, or ''; see `way_out.py`.

@@ -107,7 +107,7 @@ class Verdict(Value):
         Its `marks` has a tuple of line numbers for each press of the blue button, beginning with the first mark.
 
         Raises:
-            RaftLabError: the check has found no mistake, or no run of servers can show it.
+            RaftLabError: the check has found no mistake, or no run can show it.
 
         Example:
             >>> from raft_lab.course import LOG_IS_UP_TO_DATE
@@ -122,7 +122,7 @@ class Verdict(Value):
         if self._cause is not None:
             return self._cause
         if self._find_cause is None or (cause := self._find_cause()) is None:
-            raise RaftLabError("no run of servers shows this mistake. Print the verdict to see all that is known")
+            raise RaftLabError("no run shows this mistake. Print the verdict to see all that is known")
         return cause
 
     def __bool__(self) -> bool:
@@ -163,6 +163,8 @@ class Verdict(Value):
         return f"Look at {line}\n{line.slip}" if line else ""
 
     def _title_of_code(self) -> str:
+        if self.difference is None and self._cause and not self.counterexample and not self._find_cause:
+            return f"The lines that led to step {self._cause.step.id}"
         if self.difference is None:
             return "The lines that ran in the last call"
         number = self.difference.step_number

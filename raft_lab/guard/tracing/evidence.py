@@ -93,7 +93,7 @@ def _is_whole(visit: Visit, node: ast.expr, seen: Seen) -> bool:
     if not isinstance(node, ast.Call):
         return isinstance(node, _WHOLE)
     is_result = seen.origin is not None and seen.origin.kind == "result"
-    is_number = seen.kind is int and (isinstance(node.func, ast.Attribute) or ast.unparse(node.func) == "len")
+    is_number = seen.kind in (int, float) and (isinstance(node.func, ast.Attribute) or ast.unparse(node.func) == "len")
     return (is_result or is_number) and not (isinstance(visit.node, ast.Expr) and node is visit.node.value)
 
 

@@ -56,6 +56,11 @@ def encode_code(
     }
 
 
+def encode_visit(visit: Visit) -> Json:
+    """Return one line, with what it has decided or changed, and without a mark."""
+    return _line(visit, lit=(), is_in_marked_method=False, ties=())
+
+
 def all_seen(visit: Visit) -> list[Seen]:
     """Return the values that a line has read. The browser refers to them by their places in this list."""
     return [seen for values in visit.seen.values() for seen in values]
@@ -166,7 +171,7 @@ def _line(visit: Visit, lit: Sequence[Visit], is_in_marked_method: bool, ties: S
         verdict = truth_of(visit, whole)
     line = {
         "values": list(_values(visit, values)),
-        "tests": [_span(function, test) for test in tests],
+        "tests": [span_of(function, test) for test in tests],
         "changes": _changes_in([visit]),
         "result": "" if verdict is not None else ", ".join(filter(None, visit.results.values())),
         "decision": decision_of(visit),
@@ -184,14 +189,14 @@ def _values(visit: Visit, values: list[tuple[ast.expr, Seen]]) -> Iterator[Json]
     """Encode the values of a line. Of a long comprehension, take the last rounds."""
     seen = all_seen(visit)
     for node, group in groupby(values, key=lambda pair: pair[0]):
-        span, rounds = _span(visit.call.function, node), [each for _, each in group]
+        span, rounds = span_of(visit.call.function, node), [each for _, each in group]
         if len(rounds) > _MAX_ROUNDS:
             yield {**span, "text": "…"}
         for each in rounds[-_MAX_ROUNDS:]:
             yield {**span, "text": each.text or "…", **({"place": seen.index(each)} if each.origin else {})}
 
 
-def _span(function: Function, node: ast.expr | ast.arg) -> Json:
+def span_of(function: Function, node: ast.expr | ast.arg) -> Json:
     """Return where a part of a statement is in its first line. Python counts bytes, and the browser UTF-16 units."""
     text = function.text(node.lineno).encode()
     end = node.end_col_offset if node.end_lineno == node.lineno else len(text)
@@ -217,7 +222,7 @@ def _unread_parameters(call: Call) -> Iterator[Json]:
     names = {inner.id for inner in ast.walk(node) if isinstance(inner, ast.Name)}
     for parameter in node.args.args:
         if parameter.arg not in names and (text := call.arguments.get(parameter.arg)):
-            yield {**_span(call.function, parameter), "text": f"{text}, never read"}
+            yield {**span_of(call.function, parameter), "text": f"{text}, never read"}
 
 
 # --- What arrives, and what leaves ---

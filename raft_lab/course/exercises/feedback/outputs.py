@@ -43,9 +43,9 @@ def _lab_of(verdict: "Verdict") -> object:
         open_at_code(cluster)
         lab = cluster.lab(show="code")
         lab.options = {**lab.options, "banner": banner_of(verdict)}
-    elif lab is not None:
+    elif hasattr(lab, "run"):  # the workbench of programs; other milestones show a chart
         lab.data = {**lab.data, "banner": banner_of(verdict)}
-    elif verdict.counterexample is not None:
+    elif lab is None and verdict.counterexample is not None:
         lab = verdict.counterexample.cluster().lab(show=(*verdict.show, "clock"))  # verdicts name steps by number
         lab.options = {**lab.options, "verdict": card_for_lab(verdict)}
     return lab

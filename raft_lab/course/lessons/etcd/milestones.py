@@ -2,10 +2,11 @@
 
 from raft_lab import Cluster
 from raft_lab.course.lessons.etcd.checks.race import Exchange, Increment
-from raft_lab.course.lessons.etcd.pictures.counting import counting_picture
+from raft_lab.course.lessons.etcd.pictures.counting import counting_run
 from raft_lab.course.own_raft.milestones import first_step, with_a_leader
 from raft_lab.course.own_raft.stack import Stack, StackMilestone
-from raft_lab.course.pictures.lanes.programs import Followed
+from raft_lab.course.pictures.programs.turns import Followed
+from raft_lab.course.pictures.programs.widget import workbench_of
 from raft_lab.kv import KV, Clients, Put, Range
 from raft_lab.kv.clients.process import Program
 from raft_lab.view.widget import Picture
@@ -57,7 +58,7 @@ def _counts_both_visits(stack: Stack, seed: int) -> tuple[Picture, bool]:
         clients.finish(process)
     store = cluster[cluster.leader or "S1"].machine.data
     is_right = store.shown().get(_KEY) == "43" and not cluster.violations
-    return counting_picture(_KEY, store, exchanges, is_wrong=not is_right), is_right
+    return workbench_of(counting_run(_KEY, store, exchanges, is_wrong=not is_right)), is_right
 
 
 MILESTONES = {

@@ -4,6 +4,7 @@ from raft_lab.course.lessons.kubernetes.challenge.elector_chart import chart_of
 from raft_lab.course.lessons.kubernetes.pictures.own_shop import OwnShop, our_elector
 from raft_lab.course.lessons.kubernetes.pictures.turns import Turns
 from raft_lab.course.own_raft.stack import Stack, StackMilestone
+from raft_lab.course.pictures.programs.widget import workbench_of
 from raft_lab.view.plain_charts import PlainChart
 
 
@@ -19,7 +20,7 @@ def _with_their_elector(stack: Stack, seed: int) -> tuple[object, bool]:
     shop = OwnShop(stack._replace(own=stack.own | followed), stack.etcd(), seed)
     turns.time_s, turns.holder = shop.time_s, shop.holder
     story, is_reached = _replace_a_crashed_leader(shop, turns)
-    return turns.picture("Your elector", shop.work) if followed else _chart(shop, story), is_reached
+    return workbench_of(turns.run(shop.work)) if followed else _chart(shop, story), is_reached
 
 
 def _replace_a_crashed_leader(shop: OwnShop, turns: Turns) -> tuple[str, bool]:

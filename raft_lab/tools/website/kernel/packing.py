@@ -93,7 +93,7 @@ LOADED_LATER = (
     "tools/lease/",
     "tools/grading/",
     "view/elections/",
-    "course/pictures/lanes/programs.py",
+    "course/pictures/programs/",
     "course/pictures/stack/",
     "view/loopback.py",
     "view/site.py",

@@ -7,10 +7,9 @@ import { bookOf } from "./code_book.js";
 import { editLine } from "./editing.js";
 import { failurePart, stripOf } from "./guidance.js";
 import { BenchPicture } from "./picture.js";
+import { revealAnswer } from "./sentences.js";
 
 const NEEDS_PYTHON = "*This needs a running Python,* and here is only a recording. You can still go through its steps.";
-const NO_CELL = "*No cell on this page has that line.* If you have changed the cell, run it again.";
-const IN_THE_FILE = "*That line comes from your file my_raft.py.* Change it there, or check a new answer to its task.";
 
 export class Bench {
   /** @type {Trail | undefined} */
@@ -154,7 +153,7 @@ export class Bench {
   paintBand() {
     const { root, widgetFrame } = this.lab;
     const sentence = this.showsFailure && this.code?.step === this.book.failing?.code.step && failurePart(this.code);
-    setData(root, { failure: Boolean(sentence), answer: Boolean(this.trail ?? this.cause) });
+    setData(root, { failure: Boolean(sentence) });
     if (sentence || this.trail) widgetFrame.showDisaster(false);
     fill(this.#failure)`${sentence}`;
   }
@@ -192,6 +191,7 @@ export class Bench {
       this.#repaint();
     }
     this.goTo(this.stepOf(hop), () => this.trail = trail);
+    revealAnswer(this.lab.widgetFrame.strip);
   }
 
   /**
@@ -319,6 +319,7 @@ export class Bench {
    * @param {number} line
    */
   async openInCell(source, line) {
-    if (!await editLine(this.lab.root, source, line)) this.#say(source.is_in_own_file ? IN_THE_FILE : NO_CELL);
+    const remark = await editLine(this.lab.root, source, line);
+    if (remark) this.#say(remark);
   }
 }

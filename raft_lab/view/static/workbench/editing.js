@@ -4,11 +4,14 @@
  * my_raft.py, for which there is the event "raft-lab-edit-file".
  */
 
+const NO_CELL = "*No cell on this page has that line.* If you have changed the cell, run it again.";
+const IN_THE_FILE = "*That line comes from your file my_raft.py.* Change it there, or check a new answer to its task.";
+
 /**
  * @param {HTMLElement} root
  * @param {CodeFunction} source
  * @param {number} line
- * @returns {Promise<boolean>} whether the file or a cell has that line
+ * @returns {Promise<string>} what to tell the reader if neither the file nor a cell has that line, or ""
  */
 export async function editLine(root, source, line) {
   if (document.fullscreenElement) await document.exitFullscreen();
@@ -16,13 +19,15 @@ export async function editLine(root, source, line) {
     /** @type {{placeIn: (file: string) => unknown, hasOpened?: Promise<boolean>}} */
     const detail = { placeIn: (file) => placeIn(file, source, line, true) };
     root.dispatchEvent(new CustomEvent("raft-lab-edit-file", { bubbles: true, detail }));
-    if (await detail.hasOpened) return true;
+    if (await detail.hasOpened) return "";
   }
   // The first cell that matches takes the event. So try the whole function first: another cell may have a part of it.
-  return [true, false].some((needsAllLines) => {
+  const isFound = [true, false].some((needsAllLines) => {
     const detail = { placeIn: (/** @type {string} */ cell) => placeIn(cell, source, line, needsAllLines) };
     return !root.dispatchEvent(new CustomEvent("raft-lab-edit", { bubbles: true, cancelable: true, detail }));
   });
+  if (isFound) return "";
+  return source.is_in_own_file ? IN_THE_FILE : NO_CELL;
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * Choose the lines that fit into the pane, and fold the others: first what did not run, then Raft's own code, and then
- * the student's other functions. A student's line that ran is never folded while our code is open, nor ever in the
- * function that matters most. If that is too long, the pane scrolls.
+ * the student's other functions. A student's line that ran is never folded while our code is open. If the function
+ * that matters most is too long, the pane scrolls. Only of its two versions after an edit are the equal lines folded.
  *
  * Heights are estimated, because a step must not ask the browser for its layout.
  */
@@ -37,8 +37,8 @@ export function foldedToFit(listings, room, isPinned) {
     return resultOf(chosen).reduce((sum, listing) => sum + heightOf(listing, room), 0) <= room.height;
   };
   const isFair = (/** @type {Fold[]} */ chosen) => {
-    const closesOwn = chosen.some(({ listing, how }) => how === "close" && !listing.source.file && !isPinned(listing));
-    return !closesOwn || !resultOf(chosen).some(({ source, isOpen }) => source.file && isOpen);
+    const hidesOwn = chosen.some((fold) => hidesOwnLines(fold) && !isPinned(fold.listing));
+    return !hidesOwn || !resultOf(chosen).some(({ source, isOpen }) => source.file && isOpen);
   };
   for (const fold of foldsInOrder(listings)) {
     if (fits(folds)) break;
@@ -50,6 +50,15 @@ export function foldedToFit(listings, room, isPinned) {
     if (fits(others) && isFair(others)) folds = others;
   }
   return resultOf(folds);
+}
+
+/**
+ * Does a fold hide lines of the student's that ran?
+ * @param {Fold} fold
+ */
+function hidesOwnLines({ listing: { source, block }, how }) {
+  if (source.file) return false;
+  return typeof how === "string" || source.rows.some((row) => how.includes(row.number) && block?.lines[row.statement]);
 }
 
 /**
@@ -108,6 +117,7 @@ function foldsInOrder(listings) {
     ...whole(listings.filter((listing) => isSpare(listing) && !kept.includes(listing)), "omit"),
     ...below(ours(open), IMPORTANCE.marked),
     ...whole(own.filter((listing) => unlit.includes(listing)), "close"),
+    ...below(own.filter(({ version }) => version), IMPORTANCE.marked),
   ];
 }
 

@@ -6,7 +6,7 @@ import { isBareCondition, markedLineOf, withoutLongComment } from "./folding.js"
 
 /**
  * @typedef {object} ListingHost
- * @property {import("./bench.js").Bench} bench
+ * @property {ListingBench} bench
  * @property {number} columns how many characters fit into a line
  * @property {boolean} hasCounts whether we know how often each line runs
  * @property {(listing: Listing, isOpen: boolean) => void} setOpen
@@ -38,11 +38,25 @@ export function listingPart(listing, host) {
 }
 
 /**
- * Scroll to the marked lines. If they do not all fit, the first ones are in view.
+ * Move the focus to the next row, or to the one before. Return whether there are rows.
+ * @param {HTMLElement} lines
+ * @param {1 | -1} direction
+ */
+export function moveFocus(lines, direction) {
+  const rows = [...lines.querySelectorAll(".rl-wb-row")];
+  const current = rows.findIndex((row) => row.matches(":focus-within"));
+  const next = current < 0 ? lines.querySelector(".rl-wb-marked") ?? rows[0] : rows[current + direction];
+  if (next instanceof HTMLElement) next.focus();
+  return rows.length > 0;
+}
+
+/**
+ * Scroll to the marked lines, or else to the lit ones. If they do not all fit, the first ones are in view.
  * @param {HTMLElement} lines
  */
 export function scrollToMarks(lines) {
-  const rows = /** @type {HTMLElement[]} */ ([...lines.querySelectorAll(".rl-wb-marked")]);
+  const kind = lines.querySelector(".rl-wb-marked") ? ".rl-wb-marked" : ".rl-wb-guard";
+  const rows = /** @type {HTMLElement[]} */ ([...lines.querySelectorAll(kind)]);
   const last = rows.at(-1);
   lines.scrollTop = last
     ? Math.min(rows[0].offsetTop, last.offsetTop + last.offsetHeight + 24 - lines.clientHeight)
@@ -183,6 +197,7 @@ function rowPart({ id, source, block, skipped, version, added }, row, { bench, c
   const notes = [
     isBare && markup`<span class="rl-wb-note">${stretches.map(({ values }) => values)}</span>`,
     line && isLast && !isBare && outcomePart(line),
+    isLast && line?.remark && notePart(line.remark, "rl-wb-verdict"),
     number === skipped && notePart("did not run", "rl-wb-missed"),
     row.is_unreached && notePart("no test ran this line", "rl-wb-verdict"),
   ];

@@ -4,7 +4,7 @@ import { fill, make, markup, setAttribute } from "../common/dom.js";
 import { hueOf } from "../common/theme.js";
 import { counted } from "../common/words.js";
 import { closedToFit, foldedToFit } from "./folding.js";
-import { listingPart, plainRowPart, scrollToMarks, valuePart } from "./listing.js";
+import { listingPart, moveFocus, plainRowPart, scrollToMarks, valuePart } from "./listing.js";
 
 const NOT_SAVED = "The code of this step was not saved. With a running Python, the lab can show it.";
 const REST = "rest";
@@ -82,16 +82,12 @@ export class Pane {
 
   /** @param {1 | -1} direction */
   moveFocus(direction) {
-    const rows = [...this.#lines.querySelectorAll(".rl-wb-row")];
-    const current = rows.findIndex((row) => row.matches(":focus-within"));
-    const next = current < 0 ? this.#lines.querySelector(".rl-wb-marked") ?? rows[0] : rows[current + direction];
-    if (next instanceof HTMLElement) next.focus();
-    return rows.length > 0;
+    return moveFocus(this.#lines, direction);
   }
 
   /** @param {StepCode | undefined} code */
   #turnTo(code) {
-    const isMarked = code?.blocks.some((block) => block.is_marked);
+    const isMarked = this.bench.edit || code?.blocks.some((block) => block.is_marked);
     if (isMarked || this.#hasScrolled) requestAnimationFrame(() => this.#scrollToMarkedLine());
     this.#hasScrolled = false;
     this.#shown = code;

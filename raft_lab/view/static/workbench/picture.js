@@ -86,15 +86,17 @@ export class BenchPicture extends ClusterPicture {
     const { width } = this.#room;
     const isStacked = width < NARROWEST_WITH_COLUMNS;
     const hadFocus = this.element.matches(":focus-within");
-    const aboveLanes = this.#room.height - lanesHeight(session.frame) - MARGINS.height;
+    const lanes = lanesHeight(session.frame);
+    const aboveLanes = this.#room.height - lanes - MARGINS.height;
     const least = leastServersHeight(this.#bench, isStacked);
+    const hasShortLanes = !isStacked && least > aboveLanes; // then the servers also get the room beside the lanes
     const height = isStacked
       ? STAGE_HEIGHT.stacked
-      : Math.max(least, clamp(aboveLanes, STAGE_HEIGHT.lowest, STAGE_HEIGHT.highest));
+      : Math.max(hasShortLanes ? least - lanes : least, clamp(aboveLanes, STAGE_HEIGHT.lowest, STAGE_HEIGHT.highest));
     const serversRoom = isStacked
       ? { width: Math.min(width - 16, 420), height: least }
-      : { width: SERVERS_WIDTH, height };
-    setData(this.element, { stacked: isStacked, loading: this.#bench.isLoading });
+      : { width: SERVERS_WIDTH, height: hasShortLanes ? height + lanes : height };
+    setData(this.element, { stacked: isStacked, "short-lanes": hasShortLanes, loading: this.#bench.isLoading });
     this.element.style.setProperty("--rl-wb-height", `${height}px`);
     this.svg.setAttribute("width", String(serversRoom.width));
     this.svg.setAttribute("height", String(serversRoom.height));
@@ -103,7 +105,7 @@ export class BenchPicture extends ClusterPicture {
       { width: width - MARGINS.width - (isStacked ? MARGINS.width : SERVERS_WIDTH), height },
       isStacked,
     );
-    this.#lanes.update(width);
+    this.#lanes.update(hasShortLanes ? width - SERVERS_WIDTH : width);
     if (hadFocus && !this.element.matches(":focus-within")) lab.root.focus({ preventScroll: true });
   }
 }

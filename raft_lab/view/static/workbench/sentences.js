@@ -5,6 +5,14 @@ import { markup } from "../common/dom.js";
 /** In the sentence of a cause, these stand for its marks. */
 const BADGES = ["①", "②", "③"];
 
+/**
+ * Scroll to a new answer if it is out of view. On a phone, the value that was pressed can be far below it.
+ * @param {HTMLElement} strip
+ */
+export function revealAnswer(strip) {
+  requestAnimationFrame(() => strip.scrollIntoView({ block: "nearest" }));
+}
+
 /** @param {string} words with code between backticks */
 export function withCode(words) {
   return words.split("`").map((piece, place) => (place % 2 ? markup`<code>${piece}</code>` : withBadges(piece)));

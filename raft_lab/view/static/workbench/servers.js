@@ -124,7 +124,7 @@ function cardPart(bench, name, y, form, isChosen) {
     ${shapePart(outline, server.crashed ? "var(--rl-off)" : CARD, "none")}
     ${labelPart(name, role, server.term, y, form)}
     ${shapePart(outline, "none", isChosen ? ACCENT : isOpen ? EDGE : WIRE, isChosen ? 4 : isOpen ? 2.2 : 1.2)}
-    ${isCutOff && placedPart({ x: CARD_LEFT - 3, y: y + height / 2 }, cutSign)}
+    ${isCutOff && placedPart({ x: CARD_LEFT - (tile ? 9 : 3), y: y + height / 2 }, cutSign)}
     ${server.last_index < form.firstIndex && textPart(centre, behind, { colour: SOFT, anchor: "middle" })}`;
   const label = `${name}: ${role} in term ${server.term}, ${vote}${isCutOff ? ", with a link that is cut" : ""}`;
   return markup`
@@ -150,9 +150,9 @@ function labelPart(name, role, term, y, { width, height, head, tile }) {
     const style = { colour: ON_HUE, anchor, room: tile - 4 };
     return [
       shapePart(`M${x + tile} ${y}v${height}H${x + 9}q-9 0 -9 -9V${y + 9}q0 -9 9 -9z`, HUE, "none"),
-      textPart({ x: x + tile / 2, y: y + 18 }, name, { ...style, size: 14, weight: BOLD }),
+      textPart({ x: x + (isLeader ? 14 : tile / 2), y: y + 18 }, name, { ...style, size: 14, weight: BOLD }),
       textPart({ x: x + tile / 2, y: y + 33 }, role === "crashed" ? "down" : `term ${term}`, style),
-      isLeader && placedPart({ x: x + tile / 2, y: y - 5, scale: 0.7 }, shapePart(CROWN, INK, PAPER, 1.5)),
+      isLeader && placedPart({ x: x + tile - 8, y: y + 13, scale: 0.52 }, shapePart(CROWN, ON_HUE, "none")),
     ];
   }
   return [

@@ -28,6 +28,8 @@ interface CodeLine {
   result?: string;
   /** What a `case`, or an `if` on one line, has decided. */
   decision?: string;
+  /** Words on when it ran, such as "in step 4". */
+  remark?: string;
   printed?: string;
   error?: string;
   /** The line that answers a question, or a condition that let that line run. */
@@ -153,4 +155,13 @@ interface Listing {
   /** After an edit, which version this is, and the lines that only it has. */
   version?: "before" | "now";
   added?: Set<number>;
+}
+
+/** What a listing needs of its workbench. */
+interface ListingBench {
+  trail?: Trail;
+  cause?: Pick<Cause, "marks">;
+  askWhy: AskWhy;
+  runTo(id: number, line: number): void;
+  book: { stepsThatRun(id: number, line: number): number[] };
 }

@@ -97,14 +97,38 @@ def test_the_grader_agrees():
 
 def test_a_wrong_verdict_shows_both_pods_working_and_the_line_of_each_request():
     answer = ours_with(FROM_THE_ANSWER)
-    picture = ELECTOR._picture_of(ELECTOR.check(answer), answer, 0)
+    run = ELECTOR._run_of_programs(ELECTOR.check(answer), answer, 0)
 
-    first, second = (part for part in picture.parts if isinstance(part, Bar) and part.has_crown)
+    bars = [part for part in run.picture.parts if isinstance(part, Bar)]
+    first, second = (bar for bar in bars if bar.has_crown)
     assert max(first.begin, second.begin) < min(first.end, second.end)
-    writes = [step for step in picture.steps if step.turn.request.startswith("txn")]
+    assert [bar.lane for bar in bars if bar.words == "frozen"] == ["pod-a"]
+    labels = [label for _, label in run.picture.axis.ticks]
+    assert len(set(labels)) == len(labels)
+    writes = [step for step in run.steps if step.turn.request.startswith("txn")]
     assert {step.lane for step in writes} == {"pod-a", "pod-b"}
-    assert all("yield Txn" in dict(step.turn.listing)[step.turn.waits_at] for step in writes)
-    assert "seen = 2" in writes[0].turn.variables
+    assert all("yield Txn" in step.turn.waiting[0].text for step in writes)
+
+
+@pytest.mark.parametrize(
+    ("changes", "guilty"),
+    [
+        ([FROM_THE_ANSWER], "pod.clock() + 12"),
+        ([("lease = (", "t = pod.clock()\n        lease = ("), ("mod_revision, now", "mod_revision, t")], "t = pod"),
+        (
+            [("write = yield", 'seen = (yield Range("lease")).kvs[0].mod_revision\n            write = yield')],
+            "kvs[0].mod",
+        ),
+        ([('mod_revision("lease") == seen', 'mod_revision("lease") > 0')], "> 0"),
+        ([("pod.may_take_over(holder, seen_at)", "not holder")], "not holder"),
+    ],
+    ids=["late deadline", "time before the read", "fresh revision", "weak condition", "never takes over"],
+)
+def test_why_marks_the_guilty_line_at_once_and_the_verdict_lists_it(changes, guilty):
+    verdict = ELECTOR.check(ours_with(*changes))
+
+    [number] = {line.number for line in verdict.code if guilty in line.text}
+    assert number in verdict.why().marks[0]
 
 
 def test_the_empty_challenge_gets_a_reminder():

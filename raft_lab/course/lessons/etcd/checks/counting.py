@@ -7,7 +7,7 @@ import itertools
 from collections import Counter
 from collections.abc import Callable, Generator, Iterator, Sequence
 from functools import partial, wraps
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from raft_lab import ActionRefused, Cluster
 from raft_lab.base.errors import FailureKind, HandlerError, failure_kind_of
@@ -24,6 +24,9 @@ from raft_lab.kv.store.keyspace import keyspace
 from raft_lab.kv.store.store import Store
 from raft_lab.sim.choices import Choices
 from raft_lab.sim.switches.names import quote
+
+if TYPE_CHECKING:
+    from raft_lab.course.pictures.programs.run import ProgramRun
 
 _KEY = "visits"
 _OTHER_KEYS = ("hits", "shop/Visits", "page-7")
@@ -61,17 +64,17 @@ class CountingExercise(FunctionExercise):
     def _cases_text(self, count: int) -> str:
         return f"{count:,} runs of up to {_MAX_CLIENTS} clients, with timeouts and a leader crash"
 
-    def _picture_of(self, verdict: Verdict, increment: Increment, seed: int) -> object:
-        """Repeat the race that has failed, and draw it. An error in the code is clearer with the verdict's listing."""
-        from raft_lab.course.lessons.etcd.pictures.counting import counting_picture  # the grader draws nothing
-        from raft_lab.course.pictures.lanes.programs import Followed
+    def _run_of_programs(self, verdict: Verdict, increment: Increment, seed: int) -> "ProgramRun | None":
+        """Repeat the race that has failed, with its lines. An error keeps the verdict's listing."""
+        from raft_lab.course.lessons.etcd.pictures.counting import counting_run  # the grader draws nothing
+        from raft_lab.course.pictures.programs.turns import Followed
 
         if not (verdict.looked and (verdict.harm or verdict.summary == _TOO_LONG)):
             return None
         case: Any = next(itertools.islice(counting_cases(seed), verdict.states - 1, None))
         races: list[_Record] = []
         case(wraps(increment)(lambda key: Followed(increment, key)), races)
-        return counting_picture(*races[0], is_wrong=True)
+        return counting_run(*races[0], is_wrong=True)
 
 
 type _Record = tuple[str, Store, list[Exchange]]  # a race's key, the store at its end, and its requests

@@ -4,10 +4,12 @@ import functools
 import itertools
 import textwrap
 from collections.abc import Callable, Iterator
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from raft_lab.course.exercises.feedback.shrinking import shrunk
 from raft_lab.course.exercises.function import Case, FunctionExercise, with_rule
+from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.guard.work_limit import limited
 from raft_lab.kv.protocol.requests import DeleteRange, Put, Txn
 from raft_lab.kv.protocol.responses import KeyValue
 from raft_lab.kv.store.keyspace import keyspace
@@ -15,6 +17,9 @@ from raft_lab.kv.store.store import Store
 from raft_lab.kv.store.transactions import MAX_OPERATIONS, carry_out
 from raft_lab.sim.choices import Choices
 from raft_lab.sim.switches.names import quote
+
+if TYPE_CHECKING:
+    from raft_lab.course.pictures.programs.run import ProgramRun
 
 _Transaction = tuple[Put | DeleteRange, ...]
 
@@ -63,6 +68,27 @@ class RevisionsExercise(FunctionExercise):
 
     def _cases_text(self, count: int) -> str:
         return f"{count:,} transactions of up to {MAX_OPERATIONS} operations"
+
+    def _run_of_programs(self, verdict: Verdict, change: Callable[..., Any], seed: int) -> "ProgramRun | None":
+        """Repeat the call that the verdict describes, with its lines. An error keeps the verdict's listing."""
+        from raft_lab.course.lessons.etcd.pictures.transaction import transaction_run  # the grader draws nothing
+
+        if not verdict.harm:
+            return None
+        asked: list[_Question] = []
+
+        def noting(keys: dict[bytes, KeyValue], revision: int, ops: _Transaction) -> Any:
+            asked.append(_Question(tuple(keys.values()), revision, ops))
+            return limited(change, "your function", change, keys, revision, ops)
+
+        next(itertools.islice(transaction_cases(seed), verdict.states - 1, None))(noting)
+        question = asked[-1]
+        arguments = {
+            f"The store at revision {question.revision}": [_key_text(kv) for kv in question.kvs] or ["no keys"],
+            "The transaction": [_request_text(request) for request in question.transaction] or ["no operations"],
+        }
+        keys = {kv.key: kv for kv in question.kvs}
+        return transaction_run(change, (keys, question.revision, question.transaction), question.outcome(), arguments)
 
 
 def transaction_cases(seed: int) -> Iterator[Case]:

@@ -1,26 +1,29 @@
 """Draw clients that count visits on lanes, one request after another, as in part 1."""
 
+import ast
 from collections.abc import Iterator, Sequence
 from typing import Any
 
 from raft_lab.course.lessons.etcd.checks.race import Exchange
 from raft_lab.course.pictures.lanes.parts import Bar, Mark, Message, Part
-from raft_lab.course.pictures.lanes.programs import ProgramStep, Turn, programs_picture
 from raft_lab.course.pictures.lanes.scene import Axis, Lane
+from raft_lab.course.pictures.programs.causes import why_it_ran
+from raft_lab.course.pictures.programs.run import Lanes, ProgramRun, ProgramStep, step_with
+from raft_lab.course.pictures.programs.turns import Turn
 from raft_lab.kv import KeyValue, Put, Range, Txn
 from raft_lab.kv.protocol.responses import RangeResponse, TxnResponse
 from raft_lab.kv.store.store import Store
-from raft_lab.view.widget import Picture
+from raft_lab.sim.why.cause import Cause
 
 _MAX_REQUESTS = 40
 _IN_VIEW = 7  # requests
 _WAY = 0.22  # how long a message takes. Each request has the time 1 to itself.
 
 
-def counting_picture(key: str, store: Store, exchanges: Sequence[Exchange], *, is_wrong: bool) -> Picture:
-    """Return the picture of a race. `store` is the one at its end. A wrong race opens at its last request."""
+def counting_run(key: str, store: Store, exchanges: Sequence[Exchange], *, is_wrong: bool) -> ProgramRun:
+    """Return a race for the workbench. `store` is the one at its end."""
     shown = exchanges[:_MAX_REQUESTS]
-    end = len(shown) + 0.9
+    end = len(shown) + 1.4
     parts: list[Part] = list(_counter(key, store, shown, end, is_wrong and len(shown) == len(exchanges)))
     steps, timed_out_at = [], 0
     for time, exchange in enumerate(shown, start=1):
@@ -35,7 +38,38 @@ def counting_picture(key: str, store: Store, exchanges: Sequence[Exchange], *, i
     first, *others = sorted({exchange.client for exchange in shown})
     lanes = [Lane(name, height=56 if name == "etcd" else 40, gap=62) for name in (first, "etcd", *others)]
     start = max(index for index, step in enumerate(steps) if step.turn.request) if is_wrong else 0
-    return programs_picture(f"The counter “{key}”", lanes, Axis(0, end), parts, steps, start=start, span=_IN_VIEW)
+    cause = _cause_of(key, store, shown, steps) if is_wrong else None
+    picture = Lanes(lanes, Axis(0, end), parts, _IN_VIEW)
+    return ProgramRun(f"The counter “{key}”", steps, picture, start=start, cause=cause)
+
+
+def _cause_of(key: str, store: Store, exchanges: Sequence[Exchange], steps: Sequence[ProgramStep]) -> Cause | None:
+    """Explain the first write that does not add 1, a client that ends after a refusal, or else the last request."""
+    recorded = [each for each in exchanges if each.turn and each.turn.waiting]
+    miscount = next((each for each in recorded if _miscounts(key, store, each)), None)
+    refused = (each for each in recorded if isinstance(each.outcome, TxnResponse) and not each.outcome.succeeded)
+    if not miscount and (last := next((each for each in refused if each.last_turn), None)):
+        words = f"the function of {last.client} ends, although its transaction has failed"
+        index, line = step_with(steps, last.last_turn), last.last_turn.visits[-1]
+        return why_it_ran(steps, index, line, words, begins_with_the_condition=isinstance(line.node, ast.Return))
+    if not recorded:
+        return None
+    exchange = miscount or recorded[-1]
+    words = f"{exchange.client} yields `{exchange.turn.request}`"
+    index, line = step_with(steps, exchange.turn), exchange.turn.waiting[0]
+    return why_it_ran(steps, index, line, words, begins_with_the_condition=not miscount)
+
+
+def _miscounts(key: str, store: Store, exchange: Exchange) -> bool:
+    """Return whether a request has written the counter, but not the number after the one that it had."""
+    has_written = isinstance(exchange.request, Put) or getattr(exchange.outcome, "succeeded", False)
+    revision = getattr(exchange.outcome, "revision", 0)
+    after = store.at(revision).get(key.encode()) if has_written and revision else None
+    if after is None or after.mod_revision != revision or exchange.outcome is None:
+        return False
+    before = store.at(revision - 1).get(key.encode()) if after.version > 1 else None
+    count = before.value if before else b"0"
+    return not count.isdigit() or after.value != b"%d" % (int(count) + 1)
 
 
 def _counter(key: str, store: Store, exchanges: Sequence[Exchange], end: float, ends_badly: bool) -> Iterator[Bar]:

@@ -6,8 +6,9 @@ reason, it refuses every write that would overwrite a successor's name if it wer
 """
 
 import itertools
+import math
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, Any
 
 from raft_lab.course.challenges.challenge import Challenge, FaultScript
@@ -19,6 +20,7 @@ from raft_lab.course.lessons.kubernetes.challenge.faults import Fault, Kind
 from raft_lab.course.lessons.kubernetes.challenge.own_elector import KEY, Period
 from raft_lab.course.lessons.kubernetes.challenge.pod import LEASE_DURATION_S
 from raft_lab.course.lessons.kubernetes.challenge.run import Activity, HandoverRun, PodState
+from raft_lab.course.lessons.kubernetes.checks.blame import Blame
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kv import Put
 from raft_lab.kv.protocol.requests import only_reads
@@ -27,6 +29,7 @@ from raft_lab.sim.choices import Choices
 
 if TYPE_CHECKING:
     from raft_lab.course.lessons.kubernetes.pictures.turns import Turns
+    from raft_lab.course.pictures.programs.run import ProgramRun
 
 _OF_THE_CHALLENGE = (Kind.STOP, Kind.SLOW_TICKETS, Kind.LATE_TICKET)
 _LONG_CALM_S = 240
@@ -85,7 +88,7 @@ class ElectionRun(HandoverRun):
     def _disturb(self, pod: PodState, seconds: float, sentence: str) -> None:
         super()._disturb(pod, seconds, sentence)
         if self.turns:
-            self.turns.disturb(pod.name, sentence)
+            self.turns.disturb(pod.name, sentence, seconds if pod.frozen_until == self._now + seconds else 0)
 
     def _ask_etcd(self, pod: PodState, request: Any, fault: Kind | None, timeout_s: float) -> Activity:
         # The very first write may pass, so that the run shows how a second one overwrites it.
@@ -94,6 +97,8 @@ class ElectionRun(HandoverRun):
         holder = self._holders[-1].name
         with suppress(HarmDone):  # the verdict names the cause instead
             yield from super()._ask_etcd(pod, request, fault, timeout_s)
+        if self.turns:
+            self.turns.blame = Blame(pod.name, "request", request, math.inf)
         flaw = "its write has no condition"
         if getattr(request, "compare", ()):
             flaw = "its transaction writes even if another pod has taken the Lease"
@@ -109,7 +114,25 @@ class ElectionRun(HandoverRun):
         after, _ = apply(taken, request, round(self._now * SECOND))
         return bool(after.keys.get(KEY) != taken.keys.get(KEY))
 
+    @contextmanager
+    def _blaming(self, blame: Blame) -> Iterator[None]:
+        """If harm is done in this block, tell the run that is shown what has done it."""
+        try:
+            yield
+        except HarmDone:
+            if self.turns:
+                self.turns.blame = blame
+            raise
+
     def _apply(self, pod: PodState, request: Any) -> object:
+        with self._blaming(Blame(pod.name, "request", request, self._last_renewal)):
+            return self._apply_and_check(pod, request)
+
+    def _obey(self, pod: PodState, order: tuple[Any, ...]) -> None:
+        with self._blaming(Blame(pod.name, "deadline")):
+            self._obey_and_check(pod, order)
+
+    def _apply_and_check(self, pod: PodState, request: Any) -> object:
         holder = self._holders[-1].name
         try:
             response = super()._apply(pod, request)
@@ -124,7 +147,7 @@ class ElectionRun(HandoverRun):
             )
         return response
 
-    def _obey(self, pod: PodState, order: tuple[Any, ...]) -> None:
+    def _obey_and_check(self, pod: PodState, order: tuple[Any, ...]) -> None:
         super()._obey(pod, order)
         if order[0] == "work until" and 0 < order[1] < pod.clock_at_start:
             shown = f"pod.clock() showed {pod.clock_at_start + self._now:.0f}"
@@ -152,8 +175,8 @@ class ElectionRun(HandoverRun):
 class ElectorExercise(Challenge):
     """Write `elector(pod)`, the loop with which pods elect the one that works."""
 
-    def _picture_of(self, verdict: Verdict, elector: Any, seed: int) -> object:
-        """Repeat the run that has failed, and draw it. Return None if the code could not run, or would not stop."""
+    def _run_of_programs(self, verdict: Verdict, elector: Any, seed: int) -> "ProgramRun | None":
+        """Repeat the run that has failed, with its lines. Return None if the code could not run, or would not stop."""
         from raft_lab.course.lessons.kubernetes.pictures.turns import Turns  # the grader draws nothing
 
         if not verdict.states or verdict.failure_kind:
@@ -165,4 +188,8 @@ class ElectorExercise(Challenge):
         run = ElectionRun(self._contestant(turns.following(elector)), script)
         run.turns, turns.time_s = turns, lambda: run._now
         run.finished()
-        return turns.picture("Your elector", {pod.name: pod.work for pod in run._pods}, harm=str(run.failure))
+        running = [pod.name for pod in run._pods if pod.is_running]
+        holder = run._holders[-1].name
+        if isinstance(run.failure, HarmDone) and running and not turns.blame:
+            turns.blame = Blame(holder if holder in running else running[0], "waiting")
+        return turns.run({pod.name: pod.work for pod in run._pods}, harm=str(run.failure))

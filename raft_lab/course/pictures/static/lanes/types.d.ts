@@ -80,18 +80,3 @@ export interface Scene extends Challenge<Run> {
   axis: { begin: number; end: number; ticks: [number, string][] };
   guide_to: string;
 }
-
-export interface ProgramStep {
-  lane: string;
-  at: number;
-  caption: string;
-  turn: { request: string; listing: number; ran: [number, string][]; waits_at: number; variables: string[] };
-}
-export interface Programs extends Pick<Scene, "lanes" | "axis"> {
-  title: string;
-  parts: { kind: keyof Parts; begin: number; end?: number }[];
-  steps: ProgramStep[];
-  listings: [number, string][][];
-  start: number;
-  span: number;
-}
