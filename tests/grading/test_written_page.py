@@ -4,6 +4,7 @@ import base64
 import json
 import re
 import threading
+from html import escape
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
@@ -56,12 +57,15 @@ def test_a_picture_is_shown_however_it_was_put_in(text, name):
 def test_a_picture_that_the_notebook_lacks_is_named(attachments):
     html = shown(answer_cell("![](attachment:a.png)", attachments))
     assert "<img" not in html
-    assert re.search("<mark>.*attachment:a.png</mark>", html)
+    assert re.search("<mark>.*attachment:a.png.</mark>", html)
 
 
-def test_signs_are_shown_as_jupyter_shows_them_or_as_they_were_typed():
-    html = as_safe_html("<term> &lt;b&gt; $a_1 * b_1 * c$")
-    assert html == "<p>&lt;term&gt; &lt;b&gt; <code>$a_1 * b_1 * c$</code></p>\n"
+@pytest.mark.parametrize(
+    "typed",
+    ["self.__init__ and a*b*c", "# no heading\n1. x\n1. y", "<term> &lt;b&gt; $a_1$ \\*", "    a\n\n\n[b](c) <br>"],
+)
+def test_an_answer_is_shown_as_it_was_typed(typed):
+    assert as_safe_html(typed) == escape(typed)
 
 
 def test_a_line_that_looks_like_the_address_of_a_link_is_shown():
@@ -84,7 +88,7 @@ def test_two_cells_can_give_their_pictures_the_same_name():
 def test_a_short_answer_cannot_make_a_huge_page():
     large = {"a.png": {"image/png": "A" * 100_000}}
     assert len(shown(answer_cell("![](attachment:a.png) ![](picture:0) " * 200 + "The end.", large))) < 200_000
-    assert shown(answer_cell("![](attachment:a.png) The end.", large)).endswith("The end.</p>\n")
+    assert shown(answer_cell("![](attachment:a.png) The end.", large)).endswith("The end.")
     assert "goes on in the notebook" in as_safe_html("x" * (MAX_ANSWER_CHARS + 1))
 
 
@@ -133,7 +137,7 @@ def test_the_page_has_each_line_of_the_table_beside_the_model_answer(folder, tmp
     assert re.findall(r"<header><b>(\w+)</b> <code>(\w+)", page) == lines
     assert len(lines) == 2
     assert our_question(named_questions([""], [LESSON])["why-07"]).answer[:20] in page
-    assert all(part in page for part in (IN_PAGE, "<strong>fence</strong>", "<td>7</td>"))
+    assert all(part in page for part in (IN_PAGE, "**fence**", "| A | 7 |"))
     assert re.search("<b>cleo</b> has no answer.*drawing.png", page)
     assert "drawing.png" in (folder / "reports/index.html").read_text(encoding="utf-8")
 
