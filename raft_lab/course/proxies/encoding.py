@@ -11,6 +11,7 @@ import math
 import pickle
 import typing
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from dataclasses import field, is_dataclass, replace
 from types import ModuleType
 from typing import Any
@@ -42,11 +43,16 @@ class Opaque(Value):
         kind: the name of its class in that process.
         shown: its `repr`.
         data: its pickle in Base64. The grader never opens it, and sends it back unchanged.
+        is_true: what it counts as in an `if`.
     """
 
     kind: str
     shown: str = field(compare=False)
     data: str
+    is_true: bool = field(default=True, compare=False)
+
+    def __bool__(self) -> bool:
+        return self.is_true
 
     def __repr__(self) -> str:
         return self.shown
@@ -158,7 +164,10 @@ def _pack_opaque(value: Any) -> Any:
             f"a {kind.__name__} cannot be stored or returned ({error}): use numbers, strings, tuples, lists, sets, "
             "dicts, or a dataclass that is not defined inside a function"
         ) from None
-    return {"opaque": [kind.__name__, repr(value)[:80], data]}
+    is_true = True
+    with suppress(Exception):  # an array of numpy is neither true nor false
+        is_true = bool(value)
+    return {"opaque": [kind.__name__, repr(value)[:80], data, is_true]}
 
 
 def unpack(data: Any) -> Any:
@@ -170,8 +179,8 @@ def unpack(data: Any) -> Any:
             return values.decode(value, _KNOWN.get(name, Any))
         case {"instruction": str(name), "fields": list(parts), **rest} if not rest:
             return _INSTRUCTIONS[name](*map(unpack, parts))
-        case {"opaque": [str(kind), str(shown), str(pickled)], **rest} if not rest:
-            return Opaque(kind[:80], shown[:80], pickled)
+        case {"opaque": [str(kind), str(shown), str(pickled), bool(is_true)], **rest} if not rest:
+            return Opaque(kind[:80], shown[:80], pickled, is_true)
         case {"float": "inf" | "-inf" as infinity, **rest} if not rest:
             return float(infinity)
         case {"int": str(digits), **rest} if not rest and int(digits, 16).bit_length() <= _MAX_BITS:
