@@ -104,7 +104,7 @@ def _rule_for_request(case: Case, about: str) -> str | None:
         case rpc.RequestVote(), "timer" if case.actual.timer_reset:
             return "timer: refused vote"
         case rpc.AppendEntries() | rpc.InstallSnapshot(), "term and vote" if changes_its_vote:
-            return "keep the vote" if case.expected.state.voted_for else "needless vote"
+            return "needless vote" if case.actual.state.voted_for else "keep the vote"
         case rpc.AppendEntries() | rpc.InstallSnapshot(), "role":
             return "follow the leader"
         case rpc.AppendEntries(), "log" | "commit" | "answer":

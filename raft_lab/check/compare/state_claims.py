@@ -23,7 +23,7 @@ def term_and_vote(case: Case) -> Contrast | None:
     if expected.current_term != actual.current_term:
         return compare_values(f"{expected.id}'s current_term", expected.current_term, actual.current_term)
     contrast = compare_values(f"{expected.id}'s voted_for", expected.voted_for, actual.voted_for)
-    is_for_the_winner = expected.voted_for is None and actual.voted_for == expected.leader_id
+    is_for_the_winner = actual.voted_for is not None and actual.voted_for == expected.leader_id
     hears_its_leader = isinstance(case.message, rpc.AppendEntries | rpc.InstallSnapshot)
     return contrast and contrast._replace(is_habit=is_for_the_winner and hears_its_leader)
 

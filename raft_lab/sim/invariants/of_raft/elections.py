@@ -32,9 +32,9 @@ def election_safety(state: State, ghosts: Ghosts) -> Reasons:
     "One Vote", Scope.HISTORY, "§5.2", alarm=Alarm("VOTED TWICE", "Two votes from one server.", risk="two_leaders")
 )
 def one_vote(state: State, ghosts: Ghosts) -> Reasons:
-    """A server votes for at most one candidate per term, even if it crashes in between."""
+    """A server votes for at most one candidate per term, even if it crashes in between. It may note who has won."""
     first_vote = ghosts.votes.get((state.id, state.current_term), state.voted_for)
-    if state.voted_for is not None and first_vote != state.voted_for:
+    if state.voted_for not in (None, first_vote, ghosts.leader_of.get(state.current_term)):
         yield Reason(
             f"In term {state.current_term}, {state.id} voted for {first_vote} and then for {state.voted_for}.",
             [state.id, first_vote, state.voted_for],
@@ -62,7 +62,7 @@ def terms_only_grow(change: Change) -> Reasons:
     alarm=Alarm("VOTE NOT KEPT", "A server did not keep its vote.", risk="two_leaders"),
 )
 def votes_stay(change: Change) -> Reasons:
-    """Within a term, a server never changes or forgets its vote."""
+    """Within a term, a server never changes or forgets its vote, except to note the leader that it follows."""
     old, new = change.old, change.new
     if new.current_term != old.current_term:
         return
@@ -70,6 +70,8 @@ def votes_stay(change: Change) -> Reasons:
         return
     if isinstance(change.action, Crash) and old.disk is not None:
         return  # a vote that was not on disk had not been sent
+    if new.voted_for and new.voted_for == new.leader_id == change.ghosts.leader_of.get(new.current_term):
+        return  # that candidate has already won, and no other can get this vote
     if new.voted_for:
         yield Reason(
             f"In term {new.current_term}, {new.id} changed its vote from {old.voted_for} to {new.voted_for}.",
