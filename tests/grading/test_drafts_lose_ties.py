@@ -2,6 +2,7 @@
 
 import ast
 import os
+import pickle
 from dataclasses import replace
 from pathlib import Path
 
@@ -9,11 +10,12 @@ import pytest
 
 from grading.handed_in import cell, notebook
 from grading.term_files import lines_of, succeed, write_assignment
-from raft_lab.course.declarations.answer_cells import solved
+from raft_lab.course.declarations.answer_cells import between, solved
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.tools.grading.marks.drafts import earlier, handed_out, is_the_draft
-from raft_lab.tools.grading.marks.marking import grade_answer
+from raft_lab.tools.grading.marks.marking import STILL_THE_DRAFT, grade_answer
+from raft_lab.tools.grading.register import OURS, with_todays_drafts
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
@@ -102,3 +104,22 @@ def test_the_report_the_summary_and_the_slides_leave_drafts_out(tmp_path, monkey
         assert "okay" in Path(f"hw1/reports/{student}.html").read_text(encoding="utf-8")
     assert [line["who"] for line in lines_of(Path("hw1/mistakes.csv"))] == ["ada, ben"]
     assert "# later" not in Path("hw1/lecture.html").read_text(encoding="utf-8")
+
+
+@pytest.mark.parametrize("is_new", [True, False])
+def test_an_earlier_draft_is_a_mistake_unless_the_assignment_has_handed_it_out(tmp_path, monkeypatch, is_new):
+    monkeypatch.chdir(tmp_path)
+    task = GRADED["up-to-date"]
+    write_assignment(exercises=[task.name], tasks_added_in_2_1=is_new)
+    longer_log_wins = between(handed_out(task.name).answer_cell, "return last_log_index >= self.log.last_index")
+    hand_in("in", "ben", cell(task.cell, longer_log_wins))
+    hand_in("in", "cleo", cell(task.cell, handed_out(task.name).answer_cell))
+    succeed("grade", "hw1", "in")
+    assert (STILL_THE_DRAFT[:11] not in Path("hw1/reports/ben.html").read_text(encoding="utf-8")) == is_new
+    assert STILL_THE_DRAFT[:11] in Path("hw1/reports/cleo.html").read_text(encoding="utf-8")
+    assert ("ben" in Path("hw1/mistakes.csv").read_text(encoding="utf-8")) == is_new
+
+
+def test_another_process_knows_which_drafts_were_handed_out():
+    course = pickle.loads(pickle.dumps(with_todays_drafts(OURS)))
+    assert not is_the_draft("tally", earlier("tally", "drafts")[0], course)

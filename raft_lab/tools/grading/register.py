@@ -7,6 +7,7 @@ courses with an instructor's tasks, too.
 import pickle
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field, replace
+from functools import cache, partial
 from typing import Any, ClassVar
 
 from raft_lab.base.errors import RaftLabError
@@ -57,6 +58,7 @@ class Course:
         version: a text that changes with the instructor's files; '' if there are none.
         recipe: makes the same course again in another process, since checks cannot be pickled. `OURS` needs none.
         places: for each own task that stands in one of our lessons, the name of that lesson.
+        has_earlier_drafts: whether students may have got the drafts of earlier editions, which had code in them.
         is_quiz: whether it has the personal puzzles of `quiz/` instead of tasks.
     """
 
@@ -66,6 +68,7 @@ class Course:
     version: str = ""
     recipe: Callable[[], "Course"] | None = None
     places: Mapping[str, str] = field(default_factory=dict)
+    has_earlier_drafts: bool = True
     is_quiz: ClassVar[bool] = False
 
     def __reduce__(self) -> str | tuple[Any, ...]:
@@ -167,6 +170,12 @@ OURS = Course(GRADED)
 """The course as it is published."""
 POINTS = OURS.points
 title_of = OURS.title_of
+
+
+@cache
+def with_todays_drafts(course: Course) -> Course:
+    """Return a course whose students got only today's drafts. To them, an earlier draft is an answer like any other."""
+    return replace(course, has_earlier_drafts=False, recipe=partial(with_todays_drafts, course))
 
 
 def cells_of_others(task: Task, tasks: Mapping[str, Task] = GRADED) -> set[str]:

@@ -14,7 +14,7 @@ from raft_lab.tools.grading.submissions.submission import Submission
 
 def hand_in_key(submission: Submission, seed: int, course: Course = OURS) -> str:
     """Return a text that differs whenever one of a submission's marks may differ."""
-    return hash_of(submission.digest(), grader_version(), course.version, seed)
+    return hash_of(submission.digest(), grader_version(), course.version, course.has_earlier_drafts, seed)
 
 
 def result_key(hand_in: str, exercises: Collection[str]) -> str:

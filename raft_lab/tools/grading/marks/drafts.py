@@ -1,6 +1,7 @@
 """Find out whether a student has begun an exercise, or handed in the draft unchanged.
 
-A student may have an earlier edition of a lesson. `earlier_cells.toml` has those of its cells that matter here.
+An older assignment has handed out an earlier edition of a lesson. `earlier_cells.toml` has those of its cells that
+matter here. Its drafts were typical mistakes, so in a newer assignment they are the student's own work.
 """
 
 import ast
@@ -64,12 +65,12 @@ def begun(task: str, notebook: Notebook, course: Course = OURS) -> bool:
 def is_the_draft(task: str, source: str, course: Course = OURS) -> bool:
     """Return whether the code that was graded comes from a draft, unchanged or with a placeholder in its gap.
 
-    The draft may be from any edition. Comments, docstrings, layout and imports do not matter.
+    The draft may be from any edition that was handed out. Comments, docstrings, layout and imports do not matter.
     """
     if task not in course.tasks or not source:
         return False
     original = handed_out(task, course)
-    editions = [original.answer_cell, *earlier(task, "drafts")]
+    editions = [original.answer_cell, *_earlier_drafts(task, course)]
     drafts = [*editions, *original.drafts, *(between(cell, "pass") for cell in editions)]
     statements = _statements_in(source)
     if not statements:  # a draft need not be valid Python
@@ -143,7 +144,7 @@ def handed_out(task: str, course: Course = OURS) -> HandedOut:
     else:
         answer_cell = next(cell.source for cell in cells if graded.cell in cell.names)
     drafts = set()
-    for draft in (answer_cell, *earlier(task, "drafts")):
+    for draft in (answer_cell, *_earlier_drafts(task, course)):
         drafts |= {_bare_code(draft), _bare_code(_as_nbgrader_releases(draft))}
         if graded.is_capstone:
             drafts.update(map(_bare_code, _other_forms_of_page(draft)))
@@ -169,6 +170,10 @@ def _other_forms_of_page(answer_cell: str) -> list[str]:
     """Return the capstone's draft as a file of its own, and as nbgrader releases it."""
     page = "\n".join(split(answer_cell).draft)
     return [page, between(answer_cell, f"{page}\nraise NotImplementedError()")]
+
+
+def _earlier_drafts(task: str, course: Course) -> list[str]:
+    return earlier(task, "drafts") if course.has_earlier_drafts else []
 
 
 def earlier(task: str, kind: str) -> list[str]:

@@ -10,7 +10,7 @@ from raft_lab.base.values import FrozenMap, Value
 from raft_lab.tools.grading.grader import known_names
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.quiz.marking import QUIZ
-from raft_lab.tools.grading.register import ADDED_IN_2_1, FIRST_PARTS, LEVEL_OF, SHIFTS, Course
+from raft_lab.tools.grading.register import ADDED_IN_2_1, FIRST_PARTS, LEVEL_OF, SHIFTS, Course, with_todays_drafts
 from raft_lab.tools.grading.written.questions import POINTS as WRITTEN_POINTS
 
 SETTINGS_FILE = "assignment.toml"
@@ -143,7 +143,10 @@ class Settings(Value):
         """Return the course that has the assignment's tasks. This runs the instructor's file of tasks in `folder`."""
         if self.quiz:
             return QUIZ
-        return course_of(folder / self.own_tasks if self.own_tasks else None).with_places(self.places)
+        course = course_of(folder / self.own_tasks if self.own_tasks else None)
+        if self.tasks_added_in_2_1:  # these tasks came with today's drafts
+            course = with_todays_drafts(course)
+        return course.with_places(self.places)
 
     def assigned(self, course: Course) -> tuple[str, ...]:
         """Return the names of the assignment's tasks in the course's order, including those whose weight is 0.
