@@ -9,6 +9,13 @@ from raft_lab.course.challenges.challenge import FaultScript
 from raft_lab.sim.choices import Choices
 
 _DRAWN_RUNS = 8
+_SIMILAR_NAMES = (  # the first pod leads
+    ("pod-10", "pod-1"),
+    ("pod-1", "pod-10"),
+    ("new-pod-1", "pod-1"),
+    ("pod-1", "new-pod-1"),
+    ("pod-7d4b9c-x2", "pod-7d4b9c-y2"),
+)
 
 
 class Kind(Enum):
@@ -27,6 +34,8 @@ class Kind(Enum):
     LOST_WRITES = auto()
     REFUSED_WRITES = auto()
     SLOW_WRITES = auto()
+    OTHER_KEYS = auto()
+    SIMILAR_NAMES = auto()
 
 
 OF_A_REQUEST = (Kind.FREEZE_BEFORE, Kind.FREEZE_AFTER, Kind.LOST_ANSWER, Kind.LATE_REQUEST)
@@ -36,6 +45,8 @@ OF_WRITES = {
     Kind.SLOW_WRITES: "will take effect at once, but etcd will be slow to answer",
 }
 """These hit all writes of a pod for a while, but no read. Only the task `elector` has them."""
+OF_THE_CLUSTER = (Kind.OTHER_KEYS, Kind.SIMILAR_NAMES)
+"""These hit no pod. They are normal in a real cluster, and last for the whole run."""
 PLANNED = (Kind.STOP, Kind.SLOW_TICKETS)
 """If a run has only these, no customer may lose a ticket."""
 
@@ -45,7 +56,7 @@ class Fault(NamedTuple):
 
     A fault that hits a request first lets `spared` requests of that pod pass. If a freeze `delays_watches`,
     the pod's watches catch up only a moment after it has woken up. If `writes` is not 0, the fault hits that many of
-    the pod's next writes, however late they come.
+    the pod's next writes, however late they come. `names` are those of the first two pods.
     """
 
     at_s: float
@@ -54,6 +65,7 @@ class Fault(NamedTuple):
     on_standby: bool = False
     delays_watches: bool = False
     writes: int = 0
+    names: tuple[str, ...] = ()
 
 
 def scripts(choices: Choices) -> Iterator[FaultScript]:
@@ -61,13 +73,21 @@ def scripts(choices: Choices) -> Iterator[FaultScript]:
     yield from _for_the_leader()
     yield from _for_the_standby()
     yield from _with_a_lost_race()
-    kinds = [kind for kind in Kind if kind not in OF_WRITES]
+    kinds = [kind for kind in Kind if kind not in (*OF_WRITES, *OF_THE_CLUSTER)]
     for _ in range(_DRAWN_RUNS):
         times = sorted(choices.between(0, 250) / 10 for _ in range(3))
         drawn = tuple(
             Fault(at_s, choices.one_of(kinds), choices.between(0, 2), on_standby=choices.happens(0.3)) for at_s in times
         )
         yield FaultScript(drawn, start=choices.between(0, 19) / 10)
+    yield from _in_a_real_cluster()
+
+
+def _in_a_real_cluster() -> Iterator[FaultScript]:
+    """Yield runs in which the store's revision is not the Lease's, and in which two names share a part."""
+    yield FaultScript((Fault(0, Kind.OTHER_KEYS), Fault(5, Kind.CRASH)))
+    for names in _SIMILAR_NAMES:
+        yield FaultScript((Fault(0, Kind.SIMILAR_NAMES, names=names),), start=1.1)  # it reads between two renewals
 
 
 def _for_the_leader() -> Iterator[FaultScript]:

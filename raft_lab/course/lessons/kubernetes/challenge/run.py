@@ -46,6 +46,7 @@ _TIMEOUT_S = 5
 _SLOW_S = 7
 _SLOW_ANSWER_S = 3.3  # a little more than the gap between the longest work and LeaseDuration
 _RESTART_S = 8
+_OTHER_WRITES_S = 0.7  # between two writes of another client
 _LONG_S = 24  # of a freeze, a cut or a delay: long enough for a successor to start
 _RECOVERY_S = 25  # enough to see the last renewal, wait for LeaseDuration, and print a ticket
 _MAX_REQUESTS_A_SECOND = 6  # on average; the lesson's elector sends one
@@ -113,7 +114,10 @@ class HandoverRun(ChallengeRun):
         while (end := self._calm_since() + _RECOVERY_S) > self._now:
             self._run_until(end)
         if self._now - self._last_sale > _TIMEOUT_S:
-            raise HarmDone(self._standstill(self._now - self._last_sale))
+            why = self._standstill(self._now - self._last_sale)
+            if any(fault.kind is Kind.OTHER_KEYS for fault in self.script.events):
+                why += " In this run, another client writes other keys, so the store's revision keeps rising."
+            raise HarmDone(why)
 
     def _standstill(self, seconds: float) -> str:
         return f"The printer has stood still for {seconds:.0f} s, although nothing is broken."
@@ -155,9 +159,11 @@ class HandoverRun(ChallengeRun):
     # Faults
 
     def _inject(self, fault: Fault) -> Activity:
+        if fault.kind is Kind.OTHER_KEYS:
+            yield from self._write_another_key()
         running = [pod for pod in self._pods if pod.is_running]
         running.sort(key=lambda pod: pod.name != self._holders[-1].name)
-        if not running:
+        if not running or fault.kind is Kind.SIMILAR_NAMES:
             return
         pod = running[-1] if fault.on_standby else running[0]
         match fault.kind:
@@ -183,6 +189,12 @@ class HandoverRun(ChallengeRun):
                 self._end(pod)
             case _:
                 yield from self._shut_down(pod)
+
+    def _write_another_key(self) -> Activity:
+        self._tell("Another client keeps writing another key. That raises the store's revision, but not the Lease's.")
+        while True:
+            self._store, _ = apply(self._store, Put("visits", b"1"), round(self._now * SECOND))
+            yield _OTHER_WRITES_S
 
     def _disturb(self, pod: PodState, seconds: float, sentence: str) -> None:
         self._tell(sentence)
@@ -216,6 +228,10 @@ class HandoverRun(ChallengeRun):
     def _run_a_pod(self) -> Activity:
         number = len(self._pods)
         name = f"pod-{ascii_lowercase[number] if number < len(ascii_lowercase) else number}"
+        similar = [name for fault in self.script.events for name in fault.names]
+        if number < len(similar):
+            name = similar[number]
+            self._tell_once(f"The pods are called {' and '.join(similar)}. Only their whole names tell them apart.")
         pod = PodState(name, _CLOCKS_AT_START_S[number % len(_CLOCKS_AT_START_S)], started_at=self._now)
         self._pods.append(pod)
         resume = self.start_a_copy()
