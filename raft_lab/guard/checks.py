@@ -1,5 +1,6 @@
 """Check what a student's class declares, and what its handlers leave behind after a step."""
 
+import copy
 import functools
 import re
 import tomllib
@@ -14,6 +15,7 @@ from raft_lab.base.errors import HandlerError
 from raft_lab.base.own_data import refuse_shared_parts, stored
 from raft_lab.base.values import NEVER, freeze
 from raft_lab.guard.spelling import closest
+from raft_lab.guard.student_code import student_code
 from raft_lab.raft.clients import Clients
 from raft_lab.raft.core import Core
 from raft_lab.raft.log import Entry, Log
@@ -43,10 +45,11 @@ class _Expected(NamedTuple):
     name: str  # how an error message calls it
 
 
+_YES_OR_NO = _Expected(bool, "bool")
 _MESSAGE_FIELD_TYPES: dict[object, _Expected] = {  # by the annotation of a message's field. Others are not checked.
     str: _Expected(str, "str"),
     int: _Expected(int, "int"),
-    bool: _Expected(bool, "bool"),
+    bool: _YES_OR_NO,
     tuple[Entry, ...]: _Expected(tuple, "tuple[Entry, ...]"),
 }
 _BEYOND_64_BITS = 2**63
@@ -153,6 +156,17 @@ def _fields_of(kind: Any) -> tuple[tuple[str, _Expected | None], ...]:
     return tuple((field.name, _MESSAGE_FIELD_TYPES.get(field.type)) for field in fields(kind))
 
 
+def with_truth_values(message: Any) -> Any:
+    """Return a message with True or False in each field for a yes or no. As in Python, 1 is yes, and None is no."""
+    if not isinstance(message, Envelope):
+        return message
+    for name, expected in _fields_of(type(message)):  # type: ignore[arg-type]
+        if expected is _YES_OR_NO and type(value := getattr(message, name)) is not bool:
+            message = copy.copy(message)
+            object.__setattr__(message, name, bool(value))  # messages are frozen
+    return message
+
+
 def _check_own_message(cls: type[Core], message: object) -> None:
     """Check that a value of another class than Raft's messages can be sent, and will reach the right handler."""
     kind = type(message).__name__
@@ -168,19 +182,32 @@ def _check_own_message(cls: type[Core], message: object) -> None:
 
 
 def _check_message(server: Core, message: Any) -> None:
-    class_name = type(server).__name__
+    cls = type(server)
     message_class: type = type(message)
     if message_class not in MESSAGE_TYPES:
-        _check_own_message(type(server), message)
+        _check_own_message(cls, message)
     if message.src != server.id or message.dst == server.id:
-        raise HandlerError(mistake("sent for another", type(server), server=server.id, message=message))
+        if _is_built_by_us(cls, message):
+            raise HandlerError(mistake("had it sent to itself", cls, server=server.id, kind=message_class.__name__))
+        raise HandlerError(mistake("sent for another", cls, server=server.id, message=message))
     for name, expected in _fields_of(message_class):
         value = getattr(message, name)
-        if isinstance(value, int) and abs(value) >= _BEYOND_64_BITS:
-            raise HandlerError(f"{class_name} sent a {name} that does not fit into 64 bits")
         kind = int if value is NEVER else type(value)
+        if isinstance(value, int) and abs(value) >= _BEYOND_64_BITS:
+            raise HandlerError(_about_field(cls, message, f"a {name} that does not fit into 64 bits"))
         if expected is not None and kind is not expected.kind:
-            raise HandlerError(
-                f"{class_name} sent {name}={value!r} in its {type(message).__name__}; it must be {expected.name}"
-            )
+            raise HandlerError(f"{_about_field(cls, message, f'{name}={value!r}')}; it must be {expected.name}")
     freeze(message)  # raises if a part of it is not a value
+
+
+def _is_built_by_us(cls: type[Core], message: object) -> bool:
+    """Return whether one of Raft's messages cannot come from a class's own lines, because they never send it."""
+    return type(message) in MESSAGE_TYPES and student_code(cls).names.isdisjoint({"send", type(message).__name__})
+
+
+def _about_field(cls: type[Core], message: object, field: str) -> str:
+    """Say who has put a wrong value into a message."""
+    kind = type(message).__name__
+    if _is_built_by_us(cls, message):
+        return f"{cls.__name__} gave raft_lab's code a value that leads to {field} in the next {kind}"
+    return f"{cls.__name__} sent {field} in its {kind}"

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError, failure_kind_of
 from raft_lab.base.own_data import CannotBeKept
-from raft_lab.guard.checks import check_results, mistake
+from raft_lab.guard.checks import check_results, mistake, with_truth_values
 from raft_lab.guard.compared_roles import refuse_compared_roles
 from raft_lab.guard.explaining import explain
 from raft_lab.guard.numpy_values import without_numpy
@@ -70,7 +70,7 @@ def _explained_step(cls: type[Core], code: StudentCode, state: State, event: Eve
         failed = f"{cls.__name__} failed on {state.id} while handling {event_name}"
         # An error about None often appears far from its cause, which is a method without a `return`.
         if "None" in str(error) and (method := _method_without_return(cls, state, event, now)):
-            if _says_no_by_none(cls, method):
+            if _is_own_question(cls, method) and can_return_a_value(code_of(getattr(cls, method))):
                 begin_again()
                 return step(_with_truth_values(cls, method), state, event, now)  # type: ignore[arg-type]
             raise HandlerError(f"{failed}: {mistake('returned nothing', cls, method=method)}") from error
@@ -87,6 +87,7 @@ def _checked_outcome(server: Core, code: StudentCode, before: State, event_name:
     try:
         if code.uses_numpy:
             vars(server).update(without_numpy(vars(server)))
+        _settle_truth_values(server)
         check_results(server, before.id)
         return server._outcome(before)
     except (AttributeError, RecursionError) as error:
@@ -94,6 +95,23 @@ def _checked_outcome(server: Core, code: StudentCode, before: State, event_name:
         raise HandlerError(
             f"{cls.__name__} left {before.id} invalid while handling {event_name}: {why}", kind=failure_kind_of(error)
         ) from error
+
+
+def _settle_truth_values(server: Core) -> None:
+    """Put True or False into the messages. A method that can never say yes has only lost its `return`."""
+    cls = type(server)
+    for position, message in enumerate(server._outbox):
+        if (settled := with_truth_values(message)) is not message:
+            if method := _never_says_yes(cls):  # type: ignore[arg-type]
+                raise HandlerError(mistake("returned nothing", cls, method=method))
+            server._outbox[position] = settled
+
+
+@lru_cache(maxsize=16)
+def _never_says_yes(cls: type[Core]) -> str:
+    """Return the name of a student's method that must say yes or no, but can only return None. Otherwise, ''."""
+    questions = (name for name in sorted(methods_with_results()) if _is_own_question(cls, name))
+    return next((name for name in questions if not can_return_a_value(code_of(getattr(cls, name)))), "")
 
 
 def _method_without_return(cls: type[Core], state: State, event: Event, now: int) -> str:
@@ -115,12 +133,11 @@ def _method_without_return(cls: type[Core], state: State, event: Event, now: int
     return returned_none[0] if returned_none else ""
 
 
-def _says_no_by_none(cls: type[Core], name: str) -> bool:
-    """Return whether a method must say yes or no, and has a way to return something other than None."""
-    method = getattr(cls, name)
-    if not isinstance(method, FunctionType) or getattr(Clients, name).__annotations__["return"] not in (bool, "bool"):
-        return False
-    return can_return_a_value(code_of(method))
+def _is_own_question(cls: type[Core], name: str) -> bool:
+    """Return whether a student has written this method, which must say yes or no."""
+    method = getattr(cls, name, None)
+    is_own = isinstance(method, FunctionType) and not is_ours(method)
+    return is_own and getattr(Clients, name).__annotations__["return"] in (bool, "bool")
 
 
 @lru_cache(maxsize=16)

@@ -86,9 +86,7 @@ def _lab_value(page: Page, kind: str, name: str, message: Any) -> object:
             return tuple(page.twins.get(id(entry)) or lab_entry(entry) for entry in value)
         expected = "a list of entries"
     elif name in _TRUTH_VALUES:
-        if value in (True, False, None):
-            return bool(value)
-        expected = "True or False"
+        return bool(value)
     else:
         if is_number(value):
             return value

@@ -148,9 +148,9 @@ def test_a_return_that_is_missing_in_one_case_only_counts_as_no():
     assert found.difference.what_the_code_does() == "Your code refuses the vote."
 
 
-def test_a_none_that_no_method_of_raft_returned_is_shown_where_it_went():
-    said = verdict_on("request-vote", framed("request-vote", "granted = None")).summary
-    assert said == "Your code sent vote_granted=None in its RequestVoteReply; it must be bool"
+def test_a_none_in_a_message_counts_as_no():
+    found = verdict_on("request-vote", framed("request-vote", "granted = None"))
+    assert found.difference.what_the_code_does() == "Your code refuses the vote."
 
 
 @pytest.mark.slow

@@ -626,8 +626,7 @@ def test_what_was_not_done_since_all_took_too_long_is_not_compared_with_what_ano
 @pytest.mark.parametrize(
     ("body", "said"),
     [
-        ("return 1", "it returned 1 instead of True or False."),
-        ("yield True", "it returned <generator object agree> instead of True or False."),
+        ("yield True", "it returned an iterator instead of True or False."),
         ("return world.nothing", "AttributeError: 'World' object has no attribute 'nothing' (line 2 of agree)"),
     ],
 )

@@ -322,7 +322,6 @@ def endless(record, observed_at, now):
 @pytest.mark.parametrize(
     ("question", "message"),
     [
-        ({"may_take_over": lambda *_: None}, "must return True or False, but yours returned None"),
         ({"may_take_over": lambda record, *_: record.holder}, "fails: AttributeError: .* has no attribute 'holder'"),
         ({"may_take_over": endless}, "endless takes too long"),
         ({"fence": lambda seen, token: True}, "and what to remember, but yours returned True"),

@@ -44,11 +44,6 @@ def with_rule(mistake: str, rule: str) -> str:
     return f"{mistake}{_BEFORE_THE_RULE}{rule}"
 
 
-def is_truth_value(value: object) -> bool:
-    """Return whether a value is True or False. Those of numpy count, too."""
-    return isinstance(without_numpy(value), bool)
-
-
 @dataclass(eq=False)
 class FunctionExercise:
     """An exercise in which students write one plain function.

@@ -80,12 +80,16 @@ class Layers(RestartsFromPersist):
             self.role = Candidate(frozenset())
             self.on_request_vote_reply(RequestVoteReply(self.id, self.id, self.current_term, vote_granted=True))
 
+    def log_is_up_to_date(self, last_log_index: int, last_log_term: int) -> bool:
+        """Give the voter True or False, as its check did, whichever yes or no the handler returns."""
+        return bool(super().log_is_up_to_date(last_log_index, last_log_term))
+
     def _is_the_only_voter(self) -> bool:
         return self.configuration.has_quorum({self.id})
 
     def has_quorum(self, servers: Iterable[str]) -> bool:
         """Give the handler a set, as its check did. Other handlers may pass a list or a generator."""
-        return super().has_quorum(frozenset(servers))
+        return bool(super().has_quorum(frozenset(servers)))
 
     def quorum_min(self, value: Callable[[str], int]) -> int:
         """Return the largest n for which `value(server) >= n` on what the handler calls a quorum."""

@@ -33,8 +33,11 @@ def checked(function: Callable[..., Any], result_type: type, expected: str) -> C
     def call(*arguments: object) -> object:
         with redirect_stdout(output):
             result = explained(f"{name} fails", with_work_limit, *arguments)
-        if not isinstance(result, result_type) or (isinstance(result, tuple) and len(result) != 2):
+        if result_type is bool:
+            return explained(f"{name} must return {expected}", bool, result)
+        if not (isinstance(result, tuple | list) and len(result) == 2):
             raise HandlerError(f"{name} must return {expected}, but yours returned {result!r:.60}.")
+        result = (explained(f"{name} must return {expected}", bool, result[0]), result[1])
         # What a fence remembers becomes part of a state, and states are kept in a dict.
         explained(f"{name} must remember something that cannot change", hash, result)
         return result

@@ -13,7 +13,6 @@ from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.exercise import StartingPoint
 from raft_lab.course.exercises.feedback.searching import explore_from
 from raft_lab.course.exercises.feedback.with_orders import RaftWithOrders
-from raft_lab.course.exercises.function import is_truth_value
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, Verdict, evidence
 from raft_lab.course.lessons.breaking.checks.broken_runs import STORIES, broken_run, led_by_three, two_candidates
 from raft_lab.course.lessons.breaking.checks.broken_worlds import broken_worlds
@@ -23,6 +22,7 @@ from raft_lab.guard.explaining import explain
 from raft_lab.guard.tracing.listing import lines_run
 from raft_lab.guard.work_limit import limited
 from raft_lab.sim import Violation, World, scenarios
+from raft_lab.sim.questions import why_no_answer
 from raft_lab.sim.switches.names import title_of
 
 Predicate = Callable[[World], bool]
@@ -149,8 +149,8 @@ class _Negated:
             raise
         except Exception as error:
             raise RaftLabError(explain(error)) from error
-        if not is_truth_value(holds):
-            raise RaftLabError(f"it returned {holds!r:.60} instead of True or False.")
+        if mistake := why_no_answer(holds):
+            raise RaftLabError(f"it {mistake}")
         return not holds
 
 

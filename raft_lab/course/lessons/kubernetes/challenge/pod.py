@@ -48,7 +48,7 @@ class Pod:
         if not isinstance(holder, str | bytes):
             raise TypeError(f"The holder is the name in the Lease, such as lease.value.decode(), not {holder!r:.40}")
         record = LeaderElectionRecord(holder.decode() if isinstance(holder, bytes) else holder, LEASE_DURATION_S)
-        return self._rule(record, round(_number(seen_at, "seen_at") * SECOND), round(self.clock() * SECOND))
+        return bool(self._rule(record, round(_number(seen_at, "seen_at") * SECOND), round(self.clock() * SECOND)))
 
     def next_seat(self, token: float) -> tuple[str, float]:
         """Return a request to yield. It shows the printer a token, and asks for the next free seat."""

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from raft_lab.course.exercises.feedback.shrinking import shrunk
-from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_value, with_rule
+from raft_lab.course.exercises.function import Case, FunctionExercise, with_rule
 from raft_lab.sim.choices import Choices
 from raft_lab.sim.switches.names import quote
 
@@ -77,11 +77,11 @@ def _write_by_write(tokens: _Tokens, may_write: Callable[..., Any]) -> str:
     highest = 0
     for count, token in enumerate(tokens, start=1):
         given = may_write(seen, int(str(token)))  # equal tokens are different objects, as in real requests
-        if not (isinstance(given, tuple | list) and len(given) == 2 and is_truth_value(given[0])):
+        if not (isinstance(given, tuple | list) and len(given) == 2):
             return f"may_write must return True or False, and what to remember, but yours returned {given!r:.60}."
         allowed, seen = given
         highest = max(highest, token)
-        if allowed == (token == highest):
+        if bool(allowed) == (token == highest):
             continue
         scene = f"Writes arrive with the tokens {', '.join(map(str, tokens[:count]))}."
         if allowed:

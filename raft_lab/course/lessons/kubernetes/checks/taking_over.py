@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 from raft_lab.base.words import exact_seconds
-from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_value, with_rule
+from raft_lab.course.exercises.function import Case, FunctionExercise, with_rule
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.records import LeaderElectionRecord
 from raft_lab.sim.choices import Choices
@@ -136,15 +136,14 @@ def _plainest_mistake(case: _Case, may_take_over: Callable[..., Any]) -> str:
 def _in_one_decision(case: _Case, may_take_over: Callable[..., Any]) -> str:
     """Return what is wrong with the answer's decision in this case, or ''."""
     given = may_take_over(case.record, case.observed_us, case.observed_us + case.waited_us)
-    if not is_truth_value(given):
-        return f"may_take_over must return True or False, but yours returned {given!r:.60}."
     is_free = not case.holder or case.waited_us >= case.duration_s * SECOND
     may_still_wait = case.holder and case.waited_us < (case.duration_s + 1) * SECOND
-    if given == is_free or (may_still_wait and not given):
+    if bool(given) == is_free or (may_still_wait and not given):
         return ""
     scene = " ".join([_record_text(case), _waiting_text(case), *_unusual_facts(case)])
     if is_free:
-        return with_rule(f"{scene} You may take over, but your function waits.", _why_free(case))
+        why = " It returned None, which counts as no." if given is None else ""
+        return with_rule(f"{scene} You may take over, but your function waits.{why}", _why_free(case))
     mistake = f"{scene} You must wait, but your function takes over, and then there can be two leaders."
     waits_us = (case.duration_s - 1, case.duration_s * 1_000 + 1, case.waited_us)  # the verdict lists the last call
     at_once, soon, _ = (may_take_over(case.record, case.observed_us, case.observed_us + us) for us in waits_us)

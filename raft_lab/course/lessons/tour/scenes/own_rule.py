@@ -31,9 +31,10 @@ def try_rule(obey: Callable[[int, int], bool]) -> Lab:
     """
     if not callable(obey):
         raise TypeError("try_rule needs your function itself, without brackets: try_rule(obey)")
-    answers = {terms: obey(*terms) for terms in _TERMS}
-    if odd := [answer for answer in answers.values() if not isinstance(answer, bool)]:
-        raise TypeError(f"your function must return True or False, but it returned {odd[0]!r:.40}")
+    results = {terms: obey(*terms) for terms in _TERMS}
+    if all(result is None for result in results.values()):
+        raise TypeError("your function must return True or False, but it returned None")
+    answers = {terms: bool(result) for terms, result in results.items()}
     mistakes = [(leader, own) for (leader, own), obeys in answers.items() if obeys != (leader >= own)]
     mistakes.sort(
         key=lambda terms: (terms[0] == terms[1], terms[1] != 2)
