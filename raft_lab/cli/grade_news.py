@@ -271,6 +271,9 @@ def _next_step(update: Update) -> Iterator[str]:
         return
     if any(result.hides_answers for result in update.results.results):
         yield _about_hidden_answers(update)
+        if not update.results.course.questions.isdisjoint(update.results.exercises):
+            yield "Until then, show students only their reports. A total would give multiple-choice answers away."
+            return
     if not (roster and outputs.gradebook):
         yield f"Next, return the points in {outputs.table}, and the students' reports in {outputs.reports}."
         return

@@ -3,6 +3,8 @@
 import base64
 import inspect
 import json
+import subprocess
+import sys
 import zlib
 
 import pytest
@@ -15,6 +17,7 @@ from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.declarations.nbgrader_cells import with_nbgrader_cells
 from raft_lab.course.exercises.feedback.outputs import appendix_of
 from raft_lab.guard.tracing.disclosure import ANSWERS, NO_ANSWERS_FILE, NO_ANSWERS_VARIABLE, Disclosure, disclosure_of
+from raft_lab.tools.grading.students_pages import pages_for_students
 
 pytestmark = pytest.mark.slow
 
@@ -114,3 +117,32 @@ def test_an_assignment_has_none_of_their_text_in_lines_why_a_widget_or_a_saved_o
     assert "return True" in widgets[0]
     assert "on_request_vote" in shown
     assert [line for line in long_lines_of(*METHODS, one_page.Raft) if line in shown] == []
+
+
+def test_a_new_notebook_and_a_script_beside_an_assignment_withhold_everything(home, monkeypatch):
+    assign(home / "homework.ipynb")
+    (home / "Untitled.ipynb").write_text('{"cells": []}', encoding="utf-8")
+    monkeypatch.setenv("JPY_SESSION_NAME", str(home / "Untitled.ipynb"))
+    with new_kernel(home):
+        assert disclosures() == {Disclosure.WITHHELD}
+
+    (home / "figure-2.md").touch()
+    script = home / "scratch" / "try.py"
+    script.parent.mkdir()
+    lines = [
+        "from raft_lab import Cluster",
+        "cluster = Cluster(3)",
+        "cluster.timeout('S1')",
+        "print(cluster.now.lines)",
+    ]
+    script.write_text("\n".join(lines), encoding="utf-8")
+    printed = subprocess.run([sys.executable, script], cwd=home.parent, capture_output=True, check=True).stdout
+    assert b"on_election_timeout" in printed
+    assert b"self.voted_for = self.id" not in printed
+
+
+def test_a_handouts_figure_2_has_all_rules_but_leads_to_no_code():
+    original = (LESSONS / "figure-2.md").read_text(encoding="utf-8")
+    figure = pages_for_students(LESSONS, [], [], about_teaching=False)["figure-2.md"]
+    assert figure.count("> **") == original.count("> **")
+    assert not [pointer for pointer in ("Server.", ".py", "??", "raft_lab", "our code") if pointer in figure]

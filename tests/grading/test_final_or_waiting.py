@@ -414,12 +414,12 @@ BENS_EXTENSION = {"ben@uni.edu": "2027-02-01T23:59+00:00"}
 
 
 def is_explained():
-    """Return whether Ben's feedback tells the answer. Each of its forms must agree, and have his points."""
+    """Return whether Ben's feedback tells the answer. Each of its forms must agree, and have his points only then."""
     with zipfile.ZipFile("hw1/feedback.zip") as archive:
         [in_zip] = [archive.read(name).decode() for name in archive.namelist()]
     page = Path(f"hw1/reports/{BEN}.html").read_text(encoding="utf-8")
-    assert all(f"{BEN}: 0 of 1" in text for text in (in_zip, page))
     [result] = {EXPLANATION in text for text in (in_zip, page, Path("scope", BEN, "results.json").read_text("utf-8"))}
+    assert all(("0 of 1" in text) == result == ("Four servers" in text) for text in (in_zip, page))
     return result
 
 

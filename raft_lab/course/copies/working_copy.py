@@ -11,11 +11,11 @@ from collections.abc import Collection
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from raft_lab.base.assigned import comes_from_assign
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable, write_whole
 from raft_lab.base.lessons_folder import CONTENTS, COPY_IN_A_CHECKOUT, LEDGER
 from raft_lab.base.page_links import without_dead_entries, without_dead_links
-from raft_lab.course.copies.assigned import comes_from_assign
 from raft_lab.course.copies.committed import committed_content, stashed_files
 from raft_lab.course.copies.earlier_work import files_in, is_lesson, work_in
 from raft_lab.course.copies.editor_settings import add_editor_settings

@@ -4,8 +4,8 @@ import functools
 from pathlib import Path
 from typing import NamedTuple
 
+from raft_lab.base.assigned import comes_from_assign, is_in_a_handout
 from raft_lab.base.browser import on_a_page
-from raft_lab.course.copies.assigned import comes_from_assign
 from raft_lab.course.copies.notebook_files import DamagedNotebook, versions_in
 from raft_lab.course.folders import lesson_folders
 from raft_lab.course.lessons.declaration import Task
@@ -38,7 +38,7 @@ def disclosure_in_a_notebook(method: str) -> Disclosure:
     home = folder.beside_the_notebooks()
     if home is None:
         return Disclosure.OPEN
-    if are_turned_off(home):
+    if are_turned_off(home) or is_in_a_handout(home):
         return Disclosure.WITHHELD
     if not on_a_page():
         running, notebooks = folder.running_notebook(), list(home.glob("*.ipynb"))

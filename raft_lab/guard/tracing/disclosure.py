@@ -1,10 +1,14 @@
 """Decide how much of our own code a trace may show. Some of it is the answer to a task of the course."""
 
 import os
+import sys
 from collections.abc import Callable
+from contextlib import suppress
 from enum import StrEnum, auto
 from pathlib import Path
 from types import CodeType
+
+from raft_lab.base.assigned import is_in_a_handout
 
 NO_ANSWERS_VARIABLE = "RAFT_LAB_NO_ANSWERS"  # an instructor sets it for a hub
 NO_ANSWERS_FILE = "no-answers.txt"  # a browser has no such variables, so the site has this file beside its lessons
@@ -52,6 +56,15 @@ def disclosure_of(code: CodeType) -> Disclosure:
     name = PAGE if Path(code.co_filename).parts[-2:] == ("one_page", "raft.py") else code.co_name
     if name not in ANSWERS:
         return Disclosure.OPEN
-    if are_turned_off(Path()):
+    if any(are_turned_off(folder) or is_in_a_handout(folder) for folder in _folders_of_the_program()):
         return Disclosure.WITHHELD
     return next((decide(name) for decide in IN_A_LESSON), Disclosure.OPEN)
+
+
+def _folders_of_the_program() -> list[Path]:
+    """Return the current folder, and that of the running script, which may have been started from elsewhere."""
+    script = getattr(sys.modules.get("__main__"), "__file__", None)
+    folders = [Path(script).parent] if isinstance(script, str) else []
+    with suppress(OSError):  # the current folder was deleted
+        folders.append(Path.cwd())
+    return folders

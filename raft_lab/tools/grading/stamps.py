@@ -10,7 +10,7 @@ import secrets
 from collections.abc import Iterable
 from pathlib import Path
 
-from raft_lab.course.copies.assigned import STAMP_COMMENT
+from raft_lab.base.assigned import STAMP_COMMENT
 from raft_lab.course.copies.notebook_files import Json, source_of
 from raft_lab.tools.grading.submissions.progress import shifts_in
 

@@ -2,6 +2,7 @@
 
 import json
 import posixpath
+import re
 from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path, PurePosixPath
 
@@ -17,6 +18,7 @@ OUR_PAGES = ("figure-2.md", "glossary.md", *SIGNPOSTS, *_FORMER_PAGES)
 """The pages beside our lessons. Any other is an instructor's, and may have her answers."""
 
 _WITH_EVERY_LESSON = ("glossary.md", "figure-2.md", f"{MANUAL}/course.md")
+_POINTER_TO_OUR_CODE = re.compile(r"\bServer\.\w|\w\.py\b")
 
 
 def pages_for_students(
@@ -61,6 +63,7 @@ def pages_for_students(
             text = (lessons / file).read_text(encoding="utf-8-sig")
         except UnicodeDecodeError:
             raise RaftLabError(f"{lessons / file} is not text in UTF-8. Save it with that encoding") from None
+        text = _without_our_code(text) if file == "figure-2.md" else text
         if file == CONTENTS:
             text = without_dead_entries(text, file, is_given)
         if file.startswith(f"{MANUAL}/") or (file.endswith(".md") and not is_whole_manual):
@@ -71,6 +74,12 @@ def pages_for_students(
         if file.endswith(".md"):
             waiting += _targets_in(text, posixpath.dirname(file))
     return copies
+
+
+def _without_our_code(figure: str) -> str:
+    """Return Figure 2 without the paragraphs that lead to our code, which solves the tasks."""
+    paragraphs = figure.replace(", beside our code", "").split("\n\n")
+    return "\n\n".join(paragraph for paragraph in paragraphs if not _POINTER_TO_OUR_CODE.search(paragraph))
 
 
 def _linked_in_notebook(text: str) -> Iterator[str]:

@@ -28,6 +28,7 @@ from raft_lab.tools.grading.waiting import Kind
 
 FEW = 5  # the class page hides longer lists of names until they are opened
 
+_QUESTIONS_FOLLOW = "The points for multiple-choice questions follow with them, and are not included yet."
 _STYLE = style_of("reports.css")
 
 
@@ -54,6 +55,9 @@ def _explained(result: Result) -> list[Mark]:
 
 def _report(result: Result, course: Course, assignment: str, run_numbers: Mapping[str, int]) -> str:
     result = result.for_the_student(course)
+    hides_questions = _has_hidden_questions(result, course)
+    if hides_questions and isinstance(result, ScoredResult):
+        result = _without_questions(result, course)
     return rendered(
         "student.html",
         result=result,
@@ -61,7 +65,7 @@ def _report(result: Result, course: Course, assignment: str, run_numbers: Mappin
         is_excused=is_excused(result),
         on_platform=result.on_platform if isinstance(result, ScoredResult) else "",
         about_empty_hand_in=about_empty_hand_in(result),
-        is_incomplete=bool(waits_of(result)),
+        is_incomplete=bool(waits_of(result)) or hides_questions,
         title_of=course.title_of,
         is_quiz=course.is_quiz,
         levels=LEVEL_OF,
@@ -73,6 +77,17 @@ def _report(result: Result, course: Course, assignment: str, run_numbers: Mappin
         broken_property=broken_property,
         graded_with=Results((result,)).graded_with,
     )
+
+
+def _has_hidden_questions(result: Result, course: Course) -> bool:
+    hides_answers = isinstance(result, ScoredResult) and result.hides_answers
+    return hides_answers and not course.questions.isdisjoint(mark.exercise for mark in result.marks)
+
+
+def _without_questions(result: ScoredResult, course: Course) -> ScoredResult:
+    """Leave out the multiple-choice questions, also from the sums. Their points would tell the right option."""
+    marks = tuple(mark for mark in result.marks if mark.exercise not in course.questions)
+    return replace(result, marks=marks, on_platform="", remarks=(*result.remarks, _QUESTIONS_FOLLOW))
 
 
 def _asides_of(mark: Mark) -> list[str]:
