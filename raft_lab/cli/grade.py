@@ -85,6 +85,8 @@ def _grade_assignment(options: argparse.Namespace) -> None:
         assignment.take_entries()
         if options.release_answers:
             assignment.release_answers()
+        if options.show_solutions:
+            assignment.show_solutions()
         facts = assignment.facts(options.downloads, options.student or "", _handed_in(options))
         student = "" if options.student is None else find_student(options.student, facts.roster, facts.students())
         assignment.decide(Decisions(options.import_anyway, options.leave_out, student))

@@ -89,6 +89,11 @@ def add_command(commands: Commands) -> None:
         action="store_true",
         help="let the feedback explain the mistakes from now on; otherwise, it does so only after the last deadline",
     )
+    parser.add_argument(
+        "--show-solutions",
+        action="store_true",
+        help="without a last deadline, also show our answer to each missed task; with one, that happens after it",
+    )
     add_encoding_option(parser)
     parser.add_argument(
         "--gradescope", type=Path, metavar="FOLDER", help="write Gradescope's results.json for each student"

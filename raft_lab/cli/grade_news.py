@@ -293,7 +293,10 @@ def _about_hidden_answers(update: Update) -> str:
     if update.last_minute:
         return f"{hidden}. To add them, grade again after {in_words(update.last_minute)}, when the last file can come."
     release = own_command("grade", folder, "--release-answers")
-    return f"{hidden}, because no last deadline is known. To add them, run: {release}"
+    return (
+        f"{hidden}, because no last deadline is known. To add them, run: {release}\n"
+        "With --show-solutions, students also get our code for the tasks that they missed."
+    )
 
 
 # --- Layout ---

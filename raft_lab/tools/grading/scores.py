@@ -97,6 +97,7 @@ class ScoredResult(Result):
         waits: the doubts that keep the grade out of the import.
         is_left_out: whether the instructor has decided that the platform keeps what it has for this student.
         hides_answers: whether the student gets only the points, because the class may still be working.
+        shows_solutions: whether the report has our answer to each of our tasks that the student has missed.
     """
 
     marks: tuple[ScoredMark, ...]
@@ -111,6 +112,7 @@ class ScoredResult(Result):
     waits: tuple[Wait, ...] = ()
     is_left_out: bool = False
     hides_answers: bool = False
+    shows_solutions: bool = False
 
     def for_the_student(self, course: Course) -> Result:
         """Return the result without what only the instructor may read, and without the answers if they are hidden."""

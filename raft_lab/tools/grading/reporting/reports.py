@@ -13,6 +13,7 @@ from raft_lab.tools.grading.register import LEVEL_OF, OURS, Course
 from raft_lab.tools.grading.reporting import beliefs
 from raft_lab.tools.grading.reporting.beliefs import is_excused
 from raft_lab.tools.grading.reporting.misconceptions import misconceptions
+from raft_lab.tools.grading.reporting.our_answers import our_answers_for
 from raft_lab.tools.grading.reporting.similar import BY_CHANCE, equal_to_published, same_answers
 from raft_lab.tools.grading.reporting.templating import rendered, style_of
 from raft_lab.tools.grading.results import Mark, Result, Results, broken_property, is_written, waits_for_points
@@ -72,6 +73,7 @@ def _report(result: Result, course: Course, assignment: str, run_numbers: Mappin
         questions=course.questions,
         explained=_explained(result),
         run_numbers=run_numbers,
+        our_answers=our_answers_for(result, course),
         asides_of=_asides_of,
         traps_to_review=beliefs.traps_to_review,
         broken_property=broken_property,

@@ -56,6 +56,7 @@ from raft_lab.tools.grading.assignment.publishing.changes import (
 from raft_lab.tools.grading.assignment.publishing.last_table import SAVED_TABLE, Table, last_table, rows_of
 from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK, Outputs, stage
 from raft_lab.tools.grading.assignment.publishing.own_files import refuse_foreign_files
+from raft_lab.tools.grading.assignment.publishing.releasing import feedback_now, with_feedback
 from raft_lab.tools.grading.assignment.publishing.renaming import new_names, under_new_names
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.assignment.publishing.typed_points import TOTAL, Typed, with_typed_points
@@ -283,6 +284,10 @@ class Assignment:
         """Let the feedback explain the mistakes from now on."""
         self._edit_settings(with_setting(self._text, "release_answers", value=True))
 
+    def show_solutions(self) -> None:
+        """Let the feedback show our answers, unless a deadline or a late day is still to come."""
+        self._edit_settings(with_setting(self._text, "show_solutions", value=True))
+
     def decide(self, decisions: Decisions) -> None:
         """Have `grade` settle the doubts that it finds, and save that in the settings."""
         self._decisions = decisions
@@ -363,10 +368,11 @@ class Assignment:
         else:
             results = self._settled(results)
         remarks = [*remarks, *remarks_on_uncertain_marks(facts, marked)]
-        last_minute = Deadlines(self.settings, roster, facts.students()).last_minute()
-        hides_answers = not (self.settings.release_answers or (last_minute and last_minute < held.now()))
-        results = replace(results, results=tuple(replace(one, hides_answers=hides_answers) for one in results.results))
-        has_new_input = self._remember("feedback.txt", "points" if hides_answers else "answers")
+        deadlines = Deadlines(self.settings, roster, facts.students())
+        last_minute = deadlines.last_minute()
+        feedback = feedback_now(self.settings, deadlines)
+        results = with_feedback(results, feedback)
+        has_new_input = self._remember("feedback.txt", feedback)
         has_new_input |= self._has_other_class_list
         if self._written:
             has_new_input |= self._stage_written_answers(self._written, results)

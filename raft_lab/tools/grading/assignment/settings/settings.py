@@ -88,6 +88,7 @@ class Settings(Value):
         stamps: the stamps of the notebooks that count. `assign` puts the first into those that it hands out.
         unknown_times_are_on_time: whether a file whose time is in doubt counts as early as it can be, without waiting.
         release_answers: whether the feedback explains the mistakes even if students may still hand in.
+        show_solutions: whether the feedback shows our answers although no last deadline is known.
         import_anyway: the doubts in spite of which the instructor imports our grades.
         leave_out: the doubts because of which the platform keeps what it has.
         written: the questions that students answer in words, by name. Their points are in written.csv.
@@ -120,6 +121,7 @@ class Settings(Value):
     stamps: tuple[str, ...] = ()
     unknown_times_are_on_time: bool = False
     release_answers: bool = False
+    show_solutions: bool = False
     import_anyway: tuple[str, ...] = ()
     leave_out: tuple[str, ...] = ()
     written: FrozenMap[str, str] = FrozenMap()

@@ -138,6 +138,7 @@ TOP_LEVEL: dict[str, Reader] = {
     "unknown_times_are_on_time": _switch,
     "stamps": _names,
     "release_answers": _switch,
+    "show_solutions": _switch,
     "import_anyway": _texts,
     "leave_out": _texts,
 }
