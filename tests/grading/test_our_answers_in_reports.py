@@ -61,7 +61,7 @@ def test_gradescopes_autograder_never_shows_it():
 
 def missing_all_of(course):
     marks = tuple(ScoredMark(name, 0, 1, passed=False, summary="") for name in course.tasks)
-    return ScoredResult("ben", marks, shows_solutions=True)
+    return ScoredResult("ben", "", marks, shows_solutions=True)
 
 
 def test_each_of_our_tasks_has_an_answer_and_a_reason():

@@ -9,7 +9,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 
-from grading.term_files import RIGHT, lines_of, succeed
+from grading.term_files import RIGHT, lines_of, raft_lab, succeed
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.classroom.tables import as_csv
 from raft_lab.tools.grading.submissions.forms import code_cells
@@ -263,3 +263,14 @@ def test_an_answer_runs_nothing_and_fetches_nothing(folder, tmp_path, browser, l
     assert effects == (False, False)
     assert page.locator(".answer img").evaluate_all("all => all.map(one => one.naturalWidth)")[:2] == [40, 1]
     assert opened(unescaped.replace(policy, ""))[1] == (True, True)  # without both, this test would notice
+
+
+@pytest.mark.slow
+@needs_a_sandbox
+def test_a_note_on_the_page_is_never_lost(folder, tmp_path):
+    hand_in(folder, tmp_path / "in/ada" / LESSON, "A fence.")
+    succeed("grade", folder, tmp_path / "in")
+    with (folder / "written.html").open("a", encoding="utf-8") as page:
+        page.write("<p>Ask Ada.</p>")
+    assert "written.html" in raft_lab("grade", folder).text
+    assert (folder / "written.html").read_text(encoding="utf-8").endswith("<p>Ask Ada.</p>")

@@ -6,7 +6,7 @@ an interrupted run.
 """
 
 import hashlib
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 from unicodedata import normalize
@@ -48,6 +48,12 @@ def sealed(name: str, html: str) -> bytes:
     """Return the content of the file for the page with this name."""
     content = html.encode(errors="backslashreplace")
     return content + _seal(name, content)
+
+
+def seal_of_zip(files: Iterable[tuple[str, bytes]]) -> bytes:
+    """Return the comment of a zip file with these names and contents."""
+    digests = [(name, hashlib.sha256(data).hexdigest()) for name, data in files]
+    return hashlib.sha256(ascii(digests).encode()).hexdigest().encode()
 
 
 def has_a_broken_seal(name: str, data: bytes) -> bool:

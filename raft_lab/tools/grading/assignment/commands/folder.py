@@ -53,8 +53,9 @@ from raft_lab.tools.grading.assignment.publishing.changes import (
     record_changes,
     typed_points,
 )
+from raft_lab.tools.grading.assignment.publishing.edits import OwnCells
 from raft_lab.tools.grading.assignment.publishing.last_table import SAVED_TABLE, Table, last_table, rows_of
-from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK, Outputs, stage
+from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK, Outputs, gradescope_files, stage
 from raft_lab.tools.grading.assignment.publishing.own_files import refuse_foreign_files
 from raft_lab.tools.grading.assignment.publishing.releasing import feedback_now, with_feedback
 from raft_lab.tools.grading.assignment.publishing.renaming import new_names, under_new_names
@@ -95,6 +96,12 @@ from raft_lab.tools.grading.written.page import WRITTEN_PAGE
 from raft_lab.tools.grading.written.table import WRITTEN, WrittenTable
 
 _OUR_COPY = re.compile(r"class(-\d+)?\.csv")  # as `free_name_for_class_list` names it
+_COLUMNS_TO_READ = {  # those that only inform the instructor; () stands for all
+    MISTAKES: (),
+    SKIPPED: (),
+    GRADES: ("remarks", "unread"),
+    WAITING: ("otherwise", "why"),
+}
 _MAX_NAMES = 10  # in a remark
 
 
@@ -388,12 +395,15 @@ class Assignment:
         self._news += keep_edits_of_gradebook(
             transaction, folder / GRADEBOOK, tables.get(folder / GRADEBOOK, ""), saved
         )
+        skipped = facts.handed_in.skipped_table() if facts.handed_in.skipped else ""
+        tables |= {folder / SKIPPED: skipped, folder / WAITING: waiting_table(results)}
+        self._refuse_to_lose_edits(tables, results, gradescope, student)
         about_pages = stage(transaction, outputs, results, roster, student)
         for file in {folder / GRADEBOOK, folder / FEEDBACK} - {outputs.gradebook, outputs.feedback_zip}:
             has_new_tables |= file.exists()
             self._write_or_remove(file, "")  # it would have outdated points
-        self._write_or_remove(folder / SKIPPED, facts.handed_in.skipped_table() if facts.handed_in.skipped else "")
-        self._write_or_remove(folder / WAITING, waiting_table(results))
+        for file in (folder / SKIPPED, folder / WAITING):
+            self._write_or_remove(file, tables[file])
 
         old = self._save_remarks(remarks)
         new = [remark for remark in remarks if remark not in old]
@@ -415,6 +425,18 @@ class Assignment:
             accepted=self._accepted,
             last_minute=last_minute,
         )
+
+    def _refuse_to_lose_edits(
+        self, tables: dict[Path, str], results: ScoredResults, gradescope: Path | None, student: str
+    ) -> None:
+        """Check the cells whose edits we neither take in nor copy. Pages and the zip file have seals instead."""
+        cells = OwnCells(self._transaction, self.folder / SAVED)
+        for name, columns in _COLUMNS_TO_READ.items():
+            cells.replace_table(self.folder / name, tables[self.folder / name], only=columns)
+        if gradescope:
+            files = gradescope_files(gradescope, results, student).items()
+            cells.replace_exports(gradescope, {name: result.gradescope(results.course) for name, result in files})
+        cells.save()
 
     def _typed_into_gradebook(self, results: ScoredResults, roster: Roster) -> list[Typed]:
         """Return the grades that differ from those that we wrote. A spreadsheet may also have changed other cells."""

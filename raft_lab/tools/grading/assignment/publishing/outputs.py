@@ -1,6 +1,5 @@
 """Stage the tables and pages that show the grades. A transaction then publishes them together."""
 
-import hashlib
 import io
 import zipfile
 from collections.abc import Mapping
@@ -17,9 +16,9 @@ from raft_lab.tools.grading.reporting.canvas_feedback import files_for_canvas
 from raft_lab.tools.grading.reporting.lecture import lecture_page
 from raft_lab.tools.grading.reporting.misconceptions import table_of_misconceptions
 from raft_lab.tools.grading.reporting.moodle_feedback import pages_for_moodle
-from raft_lab.tools.grading.reporting.outdated import find_outdated, sealed
+from raft_lab.tools.grading.reporting.outdated import find_outdated, seal_of_zip, sealed
 from raft_lab.tools.grading.reporting.reports import class_page, page_name, student_page
-from raft_lab.tools.grading.results import OWN_GRADESCOPE, Results
+from raft_lab.tools.grading.results import OWN_GRADESCOPE, Result, Results
 from raft_lab.tools.grading.scores import assignment_title, is_held_back
 from raft_lab.tools.grading.submissions.names import folder_name
 from raft_lab.tools.grading.written.page import WRITTEN_PAGE, written_page
@@ -72,7 +71,7 @@ def stage(
     for file, text in outputs.tables(results, roster).items():
         transaction.write(file, text)
     if answers := written_page(results):
-        transaction.write(outputs.table.with_name(WRITTEN_PAGE), answers)
+        transaction.write(outputs.table.with_name(WRITTEN_PAGE), sealed(WRITTEN_PAGE, answers))
     if lecture := lecture_page(results, outputs.title):
         transaction.write(outputs.lecture, sealed(outputs.lecture.name, lecture))
     elif outputs.lecture.exists():
@@ -95,21 +94,27 @@ def _stage_reports(
     for student, name in names.items():
         transaction.write(folder / name, sealed(name, pages[student]))
     links = {student: quote(name) for student, name in names.items()}
-    transaction.write(folder / CLASS_PAGE, class_page(results, links, has_lecture=has_lecture))
+    transaction.write(folder / CLASS_PAGE, sealed(CLASS_PAGE, class_page(results, links, has_lecture=has_lecture)))
     outdated = find_outdated(folder, "*.html", [CLASS_PAGE, *names.values()])
     for name in outdated.removed:
         transaction.remove(folder / name)
     return list(outdated.remarks())
 
 
-def stage_gradescope(transaction: Transaction, folder: Path, results: Results, student: str) -> list[str]:
-    """Stage Gradescope's result for one `student`, or for everyone if that is ''. Return remarks about older files."""
+def gradescope_files(folder: Path, results: Results, student: str) -> dict[str, Result]:
+    """Return the result of one `student`, or of everyone if that is '', by the paths of their files in the folder."""
     files = {f"{folder_name(result.student)}/{_GRADESCOPE_FILE}": result for result in results.results}
     if student:  # Gradescope's autograder reads the file in the folder itself
         name, result = next((name, result) for name, result in files.items() if result.student == student)
         files = {_GRADESCOPE_FILE: result}
         if (folder / name).exists():
             files[name] = result
+    return files
+
+
+def stage_gradescope(transaction: Transaction, folder: Path, results: Results, student: str) -> list[str]:
+    """Stage Gradescope's result for one `student`, or for everyone if that is ''. Return remarks about older files."""
+    files = gradescope_files(folder, results, student)
     for name, result in files.items():
         refuse_to_replace(folder / name, OWN_GRADESCOPE)
         if not is_held_back(result):
@@ -134,8 +139,7 @@ def _files_for_moodle(results: Results, roster: Roster, pages: Mapping[str, str]
 def _stage_zip(transaction: Transaction, file: Path, pages: Mapping[str, str]) -> None:
     """Stage a zip file of pages. Packing takes seconds, so a hash at the file's end shows whether that is needed."""
     contents = {name: html.encode(errors="backslashreplace") for name, html in pages.items()}
-    digests = [(name, hashlib.sha256(data).hexdigest()) for name, data in contents.items()]
-    comment = hashlib.sha256(ascii(digests).encode()).hexdigest().encode()
+    comment = seal_of_zip(contents.items())
     if file.is_file() and file.read_bytes().endswith(comment):
         return
     packed = io.BytesIO()

@@ -3,7 +3,8 @@
 As in the library, the content decides. So a file stays ours if it is restored from a backup, or if `.saved` is lost.
 """
 
-import re
+import zipfile
+import zlib
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -11,7 +12,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.file_kinds import OWN_PAGE
 from raft_lab.tools.grading.classroom.tables import is_utf_8
 from raft_lab.tools.grading.long_lists import listed
-from raft_lab.tools.grading.reporting.outdated import has_a_broken_seal
+from raft_lab.tools.grading.reporting.outdated import has_a_broken_seal, seal_of_zip
 
 _MAX_FILES_NAMED = 10
 _COLUMNS = {  # those that no spreadsheet's user would choose together
@@ -20,7 +21,6 @@ _COLUMNS = {  # those that no spreadsheet's user would choose together
     "skipped.csv": ("such files are skipped because",),
     "waiting.csv": ("task or file", "handed in"),
 }
-_END_OF_OUR_ZIP = re.compile(rb"PK\x05\x06.{16}\x40\x00[0-9a-f]{64}\Z", re.DOTALL)  # its comment is a hash
 
 
 def refuse_foreign_files(files: Iterable[Path], saved: Path) -> None:
@@ -54,9 +54,10 @@ def _is_ours(file: Path, saved: Path) -> bool:
             is_slides = OWN_PAGE.matches(text) and '<section class="slide' in text
             return bool(is_slides) and not has_a_broken_seal(file.name, data)
         case "written.html":
-            return "Content-Security-Policy" in text and ": written answers</title>" in text
+            is_our_page = "Content-Security-Policy" in text and ": written answers</title>" in text
+            return is_our_page and not has_a_broken_seal(file.name, data)
         case "feedback.zip":
-            return bool(_END_OF_OUR_ZIP.search(data[-100:]))
+            return _is_sealed_zip(file)
         case "gradebook.csv":  # it has the platform's form. If it was edited, `keep_edits_of_gradebook` keeps a copy.
             return bool(copy.read_bytes()) if copy.exists() else _was_graded(saved)
         case "remarks.txt":
@@ -64,6 +65,15 @@ def _is_ours(file: Path, saved: Path) -> bool:
                 return text.split() == copy.read_text(encoding="utf-8", errors="replace").split()
             return data.startswith(b"\xef\xbb\xbf") and _was_graded(saved)
     return any(all(column in line for column in _COLUMNS[file.name]) for line in text.splitlines())
+
+
+def _is_sealed_zip(file: Path) -> bool:
+    """Return whether a zip file still has what we packed. A program that changes a page in it may keep the comment."""
+    try:
+        with zipfile.ZipFile(file) as archive:
+            return archive.comment == seal_of_zip((one.filename, archive.read(one)) for one in archive.infolist())
+    except (zipfile.BadZipFile, zlib.error, RuntimeError, EOFError):
+        return False
 
 
 def _was_graded(saved: Path) -> bool:
