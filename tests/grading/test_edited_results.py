@@ -30,8 +30,9 @@ def _graded(tmp_path, monkeypatch):
     for name, text in texts.items():
         Path("in", name).mkdir(parents=True)
         Path("in", name, NOTEBOOK).write_text(text, encoding="utf-8")
-    Path("in/ada/.ipynb_checkpoints").mkdir()
-    Path("in/ada/.ipynb_checkpoints", NOTEBOOK).write_text(texts["ada"], encoding="utf-8")
+    Path("in/ada/my_raft").mkdir()
+    Path("in/ada/my_raft/my_raft.py").write_text("x = 1", encoding="utf-8")
+    Path("in/readme.txt").write_text("Homework 1", encoding="utf-8")
     succeed("grade", "hw1", "in", "--gradescope", "scope")
 
 
