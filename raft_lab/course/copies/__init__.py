@@ -7,7 +7,7 @@
     edited.py          chooses the originals to hand out, and names edits that students do not get
     unused.py          takes answers and outputs out of a notebook, and keeps a teacher's words
       shipped.py       has the code of each lesson as we ship it
-    assigned.py        recognizes a notebook that `raft-lab assign` has made
+    assigned.py        the marks of an assignment's notebooks
     notebook_files.py  reads and writes a notebook, even one in which Git has left a conflict
 
 Anyone can open the originals in `lessons/`, and Jupyter saves into them. So only their text is taken on trust.

@@ -6,6 +6,7 @@ The files:
     beliefs.py          the traps that the class missed in its shifts, and who has finished
     misconceptions.py   the class's mistakes, grouped by the rule that they break
     reports.py          web pages for students and for the instructor
+    our_answers.py      our answers to the tasks that a student has missed
     lecture.py          slides about the most-missed traps and the frequent mistakes
     anonymous_code.py   a student's code, as these slides show it
     templating.py       fills the files in templates/

@@ -8,5 +8,5 @@ The files:
     table.py       which points and comments written.csv gives to which answer
     sheet.py       that file, as spreadsheets save it
     page.py        written.html, on which the instructor reads the answers
-    markup.py      keeps an answer from running or fetching anything there
+    markup.py      shows an answer there as it was typed
 """
