@@ -160,7 +160,7 @@ def with_truth_values(message: Any) -> Any:
     """Return a message with True or False in each field for a yes or no. As in Python, 1 is yes, and None is no."""
     if not isinstance(message, Envelope):
         return message
-    for name, expected in _fields_of(type(message)):  # type: ignore[arg-type]
+    for name, expected in _fields_of(type(message)):
         if expected is _YES_OR_NO and type(value := getattr(message, name)) is not bool:
             message = copy.copy(message)
             object.__setattr__(message, name, bool(value))  # messages are frozen

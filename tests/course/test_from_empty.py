@@ -35,7 +35,7 @@ def test_each_task_with_code_has_ten_answers_of_each_kind():
 @each("right")
 def test_a_right_answer_passes(name, title):
     answer, verdict = from_empty.written(name, "right")[title], verdict_on(name, title)
-    assert verdict.passed == ("misjudged" not in answer), verdict
+    assert verdict.passed, verdict
     assert bool(verdict.remark) == ("remark" in answer), verdict
 
 

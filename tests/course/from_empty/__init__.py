@@ -7,7 +7,7 @@ Each task has a TOML file, in which `code` is the text between the marks. A mist
     error    Python or the guard refuses it
 
 A safe answer with `remark = true` passes, and gets a remark. An answer with `relabelled` had another label at first,
-and that key says why it has changed. One with `misjudged` is right but fails, so `right` leaves it out.
+and that key says why it has changed.
 The checks have been improved with these answers since, so a new measurement needs new answers.
 """
 
@@ -36,7 +36,7 @@ def class_of(task: str, code: str) -> Any:
 def right(task: str) -> dict[str, Any]:
     """Return the right answers to a task, such as "tally", by their names."""
     answers = written(task, "right").items()
-    return {name: class_of(task, answer["code"]) for name, answer in answers if "misjudged" not in answer}
+    return {name: class_of(task, answer["code"]) for name, answer in answers}
 
 
 def wrong(task: str) -> dict[str, Any]:

@@ -84,6 +84,8 @@ def _write_by_write(tokens: _Tokens, may_write: Callable[..., Any]) -> str:
         if bool(allowed) == (token == highest):
             continue
         scene = f"Writes arrive with the tokens {', '.join(map(str, tokens[:count]))}."
+        if isinstance(seen, bool) and not isinstance(allowed, bool):
+            scene = f"may_write returned {given!r:.60}, but its yes or no must come first. {scene}"
         if allowed:
             return with_rule(
                 f"{scene} Token {token} is from a former leader, because {highest} is newer. "
