@@ -5,6 +5,7 @@ a change: a module such as `random`, an open file, an object in a global variabl
 """
 
 import ast
+import builtins
 import functools
 import logging
 import re
@@ -19,6 +20,7 @@ from raft_lab.guard.originals import code_of
 from raft_lab.guard.student_code import (
     StudentCode,
     functions_in,
+    global_names,
     instructions_in,
     is_written_by_student,
     nested_code,
@@ -43,7 +45,7 @@ _SETTING = ("setattr", "delattr", "vars")
 _READING_METHODS = ("get", "items", "keys", "values", "index", "count", "copy")
 _READING_FUNCTIONS = ("len", "sorted", "sum", "min", "max", "any", "all", "list", "set", "tuple", "dict", "enumerate")
 _DECLARATIONS = ("durable", "volatile", "persistent")  # each server gets a copy of these
-_OF_TYPES = (GenericAlias, UnionType, TypeAliasType, re.Pattern, range, logging.Logger, Enum, Log)
+_OF_TYPES = (GenericAlias, UnionType, TypeAliasType, re.Pattern, range, logging.Logger, Log)
 _MAX_DEPTH = 6
 
 
@@ -98,7 +100,8 @@ class _Judge:
             return False
         outside = outside_values(function)
         defaults = [*(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values()]
-        if not all(map(self._is_constant, defaults)):
+        built_in = (vars(builtins).get(name) for name in global_names(code) if name not in outside)
+        if not all(map(self._is_constant, [*defaults, *filter(callable, built_in)])):  # IPython adds `display`
             return False
         node = function_of(code).node
         if node is None:  # such as a lambda. It must name nothing that could be changed, and call no `setattr`
@@ -112,22 +115,26 @@ class _Judge:
             case ast.Name(name) if name in _SETTING and name not in outside:
                 return isinstance(parent, ast.Call) and [*map(ast.unparse, parent.args[:1])] == ["self"]
             case ast.Name(name) if name in outside:
-                return self._is_used_harmlessly(outside[name], node, parent)
+                return self._is_used_harmlessly(outside[name], node, parent, outside)
             case ast.Attribute(owner, name, ast.Store() | ast.Del()):
+                if isinstance(parent, ast.AugAssign) and not self._is_constant(self._members.get(name)):
+                    return False  # `self.rows += [1]` extends the list of the class
                 return _is_self(owner) or not (name in self._shared or _may_be_shared(owner, outside))
+            case ast.Call(ast.Name("type"), [ast.Name("self")]) | ast.Attribute(ast.Name("self"), "__class__"):
+                return isinstance(parent, ast.Attribute | ast.Compare)  # under another name, it could be changed
             case ast.Attribute(owner, "__dict__"):
                 return _is_self(owner)
             case ast.Attribute(ast.Name(module), name) if isinstance(outside.get(module), ModuleType | FunctionType):
-                return self._is_used_harmlessly(vars(outside[module]).get(name), node, parent)
+                return self._is_used_harmlessly(vars(outside[module]).get(name), node, parent, outside)
             case ast.Attribute(_, name) | ast.Constant(str(name)) if name in self._members:
-                return self._is_used_harmlessly(self._members[name], node, parent)
+                return self._is_used_harmlessly(self._members[name], node, parent, outside)
         return True
 
-    def _is_used_harmlessly(self, value: Any, node: ast.AST, parent: ast.AST) -> bool:
+    def _is_used_harmlessly(self, value: Any, node: ast.AST, parent: ast.AST, outside: Mapping[str, Any]) -> bool:
         if self._is_constant(value):
             return True
         self.tables.append(value)
-        return type(value) in (dict, list, set) and _only_reads(parent, node)
+        return type(value) in (dict, list, set) and _only_reads(parent, node, outside)
 
     def has_only_constants(self, table: Any) -> bool:
         """Return whether nothing inside a list, a set or a dict can be changed."""
@@ -153,6 +160,8 @@ def _parts_of_a_constant(value: Any) -> list[Any] | None:
     for base in (tuple, frozenset):
         if issubclass(kind, base):
             return list(base.__iter__(value))
+    if issubclass(kind, Enum):
+        return [value._value_]
     if kind is FrozenMap:
         return [*value, *value.values()]
     if kind is functools.partial:
@@ -174,8 +183,6 @@ def _is_harmless_instruction(instruction: Any, enclosing: tuple[str, ...]) -> bo
             return instruction.argval not in enclosing
         case "IMPORT_NAME":
             return instruction.argval.partition(".")[0] in _HARMLESS_PACKAGES
-        case "LOAD_GLOBAL":
-            return instruction.argval not in _REACHING_OUT
     return True
 
 
@@ -195,7 +202,7 @@ def _may_be_shared(owner: ast.expr, outside: Mapping[str, Any]) -> bool:
     return not names.isdisjoint({"cls", "type", "__class__", *outside})
 
 
-def _only_reads(parent: ast.AST, node: ast.AST) -> bool:
+def _only_reads(parent: ast.AST, node: ast.AST, outside: Mapping[str, Any]) -> bool:
     """Return whether the code around a collection only reads it, and gives it to nobody else."""
     match parent:
         case ast.Subscript(whole, _, ast.Load()):
@@ -203,5 +210,5 @@ def _only_reads(parent: ast.AST, node: ast.AST) -> bool:
         case ast.Attribute(_, method):
             return method in _READING_METHODS
         case ast.Call(ast.Name(function)):
-            return function in _READING_FUNCTIONS
+            return function in _READING_FUNCTIONS and function not in outside
     return isinstance(parent, ast.Compare | ast.For | ast.comprehension | ast.Starred | ast.FormattedValue)

@@ -8,6 +8,7 @@ import sys
 import textwrap
 
 import pytest
+from IPython.display import display
 
 from check.changes import edited_page, subclass
 from raft_lab import Cluster, HandlerError, Server
@@ -253,6 +254,14 @@ COUNTING = {
     "imported chance": ("import random", "", ""),
     "iterator": ("next(NUMBERS)", "import itertools\nNUMBERS = itertools.count()", ""),
     "file": ("open('log.txt', 'a')", "", ""),
+    "alias of its own class": ("kind = type(self)\nkind.n = 1", "", ""),
+    "list of a helper's class": (
+        "Stats().note()",
+        "class Stats:\n    seen = []\n    def note(self): self.seen += [1]",
+        "",
+    ),
+    "list in an enum": ("Kind.ONE.value.append(1)", "import enum\nclass Kind(enum.Enum):\n    ONE = []", ""),
+    "helper with a built-in's name": ("sum(SEEN)", "SEEN = []\ndef sum(seen):\n    seen.append(1)", ""),
 }
 
 
@@ -275,6 +284,36 @@ def test_a_handler_that_may_change_more_than_its_server_is_recognized(name):
 )
 def test_a_handler_that_changes_only_its_server_is_recognized(parts):
     assert changes_only_its_server(server_with(*parts))
+
+
+def test_a_handler_that_displays_something_is_not_repeated(monkeypatch):
+    monkeypatch.setattr("builtins.display", display, raising=False)
+
+    assert not changes_only_its_server(server_with("display(self.log)"))
+
+
+def test_a_step_that_is_worked_out_in_advance_prints_and_logs_nothing(capsys, caplog):
+    cluster = Cluster(3, server=server_with("print('now')\nlogging.getLogger().error('now')", "import logging"))
+
+    [step] = cluster.foresee(1)
+
+    assert (capsys.readouterr().out, caplog.text) == ("", "")
+    assert step.lines[0].printed.strip() == "now"
+
+
+@pytest.mark.parametrize(
+    ("body", "above", "values"),
+    [
+        (
+            "d = OrderedDict(a=1, b=2)\nd.move_to_end('a')\nlast = d",
+            "from collections import OrderedDict",
+            "→ last = {'b': 2, 'a': 1}",
+        ),
+        ("last = Kind(0)", "import enum\nclass Kind(enum.Flag):\n    ONE = 1", ""),
+    ],
+)
+def test_an_ordered_dict_and_an_empty_flag_get_no_false_words(body, above, values):
+    assert "".join(values_in("last =", timed_out(body, above)).partition("→")[1:]) == values
 
 
 def test_the_page_changes_only_its_server():

@@ -2,7 +2,7 @@
 
 import functools
 import re
-from collections import deque
+from collections import OrderedDict, deque
 from collections.abc import Callable, Iterator, Sequence
 from enum import Enum
 from types import MemberDescriptorType
@@ -61,7 +61,7 @@ def _in_words(value: Any, depth: int = 0) -> str:
     if issubclass(kind, _ROLES):
         return f"a {kind.__name__}"
     if issubclass(kind, Enum):
-        return f"{kind.__name__}.{value._name_}"
+        return f"{kind.__name__}.{value._name_}" if value._name_ else ""  # an empty flag has no name
     if kind is Log:
         snapshot = f"a snapshot up to entry {value.first_index - 1}, and " if value.first_index > 1 else ""
         return snapshot + _terms_of(value.after(max(value.first_index - 1, value.last_index - _MAX_TERMS - 1)))
@@ -106,6 +106,9 @@ def _members_of(value: Any) -> Any:
 
 
 def _items_of(mapping: Any) -> list[tuple[Any, Any]]:
+    """Return the items of a dict. An `OrderedDict` keeps an order of its own, and hashes its keys to tell it."""
+    if issubclass(type(mapping), OrderedDict) and ATOMS.issuperset(map(type, dict.keys(mapping))):
+        return [(key, dict.__getitem__(mapping, key)) for key in OrderedDict.__iter__(mapping)]
     return list(dict.items(mapping))
 
 

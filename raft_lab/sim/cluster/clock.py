@@ -9,6 +9,7 @@ from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.defaults import Default
 from raft_lab.base.errors import RaftLabError, with_python
 from raft_lab.base.words import names
+from raft_lab.guard.printing import silence
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import microseconds, plain_number, shown, step_count
 from raft_lab.sim.cluster.awaited import Awaited
@@ -268,12 +269,13 @@ class Clock(Simulation):
         """Return the next steps that `step(count)` would add, without adding them to the tape.
 
         The list ends early where steps are on the tape already, where a client moves, or where a handler fails. It is
-        empty if your class may change something outside its server, because that would then happen twice.
+        empty if your class may change something outside its server, because that would then happen twice. For the
+        same reason, only the lines of these steps have what they print.
         """
         steps: list[Step] = []
         if not self._can_look_ahead():
             return steps
-        with self.lock, contextlib.suppress(RaftLabError):
+        with self.lock, silence(), contextlib.suppress(RaftLabError):
             for_clients = self._next_for_clients()
             step = self.now
             while len(steps) < count:
