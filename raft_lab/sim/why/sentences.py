@@ -61,24 +61,21 @@ def _changes(switches: Sequence[Switch]) -> str:
     """Return some switches as alternatives. If their code is long, only their badges name them."""
     codes = ["" if each.how is How.SKIP else each.site.text for each in switches]
     has_room = sum(map(len, codes)) <= _MAX_CODE_CHARS and not any("`" in code for code in codes)
-    subjects = [_subject(each, badge, has_room) for each, badge in zip(switches, BADGES, strict=False)]
-    predicates = list(map(_predicate, switches))
+    noun = "a value" if any(each.how is How.REPLACE for each in switches) else "a condition"
+    subjects = [_subject(each, badge, "" if has_room else noun) for each, badge in zip(switches, BADGES, strict=False)]
+    predicates = [_predicate(each, has_room) for each in switches]
     if len(set(predicates)) == 1:
         subjects[1:] = subjects[1:] if has_room else BADGES[1 : len(switches)]
         return f"{_either(subjects)} {predicates[0]}"
     return ", or ".join(f"{subject} {predicate}" for subject, predicate in zip(subjects, predicates, strict=True))
 
 
-def _subject(switch: Switch, badge: str, has_room: bool) -> str:
-    if switch.how is How.SKIP:
-        return badge
-    if has_room:
-        return f"`{switch.site.text}` in {badge}"
-    return f"a condition in {badge}" if switch.how is How.FLIP else f"a value in {badge}"
+def _subject(switch: Switch, badge: str, noun: str) -> str:
+    return badge if switch.how is How.SKIP else f"{noun or f'`{switch.site.text}`'} in {badge}"
 
 
-def _predicate(switch: Switch) -> str:
-    if switch.how is How.FLIP:
+def _predicate(switch: Switch, is_quoted: bool) -> str:
+    if switch.how is How.FLIP and is_quoted:  # otherwise, a reader would take the truth for that of the whole line
         return f"had been {str(switch.truth).lower()}{'' if switch.turn is None else ' one more time'}"
     return "had not run" if switch.how is How.SKIP else "had been different"
 
