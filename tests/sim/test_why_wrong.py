@@ -317,3 +317,50 @@ def test_a_change_inside_a_list_is_found():
         "self.rows.append([9])",
         "",
     ]
+
+
+def test_a_condition_that_is_not_quoted_is_given_no_truth():
+    """Line ① is false, and only its part after `not` would have had to be false."""
+    verdict = verdict_on(
+        "tally",
+        """\
+if not isinstance(self.role, Candidate):
+    return
+is_stale = m.term < self.current_term - 1
+if is_stale or not m.vote_granted:
+    return
+self.role = Candidate({*self.role.votes, m.src})
+if self.has_quorum(self.role.votes):
+    self.become_leader()
+""",
+    )
+
+    assert verdict.why().fact.startswith("If a condition in ①, ② or ③ had been different, ")
+
+
+def test_why_else_marks_the_condition_that_kept_an_electors_old_time():
+    verdict = verdict_on(
+        "elector",
+        """\
+last, seen_at = None, pod.clock()
+while True:
+    try:
+        lease = (yield Range("lease")).kvs[0]
+        holder = lease.value.decode()
+        if last is None:
+            seen_at = pod.clock()
+        last = lease.mod_revision
+        if holder == pod.name or pod.may_take_over(holder, seen_at):
+            began = pod.clock()
+            response = yield Txn(compare=[mod_revision("lease") == last], success=[Put("lease", pod.name)])
+            if response.succeeded:
+                pod.work_until(began + 12)
+    except (EtcdError, Unknown):
+        pass
+    yield Pause(2_000_000)
+""",
+    )
+    second = verdict.why().others[0]
+
+    assert second.line == "if last is None:"
+    assert second.fact == f"The condition in ① was false, so line {second.number + 1} did not run again."

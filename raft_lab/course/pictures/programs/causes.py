@@ -1,13 +1,14 @@
 """Answer "Why?" for a function that has many right outcomes, so that none of ours can be compared with it.
 
 The check names the line that did the harm, such as the one with a request. One answer marks that line and those from
-which its values come. Another marks the condition that let it run, and the lines behind that. No line is called wrong.
+which its values come. Another marks the condition that let it run, and the lines behind that. If a value is old, one
+more marks the condition that has kept its line from running again. No line is called wrong.
 """
 
 import ast
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from itertools import batched, zip_longest
+from itertools import batched, islice, zip_longest
 from typing import Any, NamedTuple
 
 from raft_lab.base.words import names
@@ -53,16 +54,17 @@ def why_it_ran(
         begins_with_the_condition: whether it matters more that the line ran than which values it had.
     """
     role = f"was {str(line.truth).lower()}" if is_a_decision(line) else "did that"
-    groups = [_answers(line, lines_behind(line, part), role, line.number)]
+    groups = [_answers(line, lines_behind(line, part), role)]
     for condition in conditions_of(line)[:2]:
         role = f"was {str(condition.truth).lower()}, which let line {line.number} run"
-        groups.append(_answers(condition, lines_behind(condition), role, condition.number))
+        groups.append(_answers(condition, lines_behind(condition), role))
     if begins_with_the_condition:
         groups[:2] = reversed(groups[:2])
-    answers = [answer for rank in zip_longest(*groups) for answer in rank if answer][:_MOST_ANSWERS]
+    answers = [answer for rank in zip_longest(*groups) for answer in rank if answer]
+    answers[1:1] = islice(_about_old_values(answers[0].lines), 1)
     first, *others = (
         replace(_cause(steps, index, words, fact), lines=tuple(MarkedLine(each, each.number) for each in lines))
-        for lines, fact in answers
+        for lines, fact in answers[:_MOST_ANSWERS]
     )
     return replace(first, others=tuple(others))
 
@@ -104,7 +106,23 @@ def _cause(steps: Sequence[ProgramStep], index: int, words: str, fact: str) -> C
     return Cause(step, words, fact=fact, trace=turn.trace or Trace())
 
 
-def _answers(line: Visit, behind: list[Visit], role: str, number: int) -> Iterator[_Answer]:
+def _about_old_values(lines: list[Visit]) -> Iterator[_Answer]:
+    """Yield the conditions that have skipped one of these lines since it ran, and before the last of them ran."""
+    now = max(line.index for line in lines)
+    for line in lines:
+        later = [each for each in line.call.visits if line.index < each.index < now]
+        if any(each.node is line.node for each in later):
+            continue
+        for each in reversed(later):
+            if isinstance(each.node, ast.If) and is_a_decision(each):
+                skipped = each.node.orelse if each.truth else each.node.body
+                if any(part is line.node for statement in skipped for part in ast.walk(statement)):
+                    truth = str(each.truth).lower()
+                    yield _Answer([each], f"The condition in ① was {truth}, so line {line.number} did not run again.")
+                    break
+
+
+def _answers(line: Visit, behind: list[Visit], role: str) -> Iterator[_Answer]:
     """Yield a line together with the nearest of those behind it, and then the others."""
     nearest, further = behind[: len(BADGES) - 1], behind[len(BADGES) - 1 :]
     lines = sorted([line, *nearest], key=lambda each: each.number)
@@ -113,5 +131,5 @@ def _answers(line: Visit, behind: list[Visit], role: str, number: int) -> Iterat
     subject = "The condition in" if is_a_decision(line) else "The line"
     yield _Answer(lines, f"{subject} {BADGES[lines.index(line)]} {role}.{origin}")
     for some in batched(further, len(BADGES), strict=False):
-        fact = f"The values in line {number} also depend on {names(list(BADGES[: len(some)]))}."
+        fact = f"The values in line {line.number} also depend on {names(list(BADGES[: len(some)]))}."
         yield _Answer(sorted(some, key=lambda each: each.number), fact)
