@@ -75,11 +75,12 @@ def about_student(update: Update, student: str) -> list[str]:
 
 
 def about_upload(results: ScoredResults) -> list[str]:
-    """Return the grade for the log of Gradescope's autograder, and why it may be wrong."""
+    """Return the grade for the log of Gradescope's autograder, and why it may not be final."""
     (result,) = results.results
     grade = f"The upload has {result.points:g} of {in_points(result.max_points)}."
-    doubts = (f"{mark.exercise}: {mark.shown}" for mark in result.marks if mark.shown)
-    return [results.graded_with, grade, *result.unread, *doubts]
+    if result.waits:
+        grade += " That is not final, so Gradescope gets no score."
+    return [results.graded_with, grade, *result.unread, *(wait.why for wait in result.waits)]
 
 
 def about_correction(update: Update, student: str, task: str) -> list[str]:

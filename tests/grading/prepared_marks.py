@@ -11,11 +11,13 @@ from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.results import Mark, Result
 from raft_lab.tools.grading.submissions.submission import Submission
 
+REMARK = "\n# "  # a comment at the end of an answer, and all that follows it, do not change its mark
+
 
 def _mark(hand_in: Submission, name: str) -> Mark:
     task = OURS.tasks[name]
     for file in hand_in.notebooks:
-        for source in (cell.source for cell in file.cells if task.cell in cell.names):
+        for source in (cell.source.partition(REMARK)[0] for cell in file.cells if task.cell in cell.names):
             if source not in (RIGHT[name], WRONG[name]):
                 return replace(refused(task, "The answer cannot be loaded."), notebook=file.name, source=source)
             is_right = source == RIGHT[name]

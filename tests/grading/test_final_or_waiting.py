@@ -28,6 +28,7 @@ from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assignment.received import held
 from raft_lab.tools.grading.classroom.dates import in_a_clear_form, read_date
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of, marker_of
+from raft_lab.tools.grading.waiting import REASONS, Kind
 
 REPORTED = Path(__file__).with_name("exports") / "reported"
 ADA, BEN, CLEO = "Ada Okafor", "Ben Schmidt", "Cleo Marin"
@@ -120,7 +121,6 @@ ELSEWHERE = {
     "in a new cell of code": {NOTEBOOK: with_question(above=[cell("new", "print('Because of the fence.')")])},
     "in our text": {NOTEBOOK: with_question(intro="Read this first. Because of the fence.")},
     "in a picture": {NOTEBOOK: with_question(above=[text_cell("new", "![](attachment:a.png)")])},
-    "in a comment": {NOTEBOOK: with_question(f"{RIGHT[TASK]}\n# Because of the fence.")},
     "in a photo": {NOTEBOOK: with_question(), "photo.jpg": "JFIF"},
     "in a text": {NOTEBOOK: with_question(), "answer.txt": "Because of the fence."},
     "in a script": {NOTEBOOK: with_question(), "answer.py": "# Because of the fence.\nx = 1"},
@@ -143,8 +143,17 @@ def test_a_written_answer_that_may_be_elsewhere_waits(prepared, files):
     assert imported() == []
 
 
-def test_a_question_that_was_only_skipped_earns_a_final_zero(prepared):
-    grade_with_question({NOTEBOOK: with_question()})
+SKIPPED = {
+    "untouched": with_question(),
+    "a name in the answer's code": with_question(f"{RIGHT[TASK]}\n# Ada Okafor"),
+    "a docstring in the answer's code": with_question(f'{RIGHT[TASK]}\n# More:\n"""Keeps old tokens out."""'),
+    "a comment in other code": with_question(above=[cell("new", "# Ada Okafor")]),
+}
+
+
+@pytest.mark.parametrize("text", SKIPPED.values(), ids=SKIPPED)
+def test_a_question_that_was_only_skipped_earns_a_final_zero(prepared, text):
+    grade_with_question({NOTEBOOK: text})
     assert (waiting(), imported()) == ({}, ["5"])
 
 
@@ -164,6 +173,44 @@ def test_a_missing_notebook_waits_and_is_called_missing(prepared, written):
     said = grade(download({from_ada(NOTEBOOK): answered(RIGHT[TASK])}))
     assert waiting() == {ADA: ["file"]}
     assert "06-etcd.ipynb is missing" in said
+
+
+def test_a_missing_notebook_is_one_line_whose_zero_settles_all_its_tasks(prepared):
+    assign(exercises=["revisions", "increment", TASK])
+    grade(download({from_ada(NOTEBOOK): answered(RIGHT[TASK])}))
+    assert [line["task or file"] for line in lines_of(Path("hw1/waiting.csv"))[1:]] == ["06-etcd.ipynb"]
+
+    enter(ADA, points="3")
+    assert "takes only 0 points" in raft_lab("grade", "hw1").text
+    enter(ADA, points="0", comment="It never came")
+    grade()
+    assert waiting() == {}
+    assert Path("hw1/assignment.toml").read_text(encoding="utf-8").count("It never came") == 2
+
+
+def for_gradescope(text):
+    Path("upload").mkdir(exist_ok=True)
+    Path("upload", NOTEBOOK).write_text(text, encoding="utf-8")
+    grade("upload", "--student", "me", "--gradescope", "results")
+    return json.loads(Path("results/results.json").read_bytes())
+
+
+@pytest.mark.slow
+@needs_a_sandbox
+def test_gradescope_gets_a_score_only_if_the_grade_is_final():
+    assign(exercises=[TASK])
+    damaged = for_gradescope(notebook([cell("mine", "max = 14"), cell(GRADED[TASK].cell, RIGHT[TASK])]))
+    assert not {"score", "max_score"} & {*damaged, *damaged["tests"][0]}
+    assert REASONS[Kind.UNTESTED] in damaged["output"]
+
+    wrong = for_gradescope(answered(WRONG[TASK]))
+    assert wrong["score"] == wrong["tests"][0]["score"] == 0
+    assert {part["output_format"] for result in (damaged, wrong) for part in (result, *result["tests"])} == {"text"}
+
+
+def test_gradescope_gets_no_score_without_a_notebook_that_may_have_points(prepared):
+    assign(exercises=["revisions", TASK])
+    assert "score" not in for_gradescope(answered(RIGHT[TASK]))
 
 
 def test_the_other_part_of_a_lesson_is_not_mended_by_its_stamp(prepared):

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 
+from course.answer_cells import filled_in
 from course.frames import framed
 from grading.handed_in import VOTE, cell, notebook, submission
 from grading.scored_files import due_at, scored_hand_ins
@@ -150,10 +151,23 @@ LISTED = {  # each with words from its reason
     "pass, without an output": ({OWN: filled("pass")}, "allowed, which is not defined"),
     "helper from another file": ({"a": "%run helpers.py", OWN: HELPED}, "is_new, which is not defined"),
     "hides max": ({"a": "max = 14", OWN: RIGHT}, "Python's max"),
+    "hides max without an error": ({"a": "max = min", OWN: RIGHT}, "without the notebook's other cells"),
+    "hides max, and has a helper": (
+        {"a": f"max = 14\n{HELPER}", OWN: filled("allowed = is_new(seen, max([token]))")},
+        "max",
+    ),
+    "waits in its cell": ({OWN: "import asyncio\nn = await asyncio.sleep(0, 0)\n" + filled("allowed = n")}, "waits"),
+    "uses a cluster": (
+        {OWN: "c = Cluster(3)\nc.run_until(leader=True)\nn = c.leader.id\n" + filled("allowed = n")},
+        "",
+    ),
     "overwritten helper": ({"a": HELPER, "b": "is_new = is_new(1, 2)", OWN: HELPED}, "cell 2 gives that name"),
     "overwritten module": ({"a": "import math", "b": "math = 3", OWN: filled("allowed = math.e")}, "uses math"),
     "invalid helper": ({"a": HELPER.replace(">=", ">"), "b": f"{HELPER}\nIt works.", OWN: HELPED}, "is_new again"),
-    "star import": ({"a": "from math import *", OWN: filled("allowed = pow(2, 2) < 0")}, "Python's pow"),
+    "star import": (
+        {"a": "from numpy import *", OWN: filled("allowed = all(token >= n for n in [seen or 0])")},
+        "Python's all",
+    ),
     "slow": ({OWN: filled("allowed = token not in [old for old in range(seen or 0)]")}, "grader's limit"),
     "refused beside draft": ({OWN: DRAFT, "a": "import scipy\n" + filled("allowed = scipy.ok")}, "Not allowed"),
     "remembers a function": ({OWN: filled("return True, lambda: token")}, "cannot be sent"),
@@ -167,6 +181,9 @@ NOT_LISTED = {
     "wrong with a star import": {"a": "from math import *", OWN: WRONG},
     "wrong helper": {"a": f"{HELPER} +", "b": HELPER.replace(">=", ">"), OWN: HELPED},
     "wrong in a mess": {"a": "max = 14", "b": "may_write(1,", OWN: filled("return False, max")},
+    "wrong with a hidden max": {"a": "max = 14", OWN: filled("allowed = max(token, 0) < 0")},
+    "hides max itself": {OWN: f"max = 14\n{RIGHT}"},
+    "fails while it is defined": {OWN: "limit = 1 / 0\n" + filled("allowed = token > limit")},
     "compares with None": {OWN: filled("return token >= seen, token")},
     "forgets a branch": {OWN: filled("if seen: allowed = True")},
     "endless": {OWN: filled("while True: pass")},
@@ -213,6 +230,31 @@ def test_a_method_without_its_class_is_listed():
     task = GRADED["up-to-date"]
     cells = cells_of({task.cell: handed_out(task.name).answer_cell, "a": "def log_is_up_to_date(self, i, t): ..."})
     assert "looks like an answer" in grade_answer(Submission("ada", (Notebook("hw.ipynb", cells),)), task.name).shown
+
+
+NO_BUG = (
+    "class Mine(Server):\n    def may_vote_for(self, candidate):\n        return self.voted_for in (None, candidate)"
+)
+FAILING_ALONE = {
+    "no bug": ("hide-a-bug", NO_BUG),
+    "the letters of a name": ("start-election", GRADED["start-election"].solution.replace("{self.id}", "set(self.id)")),
+    "chance": ("request-vote", VOTE.format("import random; random.random()")),
+    "a misspelt method": ("request-vote", VOTE.format("pass").replace("on_request_vote", "on_vote_request")),
+}
+
+
+@pytest.mark.slow
+@needs_a_sandbox
+@pytest.mark.parametrize(("task", "code"), FAILING_ALONE.values(), ids=FAILING_ALONE)
+def test_a_zero_is_final_if_the_answer_fails_alone_unless_a_tick_contradicts_it(task, code):
+    def mark(shown):
+        cells = (Cell(("imports",), "from raft_lab import Server"), Cell((GRADED[task].cell,), source, shown=shown))
+        return grade_answer(Submission("ada", (Notebook("hw.ipynb", cells),)), task)
+
+    source = f"{filled_in(GRADED[task], code)}\n{GRADED[task].called}.check({GRADED[task].defines})"
+    zero = mark("")
+    assert (zero.points, zero.started, zero.needs_a_look()) == (0, True, False)
+    assert task == "hide-a-bug" or mark("✓ It works.").needs_a_look()  # its searches take too long to repeat
 
 
 def test_a_placeholder_between_the_marks_counts_as_the_draft():

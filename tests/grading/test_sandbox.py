@@ -38,7 +38,6 @@ from raft_lab.tools.grading.marks.checking import NOT_THE_SAME, _Checker, mark_o
 from raft_lab.tools.grading.marks.jobs import CheckAnswer, Grading
 from raft_lab.tools.grading.marks.marking import MAX_ANSWERS, THE_BEST, TOO_MANY, grade_answer
 from raft_lab.tools.grading.register import OURS
-from raft_lab.tools.grading.results import UNTESTED
 from raft_lab.tools.grading.sandbox import confinement, fork_server, seccomp, worker
 from raft_lab.tools.grading.sandbox.sandbox import LOST, Sandbox, _ending
 from raft_lab.tools.grading.submissions.forms import Cell
@@ -376,7 +375,7 @@ def test_where_the_own_cell_is_right_tries_elsewhere_cost_nothing():
     assert earned.note == ""
 
 
-@pytest.mark.parametrize(("count", "said"), [(MAX_ANSWERS, (THE_BEST, UNTESTED)), (MAX_ANSWERS + 1, ("", TOO_MANY))])
+@pytest.mark.parametrize(("count", "said"), [(MAX_ANSWERS, (THE_BEST, "")), (MAX_ANSWERS + 1, ("", TOO_MANY))])
 def test_the_report_speaks_of_too_many_answers_only_if_one_was_not_graded(count, said):
     mark = graded([(WHERE, f"Mine = {number}") for number in range(count)])
     assert (mark.note, mark.shown) == said
@@ -384,7 +383,7 @@ def test_the_report_speaks_of_too_many_answers_only_if_one_was_not_graded(count,
 
 def test_copies_of_an_answer_do_not_hide_another_one():
     mark = graded([(WHERE, "Mine = 2")] + [(WHERE, "Mine = 1")] * 250)
-    assert (mark.note, mark.shown) == (THE_BEST, UNTESTED)
+    assert (mark.note, mark.shown) == (THE_BEST, "")
 
 
 def test_an_answer_in_another_cell_is_found():

@@ -26,7 +26,9 @@ from raft_lab.tools.grading.register import ADDED_IN_2_1, LEVEL_OF, OURS, Course
 FORMAT = "raft_lab grades"
 VERSION = 1
 OWN_RESULT = OwnKind("a result saved by raft_lab", re.compile(rf'\{{\s*"format":\s*"{FORMAT}"').match)
-OWN_GRADESCOPE = OwnKind("a result for Gradescope", re.compile(r'\{\s*"score":[^,]*,\s*"output":').match)
+OWN_GRADESCOPE = OwnKind(
+    "a result for Gradescope", re.compile(r'\{\s*"(score|output_format)":[^,]*,\s*"output":').match
+)
 MAX_CODE_CHARS = 20_000  # the most characters of a student's code that a mark keeps
 
 LEFT_OUT = "Lessons that nobody has handed in are not counted here."
@@ -36,6 +38,7 @@ TOO_MANY = "There are too many answers to grade them all, so an instructor shoul
 UNTESTED = "An answer got no points although no case showed a mistake in it, so an instructor should look at it."
 SKIPPED = "A file that was not graded seems to contain an answer, so an instructor should look at it."
 OLD_LESSON = "The notebook seems to be from before version 2.1, which added this task, so an instructor must decide."
+NO_SCORE = "There is no score yet. Hand in again if you can remove the cause, or your instructor will decide."
 NOT_READ_YET = "Your instructor has not yet given points for this answer."
 BEFORE_A_REMARK = "\nRemark: "  # in the summary of an answer that has passed
 BY_HAND = "the instructor"  # the layer of a written answer, which no check judges
@@ -283,10 +286,15 @@ class Result(Value):
             return self
         return replace(self, marks=tuple(replace(mark, shown="", doubt=None) for mark in self.marks))
 
+    def _is_final(self) -> bool:
+        """Return whether the points are known, so that the instructor has nothing left to decide."""
+        return not any(mark.needs_a_look() or waits_for_points(mark) for mark in self.marks)
+
     def gradescope(self, course: Course = OURS) -> str:
         """Return the result in the format of Gradescope's `results.json`, with one test for each exercise.
 
         The marks of questions stay hidden until the grades are published. Otherwise, students could try every option.
+        A result that is not final has no score at all, because Gradescope would add up those of its tests.
 
         Args:
             course: the course that has the exercises.
@@ -299,12 +307,18 @@ class Result(Value):
                 "max_score": mark.max_points,
                 "status": "passed" if mark.passed else "failed",
                 "output": _as_plain_text(mark),
+                "output_format": "text",
                 "visibility": "after_published" if mark.exercise in questions else "visible",
             }
             for mark in self.for_the_student(course).marks
         ]
         text = "\n".join((*self.unread, *self.remarks))
-        content = {"score": self.points, "output": text, "tests": tests}
+        content: dict[str, object]
+        if self._is_final():
+            content = {"score": self.points, "output": text, "output_format": "text", "tests": tests}
+        else:
+            unscored = [{key: value for key, value in test.items() if "score" not in key} for test in tests]
+            content = {"output_format": "text", "output": f"{NO_SCORE}\n{text}".strip(), "tests": unscored}
         if self.graded_with:
             content["extra_data"] = {"graded_with": self.graded_with}
         return json.dumps(content, indent=1, ensure_ascii=False) + "\n"

@@ -114,6 +114,10 @@ class ScoredResult(Result):
     hides_answers: bool = False
     shows_solutions: bool = False
 
+    def _is_final(self) -> bool:
+        """Return whether no doubt is left. The instructor may have settled those of the marks."""
+        return not self.waits
+
     def for_the_student(self, course: Course) -> Result:
         """Return the result without what only the instructor may read, and without the answers if they are hidden."""
         if not self.hides_answers:

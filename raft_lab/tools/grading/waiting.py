@@ -45,6 +45,7 @@ class Wait(Value):
         otherwise: which other totals are possible, such as "12 if on time, 0 if too late".
         tasks: those whose points would settle it.
         files: the names of the files whose time would settle it, by the id of their hand-in.
+        missing_notebooks: for each task whose whole notebook is missing, the name of that file.
     """
 
     kind: Kind
@@ -53,3 +54,4 @@ class Wait(Value):
     otherwise: str = ""
     tasks: tuple[str, ...] = ()
     files: FrozenMap[str, str] = FrozenMap()
+    missing_notebooks: FrozenMap[str, str] = FrozenMap()

@@ -8,15 +8,22 @@ from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.marks.checking import refused
 from raft_lab.tools.grading.marks.drafts import is_the_draft, names_to_assign, only_imports
 from raft_lab.tools.grading.marks.jobs import CheckAnswer, Checked, FindAnswers, Grading, Searched, Work
-from raft_lab.tools.grading.marks.slips import has_syntax_error, is_slip, lacks_an_attribute, lost_helper
+from raft_lab.tools.grading.marks.slips import (
+    has_syntax_error,
+    hides_a_builtin,
+    is_slip,
+    lacks_an_attribute,
+    lost_helper,
+)
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import MAX_CODE_CHARS, UNTESTED, Doubt, Mark
-from raft_lab.tools.grading.sandbox.excerpt import Found, Located, as_written, bare
+from raft_lab.tools.grading.sandbox.excerpt import Found, Located, as_written, bare, without_other_cells
 from raft_lab.tools.grading.sandbox.obstacles import OUT_OF_WORK, UNDEFINED
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 
 _WHILE_LOOP = re.compile(r"^[ \t]*while\b", re.MULTILINE)
+_DAMAGED = "It earns points without the notebook's other cells, so one of them has changed what it needs."
 _LOST_HELPER = (
     "It uses {}, which is not defined. Perhaps a cell was deleted, or it is a helper from another task. "
     "The student should check the answer again, and hand in the notebook with that output."
@@ -46,16 +53,11 @@ def mark_without_answer(task: Task, found: Found, notebook: Notebook) -> Mark:
 
 
 def mark_of_answer(task: Task, answer: Located, found: Found, notebook: Notebook, course: Course) -> Work[Mark]:
-    """Mark an answer in a notebook's cells.
-
-    It runs without its comments and layout, so that answers which differ only in these share a check. If it raises an
-    error, it runs again as it was written, because the message must quote the student's own line.
-    """
-    checked = Checked(mark=None)
-    if excerpt := bare(answer):
-        checked = yield CheckAnswer(task.name, excerpt)
-    if checked.mark is None:
-        checked = yield CheckAnswer(task.name, as_written(answer, [cell.source for cell in notebook.cells]))
+    """Mark an answer in a notebook's cells. If it earns no points, find out whether another cell is to blame."""
+    checked = yield from _check(task, answer, notebook)
+    if _is_a_zero_of_the_code(checked) and (alone := without_other_cells(answer)):
+        checked_alone = checked if alone == answer else (yield from _check(task, alone, notebook))
+        checked = _in_view_of(checked_alone, checked)
     left_out = "" if has_syntax_error(found, notebook) else found["left_out"]
     mark = _own_mark(checked, answer["source"], left_out, notebook, course)
     sources = (other["source"] for other in found["answers"])
@@ -63,6 +65,38 @@ def mark_of_answer(task: Task, answer: Located, found: Found, notebook: Notebook
     if found["left_out"] and not (mark.passed or mark.points) and all(are_no_attempts):
         return _mark_of_ungraded_code(task, found, notebook)
     return replace(mark, notebook=notebook.name, code=answer["fingerprint"], note=found["note"])
+
+
+def _check(task: Task, answer: Located, notebook: Notebook) -> Work[Checked]:
+    """Check an answer without its comments and layout, so that answers which differ only in these share a check.
+
+    If it raises an error, it runs again as it was written, because the message must quote the student's own line.
+    """
+    checked = Checked(mark=None)
+    if excerpt := bare(answer):
+        checked = yield CheckAnswer(task.name, excerpt)
+    if checked.mark is None:
+        checked = yield CheckAnswer(task.name, as_written(answer, [cell.source for cell in notebook.cells]))
+    return checked
+
+
+def _is_a_zero_of_the_code(checked: Checked) -> bool:
+    """Return whether an answer has no points, although it had all its names, and reached no limit of the grader."""
+    assert checked.mark is not None
+    if checked.mark.passed or checked.mark.points or checked.mark.doubt or checked.reached_step_limit:
+        return False
+    return not checked.obstacle or hides_a_builtin(checked.obstacle)
+
+
+def _in_view_of(alone: Checked, in_notebook: Checked) -> Checked:
+    """Return what a zero `in_notebook` means, given how the answer does without the other cells."""
+    assert alone.mark is not None
+    if alone.mark.passed or alone.mark.points:
+        return replace(in_notebook, obstacle=in_notebook.obstacle or _DAMAGED)
+    if not _is_a_zero_of_the_code(alone):  # for example, it needs a helper from another cell
+        return in_notebook
+    is_own_mistake = in_notebook.shows_a_mistake and not in_notebook.obstacle
+    return in_notebook if is_own_mistake else replace(alone, shows_a_mistake=True, obstacle="")
 
 
 def _mark_of_ungraded_code(task: Task, found: Found, notebook: Notebook) -> Mark:

@@ -185,7 +185,7 @@ class _Checker:
         is_endless = description.get("impure") and read_failure_kind(description.get("failure_kind"))
         return Checked(
             mark,
-            shows_a_mistake=bool(mark.layer or is_endless or is_replayed_puzzle),
+            shows_a_mistake=bool(mark.layer or sandbox.known or is_endless or is_replayed_puzzle),
             reached_step_limit=FailureKind.STEP_LIMIT in failures,
             obstacle="" if mark.points else str(sandbox.ask(ProxyRequest.OBSTACLE) or "")[:300],
         )

@@ -78,7 +78,7 @@ class Checked(Value):
     Attributes:
         mark: the mark, or None if a bare excerpt has failed, so that the student's own lines must explain it.
         is_repeatable: whether others may use this outcome. They may not if chance or a busy machine may have decided.
-        shows_a_mistake: whether a case has shown that the answer is wrong.
+        shows_a_mistake: whether the answer has run in cases, and they show that it is wrong.
         reached_step_limit: whether the answer was stopped in a step or call, because it did too much work.
         obstacle: why a right answer could have failed as this one did, or ''.
     """

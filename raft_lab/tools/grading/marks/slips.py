@@ -8,7 +8,7 @@ import re
 
 from raft_lab.course.own_raft.sections import BY_TASK
 from raft_lab.tools.grading.sandbox.excerpt import Found
-from raft_lab.tools.grading.sandbox.obstacles import NO_ATTRIBUTE, NOT_PYTHON, UNDEFINED
+from raft_lab.tools.grading.sandbox.obstacles import HIDDEN, NO_ATTRIBUTE, NOT_PYTHON, UNDEFINED
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 
 _FROM_IPYTHON = re.compile(r"In|Out|get_ipython|_+i*\d*")
@@ -38,6 +38,11 @@ def lost_helper(task: str, obstacle: str, notebook: Notebook) -> str:
 def lacks_an_attribute(obstacle: str) -> bool:
     """Return whether a server lacks an attribute. Unless that is a `lost_helper`, it does so in the notebook, too."""
     return bool(_named_by(obstacle, NO_ATTRIBUTE))
+
+
+def hides_a_builtin(obstacle: str) -> bool:
+    """Return whether a built-in name has another value. That is a slip if the answer's own cell gives it that value."""
+    return bool(_named_by(obstacle, HIDDEN))
 
 
 def _named_by(obstacle: str, pattern: str) -> str:

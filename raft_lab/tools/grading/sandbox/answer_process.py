@@ -19,6 +19,7 @@ import raft_lab
 from raft_lab import HandlerError, course, kv
 from raft_lab.base.errors import failure_kind_of
 from raft_lab.course.declarations.graded import GRADED
+from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.our_answers import Borrowed, borrowing, kept_from, missing_from_raft
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
@@ -33,7 +34,14 @@ from raft_lab.tools.grading.sandbox.excerpt import Excerpt, Found
 from raft_lab.tools.grading.sandbox.fingerprint import fingerprint
 from raft_lab.tools.grading.sandbox.limits import Protection
 from raft_lab.tools.grading.sandbox.locating import located
-from raft_lab.tools.grading.sandbox.obstacles import OUT_OF_WORK, obstacle_behind, obstacle_in_loading, silent_obstacle
+from raft_lab.tools.grading.sandbox.obstacles import (
+    NEEDS_MORE,
+    OUT_OF_WORK,
+    UNSENDABLE,
+    obstacle_behind,
+    obstacle_in_loading,
+    silent_obstacle,
+)
 from raft_lab.tools.grading.sandbox.running import run_answer, statements_of
 from raft_lab.tools.grading.sandbox.slicing import Statement
 from raft_lab.tools.grading.submissions.forms import Cell
@@ -153,11 +161,17 @@ class AnswerProcess(Answerer):
         except Borrowed as error:
             return Description(refused=str(error))
         except ModuleNotFoundError as error:
+            self.obstacle = NEEDS_MORE
             return Description(refused=f"Not allowed: {error}.")
         except (Exception, SystemExit, GeneratorExit) as error:
             self.obstacle = obstacle_in_loading(error)
             return Description(failed=error_message(error), failure_kind=failure_kind_of(error))
-        return self.describe(self.tasks[task]) if describe else Description()
+        description = self.describe(self.tasks[task]) if describe else Description()
+        if description.get("failed"):
+            self.obstacle = UNSENDABLE
+        elif description.get("refused") and not_allowed(self.answer):
+            self.obstacle = NEEDS_MORE
+        return description
 
 
 def _prepare_process(task: Task, tasks: Iterable[Task]) -> None:

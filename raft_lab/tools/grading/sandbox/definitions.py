@@ -6,6 +6,7 @@ This happens in a sandbox, since parsing students' code is part of the risk.
 import __future__
 
 import ast
+import builtins
 import hashlib
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -60,11 +61,25 @@ class AnswerInCells(Value):
         value: the expression for the answer, usually a name.
         cell: the number of the cell in which the expression is evaluated.
         depends: the statements that must run before, in order.
+        may_lack_changes: whether it uses an object of raft_lab, whose changes are not among these statements.
     """
 
     value: ast.expr
     cell: int
     depends: Sequence[Statement]
+    may_lack_changes: bool = False
+
+    def alone(self) -> list[int] | None:
+        """Return which of `depends` are left without the notebook's other cells, or None if that would prove nothing.
+
+        Its own cells are those that define it and that check it. Harmless imports in other cells are left, too.
+        """
+        if self.may_lack_changes:
+            return None
+        names = {node.id for node in ast.walk(self.value) if isinstance(node, ast.Name)}
+        defining = {name: statement.cell for statement in self.depends for name in statement.binds & names}
+        own_cells = {self.cell, *defining.values()}
+        return [number for number, one in enumerate(self.depends) if one.cell in own_cells or _is_harmless_import(one)]
 
     def digest(self) -> str:
         """Return a hash of the answer's code, without its comments and layout."""
@@ -256,12 +271,20 @@ class _Search:
     def _answer_if_defined(self, value: ast.expr, cell: int, end: int) -> Iterator[AnswerInCells]:
         """Yield the answer that `value` is before statement number `end`, unless it is a name that nothing defines."""
         if not isinstance(value, ast.Name) or self.slicer.needed(value, end):
-            yield AnswerInCells(value, cell, self._needed(value, end))
+            depends = self._needed(value, end)
+            uses_an_object = any(statement.place in self.slicer.making_objects for statement in depends)
+            yield AnswerInCells(value, cell, depends, may_lack_changes=uses_an_object or bool(_calls_in(value)))
 
     def _needed(self, value: ast.expr, end: int) -> list[Statement]:
         """Return the statements that define `value`, and the other names that belong to an answer."""
         others = [ast.Name(name, ast.Load()) for name in self.task.also_defines]
         return self.slicer.needed(ast.Tuple([value, *others], ast.Load()), end)
+
+
+def _is_harmless_import(statement: Statement) -> bool:
+    """Return whether a statement is an import that cannot hide a built-in name."""
+    may_hide = any(name == UNKNOWN_NAMES or hasattr(builtins, name) for name in statement.binds)
+    return isinstance(statement.node, ast.Import | ast.ImportFrom) and not may_hide
 
 
 def _may_correct(answer: AnswerInCells, later: Statement) -> bool:
@@ -292,7 +315,7 @@ def _checked_values(statement: ast.stmt, check_names: Collection[str]) -> Iterat
 
 
 @lru_cache(maxsize=1024)
-def _calls_in(statement: ast.stmt) -> list[ast.Call]:
+def _calls_in(statement: ast.AST) -> list[ast.Call]:
     """Return all calls in a statement. Each task of a lesson asks for them several times."""
     return [node for node in ast.walk(statement) if isinstance(node, ast.Call)]
 

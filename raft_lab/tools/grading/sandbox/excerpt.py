@@ -26,6 +26,7 @@ class Located(TypedDict):
     Attributes:
         statements: the fields of each `Chosen` statement, in order.
         bare: these statements without comments and layout, or None if the answer must run as it was written.
+        alone: which of them are left without the notebook's other cells, or None if that would prove nothing.
         value: the expression for the answer, usually a name.
         cell: the number of the cell with that expression.
         line: the line in which it begins.
@@ -37,6 +38,7 @@ class Located(TypedDict):
 
     statements: list[tuple[int, int, bool]]
     bare: list[str] | None
+    alone: list[int] | None
     value: str
     cell: int
     line: int
@@ -86,6 +88,17 @@ class Excerpt(Value):
     cell: int
     compiler_flags: int
     is_bare: bool
+
+
+def without_other_cells(answer: Located) -> Located | None:
+    """Return an answer as it is without the notebook's other cells, or None if that would prove nothing."""
+    kept, codes = answer["alone"], answer["bare"]
+    if kept is None:
+        return None
+    alone = answer.copy()
+    alone["statements"] = [answer["statements"][number] for number in kept]
+    alone["bare"] = None if codes is None else [codes[number] for number in kept]
+    return alone
 
 
 def bare(answer: Located) -> Excerpt | None:

@@ -36,6 +36,7 @@ def _located(answer: AnswerInCells, notebook: NotebookAnswers, task: Task) -> Lo
     return Located(
         statements=[(statement.cell, statement.number, statement.is_guess) for statement in answer.depends],
         bare=None if runs_as_written else bare,
+        alone=answer.alone(),
         value=ast.unparse(answer.value),
         cell=answer.cell,
         line=answer.value.lineno,

@@ -12,7 +12,10 @@ OUT_OF_WORK = "It reached the grader's limit on loop iterations and calls."
 UNDEFINED = "It uses {}, which is not defined. Perhaps a cell was deleted or is not valid Python."
 NO_ATTRIBUTE = "It uses {}, which its class does not have."
 NOT_PYTHON = "It is not valid Python."
-_HIDDEN = "It uses Python's {}, but the notebook gives that name another value."
+HIDDEN = "It uses Python's {}, but the notebook gives that name another value."
+NEEDS_MORE = "It needs a module, a right or more memory than the grader gives it."
+UNSENDABLE = "It returns a value that cannot be sent to the grader."
+_WAITS = "It waits outside a function, which works only in a notebook."
 _BUILTINS = {name: value for name, value in vars(builtins).items() if not name.startswith("_")}
 
 
@@ -26,8 +29,9 @@ def obstacle_behind(error: BaseException) -> str:
 
 def obstacle_in_loading(error: BaseException) -> str:
     """Return a sentence about an answer that cannot be defined, or ''. `return` outside a function fails only now."""
-    runs_in_a_notebook = "await" in str(error) or "async" in str(error)  # there, a cell may wait
-    return NOT_PYTHON if isinstance(error, SyntaxError) and not runs_in_a_notebook else obstacle_behind(error)
+    if not isinstance(error, SyntaxError):
+        return obstacle_behind(error)
+    return _WAITS if "await" in str(error) or "async" in str(error) else NOT_PYTHON
 
 
 def silent_obstacle(statements: Sequence[Statement], namespace: Mapping[str, object]) -> str:
@@ -38,7 +42,7 @@ def silent_obstacle(statements: Sequence[Statement], namespace: Mapping[str, obj
     used = {name for statement in statements for name in statement.needs}
     defined = {name for statement in statements for name in statement.binds}
     hidden = _replaced_builtins(used - defined, namespace)
-    return _HIDDEN.format(min(hidden)) if hidden else ""
+    return HIDDEN.format(min(hidden)) if hidden else ""
 
 
 def _obstacle(error: BaseException) -> str:
@@ -47,12 +51,12 @@ def _obstacle(error: BaseException) -> str:
             return UNDEFINED.format(name)
         case AttributeError(name=str(name), obj=owner) if _is_a_server(owner):
             return NO_ATTRIBUTE.format(name)
-        case ImportError() | PermissionError() | MemoryError():
-            return "It needs a module, a right or more memory than the grader gives it."
+        case ImportError() | PermissionError() | MemoryError() | EOFError():  # `input` finds no keyboard
+            return NEEDS_MORE
         case CannotBeSent():
-            return "It returns a value that cannot be sent to the grader."
+            return UNSENDABLE
     if hidden := _hidden_builtins(error):
-        return _HIDDEN.format(min(hidden))
+        return HIDDEN.format(min(hidden))
     return ""
 
 

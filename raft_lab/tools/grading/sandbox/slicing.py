@@ -70,11 +70,14 @@ class Slicer:
     Attributes:
         statements: the statements of all cells, in order.
         origins: for a name, the name from which its value came: `a` for `b` after `b = a.c` or `b, c = a()`.
+        making_objects: the places of the statements that keep a new object of raft_lab, such as a cluster. A lab or a
+            statement that is left out may have changed it.
     """
 
     def __init__(self, ours: Collection[str]) -> None:
         self.statements: list[Statement] = []
         self.origins: dict[str, str] = {}
+        self.making_objects: set[int] = set()
         self._ours = set(ours)
         self._modules: set[str] = set()  # calling their functions does not change them, as in `np.random.seed(1)`
 
@@ -115,6 +118,8 @@ class Slicer:
         node = statement.node
         if _takes_from_raft_lab(node, self._ours):
             self._ours |= statement.binds
+            if any(isinstance(part, ast.Call) for part in ast.walk(node)):
+                self.making_objects.add(statement.place)
         else:
             self._ours -= statement.binds
         if isinstance(node, ast.Import):

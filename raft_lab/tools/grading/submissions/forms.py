@@ -49,7 +49,7 @@ _WORD = re.compile(r"(?<![\w\\])\w{1,80}\b")
 _MAX_RESULT_CHARS = 300
 _MAX_TEXT_CHARS = 5_000  # characters that are read of a text cell, which may contain a whole picture
 _DEFINITION = re.compile(r"^[ \t]*(def|class) \w+[(:]", re.MULTILINE)
-_REMARK = re.compile(r"#.*|\"\"\".*\n?.*|'''.*\n?.*")
+_COMMENT = re.compile(r"#.*")
 _POINTS = re.compile(r'"text/plain": \[?"(\d+\.?\d*)"')
 
 
@@ -199,11 +199,11 @@ def _of_notebook(text: str) -> Iterator[Cell]:
 
 
 def _words_in(cell: dict[str, Any]) -> str:
-    """Return a cell's text. Of the code that answers a task, return only the comments and the long strings."""
+    """Return a cell's text. Comments in code, and the code that answers a task, are no written answer."""
+    if cell.get("cell_type") != "code":
+        return _source_of(cell)
     is_an_answer = _mapping(_mapping(cell.get("metadata")).get("nbgrader")).get("solution")
-    if is_an_answer and cell.get("cell_type") == "code":
-        return "\n".join(_REMARK.findall(_source_of(cell)))
-    return _source_of(cell)
+    return "" if is_an_answer else _COMMENT.sub("", _source_of(cell))
 
 
 def _without_stills(outputs: object) -> object:

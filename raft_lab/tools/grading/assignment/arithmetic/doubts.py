@@ -97,7 +97,9 @@ class Doubts:
         if open_gaps := [gap for gap in found if set(gap.tasks).intersection(_tasks_of(lacking))]:
             marks = [mark for mark in lacking if any(mark.exercise in gap.tasks for gap in open_gaps)]
             about = (*dict.fromkeys(gap.cause for gap in open_gaps), *_tasks_of(marks))
-            yield self._about_points(Kind.FILE, about, " ".join(dict.fromkeys(gap.why for gap in open_gaps)), marks)
+            wait = self._about_points(Kind.FILE, about, " ".join(dict.fromkeys(gap.why for gap in open_gaps)), marks)
+            notebooks = {task: gap.notebook for gap in open_gaps if gap.notebook for task in gap.tasks}
+            yield replace(wait, missing_notebooks=FrozenMap(notebooks))
         yield from self._about_corrections({task for gap in found for task in gap.tasks})
         if self._stamps and lacking:
             setting = statement("stamps", [*self._settings.stamps, *self._stamps])

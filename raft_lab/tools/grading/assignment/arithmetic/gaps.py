@@ -30,11 +30,13 @@ class Gap(NamedTuple):
         cause: a word that saved decisions know it by.
         why: a sentence about it.
         tasks: those that it may answer.
+        notebook: the name of the file, if a whole notebook is missing.
     """
 
     cause: str
     why: str
     tasks: list[str]
+    notebook: str = ""
 
 
 def in_unreadable_files(hand_ins: Sequence[Dated]) -> Iterator[Gap]:
@@ -75,7 +77,8 @@ def in_missing_notebooks(hand_ins: Sequence[Dated], marks: Sequence[Mark], cours
         tasks = [mark.exercise for mark in own]
         is_begun = any(mark.started and mark.notebook for mark in own)
         if not (is_begun or any(has_any_task(file, tasks, course) for file in files)):
-            yield Gap("missing", f"The notebook {file_for(lesson, part)} is missing, or has no tasks.{foreign}", tasks)
+            name = file_for(lesson, part)
+            yield Gap("missing", f"The notebook {name} is missing, or has no tasks.{foreign}", tasks, notebook=name)
 
 
 def in_shortened_notebooks(hand_ins: Sequence[Dated], marks: Sequence[Mark], course: Course) -> Iterator[Gap]:

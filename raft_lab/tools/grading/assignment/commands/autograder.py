@@ -1,7 +1,7 @@
 """Grade one upload in Gradescope's autograder.
 
 Only Gradescope knows whose work it is, and when it came. So the class list, the deadlines and the corrections do not
-apply. No grade waits either, since Gradescope needs a result at once. The assignment's folder is only read.
+apply. If the grade would wait, the student gets the feedback, but no score. The assignment's folder is only read.
 """
 
 import tempfile
@@ -10,6 +10,7 @@ from pathlib import Path
 
 from raft_lab.base.files import refuse_unwritable
 from raft_lab.base.values import FrozenMap
+from raft_lab.tools.grading.assignment.arithmetic.doubts import settled
 from raft_lab.tools.grading.assignment.commands.updating import Facts, Machines, marks_for, remarks_on, remarks_on_seed
 from raft_lab.tools.grading.assignment.publishing.outputs import stage_gradescope
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
@@ -43,8 +44,7 @@ def grade_upload(facts: Facts, results_folder: Path, machines: Machines) -> tupl
     refuse_unwritable(results_folder, folder=True)
     remarks = [*remarks_on(facts), *remarks_on_seed(facts.settings)]
     marked, about_marking = marks_for(facts, None, machines._replace(workers=1, shows_progress=False))
-    results = facts.scored(marked.results)
-    results = replace(results, results=tuple(replace(result, waits=()) for result in results.results))
+    results = settled(facts.scored(marked.results), import_anyway=(), leave_out=())
     with tempfile.TemporaryDirectory(prefix="raft-lab-") as staging, Transaction(Path(staging)) as transaction:
         stage_gradescope(transaction, results_folder, results, ME)
         transaction.commit()

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.terminal import own_command, own_name
-from raft_lab.base.words import counted, printable
+from raft_lab.base.words import printable
 from raft_lab.tools.grading.assignment.arithmetic.correcting import corrections_by_mark
 from raft_lab.tools.grading.assignment.arithmetic.doubts import Decisions, name_of, names_of, settled
 from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines
@@ -283,9 +283,7 @@ class Assignment:
                 due = zoned(entry.extension, self.settings.zone)
                 self._edit_settings(with_entry(self._text, "extensions", name, due))
         if entries:
-            self._news.append(
-                f"Your entries in {counted(len(entries), 'line')} of {WAITING} are now in {SETTINGS_FILE}."
-            )
+            self._news.append(f"Your entries in {WAITING} are now in {SETTINGS_FILE}.")
 
     def release_answers(self) -> None:
         """Let the feedback explain the mistakes from now on."""

@@ -21,6 +21,7 @@ from raft_lab.tools.grading.reporting.reports import class_page, page_name, stud
 from raft_lab.tools.grading.results import OWN_GRADESCOPE, Result, Results
 from raft_lab.tools.grading.scores import assignment_title, is_held_back
 from raft_lab.tools.grading.submissions.names import folder_name
+from raft_lab.tools.grading.submissions.one_student import ME
 from raft_lab.tools.grading.written.page import WRITTEN_PAGE, written_page
 
 BYTE_ORDER_MARK = "\ufeff"  # Excel needs it to read accents
@@ -117,7 +118,7 @@ def stage_gradescope(transaction: Transaction, folder: Path, results: Results, s
     files = gradescope_files(folder, results, student)
     for name, result in files.items():
         refuse_to_replace(folder / name, OWN_GRADESCOPE)
-        if not is_held_back(result):
+        if student == ME or not is_held_back(result):  # the autograder must always leave a file
             transaction.write(folder / name, result.gradescope(results.course))
         elif (folder / name).exists():
             transaction.remove(folder / name)

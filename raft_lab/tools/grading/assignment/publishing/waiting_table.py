@@ -3,11 +3,13 @@
 The table keeps nothing. A command moves its entries into the settings, and writes it again with those who still wait.
 """
 
+from collections import defaultdict
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 from itertools import combinations
 from pathlib import Path
 from typing import NamedTuple
+from urllib.parse import parse_qsl, urlencode
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.assignment.received import held
@@ -32,10 +34,11 @@ _EXAMPLE = {
 }
 _LONGEST_ASSIGNMENT = timedelta(days=183)  # a file from before that has the wrong year
 _BEFORE_ANSWERS = "answers "
+_BEFORE_TASKS = "tasks "  # in the id of a missing notebook, which lists the answers to each of its tasks
 
 
 class Entry(NamedTuple):
-    """What the instructor has entered in one line. None stands for an empty cell.
+    """What the instructor has entered about one task or file. None stands for an empty cell.
 
     Attributes:
         student: the name in the table.
@@ -71,9 +74,16 @@ def waiting_table(results: ScoredResults) -> str:
 def _lines_for(result: ScoredResult, wait: Wait) -> Iterator[dict[str, str]]:
     line = {"student": result.student, "reason": wait.kind, "otherwise": wait.otherwise, "why": wait.why}
     line["now"] = points_to_import(result)
-    for mark in result.marks:
-        if mark.exercise in wait.tasks:
-            yield line | {"task or file": mark.exercise, "id": _BEFORE_ANSWERS + mark.account.all_answers}
+    in_doubt = (mark for mark in result.marks if mark.exercise in wait.tasks)
+    by_place: dict[str, dict[str, str]] = defaultdict(dict)  # the hashes of the answers, by notebook or task, and task
+    for mark in in_doubt:
+        by_place[wait.missing_notebooks.get(mark.exercise, mark.exercise)][mark.exercise] = mark.account.all_answers
+    for place, answers in by_place.items():
+        if len(answers) == 1:
+            [(task, hashes)] = answers.items()
+            yield line | {"task or file": task, "id": _BEFORE_ANSWERS + hashes}
+        else:
+            yield line | {"task or file": place, "id": _BEFORE_TASKS + urlencode(answers)}
     for hand_in, files in wait.files.items():
         yield line | {"task or file": files, "id": hand_in}
     if not (wait.tasks or wait.files):
@@ -81,7 +91,7 @@ def _lines_for(result: ScoredResult, wait: Wait) -> Iterator[dict[str, str]]:
 
 
 def entries_in(file: Path, encoding: str) -> list[Entry]:
-    """Return the lines in which the instructor has entered something. A spreadsheet may have sorted the table.
+    """Return what the instructor has entered. A spreadsheet may have sorted the table.
 
     Raises:
         RaftLabError: a column is missing, or an entry is not clear or does not fit its line.
@@ -97,11 +107,11 @@ def entries_in(file: Path, encoding: str) -> list[Entry]:
     clear = in_a_clear_form([line[column] for line in lines for column in _TIMES])
     if notes := [column for column in header if column not in _COLUMNS and any(one.get(column) for one in lines)]:
         raise RaftLabError(f"Grading replaces {file}, so your column {notes[0]!r} would be lost. Move it.")
-    entries = []
+    entries: list[Entry] = []
     for line in lines:
         if line["student"] != _EXAMPLE["student"] and any(line[column] for column in _TO_FILL_IN):
             try:
-                entries.append(_entry_in(line | {column: clear[line[column]] for column in _TIMES}))
+                entries += map(_entry_in, _for_each_task(line | {column: clear[line[column]] for column in _TIMES}))
             except RaftLabError as error:
                 raise RaftLabError(f"In {file}, check the line for {line['student']}: {error}.") from None
     for one, other in combinations(entries, 2):
@@ -142,6 +152,14 @@ def _given_twice(one: Entry, other: Entry) -> str:
         "extensions": (one.extension, other.extension),
     }
     return next((what for what, pair in values.items() if len(set(pair) - {None}) > 1), "")
+
+
+def _for_each_task(line: dict[str, str]) -> list[dict[str, str]]:
+    """Turn the line of a missing notebook into a line for each of its tasks. Leave any other line as it is."""
+    tasks = parse_qsl(line["id"].removeprefix(_BEFORE_TASKS)) if line["id"].startswith(_BEFORE_TASKS) else []
+    if tasks and line["points"] and number(line["points"]) != 0:
+        raise RaftLabError("a missing notebook takes only 0 points. Grade its file, or give points with `correct`")
+    return [line | {"task or file": task, "id": _BEFORE_ANSWERS + hashes} for task, hashes in tasks] or [line]
 
 
 def _entry_in(line: dict[str, str]) -> Entry:
