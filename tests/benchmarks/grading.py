@@ -74,9 +74,9 @@ def measure(size: int, workers: int, other: Path | None, capstone: bool) -> bool
     timed("correct", "correct", "homework", next(iter(students)), tasks[0].name, "0.5", "Explained in office hours")
     assert table.read_bytes() != first_table
     if other:
-        options = ("--out=other.csv", "--reports=other-reports", f"--workers={workers}", *settings)
-        theirs = timed("the other checkout", "grade", "submissions.zip", *options, checkout=other)
-        agrees_with_labels(Path("other.csv"), students)
+        timed("assign with the other checkout", "assign", "other", *settings, checkout=other)
+        theirs = timed("grade with it", "grade", "other", "submissions.zip", f"--workers={workers}", checkout=other)
+        agrees_with_labels(Path("other", "grades.csv"), students)
         print(f"== This checkout needs {ours / theirs:.0%} of the other's processor time")
     return is_as_expected
 
