@@ -3,6 +3,7 @@
 import os
 import pickle
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
@@ -12,10 +13,12 @@ from course.wrong import WRONG
 from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.proxies.protocol import NEW_PICKLER
 from raft_lab.tools.grading.marks import checking, precedents
+from raft_lab.tools.grading.marks.jobs import Checked
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.results import Mark
 from raft_lab.tools.grading.sandbox.fork_server import REPEATS
+from raft_lab.tools.grading.sandbox.sandbox import AHEAD_BYTES, Exchange
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
@@ -90,6 +93,28 @@ def test_an_answer_that_differs_only_in_the_second_process_is_refused():
     found = mark(f"import sys\nif sys.argv[-1] != '{REPEATS}':\n    {SOLUTION}")
     assert found.summary == checking.NOT_THE_SAME_VALUE
     assert mark(ALIKE).passed
+
+
+def test_only_an_answer_that_may_go_through_a_set_is_repeated_in_a_second_process(monkeypatch):
+    repeated = []
+    monkeypatch.setattr(checking._Checker, "_repeats", lambda *_: not repeated.append(1))
+    steady = "return (last_log_term, last_log_index) >= (self.log.last_term, self.log.last_index)"
+    assert mark(SHORT_TASKS["up-to-date"].solution, "up-to-date").passed
+    assert mark(steady, "up-to-date").passed
+    assert not repeated
+    assert mark(f"for _ in set(self.peers): pass\n{steady}", "up-to-date").passed
+    assert repeated
+
+
+@pytest.mark.parametrize("is_ours", [True, False])
+def test_requests_are_sent_ahead_only_for_our_tasks_and_as_far_as_the_precedents_agree(is_ours):
+    def precedent(*requests):
+        beginning = SimpleNamespace(task=SimpleNamespace(is_ours=is_ours))
+        return precedents.Precedent(beginning, [Exchange(request, b"") for request in requests], (), Checked(None))
+
+    one, other, long = precedent(b"a", b"b", b"c"), precedent(b"a", b"b"), precedent(b"a", bytes(AHEAD_BYTES))
+    assert precedents._next_requests([one, other], done=0) == ([b"a", b"b"] if is_ours else [b"a"])
+    assert precedents._next_requests([long], done=0) == [b"a"]
 
 
 def test_a_right_answer_passes_after_a_wrong_one_that_began_alike():

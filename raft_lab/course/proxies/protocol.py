@@ -124,6 +124,7 @@ class Description(TypedDict, total=False):
 
     Attributes:
         fingerprint: a recorded program without its names and layout, to compare it with other students' answers.
+        is_steady: whether its code shows that it acts the same in every process.
         failed: the error that the answer's definition raised.
         refused: why the answer is not allowed, for example because of a module that it imports.
         kind: what the answer is.
@@ -140,6 +141,7 @@ class Description(TypedDict, total=False):
     """
 
     fingerprint: str
+    is_steady: bool
     failed: str
     refused: str
     kind: Literal["class", "function", "value", "page", "challenge"]

@@ -139,13 +139,14 @@ class _Checker:
         if self.is_bare and any(description.get(error) for error in ("failed", "refused", "impure")):
             return Checked(mark=None)
         fingerprint = str(description.pop("fingerprint", ""))[:MAX_CODE_CHARS]
+        is_steady = description.pop("is_steady", False) is True
         beginning = Beginning(self.task, self.grading.seed, is_brief(), json.dumps(description))
         if candidates is None:
             candidates = precedents_for(beginning)
         if fitting := [candidate for candidate in candidates if candidate.beginning == beginning]:
             precedent, undecided = follow(sandbox, fitting)
             sandbox.close()
-            if precedent is None or not self._repeats(precedent.repetition):
+            if precedent is None or not (is_steady or self._repeats(precedent.repetition)):
                 return self.check(undecided)
         else:
             precedent = self._whole_check(sandbox, description, beginning)
@@ -222,7 +223,7 @@ class _Checker:
         if not repetition:
             return True
         with self._second_process() as second:
-            return all(second.ask_again(exchange.request) == exchange for exchange in repetition)
+            return all(exchange in second.ask_again([exchange.request]) for exchange in repetition)
 
 
 def _sample_of(steps: Mapping[StepInput, Outcome | AnswerFailure]) -> dict[StepInput, Outcome | AnswerFailure]:

@@ -5,7 +5,8 @@ replies so far. So if a new answer gets an earlier check's requests, and gives t
 would ask the same and decide the same. Most right answers to a task are alike in this way, and so are common mistakes.
 
 The new answer still runs in every case. An earlier answer cannot influence its mark: at the first reply that differs,
-the grader starts again with a whole check. Precedents stay in the memory of one worker, and are never saved.
+the grader starts again with a whole check. Requests that were sent ahead run only after that reply has left, in
+a process that is then thrown away. Precedents stay in the memory of one worker, and are never saved.
 """
 
 import threading
@@ -16,7 +17,7 @@ from typing import NamedTuple
 
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.marks.jobs import Checked
-from raft_lab.tools.grading.sandbox.sandbox import Exchange, Sandbox
+from raft_lab.tools.grading.sandbox.sandbox import AHEAD_BYTES, Exchange, Sandbox
 
 MAX_BYTES = 200 << 20  # for all precedents of a process
 _BYTES_BESIDE_A_REQUEST = 200  # for the hash of its reply, and Python's objects
@@ -46,6 +47,10 @@ class Precedent:
     transcript: Sequence[Exchange]
     repetition: Sequence[Exchange]
     checked: Checked
+
+    def request(self, position: int) -> bytes | None:
+        """Return a request in the transcript, or None if the check had ended by then."""
+        return self.transcript[position].request if position < len(self.transcript) else None
 
     def reply_hash(self, position: int) -> bytes | None:
         """Return the hash of a reply in the transcript, or None if the check had ended by then."""
@@ -96,8 +101,28 @@ def follow(sandbox: Sandbox, candidates: Sequence[Precedent]) -> tuple[Precedent
     while in_step:
         if done == len(in_step[0].transcript):
             return in_step[0], []
-        exchange = sandbox.ask_again(in_step[0].transcript[done].request)
-        candidates = [one for one in candidates if one.reply_hash(done) == exchange.reply_hash]
-        in_step = [one for one in in_step if exchange in one.transcript[done : done + 1]]
-        done += 1
+        for exchange in sandbox.ask_again(_next_requests(in_step, done)):
+            candidates = [one for one in candidates if one.reply_hash(done) == exchange.reply_hash]
+            in_step = [one for one in in_step if exchange in one.transcript[done : done + 1]]
+            done += 1
+            if not in_step:
+                break
     return None, candidates
+
+
+def _next_requests(in_step: Sequence[Precedent], done: int) -> list[bytes]:
+    """Return the first precedent's next request, and as many more as all precedents have in common.
+
+    Sending them together saves a switch between the processes for each. But a later request can hint at the right reply
+    to an earlier one, so an instructor's tasks, whose solutions are secret, get one request at a time.
+    """
+    first, *others = in_step
+    requests = [first.transcript[done].request]
+    size_bytes = len(requests[0])
+    for position in range(done + 1, len(first.transcript) if first.beginning.task.is_ours else 0):
+        request = first.transcript[position].request
+        size_bytes += len(request)
+        if size_bytes > AHEAD_BYTES or any(one.request(position) != request for one in others):
+            break
+        requests.append(request)
+    return requests

@@ -24,6 +24,7 @@ In the answer's process:
     slicing.py           chooses the statements on which the answer depends
     running.py           runs these statements, as a notebook would
     obstacles.py         tells the answer's own errors from those of a damaged notebook
+    set_order.py         tells whether the answer can act differently in another process
     fingerprint.py       writes the answer in a form in which copies look equal
     confinement.py       gives up the process's rights, with linux.py, landlock.py and seccomp.py
 """

@@ -20,6 +20,7 @@ from raft_lab import HandlerError, course, kv
 from raft_lab.base.errors import failure_kind_of
 from raft_lab.course.declarations.graded import GRADED
 from raft_lab.course.exercises.allowed import not_allowed
+from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.our_answers import Borrowed, borrowing, kept_from, missing_from_raft
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
@@ -43,6 +44,7 @@ from raft_lab.tools.grading.sandbox.obstacles import (
     silent_obstacle,
 )
 from raft_lab.tools.grading.sandbox.running import run_answer, statements_of
+from raft_lab.tools.grading.sandbox.set_order import may_vary_by_process
 from raft_lab.tools.grading.sandbox.slicing import Statement
 from raft_lab.tools.grading.submissions.forms import Cell
 
@@ -136,10 +138,15 @@ class AnswerProcess(Answerer):
         predefined = self._predefined()
         if self.tasks[task].is_capstone:  # if a page lacks a name such as Entry, it must not get the engine's
             predefined = {name: predefined[name] for name in (self.tasks[task].called, "display")}
-        return self._load(lambda: run_answer(excerpt, self.statements, predefined), task, describe)
+        about_code = Description()
+        if describe and self.tasks[task].is_ours:  # an instructor's classes may have further sets
+            nodes = (statement.node for statement in self.statements)
+            is_a_server = isinstance(self.tasks[task].exercise, Exercise)
+            about_code["is_steady"] = not may_vary_by_process([*nodes, *ast.parse(excerpt.value).body], is_a_server)
+        return about_code | self._load(lambda: run_answer(excerpt, self.statements, predefined), task, describe)
 
     def _predefined(self) -> dict[str, Any]:
-        return _predefined_names() | {own.called: own.exercise for own in self.tasks.values() if not own.is_ours}
+        return predefined_names() | {own.called: own.exercise for own in self.tasks.values() if not own.is_ours}
 
     def do_load_recorded(self, program: str, task: str, describe: bool) -> Description:
         """Run a program that a check has recorded. The other arguments are those of `do_load`."""
@@ -190,7 +197,8 @@ def _switch_off_checks(tasks: Iterable[Task]) -> None:
         vars(task.exercise)["check"] = lambda *_, **__: Verdict(False, "")  # nobody reads this verdict
 
 
-def _predefined_names() -> dict[str, Any]:
+@functools.cache
+def predefined_names() -> dict[str, Any]:
     """Return the names that an answer may use even if the cell that imports them was deleted."""
     names: dict[str, Any] = {"replace": dataclasses.replace, "display": lambda *_, **__: None}
     for module in (kv, course, raft_lab):

@@ -9,6 +9,7 @@ import hashlib
 import pickle
 import sys
 import time
+from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager
 from types import SimpleNamespace
 from typing import Any, NamedTuple
@@ -23,6 +24,7 @@ from raft_lab.tools.programs.processes.machine import MachineFault, refuse_short
 
 SILENCE_S = 60.0  # how long to wait for a reply; this is a safety net, since instructions are counted first
 LARGEST = 16 << 20  # the most bytes in one reply
+AHEAD_BYTES = 4096  # fits into any system's socket, so sending never waits for a process that is itself sending
 
 LOST = "something else ended the process in which an answer ran. If this machine is short of memory, use fewer workers"
 ENDED_ITSELF = "It ended its own process or its connection to the grader, for example with os._exit."
@@ -87,40 +89,47 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
         self._requests.clear_memo()
         self.transcript = []
 
-    def ask_again(self, request: bytes) -> Exchange:
-        """Send the next request of another sandbox's transcript. After that, `ask` cannot be used."""
-        self._reply_to(request)
-        return self.transcript[-1]
+    def ask_again(self, requests: Sequence[bytes]) -> Iterator[Exchange]:
+        """Send the next requests of another sandbox's transcript at once, and read each reply only when it is wanted.
+
+        After that, `ask` cannot be used. Several requests may have `AHEAD_BYTES` in all.
+        """
+        unsent = b"".join(requests)
+        for request in requests:
+            yield Exchange(request, hashlib.sha256(self._reply_to(unsent)).digest())
+            unsent = b""
 
     def exchange(self, request: tuple[Any, ...]) -> Any:
         try:
             self._requests.dump(request)
             pickled = bytes(self._unsent)
             self._unsent.clear()
-            return encoding.loads(self._reply_to(pickled))
+            reply = self._reply_to(pickled)
+            self.transcript.append(Exchange(pickled, hashlib.sha256(reply).digest()))
+            return encoding.loads(reply)
         except (ValueError, RecursionError) as error:
             raise self._no_answer(str(error)) from None
 
-    def _reply_to(self, request: bytes) -> bytes:
+    def _reply_to(self, requests: bytes) -> bytes:
+        """Send these bytes, if there are any, and return the next reply."""
         if self.trouble:
             raise Ended(*self.trouble)
         deadline = time.monotonic() + self.silence_s
         try:
             if not self._is_confined:
                 self._wait_until_confined(deadline)
-            self.line.settimeout(self.silence_s)
-            self.line.sendall(request)
+            if requests:
+                self.line.settimeout(self.silence_s)
+                self.line.sendall(requests)
             [size] = REPLY_LENGTH.unpack(self._receive(REPLY_LENGTH.size, deadline))
             if size > LARGEST:
                 raise self._no_answer("more than an answer can be")
-            reply = self._receive(size, deadline)
+            return self._receive(size, deadline)
         except TimeoutError:
             why = f"It takes too long: it did not reply for {self.silence_s:g} s."
             raise self.give_up(why, FailureKind.TIMED_OUT) from None
         except (EOFError, OSError):
             raise self.give_up(_HUNG_UP) from None
-        self.transcript.append(Exchange(request, hashlib.sha256(reply).digest()))
-        return reply
 
     def _wait_until_confined(self, deadline: float) -> None:
         [size] = REPLY_LENGTH.unpack(self._receive(REPLY_LENGTH.size, deadline))

@@ -24,7 +24,7 @@ from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.proxies.protocol import REPLY_LENGTH
 from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.tools.grading.sandbox import confinement
-from raft_lab.tools.grading.sandbox.answer_process import AnswerProcess
+from raft_lab.tools.grading.sandbox.answer_process import AnswerProcess, predefined_names
 from raft_lab.tools.grading.sandbox.fork_server import BEGIN, HUNG_UP, JUDGES, MAX_MESSAGE_BYTES, READY
 from raft_lab.tools.grading.sandbox.old_imports import add_old_paths
 
@@ -77,6 +77,7 @@ def _load_everything(judges: bool) -> None:
     for name in dir(raft_lab):  # such as `replay`, which a notebook may import in the same line as `Server`
         getattr(raft_lab, name)
     add_old_paths()
+    predefined_names()  # fills a cache
     if judges:
         for kind in KINDS:
             small_situations(kind)  # fills a cache; the purity check runs answers in these situations
