@@ -16,11 +16,11 @@ KEEPS_NOTHING = (
 )
 AT_THE_START = (
     f"{KEEPS_NOTHING} "
-    "Press **Download** in the toolbar before each break; it works even if the connection is lost. "
+    "Press **Download my work** in the toolbar before each break. That file has your progress in all lessons. "
     "To continue later, close this notebook, drag that file into the list of files, and open it."
 )
-AT_A_BREAK = "**If you stop here,** press **Download** in the toolbar. Binder does not keep your work."
-AT_THE_END = "**Before you leave,** press **Download** in the toolbar. Binder does not keep your work."
+AT_A_BREAK = "**If you stop here,** press **Download my work** in the toolbar. Binder does not keep your work."
+AT_THE_END = "**Before you leave,** press **Download my work** in the toolbar. Binder does not keep your work."
 TOUR = "00-start-here.ipynb"  # it has no graded work, and a visitor should see the shop first
 
 

@@ -348,9 +348,22 @@ def _overview(plan: Plan) -> Iterator[str]:
 
 def _what_to_give(plan: Plan) -> str:
     sentence = f"Give students the folder {plan.folder / 'students'}{os.sep}."
+    if not (plan.settings.quiz or plan.settings.program):
+        sentence += " They put all homework into one course folder, where their Raft grows."
+        sentence += _about_notebooks_given_before(plan.folder)
     if plan.settings.seed:
         return f"{sentence} Keep the rest private: it has your secret seed."
     return f"{sentence} Keep the rest private. The seed 0 is public: students' own checks try the same cases."
+
+
+def _about_notebooks_given_before(folder: Path) -> str:
+    """Name the notebooks that an assignment beside this one has, too. Unpacking them would replace students' work."""
+    folder = folder.resolve()
+    own = {file.name for file in folder.glob("students/*.ipynb")}
+    earlier = (file for file in folder.parent.glob("*/students/*.ipynb") if file.parents[1] != folder)
+    if clash := next((file for file in sorted(earlier) if file.name in own), None):
+        return f" But {clash.parents[1].name} has a {clash.name}, too. Students must rename that one first."
+    return ""
 
 
 def _next_steps(plan: Plan) -> Iterator[str]:

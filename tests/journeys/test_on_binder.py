@@ -36,7 +36,7 @@ OFFER = "Compare with our answer"
 
 def download(visit, file):
     with visit.page.expect_download() as downloading:
-        visit.page.locator(".jp-NotebookPanel-toolbar:visible").get_by_text("Download", exact=True).click()
+        visit.page.locator(".jp-NotebookPanel-toolbar:visible").get_by_text("Download my work").click()
     downloading.value.save_as(file)
     return file
 
@@ -147,6 +147,10 @@ def test_ticks_come_back_with_an_upload(browser, image, tmp_path):
     with image.launch() as jupyter, visiting(browser, jupyter) as visit:
         visit.expect_in_front("lessons/00-start-here.ipynb")
         expect(visit.page.locator(".jp-Cell").first).to_contain_text("Ada sells concert seats")
+        visit.open("lessons/07-kubernetes.ipynb")
+        visit.solve("may-write")
+        visit.await_autosave()
+        close_notebooks(visit.page)
         visit.open("lessons/01-leader-election.ipynb")
         visit.solve("up-to-date")
         expect(visit.page.get_by_text(OFFER)).to_have_count(1)
@@ -164,6 +168,10 @@ def test_ticks_come_back_with_an_upload(browser, image, tmp_path):
         visit.run_cell("l1-map")
         expect(visit.cell("l1-map")).to_contain_text("Lesson 01: 2 of 19 points")
         expect(visit.page.get_by_text("Jupyter news")).to_have_count(0)
+        assert (image.home / "lessons/my_raft/ticks/lesson_07_may_write.py").exists()
+
+        visit.page.set_viewport_size({"width": 390, "height": 844})
+        expect(visit.page.locator(".raft-lab-download:visible")).to_be_in_viewport(ratio=1)
 
 
 @pytest.mark.nightly
@@ -209,7 +217,7 @@ def test_each_lesson_reminds_students_to_download_it_and_is_otherwise_the_same(b
         json.loads((folder / f"{name}.ipynb").read_text(encoding="utf-8"))["cells"]
         for folder in (LESSONS, built.folder / "as built" / "lessons")
     )
-    notes = [cell for cell in on_binder if "**Download**" in "".join(cell["source"])]
+    notes = [cell for cell in on_binder if "**Download my work**" in "".join(cell["source"])]
     breaks = [cell for cell in original if cell["id"].endswith(("-break", "-part-1-map"))]
 
     assert [cell for cell in on_binder if cell not in notes] == original

@@ -79,6 +79,39 @@ def test_another_browser_gets_the_code_the_points_the_ticks_and_the_guesses(open
     assert "nothing that this browser lacks" in load(away, file.read_bytes(), "again.ipynb")
 
 
+def test_one_download_brings_the_work_of_all_lessons_into_any_lesson(open_page, page, notebook, tmp_path):
+    notebook["cells"][0]["metadata"]["raft_lab_files"] = {"my_raft/ticks/lesson_07_may_write.py": "answer = max"}
+    load(page, with_answer(notebook, "my fence", recorded(1)))
+    page.goto(page.url.replace(LESSON, "12-sell-seat-14-twice"))
+    page.get_by_label("Your written answer 1 of 2").fill("Two majorities share a server.")
+    file = download(page, tmp_path, "ada")
+
+    away = open_page(f"{LESSON}.html")
+    load(away, file.read_bytes())
+    assert stored(away) == stored(page)
+    expect(Bench(away, FENCE.cell).field).to_have_value("my fence")
+
+
+def test_a_conflict_shows_the_lines_that_differ_and_says_which_version_is_in_use(page, notebook):
+    above = "".join(f"# hint {number}\n" for number in range(30))
+    Bench(page, FENCE.cell).field.fill(f"{above}mine\nsame\nend")
+    assert "has kept its own" in load(page, with_answer(notebook, f"{above}theirs\nsame\nend"))
+    assert page.locator("#my-work .conflicts pre").inner_text() == "…\n# hint 29\ntheirs\nsame\n…"
+
+    page.get_by_role("button", name="Use this version").click()
+    expect(page.locator("#my-work .loaded")).not_to_contain_text("has kept its own")
+
+
+def test_bringing_back_an_answer_can_be_undone(page, notebook):
+    load(page, with_answer(notebook, "passed", recorded(1)))
+    field = Bench(page, FENCE.cell).field
+    field.fill("newer")
+    page.get_by_role("button", name="Bring it back").click()
+    expect(field).to_have_value("passed")
+    page.get_by_role("button", name="Undo", exact=True).click()
+    expect(field).to_have_value("newer")
+
+
 def test_a_written_answer_comes_along_but_no_placeholder(open_page, server, tmp_path):
     server.refused.append("python/")
     home, away = (open_page("12-sell-seat-14-twice.html") for _ in range(2))

@@ -12,6 +12,7 @@ Keeping it
     text/           puts the text of an answer into its section, and runs none of the student's code
     program.py      runs a text
     keeping.py      brings each answer that has passed into the file, and loses no edit
+      other_folders.py  offers to bring in the Raft of earlier homework
     lending.py      gives an answer the helpers that it uses from other tasks
     passing.py      what a verdict says about that
       excerpts.py   parts of the file as HTML, also for the last scene

@@ -21,12 +21,14 @@ from raft_lab.base.files import Unreadable, read_whole, write_whole
 from raft_lab.course.folders import folder_of
 from raft_lab.course.own_raft import program
 from raft_lab.course.own_raft.layers import FILE, Layers, hidden_by_layers
+from raft_lab.course.own_raft.other_folders import ThisFolder, offer_after_the_cell
 from raft_lab.course.own_raft.sections import SECTIONS, Section
 from raft_lab.course.own_raft.store import KVServer
 from raft_lab.course.own_raft.text import layout
 from raft_lab.course.own_raft.text.joining import Joined, joined, with_ours
 from raft_lab.course.own_raft.text.layout import BrokenFile, CannotJoin
 from raft_lab.course.progress import answers, folder, saving
+from raft_lab.course.progress.carrying import Files
 from raft_lab.course.progress.outline import Item
 from raft_lab.course.records.old_paths import with_new_paths
 from raft_lab.guard.printing import silence
@@ -93,14 +95,52 @@ def own_file(just_passed: Section | None = None) -> OwnFile:
     Raises:
         BrokenFile: the file cannot be read.
     """
+    my_raft = None if IN_BROWSER else folder.my_raft("")
+    downloads = answers.restore_downloads(my_raft) if my_raft else []
     with _editing() as file:
+        for files in downloads[:1]:
+            _adopt(file, files)
         for section in SECTIONS:
             _bring_in(file, section, section == just_passed)
+    if my_raft:
+        offer_after_the_cell(ThisFolder(my_raft, [item_of(section) for section in SECTIONS], take_over))
     if file.path and file.notes and not on_a_page():
         from raft_lab.course.own_raft.companions import write_companions  # only a new answer needs a picture
 
         write_companions(file.path.parent, file.text)
     return file
+
+
+def take_over(files: Files) -> str:
+    """Take the program from the files of another folder. If this one stays in use, return a sentence that says so."""
+    with _editing() as file:
+        return _adopt(file, files)
+
+
+def _adopt(file: OwnFile, files: Files) -> str:
+    """Use another computer's or folder's program, with its edits, unless this one has edits of its own.
+
+    Its copy among the earlier versions also says that it has been here, so an old download never comes back.
+    """
+    text = files.get(f"{folder.NAME}/{FILE}")
+    if not (text and file.path):
+        return ""
+    name = f"{EARLIER}/{file.path.stem}_from_{_hash(text)}.py"
+    if (file.path.parent / name).exists():
+        return ""
+    try:
+        (file.path.parent / EARLIER).mkdir(exist_ok=True)
+        write_whole(file.path.parent / name, text)
+    except (OSError, TraceError):  # its answers still join this file
+        return ""
+    rebuilt = OwnFile(layout.blank(), {})
+    for section in SECTIONS:
+        if section.task in file.ledger:
+            _bring_in(rebuilt, section, has_just_passed=False)
+    if file.text not in (text, rebuilt.text):
+        return f"You have edited {FILE} here, so it stays. The other one is in {folder.NAME}/{name}."
+    file.text, file.ledger = text, _ledger_in(files.get(f"{folder.NAME}/{LEDGER}", ""))
+    return ""
 
 
 def borrow_for(section: Section) -> OwnFile:
@@ -244,10 +284,16 @@ def _read(path: Path) -> OwnFile:
 
 
 def _ledger_beside(path: Path) -> dict[str, list[str]]:
+    with contextlib.suppress(OSError, Unreadable):
+        return _ledger_in(read_whole(path.parent / LEDGER))
+    return {}
+
+
+def _ledger_in(text: str) -> dict[str, list[str]]:
     """Return the ledger, or an empty one if it is damaged. Then no section is replaced without a copy."""
     content: Any = None
-    with contextlib.suppress(OSError, Unreadable, ValueError, RecursionError):
-        content = json.loads(read_whole(path.parent / LEDGER))
+    with contextlib.suppress(ValueError, RecursionError):
+        content = json.loads(text)
     match content:
         case {"format": 1, "sections": dict(sections)}:
             return {task: hashes for task, hashes in sections.items() if isinstance(hashes, list) and len(hashes) == 2}

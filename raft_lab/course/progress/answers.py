@@ -22,7 +22,7 @@ from raft_lab.course.exercises.allowed import RECORDED
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.missing_cells import EarlierCellNeeded
-from raft_lab.course.progress import folder, notebooks, outline, places, saving
+from raft_lab.course.progress import carrying, folder, notebooks, outline, places, saving
 from raft_lab.course.progress.outline import Item
 from raft_lab.course.progress.saving import Achievement, Unusable
 from raft_lab.course.records.old_paths import with_new_paths
@@ -43,6 +43,9 @@ class Memory:
         own_file: the text of `my_raft.py` and its ledger, if no folder is kept; see `own_raft/keeping.py`.
         loans: the helpers that answers have got from that file; see `own_raft/lending.py`.
         lender: the text of that file, if the latest answer has got helpers from it.
+        restored: the downloads whose ticks are in `my_raft`, each with the time of its last change.
+        other_folders: the student's other folders `my_raft`, or None before the search.
+        is_offering: whether the running cell will end with the offer to bring those in.
     """
 
     def __init__(self) -> None:
@@ -61,6 +64,9 @@ class Memory:
         self.own_file: tuple[str, dict[str, list[str]]] | None = None
         self.loans: list[Any] = []
         self.lender = ""
+        self.restored: set[tuple[Path, int]] = set()
+        self.other_folders: list[Path] | None = None
+        self.is_offering = False
 
 
 memory = Memory()
@@ -128,6 +134,7 @@ def way_towards(goal: Item) -> set[str]:
     prefix = goal.part("").key
     keys = {key for key in memory.achievements if key.startswith(prefix)}
     if my_raft := folder.my_raft(goal.notebook):
+        restore_downloads(my_raft)
         saved = saving.ticks_beginning(my_raft, prefix)
         noted = {key for notebook in folder.copies_of_lesson(goal.notebook) for key in notebooks.ticks_in(notebook)}
         for key in noted - saved - keys:
@@ -156,6 +163,8 @@ def achieved(item: Item) -> Achievement | Unusable | None:
     my_raft = folder.my_raft(item.notebook)
     if my_raft is None:
         return None
+    if saving.load(my_raft, item.key) is None:
+        restore_downloads(my_raft)
     saved = saving.load(my_raft, item.key)
     # A file with code may have been edited on purpose, so only a damaged tick is restored.
     is_damaged_tick = saved is Unusable.CHANGED and is_puzzle(item)
@@ -168,6 +177,17 @@ def achieved(item: Item) -> Achievement | Unusable | None:
                 saving.save(my_raft, achievement)
             return achievement
     return saved
+
+
+def restore_downloads(my_raft: Path) -> list[carrying.Files]:
+    """Add the ticks of the downloads that lie among the notebooks. Return the files of each, the newest first."""
+    downloads = carrying.downloads_beside(my_raft)
+    for file, files in downloads.items():
+        if (edition := (file, carrying.modified_at(file))) not in memory.restored:
+            memory.restored.add(edition)
+            with contextlib.suppress(TraceError):  # the download still has them
+                carrying.add_ticks(my_raft, files)
+    return list(downloads.values())
 
 
 def _achieved_in(notebook: Path, item: Item) -> Achievement | None:

@@ -12,6 +12,7 @@ from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.course.copies.notebook_files import DamagedNotebook, saved_text, versions_in
 from raft_lab.course.exercises.record import Record, records_in
 from raft_lab.course.progress import outline
+from raft_lab.course.progress.saving import MAX_FILE_BYTES
 
 _SAVED_WIDGETS = "application/vnd.jupyter.widget-state+json"
 _HEADING = re.compile(r"^#{2,4} +(.+)$", re.MULTILINE)
@@ -46,6 +47,7 @@ def heading_in(file: Path, sought: re.Pattern[str]) -> str:
 class _Progress(NamedTuple):
     records: dict[str, Record]
     ticks: set[str]
+    files: dict[str, str]
 
 
 def recorded_in(file: Path) -> dict[str, Record]:
@@ -58,12 +60,17 @@ def ticks_in(file: Path) -> set[str]:
     return _progress_in(file).ticks
 
 
+def files_in(file: Path) -> dict[str, str]:
+    """Return the texts of the files of `my_raft` that a download has, by their paths; see `carrying.py`."""
+    return _progress_in(file).files
+
+
 def _progress_in(file: Path) -> _Progress:
     try:
         status = file.stat()
         return _read_progress(file, (status.st_mtime_ns, status.st_size))
     except _DAMAGED:
-        return _Progress({}, set())
+        return _Progress({}, set(), {})
 
 
 @functools.lru_cache(maxsize=128)
@@ -71,7 +78,17 @@ def _read_progress(file: Path, _version: tuple[int, int]) -> _Progress:
     notebook = json.loads(saved_text(file))
     outputs = [json.dumps(cell.get("outputs"), ensure_ascii=False) for cell in notebook["cells"]]
     passed = [record for output in outputs for record in records_in(output) if _has_passed(record, output)]
-    return _Progress({record.task: record for record in passed}, ticks_of(notebook))
+    return _Progress({record.task: record for record in passed}, ticks_of(notebook), _files_of(notebook))
+
+
+def _files_of(notebook: Any) -> dict[str, str]:
+    """The site puts them into the metadata of a cell, and JupyterLab into that of the notebook."""
+    files: dict[str, str] = {}
+    for part in (*notebook["cells"], notebook):
+        with contextlib.suppress(*_DAMAGED):
+            given = part["metadata"]["raft_lab_files"].items()
+            files |= {path: text for path, text in given if isinstance(text, str) and len(text) <= MAX_FILE_BYTES}
+    return files
 
 
 def ticks_of(notebook: Any, *, even_if_cleared: bool = False) -> set[str]:

@@ -26,7 +26,7 @@ _STAMP = (
     "# raft_lab answer, format {format}, checksum {checksum}. If you edit this file, it no longer counts as passed."
 )
 _STAMPED = re.compile(r"# raft_lab answer, format (?P<format>\d{1,6})\b(?:, checksum (?P<checksum>\w+))?")
-_MAX_FILE_BYTES = 2**20  # a recorded answer has at most 100,000 characters
+MAX_FILE_BYTES = 2**20  # a recorded answer has at most 100,000 characters
 
 
 class Achievement(Value):
@@ -124,7 +124,7 @@ def _as_json(achievement: Achievement) -> str:
 
 def _read(file: Path, key: str) -> Achievement | Unusable | None:
     try:
-        if file.stat().st_size > _MAX_FILE_BYTES:
+        if file.stat().st_size > MAX_FILE_BYTES:
             return Unusable.CHANGED
         text = read_whole(file)
     except OSError:

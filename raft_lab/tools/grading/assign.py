@@ -52,6 +52,15 @@ from raft_lab.tools.grading.written.questions import with_questions
 
 _HIDDEN_SEED = re.compile(r'# BEGIN HIDDEN TESTS\\n[\s",]*seed = (\d+)')  # as it is written below, in JSON
 PAGE_ON_PROGRAMS = "manual/write-your-own-raft.md"
+WHERE_TO_UNPACK = "where-to-unpack.md"
+_ONE_FOLDER = """\
+# Keep all homework in one folder
+
+Put these files into the folder that has your earlier homework for this course, if there is one. Your Raft grows there,
+in `my_raft`, and each lesson runs what you have written before.
+
+A handout never contains `my_raft`. If your folder already has a notebook of the same name, keep yours.
+"""
 CONFIG = """\
 # Made by `raft-lab assign`. See https://nbgrader.readthedocs.io
 c = get_config()
@@ -142,6 +151,7 @@ def assign(
     with kept_private(out):
         for path, text in texts.items():
             _write_if_missing(path, text)
+        _write_if_missing(out / "students" / WHERE_TO_UNPACK, _ONE_FOLDER)
         if not part:
             _write_if_missing(out / "nbgrader_config.py", CONFIG)
     add_editor_settings(out / "students")

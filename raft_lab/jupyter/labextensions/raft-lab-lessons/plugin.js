@@ -10,19 +10,31 @@
  *     notice.js           says that a lesson has a new version, or is not trusted
  *     talk.js             lets a lecturer show the code that readers are asked to change
  *     editing.js          puts the cursor into the line that a workbench names, in any notebook
+ *     download.js         downloads a notebook with all progress, on Binder
  *     own_file.js         opens my_raft.py at a section or a line
  *
  * Otherwise, it leaves other notebooks alone. It sends no code to a kernel before the reader runs a cell.
  */
 
-import { importWhatIsMissing, noteBatch, runWhatIsMissing } from "./any_cell_first.js";
+import {
+  importWhatIsMissing,
+  noteBatch,
+  runWhatIsMissing,
+} from "./any_cell_first.js";
+import { addDownloadButton } from "./download.js";
 import { editLine } from "./editing.js";
 import { cellAround, isLesson } from "./lesson.js";
 import { noticesOfServer, showNotices } from "./notice.js";
 import { followLink, openOwnFile } from "./own_file.js";
 import { addFilesButton, arrangeForPhone, followPhone } from "./phone.js";
 import { keepPlace, noteLink, notePlace } from "./place.js";
-import { guardAgainstOverwriting, saveIfChanged, saveOneAtATime, saveSuccess, showsSuccess } from "./saving.js";
+import {
+  guardAgainstOverwriting,
+  saveIfChanged,
+  saveOneAtATime,
+  saveSuccess,
+  showsSuccess,
+} from "./saving.js";
 import { describeStills, trustStills, wakeOnClick } from "./stills.js";
 import { noteCodeForTalk } from "./talk.js";
 
@@ -37,7 +49,9 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
 
   async function onOpened(panel, app) {
     await panel.context.ready;
-    if (panel.isDisposed || !isLesson(panel.content)) return;
+    if (panel.isDisposed) return;
+    addDownloadButton(panel, Widget, app);
+    if (!isLesson(panel.content)) return;
     panel.content.node.toggleAttribute("data-raft-lab-lesson", true);
     addFilesButton(panel, Widget, app);
     arrangeForPhone(app);
@@ -54,18 +68,27 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
   function activate(app, notebooks) {
     const { commands } = app;
     const href = new URL("lesson.css", import.meta.url);
-    document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href }));
+    document.head.append(
+      Object.assign(document.createElement("link"), {
+        rel: "stylesheet",
+        href,
+      }),
+    );
     /** Return a listener for a signal about a cell, which passes on only the code cells of lessons. */
     const inLessons = (listener) => (_sender, { notebook, cell, error }) => {
       const panel = notebooks.find(({ content }) => content === notebook);
-      if (panel && cell.model?.type === "code" && isLesson(notebook)) listener(panel, cell, error);
+      if (panel && cell.model?.type === "code" && isLesson(notebook)) {
+        listener(panel, cell, error);
+      }
     };
     NotebookActions.executionScheduled.connect(inLessons(importWhatIsMissing));
     NotebookActions.executionScheduled.connect(inLessons(noteBatch));
     NotebookActions.executionScheduled.connect(inLessons(notePlace));
     NotebookActions.executionScheduled.connect(inLessons(markAsRunLast));
     NotebookActions.executed.connect(
-      inLessons((panel, cell, error) => runWhatIsMissing(panel, cell, error, run)),
+      inLessons((panel, cell, error) =>
+        runWhatIsMissing(panel, cell, error, run)
+      ),
     );
     NotebookActions.executed.connect(
       inLessons((panel, cell) => showsSuccess(cell) && saveSuccess(panel, app)),
@@ -90,34 +113,58 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
     followPhone(app);
     notebooks.forEach((panel) => onOpened(panel, app));
     notebooks.widgetAdded.connect((_sender, panel) => onOpened(panel, app));
-    if (noticesOfServer()) addEventListener("blur", () => notebooks.forEach(saveIfChanged));
-    addEventListener("keydown", (event) => leaveLab(notebooks.currentWidget?.content, event), { capture: true });
-    addEventListener("keydown", (event) => ignoreDigit(notebooks.currentWidget?.content, event), { capture: true });
+    if (noticesOfServer()) {
+      addEventListener("blur", () => notebooks.forEach(saveIfChanged));
+    }
+    addEventListener(
+      "keydown",
+      (event) => leaveLab(notebooks.currentWidget?.content, event),
+      { capture: true },
+    );
+    addEventListener(
+      "keydown",
+      (event) => ignoreDigit(notebooks.currentWidget?.content, event),
+      { capture: true },
+    );
   }
 
-  return { id: "raft-lab-lessons:plugin", autoStart: true, requires: [INotebookTracker], activate };
+  return {
+    id: "raft-lab-lessons:plugin",
+    autoStart: true,
+    requires: [INotebookTracker],
+    activate,
+  };
 }
 
 /** Tell `view/static/frame/in_view.js` which cell has run last. That script only arrives with the first lab. */
 function markAsRunLast({ content: notebook }, cell) {
-  for (const other of notebook.widgets) other.node.toggleAttribute("data-raft-lab-ran-last", other === cell);
+  for (const other of notebook.widgets) {
+    other.node.toggleAttribute("data-raft-lab-ran-last", other === cell);
+  }
 }
 
 /** Let Shift+Enter inside a lab go on to the next cell. JupyterLab would run the lab again, and erase its result. */
 function leaveLab(notebook, event) {
-  const isShiftEnter = event.key === "Enter" && event.shiftKey && !(event.ctrlKey || event.metaKey || event.altKey);
-  if (!isShiftEnter || !event.target.closest?.(".jp-Notebook .raft-lab") || event.target.matches(TEXT_FIELDS)) return;
+  const isShiftEnter = event.key === "Enter" && event.shiftKey &&
+    !(event.ctrlKey || event.metaKey || event.altKey);
+  if (
+    !isShiftEnter || !event.target.closest?.(".jp-Notebook .raft-lab") ||
+    event.target.matches(TEXT_FIELDS)
+  ) return;
   event.preventDefault();
   event.stopImmediatePropagation();
   notebook.deselectAll();
-  notebook.activeCellIndex = notebook.widgets.indexOf(cellAround(event.target, notebook)) + 1;
+  notebook.activeCellIndex =
+    notebook.widgets.indexOf(cellAround(event.target, notebook)) + 1;
   notebook.activeCell.node.focus({ preventScroll: true });
   notebook.scrollToItem(notebook.activeCellIndex).catch(() => {}); // other scrolling can cancel this
 }
 
 /** Keep a digit from turning a lesson's cell into a heading. A shift shows digits even in its still picture. */
 function ignoreDigit(notebook, event) {
-  const isOnCell = event.target.matches?.(".jp-Cell") && notebook?.node.contains(event.target);
-  const isDigit = /^[1-9]$/.test(event.key) && !(event.ctrlKey || event.metaKey || event.altKey);
+  const isOnCell = event.target.matches?.(".jp-Cell") &&
+    notebook?.node.contains(event.target);
+  const isDigit = /^[1-9]$/.test(event.key) &&
+    !(event.ctrlKey || event.metaKey || event.altKey);
   if (isOnCell && isDigit && isLesson(notebook)) event.stopPropagation();
 }

@@ -1,10 +1,12 @@
-/** Put the reader's ticks and guesses into a download. A page has no saved widgets, which keep them in JupyterLab. */
+/** Put the reader's progress in all lessons into a download, so that one file brings it back. */
 
 import { readItems, savedFiles } from "./store.js";
 
 const INTRODUCTION = `## Your progress on the site
 
-This cell keeps your ticks, and how far you are in each practice. Run the cell of a practice to go on with it.`;
+This cell keeps your ticks and answers in all lessons, and how far you are in each practice. Run the cell of a practice to go on with it.`;
+/** The items that a download keeps of every lesson. Python makes the results again. */
+const KINDS = /** @type {const} */ (["draft", "earned", "guess"]);
 const TICK_FILE = /^my_raft\/ticks\/(\w+)\.json$/;
 
 /**
@@ -14,20 +16,31 @@ const TICK_FILE = /^my_raft\/ticks\/(\w+)\.json$/;
  * @param {string} lesson
  */
 export function withProgress(notebook, lesson) {
-  const ticks = Object.keys(savedFiles()).flatMap((path) => TICK_FILE.exec(path)?.[1] ?? []);
+  const ticks = Object.keys(savedFiles()).flatMap((path) =>
+    TICK_FILE.exec(path)?.[1] ?? []
+  );
   const guesses = guessesIn(notebook, lesson);
-  const isNeeded = (/** @type {string} */ path) =>
-    TICK_FILE.test(path) || path.includes(`/lesson_${lesson.slice(0, 2)}_`);
-  const files = Object.entries(savedFiles()).filter(([path]) => isNeeded(path)); // but no code of other lessons
-  if (files.length + guesses.length === 0) return notebook;
-  const chosen = [...readItems("guess", `${lesson} `)].map(([name, guess]) => [name, guess.chosen]);
+  const work = Object.fromEntries(
+    KINDS.map((kind) => [kind, Object.fromEntries(readItems(kind))]),
+  );
+  const ofOtherLessons = KINDS.flatMap((kind) => Object.keys(work[kind]))
+    .filter((name) => !name.startsWith(lesson));
+  if (
+    Object.keys(savedFiles()).length + guesses.length +
+        ofOtherLessons.length === 0
+  ) return notebook;
   const metadata = {
     raft_lab_ticks: ticks,
-    raft_lab_files: Object.fromEntries(files),
-    raft_lab_guesses: Object.fromEntries(chosen),
+    raft_lab_files: savedFiles(),
+    raft_lab_work: work,
   };
-  const source = [INTRODUCTION, ...guesses.length ? ["Your guesses:", guesses.join("\n")] : []].join("\n\n");
-  const id = notebook.nbformat_minor >= 5 ? `your-progress-${notebook.cells.length}` : undefined;
+  const source = [
+    INTRODUCTION,
+    ...guesses.length ? ["Your guesses:", guesses.join("\n")] : [],
+  ].join("\n\n");
+  const id = notebook.nbformat_minor >= 5
+    ? `your-progress-${notebook.cells.length}`
+    : undefined;
   const cell = { cell_type: "markdown", id, source, metadata };
   return { ...notebook, cells: [...notebook.cells, cell] };
 }
@@ -41,8 +54,13 @@ export function withProgress(notebook, lesson) {
 function guessesIn({ cells }, lesson) {
   let heading = lesson;
   return cells.flatMap((/** @type {any} */ { cell_type, id, source }) => {
-    if (cell_type === "markdown") heading = [source].flat().join("").match(/(?<=^#+ ).+/gm)?.at(-1) ?? heading;
+    if (cell_type === "markdown") {
+      heading = [source].flat().join("").match(/(?<=^#+ ).+/gm)?.at(-1) ??
+        heading;
+    }
     const guesses = [...readItems("guess", `${lesson} ${id} `).values()];
-    return guesses.map(({ chosen }) => `- **${heading}:** ${chosen.join("; ").replace(/[\\`*_[<&$]/g, "\\$&")}`);
+    return guesses.map(({ chosen }) =>
+      `- **${heading}:** ${chosen.join("; ").replace(/[\\`*_[<&$]/g, "\\$&")}`
+    );
   });
 }
