@@ -7,9 +7,9 @@ from html import escape
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from raft_lab.base.assigned import comes_from_assign
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.showing import NO_FORMULAS
-from raft_lab.course.copies.assigned import comes_from_assign
 from raft_lab.course.copies.notebook_files import DamagedNotebook, versions_in
 from raft_lab.course.progress import answers, carrying, folder, saving
 from raft_lab.course.progress.answers import memory
