@@ -16,7 +16,9 @@ KEEPS_NOTHING = (
 )
 AT_THE_START = (
     f"{KEEPS_NOTHING} "
-    "Press **Download my work** in the toolbar before each break. That file has your progress in all lessons. "
+    "Press **Download my work** in the toolbar before each break. "
+    "That file has this notebook, and your progress in all lessons. "
+    "It does not have the other notebooks, so download each one that you must hand in. "
     "To continue later, close this notebook, drag that file into the list of files, and open it."
 )
 AT_A_BREAK = "**If you stop here,** press **Download my work** in the toolbar. Binder does not keep your work."

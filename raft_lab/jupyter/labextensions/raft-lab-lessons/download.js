@@ -37,8 +37,9 @@ export function addDownloadButton(
   );
   refresh();
   node.addEventListener("click", async () => {
+    // Labs write their progress into the notebook when a save starts, even if it then fails.
     await Promise.race([
-      refresh(),
+      Promise.allSettled([panel.context.save(), refresh()]),
       new Promise((resolve) => setTimeout(resolve, LONGEST_WAIT_MS)),
     ]);
     download(panel.context, known);
@@ -52,10 +53,12 @@ async function readFolder(contents, home, known) {
     const files = (await contents.get(home + folder)).content.filter((
       { name },
     ) => WANTED.test(name));
-    await Promise.all(
+    // A file that cannot be read must not keep the others out.
+    await Promise.allSettled(
       files.map(async ({ name, path, last_modified: changed }) => {
         if (known.get(`${folder}/${name}`)?.changed === changed) return;
         const { content: text } = await contents.get(path, {
+          content: true,
           type: "file",
           format: "text",
         });
@@ -70,8 +73,9 @@ function download({ model, path }, known) {
   const files = Object.fromEntries(
     [...known].map(([name, { text }]) => [name, text]),
   );
+  const uploaded = notebook.metadata.raft_lab_files;
   notebook.metadata.raft_lab_files = {
-    ...notebook.metadata.raft_lab_files,
+    ...(typeof uploaded === "object" ? uploaded : {}),
     ...files,
   };
   const text = JSON.stringify(notebook, null, 1) + "\n";
