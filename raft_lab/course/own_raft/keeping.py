@@ -118,7 +118,7 @@ def take_over(files: Files) -> str:
 
 
 def _adopt(file: OwnFile, files: Files) -> str:
-    """Use another computer's or folder's program, with its edits, unless this one has edits of its own.
+    """Use another computer's or folder's program, with its edits, unless this one has edits or that one is broken.
 
     Its copy among the earlier versions also says that it has been here, so an old download never comes back.
     """
@@ -133,6 +133,11 @@ def _adopt(file: OwnFile, files: Files) -> str:
         write_whole(file.path.parent / name, text)
     except (OSError, TraceError):  # its answers still join this file
         return ""
+    try:
+        with silence():
+            program.run(text := read_whole(file.path.parent / name)).defined("MyShop")
+    except (BrokenFile, Unreadable, MemoryError, RecursionError):  # the last two come from the parser
+        return f"The other {FILE} has a mistake, so this one stays. The other one is in {folder.NAME}/{name}."
     rebuilt = OwnFile(layout.blank(), {})
     for section in SECTIONS:
         if section.task in file.ledger:
@@ -237,7 +242,7 @@ def checked_join(text: str, section: Section, module: str) -> Joined:
 
 
 def _hash(text: str) -> str:
-    return hashlib.sha256(text.encode()).hexdigest()[:12]
+    return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()[:12]
 
 
 # The folder

@@ -42,6 +42,10 @@ class ThisFolder(NamedTuple):
         there = (item for item in self.items if isinstance(saving.load(other, item.key), saving.Achievement))
         return sum(item.notebook[:2] not in lessons and answers.achieved(item) is None for item in there)
 
+    def useful_among(self, others: list[Path]) -> list[Path]:
+        """Return the folders with answers that this one lacks. The one with the most comes first."""
+        return sorted(filter(self.lacks_from, others), key=self.lacks_from, reverse=True)[:_MAX_FOLDERS]
+
     def bring_in(self, other: Path) -> str:
         """Copy another folder's work, and say what has happened."""
         files = carrying.files_of(other)
@@ -49,7 +53,7 @@ class ThisFolder(NamedTuple):
             carrying.add_ticks(self.my_raft, files, without_lessons=self.lessons)
             remark = self.take_over(files)
         except RaftLabError as error:
-            return f"That has failed: {error}"
+            return f"Your answers could not be copied: {error}"
         return f"✓ Your answers are now in this folder, too. {remark} Run the cell again to use them."
 
 
@@ -57,7 +61,7 @@ def offer_after_the_cell(here: ThisFolder) -> None:
     """Show the offer below the running cell, if another folder has answers that this one lacks. This runs none."""
     if memory.other_folders is None:
         memory.other_folders = carrying.folders_near(here.my_raft) if _has_homework(here.my_raft.parent) else []
-    useful = [other for other in memory.other_folders if here.lacks_from(other)][:_MAX_FOLDERS]
+    useful = here.useful_among(memory.other_folders)
     if not useful or memory.is_offering:
         return
     shell = sys.modules["IPython"].get_ipython()
@@ -77,26 +81,33 @@ def offer(here: ThisFolder, others: list[Path]) -> Any:
     """Return a widget with the path of each folder, and a button that brings in its Raft."""
     import ipywidgets
 
-    news = ipywidgets.HTML(_html("Your earlier Raft is in another folder, so this one borrows our code in its place."))
+    news = ipywidgets.HTML(
+        _html(
+            "<b>Your earlier Raft is in another folder,</b> so this lesson uses our code in its place. "
+            "You can copy your answers here. Choose only a folder of your own, because the lesson will run its code."
+        )
+    )
 
     def row(other: Path) -> Any:
         words = f"<code>{escape(str(other))}</code> has {here.lacks_from(other)} of your answers."
         button = ipywidgets.Button(description="Bring it in", button_style="primary", tooltip=f"Copy from {other}")
+        button.layout.flex = "none"  # a long path would squeeze it
 
         def bring(_: object) -> None:
             news.value = _html(escape(here.bring_in(other)))
-            button.disabled = True
+            box.children = (news, *map(row, here.useful_among(others)))
 
         button.on_click(bring)
         return ipywidgets.HBox([button, ipywidgets.HTML(_html(words))])
 
     def decline(_: object) -> None:
         memory.other_folders = []
-        box.children = ()
+        box.layout.display = "none"
 
-    no = ipywidgets.Button(description="No, start afresh")
+    no = ipywidgets.Button(description="Not now")
     no.on_click(decline)
-    box = ipywidgets.VBox([news, *map(row, others), no])
+    frame = {"border": "1px solid #8888", "padding": "8px 12px", "margin": "8px 0"}
+    box = ipywidgets.VBox([news, *map(row, others), no], layout=frame)
     return box
 
 

@@ -1,6 +1,7 @@
 """A student's Raft follows them: from one homework's folder to the next, and in one download."""
 
 import json
+import os
 import shutil
 
 import pytest
@@ -77,6 +78,19 @@ class TestSeparateFolders:
         assert EDIT in text_in(second)
         assert "def may_write" in text_in(second)
 
+    def test_the_fullest_folder_comes_first_and_makes_the_others_needless(self, second, offers):
+        ada = second.parents[1]
+        with new_kernel(shutil.copytree(ada / "hw1/students", ada / "fuller")) as kernel:
+            solve(kernel, "tally")
+        os.utime(ada / "fuller/my_raft/ticks", (1, 1))
+        with new_kernel(second) as kernel:
+            solve(kernel, "may-write")
+            button, words = offers[0].children[1].children
+            assert "has 2 of your answers" in words.value
+            button.click()
+        [news] = offers[0].children
+        assert "✓" in news.value
+
     def test_a_student_can_start_afresh(self, second, offers):
         with new_kernel(second) as kernel:
             solve(kernel, "may-write")
@@ -146,3 +160,47 @@ def test_an_upload_can_add_only_progress(tmp_path):
     with new_kernel(tmp_path / "lessons"):
         course.course_map()
     assert list(tmp_path.rglob("*.py")) == []
+
+
+ANSWER = "my_raft/ticks/lesson_01_up_to_date.py"
+
+
+@pytest.mark.parametrize("text", ["def (", "x = 1", "1 / 0", "# \ud800", "\0", "-" * 100_000 + "1"], ids=range(6))
+def test_a_broken_program_is_kept_but_does_not_replace_this_one(first_homework, tmp_path, text):
+    upload(copy_lessons(tmp_path, "07"), carrying.files_of(first_homework / "my_raft") | {"my_raft/my_raft.py": text})
+    with new_kernel(tmp_path):
+        assert course.my_shop().written == ("log_is_up_to_date",)
+    assert len(list(tmp_path.glob("my_raft/earlier/*"))) == 1
+
+
+def test_a_damaged_answer_does_not_hide_an_intact_one(first_homework, tmp_path):
+    files = carrying.files_of(first_homework / "my_raft")
+    carrying.add_ticks(tmp_path, {ANSWER: files[ANSWER][:-20]})
+    carrying.add_ticks(tmp_path, files)
+    assert carrying.files_of(tmp_path)[ANSWER] == files[ANSWER]
+
+
+def test_an_old_download_that_is_uploaded_last_does_not_win(first_homework, tmp_path):
+    old = carrying.files_of(first_homework / "my_raft")
+    text = old["my_raft/my_raft.py"].replace(EDIT, "# a later edit")
+    upload(copy_lessons(tmp_path, "07"), old | {"my_raft/my_raft.py": text, "my_raft/ticks/lesson_02_x.json": "{}"})
+    os.utime(tmp_path / "07-kubernetes (1).ipynb", (1, 1))
+    upload(tmp_path, old, "01-leader-election.ipynb")
+    with new_kernel(tmp_path):
+        course.my_shop()
+    assert text_in(tmp_path) == text
+
+
+def test_a_download_with_absurdly_many_files_is_ignored(tmp_path):
+    upload(tmp_path, {f"my_raft/ticks/part_01_{number}.json": "" for number in range(50_000)})
+    assert carrying.downloads_beside(tmp_path / "my_raft") == {}
+
+
+@pytest.mark.skipif(os.name == "nt", reason="links need special rights")
+def test_the_search_follows_no_links_and_leaves_out_the_trash(tmp_path, monkeypatch):
+    for folder in ("ben/hw1/my_raft", "ada/hw1/my_raft", "ada/.Trash/hw1/my_raft", "ada/hw2", "ada/hw3"):
+        (tmp_path / folder).mkdir(parents=True)
+    for link, target in {"shared": "ben", "again": "ada/hw1", "hw3/my_raft": "ben/hw1/my_raft"}.items():
+        (tmp_path / "ada" / link).symlink_to(tmp_path / target)
+    monkeypatch.setenv("HOME", str(tmp_path / "ada"))
+    assert carrying.folders_near(tmp_path / "ada/hw2/my_raft") == [tmp_path.resolve() / "ada/hw1/my_raft"]
