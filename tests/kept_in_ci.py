@@ -32,6 +32,14 @@ SIDE_SUBJECTS = {
     "other browsers": SideSubject(
         ("browser/test_engines.py",), ("browser/test_engines.py::test_a_lecturer_clicks_and_drags_in_full_screen",)
     ),
+    "phones": SideSubject(
+        ("browser/test_phone.py", "view/test_lessons_on_a_phone.py"),
+        ("browser/test_phone.py::test_a_lesson_gets_the_width_of_a_phone_and_its_first_part_can_be_read",),
+    ),
+    "faults of a real etcd": SideSubject(
+        ("kv/test_failover.py", "kv/test_faults_against_etcd.py"),
+        ("kv/test_failover.py::test_the_next_member_is_asked_when_the_one_in_use_is_killed",),
+    ),
     "logs": SideSubject(
         ("replay/",), ("replay/test_etcd_variants.py::test_complete_logs_show_that_a_member_has_lost_data",)
     ),

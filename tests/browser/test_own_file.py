@@ -24,7 +24,7 @@ def await_cursor_in(page, words):
 def test_a_link_finds_its_section_after_it_has_moved_and_the_workbench_finds_its_line(open_notebook):
     notebook = open_notebook(solved(GRADED["tally"]), "", "")
     page = notebook.page
-    link = notebook.cell("cell-0").get_by_role("link", name="my_raft.py")
+    link = notebook.cell("cell-0").locator(".rl-verdict").get_by_role("link", name="my_raft.py")
 
     def return_to_the_notebook():
         page.locator(".lm-DockPanel-tabBar .lm-TabBar-tab", has_text=".ipynb").click()
@@ -35,7 +35,7 @@ def test_a_link_finds_its_section_after_it_has_moved_and_the_workbench_finds_its
     return_to_the_notebook()
     notebook.rewrite("cell-1", solved(GRADED["start-election"]))
     notebook.run_cell("cell-1")
-    notebook.cell("cell-0").get_by_role("link", name="my_raft.py").click()
+    notebook.cell("cell-0").locator(".rl-verdict").get_by_role("link", name="my_raft.py").click()
     await_cursor_in(page, "01 Count the votes")
     expect(page.locator(".jp-FileEditor")).to_contain_text("self.voted_for = self.id")
 

@@ -26,6 +26,7 @@ window.setTimeout = (then, ms, ...more) => {
 """JupyterLab looks for a widget every 100 ms for two seconds. Now it sleeps until the widget is there, and gives up."""
 
 
+@pytest.mark.nightly
 def test_labs_and_a_slider_reopen_from_a_small_file_in_the_format_of_ipywidgets(
     open_notebook: Callable[..., Notebook],
 ) -> None:

@@ -49,7 +49,7 @@ def is_rafts(step, raft):
 
 
 @pytest.mark.slow
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", REFUTED)
 def test_the_story_of_an_unsafe_change_marks_a_step_that_differs(name):
     report = fuzz(changed(name), progress=False)
@@ -63,6 +63,7 @@ def test_the_story_of_an_unsafe_change_marks_a_step_that_differs(name):
     check_the_trail(name, report.counterexample.cluster(), *edit_of(name))
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 @pytest.mark.sample(1)
 @pytest.mark.at_night(8)

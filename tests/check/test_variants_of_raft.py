@@ -222,6 +222,7 @@ def test_a_slower_way_to_start_an_election_hides_no_mistake(server, mistake):
     assert first_line(without(server, mistake), seeds=1).startswith("Not safe")
 
 
+@pytest.mark.nightly
 def test_to_ignore_a_timeout_is_no_shortcut(only_directed_runs):
     only_directed_runs(directed.second_campaign, beyond.impatience, beyond.late_successor, troubles.leader_down)
     assert first_line(Patient, seeds=2).startswith("Slower, but no harm found")

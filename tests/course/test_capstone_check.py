@@ -8,7 +8,7 @@ from course.judges import first_verdict, our_page_with, verdict_in
 from course.pages import DESIGNS, FINISHED, HABITS, HIDDEN, PLAIN, PRIVATE_HABITS, WRONG, edited, page_of
 from raft_lab.check.directed_runs.promises.mistake import kinds
 from raft_lab.course import YOUR_RAFT
-from raft_lab.course.capstone.card import content_of, reminder_of
+from raft_lab.course.capstone.card import content_of, instructions_below
 from raft_lab.course.exercises.check_modes import awaited, briefly
 from raft_lab.guard.tracing.listing import lines_run
 from sim.trails import check_the_trail
@@ -167,7 +167,7 @@ def test_a_verdict_threatens_no_harm_that_no_run_has_shown():
 def test_a_partial_page_learns_that_the_engine_does_not_update_its_field():
     verdict = YOUR_RAFT.check(page_of(edited(["caches-last-term"]), stages=1))
     assert "does not update your own last_term." in str(verdict).splitlines()[-1]
-    assert "does not update" in reminder_of(verdict)
+    assert "does not update" in instructions_below(verdict)
 
 
 def brief_verdict(edits, stages=2):

@@ -214,6 +214,7 @@ def test_students_get_only_the_pages_that_their_lessons_need(tmp_path):
         "glossary.md",
         "manual/course-rules.md",
         "manual/course.md",
+        "where-to-unpack.md",
     ]
     assert dead_links(students / "manual") == []
 

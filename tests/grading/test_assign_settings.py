@@ -50,7 +50,8 @@ def test_a_new_assignment_has_a_secret_seed_that_students_do_not_get(assigning):
     assert said.splitlines()[:4] == [
         "Homework 1 has lesson 01: 6 tasks, 19 points, 2 students.",
         "It is due on Monday, 5 October 2026, at 23:59 (UTC-5).",
-        "Give students the folder hw1/students/. Keep the rest private: it has your secret seed.",
+        "Give students the folder hw1/students/. They put all homework into one course folder, where their Raft grows. "
+        "Keep the rest private: it has your secret seed.",
         "To set a late penalty or other points, edit hw1/assignment.toml.",
     ]
     assert (HW1 / "class.csv").read_bytes() == Path("list.csv").read_bytes()

@@ -18,7 +18,7 @@ from raft_lab.course.declarations.graded import GRADED
 from raft_lab.tools.grading.assign import for_instructors
 from raft_lab.tools.grading.reporting.similar import PUBLISHED, Equal, equal_to_published, published, same_answers
 from raft_lab.tools.grading.results import Mark, Result, Results
-from raft_lab.tools.grading.sandbox.answer_process import _predefined_names
+from raft_lab.tools.grading.sandbox.answer_process import predefined_names
 from raft_lab.tools.grading.sandbox.definitions import find
 from raft_lab.tools.grading.sandbox.fingerprint import fingerprint
 from raft_lab.tools.grading.submissions.forms import code_cells
@@ -146,5 +146,5 @@ def test_a_published_solution_in_a_notebook_is_recognised(lesson: str) -> None:
     solved = for_instructors(json.loads((LESSONS / f"{lesson}.ipynb").read_text(encoding="utf-8")), lesson)
     cells = code_cells("solved.ipynb", json.dumps(solved).encode())
     for task in (task for task in GRADED.values() if task.lesson == lesson):
-        found = find(cells, task, _predefined_names())
+        found = find(cells, task, predefined_names())
         assert fingerprint(statement.node for statement in found.answers[0].depends) == published(task.name)

@@ -49,6 +49,7 @@ def test_after_explore_a_cluster_prints_everything_again(capsys):
     assert capsys.readouterr().out == LINE * 50
 
 
+@pytest.mark.nightly
 def test_a_print_under_another_name_is_limited_too(capsys):
     say = partial(print, LINE, end="")
 
@@ -61,6 +62,7 @@ def test_a_print_under_another_name_is_limited_too(capsys):
     assert capsys.readouterr().out == LINE * SHOWN_OF_STEPS + REST_OF_STEPS
 
 
+@pytest.mark.nightly
 def test_a_debugger_in_a_search_keeps_its_output(capsys, monkeypatch):
     monkeypatch.setattr(sys, "breakpointhook", partial(print, "(Pdb)"))
 

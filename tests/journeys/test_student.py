@@ -80,6 +80,7 @@ def go_on(visit):
     assert visit.map().splitlines()[0].endswith("✓·")  # the seat that she has sold twice in the tour
 
 
+@pytest.mark.nightly
 def test_the_second_day_is_as_good_as_the_first(browser, checkout):
     first_command = command_in_the_readme("first command")
     with checkout.sitting(first_command) as jupyter, visiting(browser, jupyter) as visit:

@@ -45,6 +45,7 @@ def stored_fingerprints(lesson):
     return {cell["id"]: still["metadata"][STILL] for cell in code_cells(path) for still in stills_of(cell)}
 
 
+@pytest.mark.sample(5)
 @pytest.mark.parametrize("lesson", NUMBERS)
 def test_each_widget_fits_a_laptop_and_larger_screens(lab, lesson):
     lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)

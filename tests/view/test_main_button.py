@@ -86,6 +86,7 @@ def faults_of(page: Page, widget: Widget) -> list[str] | None:
     return faults
 
 
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("lesson", ILLUSTRATED)
 def test_the_main_button_reaches_the_harm_or_the_goal_of_each_story_and_scene(lab, lesson: str) -> None:
     lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)

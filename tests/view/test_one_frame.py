@@ -16,14 +16,17 @@ DEPARTURES = """(widget) => {
   const [strip] = visible(".rl-strip");
   if (!strip?.querySelector(".rl-instruction p").textContent.trim()) return ["it has no instruction"];
   const mains = visible(".rl-main, .rl-primary");
-  const isAtRightEnd = (button) => strip.contains(button) && boxOf(strip).right - boxOf(button).right < 60;
+  // In a workbench, the verdict comes first, and the main button stands before its answer.
+  const [verdict] = visible(".rl-sheet > .rl-verdict");
+  const end = widget.matches(".rl-workbench, :has(.rl-workbench)") ? "left" : "right";
+  const isAtItsEnd = (one) => strip.contains(one) && Math.abs(boxOf(strip)[end] - boxOf(one)[end]) < 60;
   const isAtBottomRight = (button) => button.closest(".rl-band") && frame.right - boxOf(button).right < 160;
   const hasOldName = ({ textContent }) => /^(Previous|Undo|Controls|Watch again)$/.test(textContent.trim());
   const complaints = (buttons, words) => buttons.map(({ textContent }) => `${textContent.trim()} ${words}`);
   return [
-    ...boxOf(strip).top - frame.top > 2 ? ["its instruction is not at the top"] : [],
+    ...boxOf(strip).top - (verdict ? boxOf(verdict).bottom : frame.top) > 2 ? ["its instruction is not at the top"] : [],
     ...complaints(mains.slice(1), "is a second main button"),
-    ...complaints(mains.filter((one) => !isAtRightEnd(one)), "is not at the strip's right end"),
+    ...complaints(mains.filter((one) => !isAtItsEnd(one)), `is not at the ${end} end`),
     ...complaints(visible(".rl-back, .rl-more").filter((one) => !isAtBottomRight(one)), "is not at the bottom right"),
     ...complaints(visible("button").filter(hasOldName), "has another name in the other widgets"),
   ];

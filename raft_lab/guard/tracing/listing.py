@@ -27,6 +27,7 @@ NUMBER_WIDTH = 5  # characters, with the gap after them
 _MAX_PRINTED_CHARS = 300  # of a line
 _MAX_ROUNDS = 5  # of a loop, whose values are shown
 _MAX_CALLS = 6  # of a function, whose lines are shown
+_MAX_CHARS_OF_VALUES = 180  # in one row of text
 _MAX_SKIPPED = 5  # lines in a row; of further ones, only those that open a branch are shown
 _BRANCH = re.compile(r"\s*(else|elif|case|except|finally)\b.*:")
 
@@ -291,7 +292,9 @@ def _rows(code: Sequence[CodeLine]) -> Iterator[str]:
     for function, lines in by_function(code):
         yield from filter(None, [function])
         for line in lines:
-            yield f"  {line.number or '':<{NUMBER_WIDTH}}{line.text}{'  # ' if line.values else ''}{line.values}"
+            values, *more_values = textwrap.wrap(line.values, _MAX_CHARS_OF_VALUES) or [""]
+            yield f"  {line.number or '':<{NUMBER_WIDTH}}{line.text}{'  # ' if values else ''}{values}"
+            yield from (f"{margin}# {each}" for each in more_values)
             yield from (f"{margin}prints: {printed}" for printed in line.printed.splitlines())
             yield from (f"{margin}{text}  # {SKIPPED}" for text in line.skipped)
 

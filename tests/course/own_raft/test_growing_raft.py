@@ -52,6 +52,7 @@ def test_without_answers_no_message_is_ever_sent():
     assert not any(step.transition.sent for step in cluster.history)
 
 
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("task", TASKS)
 def test_each_result_happens_in_no_run_before_its_task_and_in_every_run_after_it(task):
     earlier = up_to(task, solutions(before(task)))
@@ -63,7 +64,7 @@ def test_each_result_happens_in_no_run_before_its_task_and_in_every_run_after_it
     assert all(reaches(task, server, seed) for server in (later, alone, whole) for seed in SEEDS)
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("number", range(24))
 def test_a_mixture_of_right_answers_reaches_each_result_passes_opening_night_and_breaks_no_invariant(number):
     answers = mixture(number)
@@ -132,6 +133,7 @@ def test_a_passed_check_shows_its_result_and_names_the_skipped_tasks(tmp_path):
     assert [task for task in before("tally") if BY_TASK[task].title in shown] == ["higher-term"]
 
 
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("task", TASKS)
 def test_an_untouched_draft_shows_what_is_missing_and_is_no_attempt(tmp_path, task):
     with new_kernel(copy_lessons(tmp_path, GRADED[task].lesson[:2])) as kernel:
@@ -162,7 +164,7 @@ def test_pre_vote_and_check_quorum_work_around_the_students_handlers():
     assert not {"on_election_timeout", "observe_term", "on_append_entries_reply"} & vars(server).keys()
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("number", range(8))
 @pytest.mark.parametrize("rules", OPTIONAL_RULES, ids=", ".join)
 def test_right_answers_sell_tickets_through_a_crash_under_optional_rules(number, rules):

@@ -160,7 +160,7 @@ def doing_nothing(task):
     return defined_by(graded, f"{imports}\nclass {graded.defines}({graded.called}.base):\n{methods}")
 
 
-@pytest.mark.sample(4)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("task", TASKS)
 def test_an_answer_that_does_nothing_breaks_its_result_under_every_switch_that_is_accepted(task):
     shop = program.run(text_with({task: doing_nothing(task)}, whole_text())).defined("MyShop")

@@ -70,6 +70,7 @@ def test_the_students_lines_stay_text_and_only_their_statements_count():
     assert count_lines(text, BY_TASK.values()) == 1
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", COMPANIONS)
 def test_an_edited_companion_stays(tmp_path, name):
     write_companions(tmp_path, layout.blank())

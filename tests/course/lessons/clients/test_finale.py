@@ -110,7 +110,7 @@ def test_a_handler_that_is_never_called_gets_no_credit():
     assert "Your log_is_up_to_date is in the shop, but nothing calls it" in repr(night)
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("turn", range(7))
 def test_right_answers_that_are_written_differently_work_together(turn):
     for exercise, item in HANDLERS.items():

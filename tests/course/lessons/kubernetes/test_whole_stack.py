@@ -55,7 +55,7 @@ def follow(scene, way):
     return [(ticket.customer, ticket.seat, ticket.is_refused) for ticket in scene.shop.tickets]
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("number", MIXTURES)
 def test_a_milestone_happens_after_its_task_and_not_before(number):
     pass_everything(number)
@@ -72,7 +72,7 @@ def test_without_a_fence_the_milestone_shows_the_seat_twice():
     assert "Ben: seat 14" in str(chart)
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("number", MIXTURES)
 def test_the_main_button_sells_a_seat_twice_only_without_the_election_restriction(number):
     answers = pass_everything(number)
@@ -89,7 +89,7 @@ def test_the_main_button_sells_a_seat_twice_only_without_the_election_restrictio
     assert scene.seen["frames"][-1]["sold_twice"] == ([14] if asks_the_wrong_method else [])
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("number", MIXTURES)
 def test_a_reader_who_presses_anything_sells_no_seat_twice(number):
     pass_everything(number)
