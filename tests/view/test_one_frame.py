@@ -18,13 +18,14 @@ DEPARTURES = """(widget) => {
   const mains = visible(".rl-main, .rl-primary");
   // In a workbench, the verdict comes first, and the main button stands before its answer.
   const [verdict] = visible(".rl-sheet > .rl-verdict");
+  const top = verdict ? boxOf(verdict).bottom : frame.top;
   const end = widget.matches(".rl-workbench, :has(.rl-workbench)") ? "left" : "right";
   const isAtItsEnd = (one) => strip.contains(one) && Math.abs(boxOf(strip)[end] - boxOf(one)[end]) < 60;
   const isAtBottomRight = (button) => button.closest(".rl-band") && frame.right - boxOf(button).right < 160;
   const hasOldName = ({ textContent }) => /^(Previous|Undo|Controls|Watch again)$/.test(textContent.trim());
   const complaints = (buttons, words) => buttons.map(({ textContent }) => `${textContent.trim()} ${words}`);
   return [
-    ...boxOf(strip).top - (verdict ? boxOf(verdict).bottom : frame.top) > 2 ? ["its instruction is not at the top"] : [],
+    ...boxOf(strip).top - top > 2 ? ["its instruction is not at the top"] : [],
     ...complaints(mains.slice(1), "is a second main button"),
     ...complaints(mains.filter((one) => !isAtItsEnd(one)), `is not at the ${end} end`),
     ...complaints(visible(".rl-back, .rl-more").filter((one) => !isAtBottomRight(one)), "is not at the bottom right"),
@@ -43,4 +44,4 @@ def test_a_puzzle_of_a_quiz_keeps_to_the_frame(lab):
 def test_the_check_notices_a_main_button_outside_the_strip(lab):
     strip = '<div class="rl-strip"><div class="rl-instruction"><p>Crash S1.</p></div></div>'
     lab.page.set_content(f'<main>{strip}<button class="rl-main">Crash</button></main>')
-    assert lab.page.locator("main").evaluate(DEPARTURES) == ["Crash is not at the strip's right end"]
+    assert lab.page.locator("main").evaluate(DEPARTURES) == ["Crash is not at the right end"]

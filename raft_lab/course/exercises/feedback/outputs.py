@@ -42,7 +42,8 @@ def _lab_of(verdict: "Verdict") -> object:
 
         open_at_code(cluster)
         lab = cluster.lab(show="code")
-        lab.options = {**lab.options, "banner": banner_of(verdict)}
+        if not verdict.picture:  # that needs too much height, so its card stays above the workbench
+            lab.options = {**lab.options, "banner": banner_of(verdict)}
     elif hasattr(lab, "run"):  # the workbench of programs; other milestones show a chart
         lab.data = {**lab.data, "banner": banner_of(verdict)}
     elif lab is None and verdict.counterexample is not None:

@@ -19,9 +19,7 @@ export function addDownloadButton(
   { serviceManager: { contents } },
 ) {
   if (
-    !panel.content.widgets.some((cell) =>
-      cell.model.type === "markdown" && codeOf(cell).includes(NOTE)
-    )
+    !panel.content.widgets.some((cell) => cell.model.type === "markdown" && codeOf(cell).includes(NOTE))
   ) return;
   const node = Object.assign(document.createElement("button"), {
     className: "raft-lab-download",
@@ -32,9 +30,7 @@ export function addDownloadButton(
   const refresh = () =>
     readFolder(contents, panel.context.path.replace(/[^/:]*$/, ""), known)
       .catch(() => {});
-  panel.context.saveState.connect((_sender, stage) =>
-    stage === "completed" && refresh()
-  );
+  panel.context.saveState.connect((_sender, stage) => stage === "completed" && refresh());
   refresh();
   node.addEventListener("click", async () => {
     // Labs write their progress into the notebook when a save starts, even if it then fails.

@@ -16,11 +16,7 @@
  * Otherwise, it leaves other notebooks alone. It sends no code to a kernel before the reader runs a cell.
  */
 
-import {
-  importWhatIsMissing,
-  noteBatch,
-  runWhatIsMissing,
-} from "./any_cell_first.js";
+import { importWhatIsMissing, noteBatch, runWhatIsMissing } from "./any_cell_first.js";
 import { addDownloadButton } from "./download.js";
 import { editLine } from "./editing.js";
 import { cellAround, isLesson } from "./lesson.js";
@@ -28,13 +24,7 @@ import { noticesOfServer, showNotices } from "./notice.js";
 import { followLink, openOwnFile } from "./own_file.js";
 import { addFilesButton, arrangeForPhone, followPhone } from "./phone.js";
 import { keepPlace, noteLink, notePlace } from "./place.js";
-import {
-  guardAgainstOverwriting,
-  saveIfChanged,
-  saveOneAtATime,
-  saveSuccess,
-  showsSuccess,
-} from "./saving.js";
+import { guardAgainstOverwriting, saveIfChanged, saveOneAtATime, saveSuccess, showsSuccess } from "./saving.js";
 import { describeStills, trustStills, wakeOnClick } from "./stills.js";
 import { noteCodeForTalk } from "./talk.js";
 
@@ -86,9 +76,7 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
     NotebookActions.executionScheduled.connect(inLessons(notePlace));
     NotebookActions.executionScheduled.connect(inLessons(markAsRunLast));
     NotebookActions.executed.connect(
-      inLessons((panel, cell, error) =>
-        runWhatIsMissing(panel, cell, error, run)
-      ),
+      inLessons((panel, cell, error) => runWhatIsMissing(panel, cell, error, run)),
     );
     NotebookActions.executed.connect(
       inLessons((panel, cell) => showsSuccess(cell) && saveSuccess(panel, app)),
@@ -154,8 +142,7 @@ function leaveLab(notebook, event) {
   event.preventDefault();
   event.stopImmediatePropagation();
   notebook.deselectAll();
-  notebook.activeCellIndex =
-    notebook.widgets.indexOf(cellAround(event.target, notebook)) + 1;
+  notebook.activeCellIndex = notebook.widgets.indexOf(cellAround(event.target, notebook)) + 1;
   notebook.activeCell.node.focus({ preventScroll: true });
   notebook.scrollToItem(notebook.activeCellIndex).catch(() => {}); // other scrolling can cancel this
 }

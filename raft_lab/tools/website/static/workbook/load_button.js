@@ -4,10 +4,8 @@ import { fill, markup } from "../../../../view/static/common/dom.js";
 import { loadWork, Refusal } from "./loading.js";
 import { onWorkChanged, readItem, writeItem } from "./store.js";
 
-const NOT_FETCHED =
-  "this lesson could not be fetched to compare it. Check your connection, and try again";
-const WITHOUT_TICKS =
-  "The file's ticks cannot be loaded. To get a task's tick back, press its Check.";
+const NOT_FETCHED = "this lesson could not be fetched to compare it. Check your connection, and try again";
+const WITHOUT_TICKS = "The file's ticks cannot be loaded. To get a task's tick back, press its Check.";
 
 /**
  * @param {HTMLElement} panel as templates/work.html writes it
@@ -15,8 +13,7 @@ const WITHOUT_TICKS =
  * @param {import("./loading.js").Place[]} places
  */
 export function offerToLoad(panel, lesson, places) {
-  const input =
-    /** @type {HTMLInputElement} */ (panel.querySelector("input[type=file]"));
+  const input = /** @type {HTMLInputElement} */ (panel.querySelector("input[type=file]"));
   const [button, status, list] = [".load", ".loaded", ".conflicts"].map((
     selector,
   ) => /** @type {HTMLElement} */ (panel.querySelector(selector)));
@@ -72,9 +69,7 @@ function summaryOf(name, { added, conflicts, otherLessons, lacksTicks }) {
     `“${name}” has nothing that this browser lacks.`,
     length && `${differ} in “${name}”.`,
     length &&
-    (areAllKept
-      ? "This browser has kept its own."
-      : "You can still go back to this browser's."),
+    (areAllKept ? "This browser has kept its own." : "You can still go back to this browser's."),
     otherLessons.length &&
     `In ${lessons}, this browser has kept other answers. To compare them, load the file there.`,
     lacksTicks && WITHOUT_TICKS,

@@ -4,21 +4,9 @@
  * Loading only adds to what this browser has. No output of the file is ever shown, since it could be any HTML.
  */
 
-import {
-  cellsById,
-  earlierSourceIn,
-  fetchLesson,
-  sourceOf,
-} from "./notebook.js";
+import { cellsById, earlierSourceIn, fetchLesson, sourceOf } from "./notebook.js";
 import { recordsIn, worthOf } from "./records.js";
-import {
-  askToKeepWork,
-  readItem,
-  savedFiles,
-  saveFiles,
-  todaysPath,
-  writeItem,
-} from "./store.js";
+import { askToKeepWork, readItem, savedFiles, saveFiles, todaysPath, writeItem } from "./store.js";
 
 /** A lesson that was saved with all its labs has a few megabytes. */
 const MAX_FILE_MB = 30;
@@ -54,20 +42,15 @@ export async function loadWork(file, lesson, places) {
   if (!isThisLesson && !work) {
     const title = titleOf(notebook).slice(0, 80);
     throw new Refusal(
-      `it belongs to ${
-        title ? `“${title}”` : "another notebook"
-      }, and not to this lesson`,
+      `it belongs to ${title ? `“${title}”` : "another notebook"}, and not to this lesson`,
     );
   }
   // The file's own cells may have gone on in JupyterLab, so they come before what its last cell says about them.
-  const ofThisLesson = (/** @type {string} */ name) =>
-    name.startsWith(`${lesson} `);
+  const ofThisLesson = (/** @type {string} */ name) => name.startsWith(`${lesson} `);
   const drafts = isThisLesson
     ? draftsIn(notebook, published, places)
     : places.flatMap((place) =>
-      work?.drafts.flatMap(([name, other]) =>
-        name === `${lesson} ${place.id}` ? [{ place, other }] : []
-      ) ?? []
+      work?.drafts.flatMap(([name, other]) => name === `${lesson} ${place.id}` ? [{ place, other }] : []) ?? []
     );
   /** @type {[string, Draft][]} */
   const allDrafts = [
@@ -79,9 +62,7 @@ export async function loadWork(file, lesson, places) {
   const newDrafts = allDrafts.filter(([name]) => !readItem("draft", name));
   for (const [name, draft] of newDrafts) writeItem("draft", name, draft);
   let points = 0;
-  const ofItsCells = isThisLesson
-    ? earned.map((answer) => ({ ...answer, task: `${lesson} ${answer.task}` }))
-    : [];
+  const ofItsCells = isThisLesson ? earned.map((answer) => ({ ...answer, task: `${lesson} ${answer.task}` })) : [];
   for (const { task, ...answer } of [...ofItsCells, ...work?.earned ?? []]) {
     const best = readItem("earned", task);
     if (best && worthOf(best) >= worthOf(answer)) continue;
@@ -98,9 +79,7 @@ export async function loadWork(file, lesson, places) {
   const newFiles = files.filter(([path]) => !present.has(todaysPath(path)));
   saveFiles(Object.fromEntries(newFiles));
   const ticks = new Set(
-    newFiles.flatMap(([path]) =>
-      readItem("file", path) ? todaysPath(path) : []
-    ),
+    newFiles.flatMap(([path]) => readItem("file", path) ? todaysPath(path) : []),
   ).size;
   askToKeepWork();
 
@@ -126,9 +105,7 @@ export async function loadWork(file, lesson, places) {
 async function notebookIn(file) {
   if (file.size > MAX_FILE_MB * 1e6) {
     throw new Refusal(
-      `it has ${
-        Math.ceil(file.size / 1e6)
-      } MB, and a lesson may have at most ${MAX_FILE_MB} MB`,
+      `it has ${Math.ceil(file.size / 1e6)} MB, and a lesson may have at most ${MAX_FILE_MB} MB`,
     );
   }
   const text = await file.text().catch(() => {
@@ -137,9 +114,7 @@ async function notebookIn(file) {
   try {
     const notebook = JSON.parse(text);
     if (
-      notebook.cells.every((/** @type {any} */ cell) =>
-        typeof sourceOf(cell) === "string"
-      )
+      notebook.cells.every((/** @type {any} */ cell) => typeof sourceOf(cell) === "string")
     ) return notebook;
   } catch {
     if (!text.trim()) throw new Refusal("it is empty");
@@ -154,9 +129,7 @@ async function notebookIn(file) {
 
 /** @param {any} notebook */
 function titleOf({ cells }) {
-  const texts = cells.filter((/** @type {any} */ cell) =>
-    cell.cell_type === "markdown"
-  ).map(sourceOf);
+  const texts = cells.filter((/** @type {any} */ cell) => cell.cell_type === "markdown").map(sourceOf);
   return /^# (.+)/m.exec(texts.join("\n"))?.[1] ?? "";
 }
 
@@ -170,9 +143,7 @@ function isSameLesson(notebook, published) {
     return true;
   }
   const ids = new Set(notebook.cells.map((/** @type {any} */ cell) => cell.id));
-  const shared = published.cells.filter((/** @type {any} */ { id }) =>
-    id && ids.has(id)
-  );
+  const shared = published.cells.filter((/** @type {any} */ { id }) => id && ids.has(id));
   return shared.length >
     Math.min(notebook.cells.length, published.cells.length) / 2;
 }
@@ -189,18 +160,14 @@ function draftsIn(notebook, published, places) {
     const source = sourceOf(cells.get(place.id));
     if (source.length > MAX_CELL_CHARS) {
       throw new Refusal(
-        `“${place.label}” has more than ${
-          MAX_CELL_CHARS.toLocaleString("en")
-        } characters in it`,
+        `“${place.label}” has more than ${MAX_CELL_CHARS.toLocaleString("en")} characters in it`,
       );
     }
     const isUntouched = [
       place.source,
       sourceOf(originals.get(place.id) ?? place),
     ].includes(source);
-    return isUntouched
-      ? []
-      : [{ place, other: { source, original: place.source } }];
+    return isUntouched ? [] : [{ place, other: { source, original: place.source } }];
   });
 }
 
@@ -220,20 +187,14 @@ function progressIn(notebook) {
       )
     );
     /** @type {any[]} */
-    const notes = [...notebook.cells, notebook].map((/** @type {any} */ part) =>
-      part.metadata ?? {}
-    );
+    const notes = [...notebook.cells, notebook].map((/** @type {any} */ part) => part.metadata ?? {});
     /** @type {(key: string) => [string, any][]} */
-    const entries = (key) =>
-      notes.flatMap((note) => Object.entries(note[key] ?? {}));
-    const isText = (/** @type {unknown} */ text) =>
-      typeof text === "string" && text.length <= 2 * MAX_CELL_CHARS;
+    const entries = (key) => notes.flatMap((note) => Object.entries(note[key] ?? {}));
+    const isText = (/** @type {unknown} */ text) => typeof text === "string" && text.length <= 2 * MAX_CELL_CHARS;
     const files = entries("raft_lab_files").filter(([, text]) => isText(text));
     return {
       earned: earned.filter(({ share }) => share > 0 && share <= 1),
-      guesses: entries("raft_lab_guesses").filter(([, chosen]) =>
-        Array.isArray(chosen) && chosen.every(isText)
-      ),
+      guesses: entries("raft_lab_guesses").filter(([, chosen]) => Array.isArray(chosen) && chosen.every(isText)),
       files,
       work: workIn(
         notes.find((note) => note.raft_lab_work)?.raft_lab_work,
@@ -258,16 +219,12 @@ function workIn(work, isText) {
   /** @type {(kind: string) => [string, any][]} */
   const items = (kind) => Object.entries(work[kind] ?? {});
   return {
-    drafts: items("draft").filter(([, { source, original }]) =>
-      isText(source) && isText(original)
-    )
+    drafts: items("draft").filter(([, { source, original }]) => isText(source) && isText(original))
       .map((
         [name, { source, original }],
       ) => /** @type {[string, Draft]} */ ([name, { source, original }])),
     // Only the record itself is taken from the HTML.
-    earned: items("earned").filter(([, { cell, source }]) =>
-      isText(cell) && isText(source)
-    )
+    earned: items("earned").filter(([, { cell, source }]) => isText(cell) && isText(source))
       .flatMap(([name, { cell, source, record }]) =>
         recordsIn([{ data: { "text/html": record } }]).map((found) => ({
           ...found,
@@ -276,9 +233,7 @@ function workIn(work, isText) {
           source,
         }))
       ).filter(({ share }) => share > 0 && share <= 1),
-    guesses: items("guess").filter(([, { chosen }]) =>
-      Array.isArray(chosen) && chosen.every(isText)
-    )
+    guesses: items("guess").filter(([, { chosen }]) => Array.isArray(chosen) && chosen.every(isText))
       .map((
         [name, { chosen }],
       ) => /** @type {[string, string[]]} */ ([name, chosen])),

@@ -16,9 +16,7 @@ const TICK_FILE = /^my_raft\/ticks\/(\w+)\.json$/;
  * @param {string} lesson
  */
 export function withProgress(notebook, lesson) {
-  const ticks = Object.keys(savedFiles()).flatMap((path) =>
-    TICK_FILE.exec(path)?.[1] ?? []
-  );
+  const ticks = Object.keys(savedFiles()).flatMap((path) => TICK_FILE.exec(path)?.[1] ?? []);
   const guesses = guessesIn(notebook, lesson);
   const work = Object.fromEntries(
     KINDS.map((kind) => [kind, Object.fromEntries(readItems(kind))]),
@@ -38,9 +36,7 @@ export function withProgress(notebook, lesson) {
     INTRODUCTION,
     ...guesses.length ? ["Your guesses:", guesses.join("\n")] : [],
   ].join("\n\n");
-  const id = notebook.nbformat_minor >= 5
-    ? `your-progress-${notebook.cells.length}`
-    : undefined;
+  const id = notebook.nbformat_minor >= 5 ? `your-progress-${notebook.cells.length}` : undefined;
   const cell = { cell_type: "markdown", id, source, metadata };
   return { ...notebook, cells: [...notebook.cells, cell] };
 }
@@ -59,8 +55,6 @@ function guessesIn({ cells }, lesson) {
         heading;
     }
     const guesses = [...readItems("guess", `${lesson} ${id} `).values()];
-    return guesses.map(({ chosen }) =>
-      `- **${heading}:** ${chosen.join("; ").replace(/[\\`*_[<&$]/g, "\\$&")}`
-    );
+    return guesses.map(({ chosen }) => `- **${heading}:** ${chosen.join("; ").replace(/[\\`*_[<&$]/g, "\\$&")}`);
   });
 }

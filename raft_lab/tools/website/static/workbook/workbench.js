@@ -1,12 +1,6 @@
 /** The editor of an exercise or an experiment, with its buttons, and with what the reader must know about the result. */
 
-import {
-  fill,
-  make,
-  markup,
-  setText,
-  setVisible,
-} from "../../../../view/static/common/dom.js";
+import { fill, make, markup, setText, setVisible } from "../../../../view/static/common/dom.js";
 import { prefersReducedMotion } from "../../../../view/static/common/theme.js";
 import { Editor } from "./editor.js";
 import { NOT_SAVED, pointsInWords } from "./panel.js";
@@ -17,16 +11,12 @@ const WORDS = {
   exercise: { button: "Check", verb: "checks", busy: "Checking…" },
   experiment: { button: "Run", verb: "runs", busy: "Running…" },
 };
-const STOPPED =
-  "Stopped. If the code took too long, look for a loop that never ends.";
-const NOT_CHECKED =
-  "The code has run, but nothing was checked. Its last line must call check(…), as it did at first.";
+const STOPPED = "Stopped. If the code took too long, look for a loop that never ends.";
+const NOT_CHECKED = "The code has run, but nothing was checked. Its last line must call check(…), as it did at first.";
 const OUTDATED = "The result below is from before your last change.";
-const CORRECTED =
-  "The lesson's code has been corrected since you began. Reset shows the new version.";
+const CORRECTED = "The lesson's code has been corrected since you began. Reset shows the new version.";
 /** How errors and verdicts name a line: "Line 7: code", "line 7 of function: code" or "stopped in line 7". */
-const NAMED_LINE =
-  /\b[Ll]ine (\d+)(?: of [\w<>.]+)?: (?=(.*))|stopped in line (\d+)/g;
+const NAMED_LINE = /\b[Ll]ine (\d+)(?: of [\w<>.]+)?: (?=(.*))|stopped in line (\d+)/g;
 /** The height in pixels of the part of a new result that must be in the window. */
 const SEEN_OF_A_RESULT = 140;
 const ONLY_IN_THE_NOTEBOOK = /\b(pandas|plotly|numpy)\b/;
@@ -51,15 +41,12 @@ export class Workbench {
     const { facts, element, lesson } = cell;
     this.words = WORDS[facts.kind === "exercise" ? "exercise" : "experiment"];
     this.editor = new Editor(this.#savedSource, {
-      label: facts.task
-        ? `Your answer in Python: ${facts.task.title}`
-        : "Python code that you can change",
+      label: facts.task ? `Your answer in Python: ${facts.task.title}` : "Python code that you can change",
       verb: this.words.verb,
       onInput: () => this.#onInput(),
       onSubmit: () => this.#run(),
     });
-    const frame =
-      /** @type {HTMLElement} */ (element.querySelector(".workbench"));
+    const frame = /** @type {HTMLElement} */ (element.querySelector(".workbench"));
     frame.replaceChildren(this.editor.element, this.#bar);
     frame.after(this.#note, this.#announcement);
     frame.addEventListener("focusin", () => lesson.python.wake());
@@ -142,9 +129,7 @@ export class Workbench {
   /** @param {string} source the code that has run */
   #pointToTheResult(source) {
     const { outputs } = this.cell.outputs;
-    const texts = outputs.map(({ data, traceback }) =>
-      traceback?.join("\n") ?? data?.["text/plain"] ?? ""
-    );
+    const texts = outputs.map(({ data, traceback }) => traceback?.join("\n") ?? data?.["text/plain"] ?? "");
     const verdict = texts.find((text) => /^[✓✗]/.test(text));
     const hasError = outputs.some(({ traceback }) => traceback); // an error announces itself
     if (!hasError) {
@@ -175,9 +160,7 @@ export class Workbench {
   #paint() {
     const { outputs, lesson: { python } } = this.cell;
     const isChanged = outputs.text !== this.editor.source || this.#isRunning;
-    const hasPassed = recordsIn(outputs.outputs).some(({ share }) =>
-      share === 1
-    );
+    const hasPassed = recordsIn(outputs.outputs).some(({ share }) => share === 1);
     setVisible(outputs.element, !(hasPassed && isChanged)); // this code has not earned that ✓
 
     const undone = this.#replaced;
@@ -185,18 +168,12 @@ export class Workbench {
     const busy = python.state === "ready" ? this.words.busy : "Loading Python…";
     this.cell.element.toggleAttribute("data-running", this.#isRunning);
     fill(this.#bar)`
-      <button class="button primary" aria-disabled=${this.#isRunning} click=${() =>
-      this.#run()}>
+      <button class="button primary" aria-disabled=${this.#isRunning} click=${() => this.#run()}>
         ${this.words.button}
       </button>
-      <button class="button" hidden=${!this.#isRunning} click=${() =>
-      python.stop()}>Stop</button>
-      <button class="button" hidden=${
-      this.#isRunning || !(this.#draft || undone)
-    }
-        click=${() => undone ? this.#undo(undone.draft) : reset()}>${
-      undone?.label ?? "Reset"
-    }</button>
+      <button class="button" hidden=${!this.#isRunning} click=${() => python.stop()}>Stop</button>
+      <button class="button" hidden=${this.#isRunning || !(this.#draft || undone)}
+        click=${() => undone ? this.#undo(undone.draft) : reset()}>${undone?.label ?? "Reset"}</button>
       <span role="status">${this.#isRunning && busy}</span>
       ${this.editor.keysHint}`;
     const showsOldResult = isChanged && !hasPassed &&
@@ -206,9 +183,7 @@ export class Workbench {
       this.#remarkOnTheResult(),
       showsOldResult && OUTDATED,
     ];
-    fill(this.#note)`${
-      remarks.filter(Boolean).map((remark) => markup`<span>${remark}</span>`)
-    }`;
+    fill(this.#note)`${remarks.filter(Boolean).map((remark) => markup`<span>${remark}</span>`)}`;
   }
 
   #warnings() {
@@ -221,13 +196,10 @@ export class Workbench {
   }
 
   #remarkOnTheResult() {
-    const { outputs, lesson, facts: { id, task, kind, source: original } } =
-      this.cell;
+    const { outputs, lesson, facts: { id, task, kind, source: original } } = this.cell;
     const { source } = this.editor;
     const isCurrent = outputs.text === source;
-    const error = outputs.outputs.find(({ ename }) =>
-      ename === "ModuleNotFoundError"
-    );
+    const error = outputs.outputs.find(({ ename }) => ename === "ModuleNotFoundError");
     const library = isCurrent &&
       ONLY_IN_THE_NOTEBOOK.exec(error?.evalue ?? "")?.[0];
     if (library) {
@@ -242,8 +214,7 @@ export class Workbench {
     if (earned?.cell === id && !earned.isDoubtful && task) {
       const points = pointsInWords(earned, task.points);
       const restore = earned.source &&
-        markup`<button click=${() =>
-          this.#replaceWith(earned.source, "Undo")}>Bring it back</button>`;
+        markup`<button click=${() => this.#replaceWith(earned.source, "Undo")}>Bring it back</button>`;
       if (earned.source !== source) {
         return markup`An earlier version earned ${points}, and still counts. ${restore}`;
       }
