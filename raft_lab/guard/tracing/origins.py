@@ -93,7 +93,8 @@ def part_read_by(node: ast.AST, visit: Visit) -> tuple[Seen, str] | None:
             owner, place = latest(visit, whole), getattr(latest(visit, key), "value", None)
             if owner and owner.length is not None and type(place) is int and place < 0:
                 place += owner.length
-            return (owner, f"[{place}]" if type(place) in (int, str) else "[]") if owner else None
+            brackets = f"[{place}]" if type(place) in (int, str) else "[]"
+            return (owner, brackets) if owner else None
     return None
 
 

@@ -130,6 +130,9 @@ class Recorder(Listener):
         self._reporters.append(reporter)
         self._values.append(value)
 
+    def _kept(self, value: Any) -> Any:
+        return self._the_server if value is self._server else kept(value)
+
     def _give_up(self, obstacle: str) -> None:
         self._obstacle, self._is_on = self._obstacle or obstacle, False
 
@@ -142,9 +145,7 @@ class Recorder(Listener):
         """Keep a value, and return it."""
         if self._is_on:
             try:
-                self._values.append(
-                    value if type(value) in FIXED else self._the_server if value is self._server else kept(value)
-                )
+                self._values.append(value if type(value) in FIXED else self._kept(value))
                 self._reporters.append(site)
             except Exception as error:
                 self._fail(error)
@@ -195,7 +196,7 @@ class Recorder(Listener):
             return
         add = self._values.append
         for each in values:
-            add(each if type(each) in FIXED else self._the_server if each is self._server else kept(each))
+            add(each if type(each) in FIXED else self._kept(each))
         self._reporters.append(site)
 
     def _note_error(self, site: Site) -> None:

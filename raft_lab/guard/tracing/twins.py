@@ -195,7 +195,8 @@ def _in_its_place(definition: ast.FunctionDef, function: Function) -> ast.Module
         vars(copy).update(vars(outer))
         for name, block in ast.iter_fields(outer):
             if isinstance(block, list) and old in block:
-                setattr(copy, name, [new if each is old else each for each in block] if needs_the_rest else [new])
+                statements = block if needs_the_rest else [old]
+                setattr(copy, name, [new if each is old else each for each in statements])
         old, new = outer, copy
     assert isinstance(new, ast.Module)
     return new

@@ -77,10 +77,10 @@ def _place_of_the_method(groups: list[list[Suspect]], undone: list[Part], compar
     is_repaired = any(
         each.repair and (each.repair.is_whole or undone[0] not in each.repair.left.parts) for each in leading
     )
-    is_written = any(each.distance == 0 for group in groups for each in group) and len(undone) == len(
-        comparison.own.parts
-    )
-    return 2 if is_repaired or leading[0].is_idle else 1 if is_written else 0
+    if is_repaired or leading[0].is_idle:
+        return 2
+    is_written = any(each.distance == 0 for group in groups for each in group)
+    return 1 if is_written and len(undone) == len(comparison.own.parts) else 0
 
 
 def _call_that_lacks_a_line(comparison: Comparison, trace: Trace, undone: list[Part], own: list[Visit]) -> Call:

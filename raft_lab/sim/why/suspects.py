@@ -112,7 +112,12 @@ def _by_a_switch(suspect: Suspect, repair: Repair, comparison: Comparison, trace
     passes_on = switch.how is not How.SKIP and _passes_on(switch.site, suspect.visit, trace)
     suspect.only_tests_it = passes_on and switch.how is How.FLIP and not isinstance(switch.site.node, ast.BoolOp)
     suspect.score += _WHOLE if repair.is_whole else _PART * (1.2 - len(left) / len(wrong))
-    bonus = _WORKS_IT_OUT[switch.how] if not passes_on else 0.0 if suspect.only_tests_it else _COMBINES
+    if not passes_on:
+        bonus = _WORKS_IT_OUT[switch.how]
+    elif suspect.only_tests_it:
+        bonus = 0.0
+    else:
+        bonus = _COMBINES
     suspect.score += bonus * (1 if repair.is_whole else 0.2)
     suspect.score += 0.01 * (switch.turn is None)
     return suspect
