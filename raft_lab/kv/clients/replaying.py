@@ -11,7 +11,7 @@ This needs three rules:
 - The clients hear a step completely or not at all, even if the user interrupts them; see `_completely`.
 
 After `let_go`, the tape lacks the beginning, so nothing can be repeated. If no client is busy, either now or at the
-other step, they all begin anew there. Otherwise they stay at their step, and the cluster takes no new one elsewhere.
+other step, they all begin again there. Otherwise they stay at their step, and the cluster takes no new one elsewhere.
 """
 
 from collections.abc import Callable
@@ -45,7 +45,7 @@ class Replaying(Processes):
         self._users_processes: dict[int, Process] = {}
         self._newest_step_id = 0  # of all steps that the clients have ever heard of
         self._inherited_steps = len(cluster.tape)  # in a copy, the user has seen their errors in the original
-        self._session_suffix = ""  # it is not empty once the clients have begun anew, without the run's beginning
+        self._session_suffix = ""  # it is not empty once the clients have begun again, without the run's beginning
         self.start_over(cluster.tape.start)
         if not is_true_beginning(self.heard):
             self._begin_anew()
